@@ -10,13 +10,27 @@ struct ClientSettings {
     /// The forward zones that the key may update, without trailing dots.
     private let forward: [String]
     private let reverse: [String]
+    /// The domain and the zone for a client that takes only one.
+    private let domain: String
+    private let zone: String
+    /// Comment lines with the suffix of each subnet that has another domain.
+    private let keaSubnets: String
     /// One address of each host; at least one.
     private let servers: [(host: String, port: UInt16)]
 
-    init(_ key: UpdateKey, secret: String, apexes: Set<DomainName>, servers: [MemberAddress]) {
+    init(
+        _ key: UpdateKey, secret: String, apexes: Set<DomainName>, domains: KeyDomains,
+        servers: [MemberAddress]
+    ) {
         (self.key, self.secret) = (key, secret)
         forward = apexes.sorted().filter { !$0.isReverse }.map(Self.text)
         reverse = apexes.sorted().filter(\.isReverse).map(Self.text)
+        let apex = domains.main?.selfAndAncestors.first(where: apexes.contains)
+        let zone = (apex ?? apexes.min()).map(Self.text) ?? "ZONE"
+        (self.zone, domain) = (zone, domains.main.map(Self.text) ?? zone)
+        keaSubnets = domains.others.map {
+            "\n# In the subnet \($0.prefix), set that suffix to \($0.domain)"
+        }.joined()
         let known = servers.map { (host: $0.host, port: $0.port) }
         self.servers = known.isEmpty ? [(host: "ADDRESS-OF-A-HOST", port: 53)] : known
     }
@@ -37,9 +51,7 @@ struct ClientSettings {
 
     private static func text(_ name: DomainName) -> String { String(name.description.dropLast()) }
 
-    private var zone: String { forward.first ?? reverse.first ?? "ZONE" }
     private var domains: [String] { key.subtrees.map(Self.text) }
-    private var domain: String { domains.first ?? zone }
 
     /// The first server with its port.
     private var endpoint: String {
@@ -51,7 +63,7 @@ struct ClientSettings {
         """
         # Kea: write this to /etc/kea/kea-dhcp-ddns.conf. In kea-dhcp4.conf, add to "Dhcp4":
         #   "dhcp-ddns": {"enable-updates": true}, "ddns-qualifying-suffix": "\(domain).",
-        #   "ddns-override-client-update": true, "ddns-update-on-renew": true
+        #   "ddns-override-client-update": true, "ddns-update-on-renew": true\(keaSubnets)
         # OPNsense asks for one server, the zones, and the key's name, algorithm and secret.
         {"DhcpDdns": {
           "ip-address": "127.0.0.1", "port": 53001, "dns-server-timeout": 2000,

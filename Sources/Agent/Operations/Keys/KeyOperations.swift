@@ -117,9 +117,9 @@ struct KeyOperations: Sendable {
         async throws(ControlError) -> UpdateKeyAnswer
     {
         if request.dryRun { return answer }
-        let (key, apexes) = try await store.read { state throws(ControlError) in
+        let (key, apexes, domains) = try await store.read { state throws(ControlError) in
             let key = try Self.updateKey(request.name, in: state)
-            return (key, key.apexes(in: state.zones))
+            return (key, key.apexes(in: state.zones), KeyDomains(key, given: request.zones, state))
         }
         let secret: String
         do throws(SecretError) {
@@ -133,7 +133,7 @@ struct KeyOperations: Sendable {
             $0.node == own && $1.node != own
         }
         let settings = ClientSettings(
-            key, secret: secret, apexes: apexes,
+            key, secret: secret, apexes: apexes, domains: domains,
             servers: servers.compactMap { $0.endpoints.first.flatMap { MemberAddress($0) } })
         var whole = UpdateKeyAnswer(key: answer.key, secret: secret, settings: settings.text)
         whole.edit = answer.edit
