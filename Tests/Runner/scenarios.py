@@ -74,6 +74,7 @@ SCENARIOS = [
     # commands
     script("control_lists"),
     script("every_edit", seconds=50),
+    script("whole_entries", seconds=40),
     *(
         script(
             f"mutated_inputs-{kind}",

@@ -27,6 +27,9 @@ extension ReportedProblem.Action {
         case .approve: self.init(kind: "approve")
         case .reviewPlan: self.init(kind: "review_plan")
         case .forgetMissing: self.init(kind: "forget_missing")
+        case .moveEntry(let from, let to, let domain):
+            self.init(kind: "move_entry")
+            (address, newAddress, routingDomain) = (from, to, domain)
         }
     }
 }

@@ -15,6 +15,8 @@ extension Problem {
         case reviewPlan
         /// Give up the guests that are not back after a restore.
         case forgetMissing
+        /// Move an entry to the address at which its device was seen.
+        case moveEntry(from: String, to: String, routingDomain: String)
     }
 
     /// A network as it could be declared.

@@ -28,6 +28,7 @@ extension ProblemCode {
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts, recordsLeftBehind,
         accessListIgnored, apiCaution, providerLacksPermission,
+        entryMoved, entrySplit, recordOutsideZones, recordTargetMissing,
     ]
 }
 
@@ -472,4 +473,25 @@ extension ProblemCode {
         "provider_lacks_permission", .notice, .provider,
         "The token for an IPAM server lacks view permissions.",
         remedy: "grant these permissions to the token's user")
+}
+
+// MARK: - Entries and own records
+
+extension ProblemCode {
+    package static let entryMoved = Self(
+        "entry_moved", .notice, .network,
+        "A named device was seen at another address than that of its entry.",
+        remedy: "run pipamctl address set ADDRESS --address NEW")
+    package static let entrySplit = Self(
+        "entry_split", .notice, .network,
+        "An entry or a PTR record of yours is at an address that its name does not lead to.",
+        remedy: "move the entry, or remove the PTR record, as pipamctl status says")
+    package static let recordOutsideZones = Self(
+        "record_outside_zones", .notice, .network,
+        "A record of yours is in none of the zones, so DNS does not answer with it.",
+        remedy: "rename its entry, remove it, or add its zone")
+    package static let recordTargetMissing = Self(
+        "record_target_missing", .notice, .zones,
+        "A CNAME, MX or SRV record of yours leads nowhere in pipam's zones.",
+        remedy: "change it with pipamctl record set, or remove it")
 }

@@ -42,5 +42,6 @@ extension GuestHideAnswer {
         // Names end with a dot, so the sentence needs none.
         let list = names.isEmpty ? "it has no names." : names.joined(separator: ", ")
         return text(after: "Guest \(vmid) is \(isHidden ? "hidden" : "published again"): \(list)\n")
+            + section("Warnings", edit?.warnings ?? [])
     }
 }

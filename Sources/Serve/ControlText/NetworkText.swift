@@ -148,7 +148,8 @@ extension AddressHolder {
     var label: String {
         let state = status.flatMap { $0 == "running" ? nil : " (\($0))" } ?? ""
         let parts = [
-            vmid.map(String.init), name.isEmpty ? nil : name + state, note.map { "\"\($0)\"" },
+            vmid.map(String.init), name.isEmpty ? nil : name + state,
+            aliases.map { "(also \($0.joined(separator: ", ")))" }, note.map { "\"\($0)\"" },
         ]
         return name.isEmpty && note == nil
             ? Wording.nothing : parts.compactMap(\.self).joined(separator: " ")

@@ -7,6 +7,7 @@ extension RecordChangeAnswer {
     /// Formats the findings and changes. `file` is the file that the line numbers refer to.
     package func text(of file: String?) -> String {
         var text = findings.map { $0.text(of: file) }.joined()
+        for warning in edit?.warnings ?? [] { text += "warning: \(warning.printable)\n" }
         if let edit, !edit.lines.isEmpty {
             text += edit.linesText
         } else {
@@ -18,7 +19,7 @@ extension RecordChangeAnswer {
             let numbers = guests.map(String.init).joined(separator: ", ")
             text += "guests that lose names: \(numbers)\n"
         }
-        text += "\(zone): \(summary)".printable + "\n"
+        text += "\(zone == "." ? "in no zone" : zone): \(summary)".printable + "\n"
         if canUndo ?? false, edit?.undo == nil {
             text += "To undo this: pipamctl zone undo \(zone)".printable + "\n"
         }

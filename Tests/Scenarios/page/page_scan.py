@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A scan from the page, in Chromium, finds a silent device, which is then given a name.
+"""A scan from the page, in Chromium, finds a silent device, which is then named and moved.
 
     page_scan.py
 
@@ -86,6 +86,17 @@ def main() -> None:
         expect_outcome(page, "printer.lab.example A")
         found = host.ctl("search", "printer", "--json")
         check("a device is found, and named with its MAC address", printer.mac in found, True)
+        press(page, "Edit 10.20.0.180")
+        submit(page, "Save", {"Aliases": "scanner, fax", "Address": "10.20.0.120"})
+        expect_outcome(page, "fax.lab.example CNAME")
+        press(page, "Edit 10.20.0.120")
+        submit(page, "Save", {"Aliases": "scanner.lab.example, copier"})
+        expect_outcome(page, "copier.lab.example CNAME", "fax.lab.example CNAME")
+        # The device is still at its former address.
+        page.get_by_role("link", name="Guests").first.click()
+        press(page, "Move it")
+        submit(page, "Move", {})
+        expect_outcome(page, "It is at 10.20.0.180")
         host_lab.end(host.agent)
 
 

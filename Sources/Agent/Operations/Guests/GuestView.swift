@@ -29,6 +29,8 @@ struct GuestView {
             interfaces: interfaces, names: names, addresses: addresses,
             duplicates: duplicates.isEmpty ? nil : duplicates,
             problem: problem.map { ReportedProblem($0) })
+        let notes = state.ownEntries(of: guest.id).map(\.note).filter { !$0.isEmpty }
+        answer.note = notes.isEmpty ? nil : notes.joined(separator: "; ")
         let set = guest.overrides
         guard !set.isEmpty else { return answer }
         answer.overrides = GuestOverridesAnswer(

@@ -20,7 +20,8 @@ struct DeviceProblems {
             + Self.bounded(state.devices.overflows(atSeconds: nowSeconds), notice)
     }
 
-    private static func bounded<Item>(_ items: [Item], _ notice: (Item) -> Problem) -> [Problem] {
+    /// The notices of the first items, and one that counts the rest.
+    static func bounded<Item>(_ items: [Item], _ notice: (Item) -> Problem) -> [Problem] {
         let some = items.prefix(shown).map(notice)
         guard items.count > shown, let code = some.first?.code else { return some }
         return some + [

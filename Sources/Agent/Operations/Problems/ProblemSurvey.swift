@@ -194,7 +194,7 @@ package struct ProblemSurvey: Sendable {
             state, listening: diagnosis.listening, path: files.settingsPath)
         let heard =
             HearingProblems(state: state, asks: diagnosis.asksGuests).notices
-            + EndingProblems(state: state).notices
+            + EndingProblems(state: state).notices + EntryProblems(state: state).notices
         let network = state.networkProblems(hasAPI: hasAPI, settledSeconds: settled)
         let survey = PartStatus.GuestSurvey(
             count: nameless.count, index: state.index, time: began..<ContinuousClock.now,

@@ -213,7 +213,9 @@ private struct Search {
             if match != nil { found.append((match, claim.scopedAddress)) }
         }
         for entry in state.ownEntries {
-            let name = entry.name.flatMap { pattern.match($0) }
+            let name = ([entry.name] + entry.aliases).compactMap {
+                $0.flatMap { pattern.match($0) }
+            }.min()
             let match = name ?? entry.mac.flatMap { pattern.match($0) } ?? pattern.match(entry.note)
             if match != nil { found.append((match, entry.address)) }
         }
@@ -251,7 +253,7 @@ private struct Search {
             .compactMap { pattern.match($0) }.min()
     }
 
-    /// The record sets of the operator, Foreman and keys that match by name or comment.
+    /// The record sets of the operator, Foreman and keys that match by name, target or comment.
     private var records: Found<RecordSetKey> {
         let provisioned = state.zones.provisioned
         let keys: [[RecordSetKey]] = [
@@ -262,9 +264,17 @@ private struct Search {
             keys.joined().lazy.map { key -> (SearchPattern.Match?, RecordSetKey) in
                 guard !pattern.octets.isEmpty else { return (.part, key) }
                 guard let match = pattern.match(key.owner) else {
-                    return (state.staticNote(of: key).flatMap { pattern.match($0.comment) }, key)
+                    let comment = state.staticNote(of: key).flatMap { pattern.match($0.comment) }
+                    return (comment ?? (matchesTarget(of: key) ? .part : nil), key)
                 }
                 return (match == .whole ? .holder : match, key)
             })
+    }
+
+    private func matchesTarget(of key: RecordSetKey) -> Bool {
+        guard [.cname, .mx, .srv].contains(key.type),
+            let set = state.zones.statics.sets[key] ?? state.zones.set(key)
+        else { return false }
+        return set.data.compactMap(key.type.target).contains { pattern.match($0) != nil }
     }
 }

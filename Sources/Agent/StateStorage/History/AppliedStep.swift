@@ -88,6 +88,16 @@ package struct AppliedStep: Sendable {
         for change in step.changes where change.apex != state.zones.catalog {
             record(change, in: state)
         }
+        recordSetsOutsideZones(in: state)
+    }
+
+    /// Own records outlast their zone, and then no zone tells of their changes.
+    private mutating func recordSetsOutsideZones(in state: ReplicatedState) {
+        guard !editSteps.isEmpty, lostZones.isEmpty else { return }
+        for case .record(let place, let from, let to) in editSteps
+        where !state.zones.holds(place.key.owner) {
+            add(place.key, from?.set, to?.set, in: .root, state)
+        }
     }
 
     /// The record sets that left the zones, as far as the history lists them.

@@ -89,7 +89,7 @@ package struct EntryEdit: Hashable, Sendable {
 package enum EditStep: Hashable, Sendable {
     /// A record set of the operator's, with its comment.
     package struct Record: Hashable, Sendable {
-        let set: RecordSet
+        package let set: RecordSet
         package let comment: String
     }
 

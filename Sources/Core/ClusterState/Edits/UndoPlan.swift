@@ -110,7 +110,7 @@ struct UndoCheck {
                 guard let holder = newcomer(at: name, besides: step) else { continue }
                 throw .heldSince(.name(name, of: holder))
             }
-            if case .record(let place, _, let new) = step {
+            if case .record(let place, _, let new) = step, !wasWithoutZone(place.key.owner) {
                 changes[place.outer, default: [:]][place.key] = .some(new?.set)
             }
         }
@@ -123,6 +123,17 @@ struct UndoCheck {
                 to: sets, ZoneAudit.Scope(zone: zone), takesNames: true)
             {
                 throw refusal
+            }
+        }
+    }
+
+    /// Whether a name is in no zone, and no later edit can have caused that.
+    private func wasWithoutZone(_ name: DomainName) -> Bool {
+        guard state.rules.keepsEntriesWhole, !state.zones.holds(name) else { return false }
+        return !changedLater.contains { subject in
+            switch subject {
+            case .zone, .network: true
+            default: false
             }
         }
     }

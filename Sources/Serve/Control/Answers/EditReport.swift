@@ -33,7 +33,8 @@ package struct EditReport: Codable, Hashable, Sendable {
     package var undo: UInt64?
     /// `true` if the edit cannot be undone; otherwise `nil`.
     package var isFinal: Bool?
-    /// Which DNS providers do not get the names that the edit gives; `nil` if all do.
+    /// Which DNS providers do not get the names that the edit gives, and which records lose their
+    /// targets; `nil` if there are none.
     package var warnings: [String]?
 
     package init(_ outcome: Outcome, changes: [EditAnswer.Change] = []) {

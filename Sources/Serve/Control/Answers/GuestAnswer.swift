@@ -18,6 +18,8 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package let isGone: Bool
     /// What the operator has set; missing if nothing.
     package var overrides: GuestOverridesAnswer?
+    /// The notes of the operator's entries for its addresses; missing if there are none.
+    package var note: String?
     /// `true` if the operator hides it; otherwise missing.
     package var isHidden: Bool?
     package let pool: String?
@@ -71,7 +73,7 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
             tags
         case virtualCPUs = "virtualCpus"
         case memoryBytes, diskBytes, interfaces, names, addresses, duplicates, problem
-        case overrides
+        case overrides, note
     }
 }
 

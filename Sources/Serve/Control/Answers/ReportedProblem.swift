@@ -24,6 +24,9 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
         package var routingDomain: String?
         /// A domain that its guests could get their names in.
         package var domain: String?
+        /// With "move_entry": the entry's address, and the one to move it to.
+        package var address: String?
+        package var newAddress: String?
 
         package init(kind: String) {
             self.kind = kind

@@ -7,7 +7,7 @@
  * @typedef {{guest?: number, host?: string, zone?: string, provider?: string,
  *   secondary?: string}} ProblemSubject
  * @typedef {{kind: string, network?: string, prefix?: string, routing_domain?: string,
- *   domain?: string}} ProblemAction
+ *   domain?: string, address?: string, new_address?: string}} ProblemAction
  * @typedef {{host: string, version: string, problems: ReportedProblem[],
  *   notices?: ReportedProblem[], guests?: GuestCount, providers: Provider[]}} StatusAnswer
  * @typedef {{running: number, named: number}} GuestCount
@@ -29,7 +29,7 @@
  *   host_name?: string, pool?: string, tags: string[], is_gone: boolean, is_hidden?: boolean,
  *   interfaces: GuestInterface[], names: GuestItem[], addresses: GuestItem[],
  *   duplicates?: TopologyDuplicate[], problem?: ReportedProblem,
- *   overrides?: GuestOverrides}} GuestAnswer
+ *   overrides?: GuestOverrides, note?: string}} GuestAnswer
  * @typedef {{name?: string, aliases: string[], addresses: string[]}} GuestOverrides
  * @typedef {{value: string, origin: string, interface?: string, since?: number,
  *   is_published: boolean, reason?: string}} GuestItem
@@ -52,7 +52,7 @@
  * @typedef {{address: string, routing_domain: string, last?: string, count: number,
  *   holder?: AddressHolder, others: AddressHolder[], is_conflict: boolean}} AddressRow
  * @typedef {{kind: string, name: string, evidence: string, since?: number, vmid?: number,
- *   status?: string, mac?: string, note?: string}} AddressHolder
+ *   status?: string, mac?: string, note?: string, aliases?: string[]}} AddressHolder
  * @typedef {{outcome: string, name: string, prefix: string, network?: NetworkSummary,
  *   named_guests: number, held?: HeldSettings, edit?: EditReport}} NetworkChangeAnswer
  * @typedef {{host: string, asked: number, total: number, next?: string,
@@ -81,7 +81,7 @@
  * @typedef {{index: number, outcome: string, changes: EditChange[], further_changes: number,
  *   warnings: string[], address?: string, edit?: EditReport}} EditAnswer
  * @typedef {{subject: string, from: string[], to: string[]}} EditChange
- * @typedef {{undo?: number, warnings?: string[]}} EditReport
+ * @typedef {{lines: string[], undo?: number, warnings?: string[]}} EditReport
  * @typedef {{items: HistoryItem[], gaps: HistoryGap[], is_cut: boolean,
  *   undoable?: number[]}} HistoryAnswer
  * @typedef {{index: number, time: number, host: string, user?: string, login?: string,

@@ -32,6 +32,16 @@ def a_device_leaves_the_address_of_a_host(lab):
     host.ip('address delete 10.77.0.99/24 dev vmbr0')
 
 
+@case('entry_moved', slow=True)
+def an_entry_follows_its_device(lab):
+    mac = '02:00:00:00:01:47'
+    lab.leader.run(f'pipamctl address add 10.77.0.60 --name plotter.example.com --mac {mac}')
+    send_until(lab, 'entry_moved', [guest_frames.arp(mac, '10.77.0.61', cluster_network.HUB)])
+    problem = lab.see('entry_moved', words=mac)
+    problem.type('pipamctl address set 10.77.0.60 --address 10.77.0.61', lab.follower)
+    problem.ends()
+
+
 @case('too_many_devices', slow=True)
 def a_flood_ends(lab):
     flood = [

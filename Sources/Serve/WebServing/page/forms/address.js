@@ -1,7 +1,7 @@
 // Devices, reservations and claims: whatever has an address and is no guest.
 
 import { Failure, get, post } from '../api.js';
-import { ask, field, pair } from '../dialog.js';
+import { ask, field, listOf, pair } from '../dialog.js';
 import { copyable, element, facts } from '../dom.js';
 import { report, warningNotes } from '../outcome.js';
 import { undotted } from '../words.js';
@@ -15,7 +15,7 @@ import { askToConfirm, change, changeOrReplace, scrolled, send } from './change.
 const CLAIM_SECONDS = 7 * 86400;
 
 /** @param {Values} values */
-const entryFields = ({ name, mac, note, domain }) => [
+const entryFields = ({ name, aliases, mac, note, domain }) => [
   pair(
     field('Name', 'name', {
       value: name,
@@ -24,8 +24,27 @@ const entryFields = ({ name, mac, note, domain }) => [
     }),
     field('MAC address', 'mac', { value: mac }),
   ),
+  field('Aliases', 'aliases', { value: aliases, hint: 'Such as scanner, *.apps. Optional.' }),
   field('Note', 'note', { value: note, hint: 'Search finds it.' }),
 ];
+
+/** The fields of a request that lead from one list of aliases to another. */
+function aliasChanges(wanted = '', former = '') {
+  /** @type {(one: string, other: string) => string[] | undefined} */
+  const only = (one, other) => {
+    const names = listOf(one).filter((name) => !listOf(other).includes(name));
+    return names.length ? names : undefined;
+  };
+  return { aliases: only(wanted, former), remove_aliases: only(former, wanted) };
+}
+
+/** @param {import('../types.js').ProblemAction} action */
+export const askToMoveEntry = ({ address, new_address, routing_domain }) =>
+  askToConfirm(
+    '/v1/addresses/set',
+    { address, new_address, routing_domain },
+    { question: `Move it to ${new_address}?`, verb: 'Move', done: `It is at ${new_address}.` },
+  );
 
 /**
  * Offers to move the device that has the name elsewhere. Throws if none can be moved.
@@ -34,7 +53,7 @@ const entryFields = ({ name, mac, note, domain }) => [
  * @param {Values} given
  * @returns {Promise<import('../dialog.js').Preview>}
  */
-async function offerMove({ address, routing_domain }, { name, ...given }) {
+async function offerMove({ address, routing_domain }, { name, aliases, ...given }) {
   /** @type {import('../types.js').SearchAnswer} */
   const { records } = await get('/v1/search', { records: true, text: name });
   const type = address.includes(':') ? 'AAAA' : 'A';
@@ -42,7 +61,8 @@ async function offerMove({ address, routing_domain }, { name, ...given }) {
   const found = records.filter((set) => set.type === type && set.name.startsWith(start));
   const [former, ...others] = found.flatMap((set) => set.data);
   if (!former || others.length) throw new Failure(404, { error: 'no single device has that name' });
-  const request = { address: former, new_address: address, routing_domain, ...given };
+  const place = { address: former, new_address: address, routing_domain };
+  const request = { ...place, ...given, ...aliasChanges(aliases) };
   const preview = await send('/v1/addresses/set', { ...request, dry_run: true });
   const act = () => change('/v1/addresses/set', request, `${name} has moved to ${address}.`);
   return {
@@ -55,10 +75,11 @@ async function offerMove({ address, routing_domain }, { name, ...given }) {
  * @param {Address} place Its address may be a network, for the next one to give out.
  * @param {Values} values
  */
-async function addEntry({ address, routing_domain }, { name, mac, note }) {
-  const given = Object.fromEntries(Object.entries({ name, mac, note }).filter(([, one]) => one));
+async function addEntry({ address, routing_domain }, { name, aliases, mac, note }) {
+  const fields = Object.entries({ name, aliases, mac, note });
+  const given = Object.fromEntries(fields.filter(([, one]) => one));
   try {
-    const request = { address, routing_domain, ...given };
+    const request = { address, routing_domain, ...given, ...aliasChanges(aliases) };
     return await changeOrReplace('/v1/addresses/add', request, (answer) => {
       const got = ('address' in answer && answer.address) || address;
       return name ? `${name} has ${got}.` : `${got} is reserved.`;
@@ -144,13 +165,17 @@ export const askToReleaseEntry = ({ address, routing_domain }) =>
  */
 export function askToEditEntry({ address, routing_domain }, holder) {
   const { name, mac = '', note = '' } = holder;
+  const aliases = (holder.aliases ?? []).map(undotted).join(', ');
   /** @type {Values} */
-  const before = { name: undotted(name), mac, note, new_address: address };
+  const before = { name: undotted(name), aliases, mac, note, new_address: address };
   /** @param {Values} values */
   const save = async (values) => {
     const changed = Object.entries(values).filter(([key, value]) => value !== before[key]);
     if (!changed.length) return undefined;
-    const request = { address, routing_domain, ...Object.fromEntries(changed) };
+    const request = {
+      ...{ address, routing_domain, ...Object.fromEntries(changed) },
+      ...aliasChanges(values.aliases, aliases),
+    };
     const isMoved = values.new_address !== address;
     const done = isMoved ? `has moved to ${values.new_address}` : 'is changed';
     return changeOrReplace('/v1/addresses/set', request, `${values.name || address} ${done}.`);

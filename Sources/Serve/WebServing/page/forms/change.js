@@ -22,9 +22,14 @@ export function consequences(answer) {
     const warnings = [...answer.warnings, ...(answer.edit?.warnings ?? [])];
     return [...warningNotes(warnings), changes.length > 0 && changeTable(changes, further)];
   }
+  // What goes with the records, such as an entry and its reverse name.
+  const listed = new Set(answer.differences.map(({ name, type }) => `${name} ${type}`));
+  const [lines, warnings] = [answer.edit?.lines ?? [], answer.edit?.warnings ?? []];
+  const further = lines.filter((text) => !listed.has(text.split(' ', 3).slice(1).join(' ')));
   return [
-    ...warningNotes(answer.findings.map(({ message }) => message)),
+    ...warningNotes([...answer.findings.map(({ message }) => message), ...warnings]),
     answer.differences.length > 0 && stepTable(answer.differences),
+    ...further.map((text) => element('div', { class: 'mono' }, text)),
   ];
 }
 

@@ -3,7 +3,7 @@
 import { get, post } from '../api.js';
 import { ask, choice, field, listOf } from '../dialog.js';
 import { element } from '../dom.js';
-import { report } from '../outcome.js';
+import { report, warningNotes } from '../outcome.js';
 import { guestName, undotted } from '../words.js';
 import { askToConfirm, changeOrReplace, undoOf } from './change.js';
 
@@ -93,7 +93,9 @@ export async function askToHide(guest) {
     /** @type {import('../types.js').GuestHideAnswer} */
     const answer = await post(`/v1/guests/${guest.vmid}/hide`, comment ? { comment } : {});
     const lead = answer.names.length > 0 && element('p', {}, 'These names have left DNS:');
-    report(`${guestName(guest)} is hidden.`, [lead, ...nameLines(answer.names)], undoOf(answer));
+    const warnings = warningNotes(answer.edit?.warnings ?? []);
+    const details = [...warnings, lead, ...nameLines(answer.names)];
+    report(`${guestName(guest)} is hidden.`, details, undoOf(answer));
   };
   const text = published.length
     ? 'These names and their reverse records leave DNS:'

@@ -61,7 +61,8 @@ const usesOf = (row) => [
  */
 function holderLine(use, rank) {
   const name = undotted(use.name);
-  const details = [use.kind === 'entry' && use.mac, use.note].filter(Boolean).join(' · ');
+  const aliases = use.aliases && `also ${use.aliases.map(undotted).join(', ')}`;
+  const details = [aliases, use.kind === 'entry' && use.mac, use.note].filter(Boolean).join(' · ');
   return line(
     badge(rank && use.kind === 'entry' && !name ? 'Note' : wordsOf(use)[0], use.kind),
     ' ',

@@ -2,6 +2,7 @@
 
 import { ask } from '../dialog.js';
 import { andMore, button, buttons, element, link, muted, note, table } from '../dom.js';
+import { askToMoveEntry } from '../forms/address.js';
 import { askToForgetMissing, askToHide, askToRename, askToSetAddress } from '../forms/guest.js';
 import { askToNameNetwork } from '../forms/network.js';
 import { askToApprove } from '../forms/plan.js';
@@ -44,6 +45,8 @@ function mendsOf({ action, subject = {} }, guest) {
       return guest ? [{ text: 'Rename', act: () => askToRename(guest) }, ...hide] : [];
     case 'forget_missing':
       return [{ text: 'Forget them', act: askToForgetMissing }];
+    case 'move_entry':
+      return [{ text: 'Move it', act: () => askToMoveEntry(action) }];
     case 'hide':
       return hide;
     case 'approve':

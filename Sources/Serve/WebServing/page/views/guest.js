@@ -66,6 +66,7 @@ export async function guestView({ name, session }) {
     facts([
       ['State', guestState({ ...guest, code: guest.problem?.code })],
       ['Host', link(linkTo('guests', { host: guest.node }), guest.node, '')],
+      ['Note', guest.note],
       ['Pool', guest.pool],
       ['Calls itself', guest.host_name],
       ['Tags', guest.tags.length > 0 && guest.tags.map(tagLink)],

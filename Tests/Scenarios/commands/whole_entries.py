@@ -1,0 +1,169 @@
+#!/usr/bin/env python3
+"""A device's name, aliases, reverse name and note stay together, and hosts keep their domain.
+
+PIPAM_PROGRAMS names the folder of the programs.
+"""
+
+import contextlib
+import sys
+from collections.abc import Iterator
+
+from edit_site import Site
+from every_edit import equal_digests, restart, wait_for_guests
+from page_lab import Lab, container, wait_for
+
+SETTINGS = """\
+[mapping."lab.example"]
+networks = ["10.0.5.0/24"]
+[mapping."annex.example"]
+networks = ["10.0.4.0/24"]
+"""
+PRINTER = {
+    "printer.lab.example. A 10.0.5.30",
+    "30.5.0.10.in-addr.arpa. PTR printer.lab.example.",
+    "scan.lab.example. CNAME printer.lab.example.",
+    "*.ipp.lab.example. CNAME printer.lab.example.",
+}
+ALIASES = {record for record in PRINTER if "CNAME" in record}
+
+
+def records(site: Site, word: str) -> set[str]:
+    return {fact[1] for fact in site.facts() if fact[0] == "record" and word in fact[1]}
+
+
+def printer(old: str, new: str) -> set[str]:
+    return {record.replace(old, new) for record in PRINTER}
+
+
+def noted(site: Site) -> list[str]:
+    return [row["address"] for row in site.ask("search upstairs")["addresses"]]
+
+
+def notices(site: Site, word: str) -> list[str]:
+    return [one["code"] for one in site.ask("status")["notices"] if word in one["message"]]
+
+
+@contextlib.contextmanager
+def undone(site: Site, line: str, waits: bool = False) -> Iterator[dict]:
+    """Makes an edit, and checks after the block that its undo leaves all as it was."""
+    before = site.facts()
+    edit = site.edit(line, status=2 if waits else 0)
+    if waits:
+        site.text("plan apply --provider settings")
+    yield edit
+    site.edit(f"undo {edit['undo']}")
+    site.expect(f"{line}: after its undo", site.facts(), before)
+
+
+def aliases(site: Site) -> None:
+    site.edit("address add 10.0.5.30 --name printer --alias scan --alias *.ipp --note upstairs")
+    site.expect("added", records(site, "printer"), PRINTER)
+    site.expect("shown", "also *.ipp.lab.example." in site.text("search scan"), True)
+    with undone(site, "address set printer --name laser"):
+        site.expect("renamed", records(site, "laser"), printer("printer", "laser"))
+    with undone(site, "address set printer --name scan --alias printer --remove-alias *.ipp"):
+        wanted = {"printer.lab.example. CNAME scan.lab.example."}
+        site.expect("swapped", records(site, "CNAME"), wanted)
+    for line in ("set printer --alias none", "set printer --name none", "remove printer"):
+        with undone(site, f"address {line}"):
+            site.expect(line, records(site, "CNAME"), set())
+    for alias in ("web", "pve1", "tv", "scan", "printer", "x.example.org", "*.lab.example"):
+        done = site.run(f"address add 10.0.5.31 --name tv --alias {alias}")
+        site.expect(f"{alias} is refused", done.returncode, 1)
+    with (
+        undone(site, "address add fd00::30 --name printer.lab.example --alias scan"),
+        undone(site, "address remove fd00::30"),
+    ):
+        site.expect("the other address keeps the alias", records(site, "printer"), PRINTER)
+
+
+def record_edits(site: Site) -> None:
+    with undone(site, "record set printer.lab.example A 10.0.5.44"):
+        site.expect("moved", records(site, "printer"), printer("30", "44"))
+        site.expect("with its note", noted(site), ["10.0.5.44"])
+    with undone(site, "record set 10.0.5.30 PTR laser.lab.example"):
+        site.expect("renamed", records(site, "laser"), printer("printer", "laser"))
+    taken = site.run("record set printer.lab.example A 10.0.5.12")
+    site.expect("a guest's address is refused", "guest 102" in taken.stderr, True)
+    with undone(site, "record remove printer.lab.example"):
+        site.expect("the note stays", noted(site), ["10.0.5.30"])
+        with undone(site, "address set 10.0.5.30 --note attic"):
+            site.expect("only name and PTR go", records(site, "printer"), ALIASES)
+            with undone(site, "address set 10.0.5.30 --name laser"):
+                site.expect("named again", records(site, "laser"), printer("printer", "laser"))
+    for wanted in (printer("30", "44"), printer("printer", "printer2"), ALIASES):
+        lines = [f"{record}\n" for record in wanted if "PTR" not in record]
+        (site.lab.directory / "zone").write_text("$TTL 300\n" + "".join(lines))
+        with undone(site, "zone import zone --zone lab.example"):
+            site.expect("imported", records(site, "printer"), wanted)
+
+
+def domains(site: Site) -> None:
+    servers = records(site, " NS ")
+    site.expect("the file's first zone", "lab.example. NS pve1.lab.example." in servers, True)
+    site.edit("network add iot 10.0.6.0/24 --domain aaa.example")
+    restart(site)
+    site.wait_until_done("address add 10.0.6.9 --name camera --alias door")
+    site.expect("hosts keep their names", servers - records(site, " NS "), set())
+    for key, domain in (("all", "lab"), ("iot --network 10.0.6.0/24", "aaa")):
+        recipe = site.text(f"key add {key} --for kea")
+        site.expect(f"Kea for {key}", f'suffix": "{domain}.example."' in recipe, True)
+    site.edit("record set camera.aaa.example A 10.0.6.9 --ttl 77")
+    site.edit("address add 10.0.6.8 --name early.lab.example")
+    before = records(site, "camera")
+    for domain in ("home", "lab", "iot.aaa"):
+        with undone(site, f"network set iot --domain {domain}.example", waits=True):
+            wanted = {record.replace("aaa", domain) for record in before}
+            site.expect(f"entries follow to {domain}", records(site, "camera"), wanted)
+    site.edit("address add 10.0.6.10 --name web")
+    with undone(site, "network set iot --domain lab.example", waits=True):
+        site.expect("a guest keeps its name", records(site, " A 10.0.6.10"), set())
+        site.expect("that is told", notices(site, "web.aaa"), ["record_outside_zones"])
+        with undone(site, "record remove web.aaa.example") as edit:
+            site.expect("it is listed", "- web.aaa.example. A 10.0.6.10" in edit["lines"], True)
+
+
+def targets(site: Site) -> None:
+    site.edit("record add lab.example MX 10 web.lab.example")
+    site.edit("record add _ipp._tcp.lab.example SRV 0 0 631 scan.lab.example")
+    for line, key in (
+        ("guest set 102 --name shop", "lab.example. MX"),
+        ("guest hide 102", "lab.example. MX"),
+        ("address remove printer", "_tcp.lab.example. SRV"),
+        ("record remove printer.lab.example", "_tcp.lab.example. SRV"),
+    ):
+        site.expect(f"{line} names it", f"{key} loses" in site.text(f"{line} --dry-run"), True)
+        with undone(site, line):
+            site.expect(f"{line}: notice", notices(site, key), ["record_target_missing"])
+    found = site.ask("search web.lab.example")["records"]
+    site.expect("found by its target", [record["type"] for record in found], ["MX"])
+
+
+def planned_guests(site: Site) -> None:
+    site.edit("address add 10.0.5.60 --name mealie --note recipes")
+    site.edit("address add 10.0.5.61 --name other --mac 00:00:5e:00:53:07")
+    for vmid, name in ((160, "mealie"), (161, "other")):
+        site.lab.proxmox.do("add", guest=container(vmid, name, f"10.0.5.{vmid - 100}/24"))
+    wait_for_guests(site.lab, 3)
+    wait_for(lambda: "address_contested" in notices(site, "10.0.5.61"), "the other MAC's conflict")
+    guest = site.ask("guest show 160")
+    site.expect("no conflict", (notices(site, "mealie"), guest.get("problem")), ([], None))
+    names = [(item["value"], item["is_published"]) for item in guest["names"]]
+    site.expect("its name", names, [("mealie.lab.example.", True)])
+    site.expect("its note", "Note: recipes" in site.text("guest show mealie"), True)
+
+
+def main() -> None:
+    with Lab([container(102, "web", "10.0.5.12/24")], SETTINGS, count=2) as lab:
+        site = Site(lab)
+        wait_for_guests(lab, 1)
+        wait_for(lambda: records(site, "NS pve2"), "the second name server")
+        for part in (aliases, record_edits, domains, targets, planned_guests, equal_digests):
+            part(site)
+            print(part.__name__.replace("_", " "), flush=True)
+    print(f"{site.failures} of {site.checks} checks failed")
+    sys.exit(bool(site.failures))
+
+
+if __name__ == "__main__":
+    main()
