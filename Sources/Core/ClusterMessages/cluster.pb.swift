@@ -1196,6 +1196,9 @@ package nonisolated struct MessageEdit: Sendable {
     /// Clears the value of `expected`. Subsequent reads from it will return its default value.
     package mutating func clearExpected() {self._expected = nil}
 
+    /// Data to add to own record sets. From level 5 on.
+    package var records: [MessageStaticSet] = []
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package nonisolated struct Change: Sendable {
@@ -8761,7 +8764,7 @@ nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension MessageEdit.Entries: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageEdit.protoMessageName + ".Entries"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}changes\0\u{1}claim\0\u{1}expected\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}changes\0\u{1}claim\0\u{1}expected\0\u{2}\u{7}records\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8772,6 +8775,7 @@ nonisolated extension MessageEdit.Entries: SwiftProtobuf.Message, SwiftProtobuf.
       case 1: try { try decoder.decodeRepeatedMessageField(value: &self.changes) }()
       case 2: try { try decoder.decodeSingularMessageField(value: &self._claim) }()
       case 3: try { try decoder.decodeSingularFixed32Field(value: &self._expected) }()
+      case 10: try { try decoder.decodeRepeatedMessageField(value: &self.records) }()
       default: break
       }
     }
@@ -8791,6 +8795,9 @@ nonisolated extension MessageEdit.Entries: SwiftProtobuf.Message, SwiftProtobuf.
     try { if let v = self._expected {
       try visitor.visitSingularFixed32Field(value: v, fieldNumber: 3)
     } }()
+    if !self.records.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.records, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8798,6 +8805,7 @@ nonisolated extension MessageEdit.Entries: SwiftProtobuf.Message, SwiftProtobuf.
     if lhs.changes != rhs.changes {return false}
     if lhs._claim != rhs._claim {return false}
     if lhs._expected != rhs._expected {return false}
+    if lhs.records != rhs.records {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

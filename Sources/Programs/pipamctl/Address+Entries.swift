@@ -132,13 +132,16 @@ extension Address {
             commandName: "import",
             abstract: "Add and update address entries from a spreadsheet or hosts file.",
             discussion: """
-                It reads CSV, also as phpIPAM and NetBox export it, and hosts files. Nothing is \
-                removed, and empty rows are free addresses. On a terminal it shows what would \
-                change, and asks.
+                It reads hosts files, Pi-hole's lists, Markdown tables, .xlsx workbooks, and CSV, \
+                also as phpIPAM and NetBox export it. A device's further names become its aliases, \
+                and names at a guest's or host's address become records. Nothing is removed, and \
+                each address that is left out is listed. On a terminal it shows what would change, \
+                and asks.
                 """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var dialog: EditDialog
+        @OptionGroup var columns: ColumnOption
 
         @Argument(help: "The file; - for standard input.", completion: .file())
         var file: String
@@ -146,7 +149,7 @@ extension Address {
         func run() async throws {
             let text = try await common.withClient { _ in try ZoneFileReader.read(file) }
             try await dialog.run(common) { isDryRun, _ in
-                EntryAPI.importFile(.init(text: text, dryRun: isDryRun))
+                EntryAPI.importFile(.init(text: text, dryRun: isDryRun, columns: columns.choices))
             }
         }
     }

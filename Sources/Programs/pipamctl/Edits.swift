@@ -9,6 +9,20 @@ struct DryRunOption: ParsableArguments {
     var dryRun = false
 }
 
+/// The option that says what the columns of an imported table mean.
+struct ColumnOption: ParsableArguments {
+    @Option(
+        help: ArgumentHelp(
+            """
+            Give the column with this title or number a role; 2.3 is the third of the second \
+            table. May be repeated. Roles: \
+            \(ColumnRole.allCases.map(\.rawValue).joined(separator: ", ")).
+            """, valueName: "title=role"))
+    var column: [String] = []
+
+    var choices: String? { column.isEmpty ? nil : column.joined(separator: ",") }
+}
+
 /// An edit that is shown first on a terminal, and has to be confirmed there; scripts are not asked.
 struct EditDialog: ParsableArguments {
     @OptionGroup var question: ChangeQuestion

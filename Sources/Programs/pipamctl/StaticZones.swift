@@ -17,8 +17,8 @@ extension Zone {
                 The file may be UTF-8 or UTF-16, and may use $ORIGIN, $TTL, $GENERATE, and \
                 $INCLUDE of files in or under its folder. Exports from Windows and DNS hosters \
                 work too. With --zone it may also be a hosts file, the settings of Pi-hole, \
-                dnsmasq, Unbound or RouterOS, a table with a header row, or JSON or YAML with \
-                records.
+                dnsmasq, Unbound or RouterOS, tables in CSV, Markdown or .xlsx, or JSON or YAML \
+                with records.
 
                 Records outside the zone, ALIAS records and a CNAME at the apex are skipped with a \
                 warning. For a child zone that pipam also serves, only the NS, DS and glue records \
@@ -31,6 +31,7 @@ extension Zone {
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var question: ChangeQuestion
+        @OptionGroup var columns: ColumnOption
 
         @Argument(
             help: "A zone file or another file with records; - for standard input.",
@@ -73,7 +74,7 @@ extension Zone {
                     var request = ZoneImportRequest(
                         text: text, zone: zone, version: shown ?? version, replace: replace,
                         dryRun: isDryRun)
-                    request.merge = merge
+                    (request.merge, request.columns) = (merge, columns.choices)
                     return ZoneAPI.importFile(request)
                 }
                 return try await change.run()

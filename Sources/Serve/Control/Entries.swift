@@ -21,7 +21,10 @@ package enum EntryAPI {
     /// Add and update entries from a table.
     package static let importFile = ControlOperation<EntryImportRequest, EditAnswer>(
         .post("/v1/addresses/import", remote: .changing), defaults: .init(text: [], dryRun: false),
-        fields: [Field("dry_run", \.dryRun, .flag)],
+        fields: [
+            Field("dry_run", \.dryRun, .flag),
+            Field("columns", \.columns, .phrase(ImportedTable.maximumChoiceOctets)),
+        ],
         upload: .init(
             content: \.text, maximumOctets: EntryRequest.maximumFileOctets,
             ifEmpty: .invalid(
@@ -81,6 +84,10 @@ package struct EntryImportRequest: EditRequest, Hashable {
     /// The content of the file.
     package var text: [UInt8]
     package var dryRun: Bool
+    /// Roles for the columns of tables, such as "Service=name,3=unused".
+    package var columns: String?
 
-    package init(text: [UInt8], dryRun: Bool) { (self.text, self.dryRun) = (text, dryRun) }
+    package init(text: [UInt8], dryRun: Bool, columns: String? = nil) {
+        (self.text, self.dryRun, self.columns) = (text, dryRun, columns)
+    }
 }

@@ -7,7 +7,21 @@ extension EditAnswer {
         let report =
             edit ?? EditReport(.init(rawValue: outcome.rawValue) ?? .done, changes: changes)
         let start = undoes.map { "\($0.sentence(isUndone: outcome == .unchanged))\n" } ?? ""
-        return start + report.text + section("Warnings", warnings + (report.warnings ?? []))
+        return start + (tables ?? []).text + report.text
+            + section("Warnings", warnings + (report.warnings ?? []))
+    }
+}
+
+extension [ImportedTable] {
+    /// The role of each column, a line for each table.
+    var text: String {
+        let lines = map { table in
+            let columns = table.columns.map {
+                "\($0.title.isEmpty ? $0.id : $0.title)=\($0.role.rawValue)"
+            }
+            return "  \(table.place): \(columns.joined(separator: ", "))".printable + "\n"
+        }
+        return isEmpty ? "" : "Columns (--column TITLE=ROLE changes one):\n" + lines.joined()
     }
 }
 

@@ -6,7 +6,7 @@ extension RecordChangeAnswer {
 
     /// Formats the findings and changes. `file` is the file that the line numbers refer to.
     package func text(of file: String?) -> String {
-        var text = findings.map { $0.text(of: file) }.joined()
+        var text = (tables ?? []).text + findings.map { $0.text(of: file) }.joined()
         for warning in edit?.warnings ?? [] { text += "warning: \(warning.printable)\n" }
         if let edit, !edit.lines.isEmpty {
             text += edit.linesText

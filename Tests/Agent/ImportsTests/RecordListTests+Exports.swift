@@ -285,7 +285,7 @@ extension RecordListTests {
     @Test func aFreeAddressIsNotThatOfTheZone() throws {
         let content = try read("IP;Hostname\n192.0.2.1;nas\n192.0.2.2;\n192.0.2.3;\n")
         #expect(records(content) == ["nas 300 A 192.0.2.1"] && !content.isBroken)
-        #expect(content.remarks.map(\.message) == ["2 rows without a name left out"])
+        #expect(content.remarks.map(\.line) == [3, 4])
     }
 
     @Test func aWordInAColumnOfAddressesIsNoAlias() throws {

@@ -258,7 +258,7 @@ extension RecordListTests {
         ),
     ])
     func listsOfHosts(text: String, wanted: [String]) throws {
-        try expect(Set(wanted), in: text)
+        try expect(Set(wanted), in: text, remarksAt: text.contains("disabled") ? [3, 4] : [])
     }
 
     @Test func aWholeNetworkIsNoHost() throws {

@@ -45,7 +45,7 @@ import Testing
                 "nas 300 A 192.168.1.10", "nas 300 AAAA 2001:db8::10", "printer 300 A 192.168.1.11",
             ])
         #expect(content.remarks.map(\.line) == [1, 11] && content.isList)
-        #expect(content.remarks.first?.message.hasPrefix("7 names left out ") == true)
+        #expect(content.remarks.first?.message.hasPrefix("each address up to line 6 ") == true)
     }
 
     @Test func aHostsFileForAReverseZone() throws {

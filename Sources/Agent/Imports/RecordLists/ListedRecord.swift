@@ -21,6 +21,9 @@ struct ListedRecord: Equatable {
     var data: String
     /// Why the data cannot be read, as a phrase to follow a colon.
     var problem: String?
+    /// What an entry keeps beside the address; a zone has no place for them.
+    var mac = ""
+    var note = ""
 
     /// Parses the name, type, TTL and data into a record of the zone.
     ///

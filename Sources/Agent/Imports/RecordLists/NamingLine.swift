@@ -3,7 +3,7 @@ import Inventory
 import Records
 import Zones
 
-/// A line of a hosts file, or one that names a host in the settings of Unbound or dnsmasq.
+/// A line that names a host in the settings of Pi-hole, Unbound or dnsmasq.
 struct NamingLine {
     /// The records on the line; empty if it names no host.
     private(set) var records: [ListedRecord] = []
@@ -14,21 +14,17 @@ struct NamingLine {
     private(set) var redirectedZone: DomainName?
     /// The line number, counted from 1.
     let number: Int
-    /// The line is not valid in a hosts file.
-    private(set) var isStray = false
 
     init(_ line: String, number: Int) {
         self.number = number
         let line = line.withoutBlanksAround
-        // macOS has lines such as "fe80::1%lo0 localhost".
-        if let address = IPAddress(line.prefix { !$0.isWhitespace && !"%#".contains($0) }) {
-            let words = line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace)
-            isStray = words.count < 2
-            addHost(address, names: words.dropFirst().map(String.init))
+        if HostsLine.beginsWithAddress(line), let read = HostsLine(line, number: number) {
+            for address in AddressCell(read.address).hosts {
+                addHost(address, names: read.host.names)
+            }
             return
         }
         let setting = Self.withoutComment(line)
-        isStray = !setting.isEmpty
         guard let place = setting.firstIndex(where: { $0 == "=" || $0 == ":" }) else { return }
         let key = String(setting[..<place]).withoutBlanksAround
         let value = String(setting[setting.index(after: place)...]).withoutBlanksAround
@@ -70,7 +66,7 @@ struct NamingLine {
 
     /// Other computers have no use for the address. Those that begin with 64 zero bits are ::1 and
     /// the ends of addresses that dnsmasq completes, such as ::20.
-    private static func isLocal(_ address: IPAddress) -> Bool {
+    static func isLocal(_ address: IPAddress) -> Bool {
         let octets = address.octets
         return address.isLinkLocal || octets.prefix(8).allSatisfy { $0 == 0 }
             || octets.allSatisfy { $0 == 255 }
@@ -169,6 +165,8 @@ extension NamingLine {
         }
         guard let name, !words.contains("ignore") else { return }
         for address in words.compactMap({ IPAddress($0) }) { addHost(address, names: [name]) }
+        let mac = words.first { MACAddress($0) != nil }
+        for index in records.indices { records[index].mac = mac ?? "" }
     }
 
     /// What a backslash and a letter mean between quotes; any other backslash is one.

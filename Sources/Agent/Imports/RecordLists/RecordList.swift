@@ -8,10 +8,14 @@ import Zones
 
 /// The records of a hosts file, a table, JSON, YAML or another DNS server's configuration.
 struct RecordList {
-    private var records: [ListedRecord] = []
-    /// Lines that are not valid in a hosts file.
+    private(set) var records: [ListedRecord] = []
+    /// How a hosts file or table was read.
+    private(set) var report = ListReport()
+    /// The file names some hosts, and is no export of a whole zone.
+    private(set) var isOfHosts: Bool
+    /// Lines that cannot be read.
     private var problems: [ZoneText.Remark] = []
-    /// What is left out or changed.
+    /// What is left out of settings and documents, or changed.
     private var warnings: [ZoneText.Remark] = []
     /// A name that has a dot is absolute.
     private let hasWholeNames: Bool
@@ -21,29 +25,66 @@ struct RecordList {
 
     /// Parses a file; `nil` if it has no records, or if its format cannot be read. Throws for JSON
     /// or YAML with a syntax error.
-    init?(_ octets: [UInt8], _ format: OtherFileFormat) throws(ControlError) {
-        let lines = Self.lines(of: octets)
+    ///
+    /// - `columns`: the user's roles for the columns of tables.
+    init?(_ octets: [UInt8], _ format: OtherFileFormat, columns: String? = nil) throws(ControlError)
+    {
         hasWholeNames = [.hosts, .configuration].contains(format)
+        isOfHosts = hasWholeNames
         guard format.hasRecords else { return nil }
         switch format {
-        case .hosts: parse(Self.namingLines(lines), areHosts: true)
         case .configuration:
+            let lines = Self.lines(of: octets)
             if let export = RouterExport(lines) {
                 (records, warnings) = (export.records, export.warnings)
             } else if let settings = PiHoleSettings(lines) {
-                parse(settings.lines, areHosts: false)
+                parse(settings.lines)
                 warnings += settings.warnings
             } else {
-                parse(Self.namingLines(lines), areHosts: false)
+                parse(lines.enumerated().map { NamingLine($1, number: $0 + 1) })
             }
-        case .table:
-            guard let table = RecordTable(lines) else { return nil }
-            (records, warnings) = (table.records, table.warnings)
-        default:
-            let document = try Self.document(lines, format)
+        case .json, .yaml:
+            let document = try Self.document(Self.lines(of: octets), format)
             (records, warnings) = (document.records, document.warnings)
+        default:
+            let list = try HostList(octets, columns: columns)
+            guard format == .hosts || !list.report.tables.isEmpty && !list.hasUnreadRecords else {
+                throw OtherFileFormat.table.refusal
+            }
+            adopt(list)
+            return
         }
         guard !records.isEmpty || !warnings.isEmpty else { return nil }
+    }
+
+    /// Each name of a host gets its addresses.
+    private mutating func adopt(_ list: HostList) {
+        (records, report, isOfHosts) = (list.records, list.report, list.records.isEmpty)
+        var seen: Set<Int> = []
+        let mistakes = list.mistakes.map {
+            ZoneText.Remark(line: $0.line, reason: "\($0.problem); \($0.remedy)")
+        }
+        problems = (mistakes + list.doubts).filter {
+            seen.insert($0.line).inserted && seen.count <= ZoneText.remarkLimit
+        }
+        for host in list.hosts {
+            let names = host.isDisabled ? [] : host.names.compactMap { name($0, line: host.line) }
+            for address in host.addresses.map(\.description) {
+                records += names.map {
+                    ListedRecord(line: host.line, name: $0, ttl: host.ttl, data: address)
+                }
+                let reason = host.isDisabled ? "it is disabled" : "it has no name"
+                if names.isEmpty { report.leaveOut(address, line: host.line, since: reason) }
+            }
+        }
+    }
+
+    /// The text if it is a name, and else a label that is made of it.
+    private mutating func name(_ text: String, line: Int) -> String? {
+        if CellText.isName(text) || ["@", "*"].contains(text) { return text }
+        guard let label = ListedHost.label(for: text) else { return nil }
+        report.add("\(ListReport.quoted(text)) gets the name \(label)", line: line)
+        return label
     }
 
     /// Decodes a text file, whatever encoding it was saved in, and splits it into lines.
@@ -61,11 +102,7 @@ struct RecordList {
             ?? String(decoding: line.map(UInt16.init), as: UTF16.self)
     }
 
-    private static func namingLines(_ lines: [String]) -> [NamingLine] {
-        lines.enumerated().map { NamingLine($1, number: $0 + 1) }
-    }
-
-    private mutating func parse(_ lines: [NamingLine], areHosts: Bool) {
+    private mutating func parse(_ lines: [NamingLine]) {
         records = lines.flatMap(\.records)
         let redirected = Set(lines.compactMap(\.redirectedZone))
         if !redirected.isEmpty {
@@ -74,13 +111,6 @@ struct RecordList {
                 var below = record
                 below.name = "*.\(record.name)"
                 return below
-            }
-        }
-        if areHosts {
-            problems = lines.filter(\.isStray).prefix(ZoneText.remarkLimit).map { line in
-                ZoneText.Remark(
-                    line: line.number,
-                    reason: "expected an address and a name, such as: 192.0.2.1 nas")
             }
         }
         guard let first = lines.first(where: { $0.localNames > 0 }) else { return }
@@ -143,7 +173,15 @@ struct RecordList {
                 problems.append(ZoneText.Remark(line: record.line, reason: error.problem))
             }
         }
-        return ZoneText(records: read, problems: problems, warnings: Self.listed(warnings))
+        return ZoneText(
+            records: read, problems: problems, warnings: Self.listed(warnings) + remarks)
+    }
+
+    /// The report's remarks about lines that have no error.
+    private var remarks: [ZoneText.Remark] {
+        let wrong = Set(problems.map(\.line))
+        return report.listed.filter { !wrong.contains($0.line) }
+            .map { ZoneText.Remark(line: $0.line, reason: $0.text) }
     }
 
     private static func listed(_ warnings: [ZoneText.Remark]) -> [ZoneText.Remark] {

@@ -12,7 +12,7 @@ enum OtherFileFormat: String {
     case powerShell = "what PowerShell prints, where data are missing or cut off"
     case webPage = "a web page or XML"
     case firewall = "the settings of OPNsense or pfSense"
-    case document = "a document of a word processor or spreadsheet"
+    case document = "a document of a word processor or spreadsheet, such as .xls or .ods"
     case compressed = "compressed"
     case hosts = "a hosts file"
     case tinyDNS = "a data file of tinydns"
@@ -56,24 +56,40 @@ enum OtherFileFormat: String {
     ]
     /// One of these stands in the first entry of an archive that is an office document.
     private static let officeFolders = [
-        "[Content_Types]", "_rels/", "docProps/", "xl/", "opendocument",
+        "[Content_Types]", "_rels/", "docProps/", "xl/", "opendocument", "mimetype", "META-INF/",
     ]
     private static let archiveStartOctets = 100
     private static let linesLimit = 50
     /// How much of the file is looked at, and how much of a line.
     private static let octetsLimit = 100_000
     private static let lineLimitOctets = 10_000
+    /// How many lines are searched for the header of a table.
+    private static let headerLimit = 10
+
+    /// What to do with a spreadsheet that cannot be read.
+    static let sheetRemedy = "save the table as CSV, or paste its rows"
+
+    /// Detects an archive or office document; `nil` for anything else.
+    init?(signatureOf octets: [UInt8]) {
+        guard let (_, format) = Self.signatures.first(where: { octets.starts(with: $0.octets) })
+        else { return nil }
+        let start = String(decoding: octets.prefix(Self.archiveStartOctets), as: UTF8.self)
+        self = Self.officeFolders.contains { start.contains($0) } ? .document : format
+    }
 
     /// Detects the format of a file, which must be UTF-8 if it is text; `nil` if it is unknown.
     init?(of octets: [UInt8]) {
-        if let (_, format) = Self.signatures.first(where: { octets.starts(with: $0.octets) }) {
-            let start = String(decoding: octets.prefix(Self.archiveStartOctets), as: UTF8.self)
-            self = Self.officeFolders.contains { start.contains($0) } ? .document : format
+        if let format = Self(signatureOf: octets) {
+            self = format
             return
         }
         let all = octets.prefix(Self.octetsLimit).split { $0 == 0x0A || $0 == 0x0D }
             .map { String(decoding: $0.prefix(Self.lineLimitOctets), as: UTF8.self) }
             .filter { $0.contains { !$0.isWhitespace } && !$0.hasPrefix(";") }
+        if MarkdownText(all) != nil {
+            self = .table
+            return
+        }
         let lines = Array(all.prefix(Self.linesLimit))
         if let first = lines.first, Self.isListing(first, lines.dropFirst().first) {
             self = .lookup
@@ -83,19 +99,37 @@ enum OtherFileFormat: String {
         let content = all.filter { !Self.isComment($0) }.prefix(Self.linesLimit)
         let reported = content.lazy.compactMap(Self.phrase).first
         let first = content.first.flatMap(Self.format)
-        let heads = lines.prefix(RecordTable.headLimit).filter(RecordTable.isHead)
+        let heads = lines.prefix(Self.headerLimit).filter { DelimitedText.header($0) != nil }
         // Above the names of hosts, "# IP  Hostname" is a comment.
         let hasHead = !heads.isEmpty && (first != .hosts || !heads.allSatisfy(Self.isComment))
         let shown = hasHead && first != .json ? .table : first
         // Any list may have a remark about a name server. What nslookup prints looks like YAML.
         let isRemark = reported == .lookup && shown != nil && shown != .yaml
         let known = isRemark ? shown : reported ?? shown
-        guard let format = known ?? (Self.hasColumns(lines) ? .table : nil) else { return nil }
+        guard let format = known ?? (Self.hasColumns(lines) ? .table : Self.list(Array(content)))
+        else { return nil }
         self = format
     }
 
+    /// The format of a list of hosts that its first line does not show.
+    private static func list(_ lines: [String]) -> Self? {
+        let plain = lines.filter { line in
+            !line.split(whereSeparator: \.isWhitespace).contains {
+                RecordRow.isCommonType(String($0))
+            }
+        }
+        if plain.count == lines.count,
+            (DelimitedText(lines) ?? DelimitedText(aligned: lines)) != nil
+        {
+            return .table
+        }
+        return 2 * plain.count(where: HostsLine.beginsWithAddress) >= max(1, lines.count)
+            ? .hosts : nil
+    }
+
     private static func isComment(_ line: String) -> Bool {
-        line != "---" && ["#", "//", "/*", " *", "--"].contains { line.hasPrefix($0) }
+        line != "---"
+            && (HostsLine.isComment(line) || ["/*", " *", "--"].contains { line.hasPrefix($0) })
     }
 
     /// `ls -d` of Windows's nslookup: "[dc1.example.com]", then " www  A  192.0.2.1".
@@ -107,7 +141,8 @@ enum OtherFileFormat: String {
 
     /// The format that a phrase in the line shows. Comments are ignored.
     private static func phrase(in line: String) -> Self? {
-        let line = line.prefix { $0 != ";" }.lowercased()
+        let marks = HostsLine.beginsWithAddress(line) ? ";#" : ";"
+        let line = line.prefix { !marks.contains($0) }.lowercased()
         return phrases.first { line.contains($0.text) }?.format
     }
 
@@ -131,7 +166,7 @@ enum OtherFileFormat: String {
         }
         if word == "config" && words.count < 4 || word.hasPrefix("/") { return .configuration }
         if words.count > 1, IPAddress(String(word)) != nil,
-            !isPartOfRecord(words[1].uppercased())
+            words.count == 2 || !isPartOfRecord(words[1].uppercased())
         {
             return .hosts
         }
@@ -173,8 +208,10 @@ enum OtherFileFormat: String {
         }
     }
 
-    /// `RecordList` can read records from this format.
-    var hasRecords: Bool { [.hosts, .configuration, .table, .json, .yaml].contains(self) }
+    /// `RecordList` can read records from this format. An archive may be a workbook.
+    var hasRecords: Bool {
+        [.hosts, .configuration, .table, .json, .yaml, .document, .compressed].contains(self)
+    }
 
     /// The error that names the format and a remedy.
     var refusal: ControlError {
@@ -182,7 +219,7 @@ enum OtherFileFormat: String {
             switch self {
             case .template: "have that program write the zone file, and give that one"
             case .compressed: "unpack it first"
-            case .document: "save it as plain text, or a table as CSV"
+            case .document: Self.sheetRemedy
             case .hosts, .samba: "write its lines like: nas A 192.168.1.10"
             case .dhcpServer: "write its hosts like those of /etc/hosts: 192.168.1.10 nas"
             case .firewall: "give its file /var/unbound/host_entries.conf"

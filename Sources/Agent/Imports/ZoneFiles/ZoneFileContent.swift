@@ -21,6 +21,10 @@ package struct ZoneFileContent: Sendable {
     package private(set) var remarks: [RecordRemark] = []
     /// The line where each record set begins.
     package private(set) var lines: [RecordSetKey: Int] = [:]
+    /// How a hosts file or table was read.
+    package private(set) var report = ListReport()
+    /// The file names some hosts, and is no export of a whole zone.
+    private var isOfHosts = false
 
     /// The file has errors and cannot be imported.
     package var isBroken: Bool { remarks.contains { $0.severity == .error } }
@@ -35,22 +39,15 @@ package struct ZoneFileContent: Sendable {
     /// - `octets`: the file in any encoding; see `PlainText`.
     /// - `apex`: the zone; `nil` to use the one that the file clearly names.
     /// - `ttlSeconds`: the TTL where the file gives none.
+    /// - `columns`: the user's roles for columns; with them, the file is read as a table.
     ///
     /// Throws if the zone is not known; the error suggests one.
     package init(
-        _ octets: [UInt8], apex: DomainName?, ttlSeconds: UInt32
+        _ octets: [UInt8], apex: DomainName?, ttlSeconds: UInt32, columns: String? = nil
     ) throws(ControlError) {
         let octets = try PlainText.octets(of: octets)
         self.apex = if let apex { apex } else { try Self.subject(of: octets) }
-        var text = ZoneText(reading: octets, origin: self.apex, ttlSeconds: ttlSeconds)
-        let isZone = text.records.contains { $0.key.type == .soa }
-        if !text.problems.isEmpty, let other = OtherFileFormat(of: octets),
-            !isZone || !other.hasRecords
-        {
-            guard let list = try RecordList(octets, other) else { throw other.refusal }
-            text = list.text(in: self.apex, ttlSeconds: ttlSeconds)
-            isList = true
-        }
+        let text = try read(octets, ttlSeconds: ttlSeconds, columns: columns)
         if text.records.isEmpty, text.problems.count > Self.maximumReported {
             throw .invalid(
                 "no line of the file is a record; line \(text.problems[0].line): "
@@ -72,7 +69,7 @@ package struct ZoneFileContent: Sendable {
                     .error,
                     "the file has no record; pipamctl zone remove --with-records empties a zone"))
         }
-        if String(validating: octets, as: UTF8.self) == nil {
+        if report.sheets.isEmpty, String(validating: octets, as: UTF8.self) == nil {
             let use = isList ? "read as Latin 1" : "served as it has them"
             remarks.append(
                 RecordRemark(
@@ -92,6 +89,26 @@ package struct ZoneFileContent: Sendable {
         gather(others)
     }
 
+    /// Reads the file as a zone file, and if that fails as the list that it seems to be.
+    private mutating func read(_ octets: [UInt8], ttlSeconds: UInt32, columns: String?)
+        throws(ControlError) -> ZoneText
+    {
+        var format = OtherFileFormat.table
+        if columns == nil, OtherFileFormat(signatureOf: octets) == nil {
+            let text = ZoneText(reading: octets, origin: apex, ttlSeconds: ttlSeconds)
+            let isZone = text.records.contains { $0.key.type == .soa }
+            guard !text.problems.isEmpty, let other = OtherFileFormat(of: octets),
+                !isZone || !other.hasRecords
+            else { return text }
+            format = other
+        }
+        guard let list = try RecordList(octets, format, columns: columns) else {
+            throw format.refusal
+        }
+        (isList, isOfHosts, report) = (true, list.isOfHosts, list.report)
+        return list.text(in: apex, ttlSeconds: ttlSeconds)
+    }
+
     /// The zone that the file names. It is never guessed, and never the root: a zone "." would
     /// answer for every name in the Internet.
     private static func subject(of octets: [UInt8]) throws(ControlError) -> DomainName {
@@ -101,6 +118,12 @@ package struct ZoneFileContent: Sendable {
             if let other = OtherFileFormat(of: octets) {
                 guard let list = try RecordList(octets, other) else { throw other.refusal }
                 likely = list.likelyZone ?? likely
+                // A zone for some hosts would hide the rest of their public domain.
+                if list.isOfHosts, likely?.ancestors.contains(where: \.isPublicTopLevel) == true,
+                    likely?.description.hasSuffix(".arpa.") == false
+                {
+                    likely = nil
+                }
             }
             let name = likely.map { String($0.description.dropLast()) }
             throw .invalid(
@@ -248,18 +271,23 @@ extension ZoneFileContent {
             warn("\(count) of reverse zones left out", at: first)
         }
         let others = pointers.isEmpty ? records : records.filter { !isPointer($0) }
-        for record in others.prefix(Self.listed) {
+        let listed = isOfHosts ? ListReport.remarkLimit : Self.listed
+        for record in others.prefix(listed) {
             warn("\(record.key) is outside \(apex) and is left out", at: record)
         }
-        if others.count > Self.listed {
-            let count = Wording.count(others.count - Self.listed, "more record")
+        if others.count > listed {
+            let count = Wording.count(others.count - listed, "more record")
             remarks.append(RecordRemark(.warning, "\(count) outside \(apex) left out"))
         }
         if isAll, let first = records.first {
+            let remedy =
+                isOfHosts
+                ? "pipamctl address import gives such names the domain of their network"
+                : "name its own zone with --zone"
             remarks.append(
                 RecordRemark(
                     .error, line: first.line,
-                    "nothing in the file is in \(apex); name its own zone with --zone"))
+                    "nothing in the file is in \(apex); \(remedy)"))
         }
     }
 

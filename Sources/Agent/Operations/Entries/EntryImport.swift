@@ -3,142 +3,255 @@ import Control
 import Imports
 import Inventory
 import Records
-import TerminalText
 import Zones
 
-/// The entries that the rows of a sheet add and update. Nothing is removed, and no text of a row is
-/// lost: a name or MAC address that cannot be used goes into the note.
+/// The entries and records that a list adds and updates. A device gets its first name, and the
+/// others as aliases. Nothing is removed: a name or MAC address that cannot be used goes into the
+/// note.
 struct EntryImport {
+    /// All that the list says about one address.
+    private struct Draft {
+        var entry: OwnEntry
+        /// The entry that is changed; `nil` for a new one.
+        let former: OwnEntry?
+        /// Who else has the address, such as a guest.
+        let holder: AddressUse?
+        var names: [ImportedName] = []
+        /// Texts of names, which begin the note.
+        var keptNames: [(line: Int, text: String)] = []
+        var notes: [(line: Int, text: String)] = []
+        var hasListedMAC = false
+
+        /// An address that is somebody else's only gets a note.
+        var isDevice: Bool { holder == nil || former?.isNote == false }
+    }
+
+    private(set) var report: ListReport
     private let state: ReplicatedState
-    private var entries: [ScopedAddress: OwnEntry] = [:]
-    /// The address that earlier rows have given each name, keyed by record set.
+    private var drafts: [Draft] = []
+    private var places: [ScopedAddress: Int] = [:]
+    /// Of several texts that come to one name, the one that gets it.
+    private var spellings: [RecordSetKey: ImportedName] = [:]
+    /// The address whose entry has each name.
     private var named: [RecordSetKey: ScopedAddress] = [:]
-    private var remarks: [(line: Int, text: String)]
+    /// The names that are no entry's main one, each with the positions of its drafts.
+    private var further: [DomainName: [Int]] = [:]
+    private var records: [RecordSetKey: [[UInt8]]] = [:]
 
-    /// How many warnings are listed.
-    private static let warningLimit = 100
-
-    init(_ sheet: AddressSheet, into state: ReplicatedState) throws(ControlError) {
-        self.state = state
-        remarks = sheet.remarks
-        for row in sheet.rows { try add(row) }
-    }
-
-    var changes: [EntryEdit.Change] {
-        entries.sorted { $0.key < $1.key }.compactMap { address, entry in
-            guard entry != state.ownEntry(at: address) else { return nil }
-            return EntryEdit.Change(from: state.editableEntry(at: address)?.address, to: entry)
-        }
-    }
-
-    var warnings: [String] {
-        let lines = remarks.sorted { $0.line < $1.line }.map { "line \($0.line): \($0.text)" }
-        let rest = lines.count - Self.warningLimit
-        return lines.prefix(Self.warningLimit) + (rest > 0 ? ["and \(rest) more like these"] : [])
-    }
-
-    private mutating func add(_ row: AddressSheet.Row) throws(ControlError) {
-        let address = state.scoped(
-            row.address, in: try row.routingDomain.map(RoutingDomain.checked))
-        let (earlier, former) = (entries[address], state.editableEntry(at: address))
-        var entry = earlier ?? former ?? OwnEntry(address)
-        var notes = [row.note]
-        let mac = MACAddress(row.mac).flatMap { $0.isMulticast || $0.bits == 0 ? nil : $0 }
-        // A second row for an address only adds to the first.
-        if let mac, earlier?.mac ?? mac == mac { entry.mac = mac } else { notes.append(row.mac) }
-        // An address that is somebody else's only gets the note.
-        if let holder = state.objection(to: OwnEntry(address, name: .root), after: former) {
-            (entry.mac, entry.name) = (former?.mac, former?.name)
-            notes = [
-                isKnown(row.name, to: holder) ? "" : row.name, row.note,
-                holder.interface?.mac == mac && mac != nil ? "" : row.mac,
-            ]
-            guard former != nil || notes.contains(where: { !$0.isEmpty }) else { return }
-        } else if !row.name.isEmpty {
-            let name = name(
-                of: row, at: address, unlessOther: earlier?.name ?? recordOnlyName(at: address))
-            entry.name = name ?? entry.name
-            if !(name.map { Self.says(row.name, $0) } ?? false) { notes.insert(row.name, at: 0) }
-        }
-        let note = ([earlier?.note ?? ""] + notes).filter { !$0.isEmpty }.joined(separator: "; ")
-        guard note.utf8.count <= OwnEntry.noteLimitOctets else {
-            throw .invalid(
-                "line \(row.line): the note is longer than \(OwnEntry.noteLimitOctets) bytes",
-                remedy: "shorten it; nothing was imported")
-        }
-        entry.note = note.isEmpty ? entry.note : note
-        entries[address] = entry
-    }
-
-    /// The name of a record that was not made for an entry, which an import does not replace.
-    private func recordOnlyName(at address: ScopedAddress) -> DomainName? {
-        state.ownEntry(at: address) == nil ? state.editableEntry(at: address)?.name : nil
-    }
-
-    /// The text is the name of the guest that holds the address.
-    private func isKnown(_ text: String, to holder: AddressUse) -> Bool {
-        holder.guest.flatMap { state.guests[$0] }?.guest.isCalled(text) ?? false
-    }
-
-    /// The text is the name, with or without its domain.
-    private static func says(_ text: String, _ name: DomainName) -> Bool {
-        name == DomainName(text) || "\(name)".hasPrefix(text.lowercased() + ".")
-    }
-
-    /// A name for the row that nobody else has; `nil`, with a remark, if there is none.
-    ///
-    /// - `present`: the name that the address has and keeps.
-    private mutating func name(
-        of row: AddressSheet.Row, at address: ScopedAddress, unlessOther present: DomainName?
-    ) -> DomainName? {
-        let name = usableName(row.name, at: address)
-        let key = name.map { RecordSetKey(owner: $0, type: address.address.recordType) }
-        let reason: String? =
-            if let name, let key {
-                if let present, present != name {
-                    "\(address) has the name \(present)"
-                } else if state.editableEntry(at: address)?.name == nil,
-                    let prefix = state.shownNetwork(withEdge: address)
-                {
-                    "\(address) is the network or broadcast address of \(prefix)"
-                } else if let other = named[key], other != address {
-                    "\(name) is the name of \(other)"
-                } else if let guest = state.zones.occupants(of: name, losingTo: key.type).min() {
-                    "\(name) is a name of guest \(guest)"
-                } else {
-                    state.objection(toName: name, of: address)?.description
-                }
-            } else {
-                state.domain(of: address) == nil
-                    ? "\(address) is in no network with a domain" : "no name can be made of it"
+    init(_ list: HostList, into state: ReplicatedState) throws(ControlError) {
+        (self.state, report) = (state, list.report)
+        for host in list.hosts {
+            guard host.note.utf8.count <= OwnEntry.noteLimitOctets else {
+                throw .invalid(
+                    "\(report.place(of: host.line)): the note is longer than "
+                        + "\(OwnEntry.noteLimitOctets) bytes",
+                    remedy: "shorten it; nothing was imported")
             }
-        guard let reason else {
-            if let key { named[key] = address }
-            return name
+            let domain = try host.routingDomain.map(RoutingDomain.checked)
+            for address in host.addresses { add(host, at: state.scoped(address, in: domain)) }
         }
-        remarks.append((row.line, "\"\(row.name)\" is only kept in the note, since \(reason)"))
-        return nil
+        for place in drafts.indices { chooseNames(at: place) }
+        placeFurtherNames()
+        for place in drafts.indices { writeNote(at: place) }
     }
 
-    /// The text itself if it is a name in one of the zones; otherwise a label is made of it.
-    private func usableName(_ text: String, at address: ScopedAddress) -> DomainName? {
-        var words = text
-        if case .success(.full(let full)) = GivenName.read(text) {
-            if state.zones.apex(of: full) != nil { return full }
-            words = String(text.prefix { $0 != "." })
+    var edit: EntryEdit {
+        let changed = drafts.filter { draft in
+            draft.entry != state.ownEntry(at: draft.entry.address)
+                && (draft.isDevice || !draft.entry.note.isEmpty)
         }
-        let label = HostLabel.suggestion(for: words.lowercased().map(Self.plainLetters).joined())
-        return state.domain(of: address).flatMap { label.flatMap { HostLabel($0) }?.name(in: $0) }
+        var edit = EntryEdit(
+            changed.sorted { $0.entry.address < $1.entry.address }
+                .map { EntryEdit.Change(from: $0.former?.address, to: $0.entry) })
+        edit.records = records.sorted { $0.key < $1.key }.map { key, data in
+            RecordSet(owner: key.owner, type: key.type, ttlSeconds: 0, data: data)
+        }
+        return edit.expecting(state)
     }
 
-    /// Transliterates a letter to ASCII: "ü" is "ue", and "é" is "e".
-    private static func plainLetters(_ letter: Character) -> String {
-        let spellings = [
-            "ae": "äæ", "oe": "öø", "ue": "ü", "ss": "ß", "a": "áàâãå", "c": "çč", "e": "éèêë",
-            "i": "íìîï", "n": "ñ",
-            "o": "óòôõ", "s": "š", "u": "úùû", "z": "ž", "": "'’",
-        ]
-        return letter.isASCII && letter != "'"
-            ? String(letter) : spellings.first { $0.value.contains(letter) }?.key ?? String(letter)
+    // MARK: Rows
+
+    private mutating func add(_ host: ListedHost, at address: ScopedAddress) {
+        guard address.address.isUsable else {
+            return report.leaveOut("\(address)", line: host.line, since: "no host can have it")
+        }
+        let place = places[address] ?? start(address)
+        drafts[place].notes.append((host.line, host.note))
+        let mac = MACAddress(host.mac).flatMap { $0.isMulticast || $0.bits == 0 ? nil : $0 }
+        if let mac, drafts[place].isDevice, !drafts[place].hasListedMAC {
+            (drafts[place].entry.mac, drafts[place].hasListedMAC) = (mac, true)
+        } else if mac == nil
+            || mac != drafts[place].entry.mac ?? drafts[place].holder?.interface?.mac
+        {
+            drafts[place].notes.append((host.line, host.mac))
+        }
+        let names = host.names.map { ImportedName($0, line: host.line, at: address, in: state) }
+        // A hosts file gives a name with and without its domain.
+        let whole = Dictionary(grouping: names.filter { $0.written != nil && $0.isExact }) {
+            $0.text.prefix { $0 != "." }.lowercased()
+        }
+        for name in names.map({ whole[$0.text.lowercased()]?.first ?? $0 }) {
+            drafts[place].names.append(name)
+            if let key = name.key, spellings[key].map({ name.isExact && !$0.isExact }) ?? true {
+                spellings[key] = name
+            }
+        }
+    }
+
+    private mutating func start(_ address: ScopedAddress) -> Int {
+        let editable = state.editableEntry(at: address)
+        let holder = state.objection(
+            to: OwnEntry(address, name: .root), after: editable.map { OwnEntry($0.address) })
+        // A record that leads to a guest does not become an entry.
+        let former = holder == nil ? editable : state.ownEntry(at: address)
+        places[address] = drafts.count
+        drafts.append(Draft(entry: former ?? OwnEntry(address), former: former, holder: holder))
+        return drafts.count - 1
+    }
+
+    private mutating func writeNote(at place: Int) {
+        let draft = drafts[place]
+        // Only a note of the list replaces that of the entry.
+        var note = draft.notes.allSatisfy(\.text.isEmpty) ? draft.entry.note : ""
+        var seen = Set(["", note] + note.split(separator: "; ").map(String.init))
+        for (line, text) in draft.keptNames + draft.notes where seen.insert(text).inserted {
+            let longer = note.isEmpty ? text : "\(note); \(text)"
+            if longer.utf8.count <= OwnEntry.noteLimitOctets {
+                note = longer
+            } else {
+                report.leaveOut(ListReport.quoted(text), line: line, since: "the note is full")
+            }
+        }
+        if !note.isEmpty { drafts[place].entry.note = note }
+    }
+}
+
+// MARK: - Names
+
+extension EntryImport {
+    /// Gives an entry its main name, and collects the further names of its address.
+    private mutating func chooseNames(at place: Int) {
+        let draft = drafts[place]
+        let present = Set(draft.entry.aliases + [draft.entry.name].compactMap(\.self))
+        // An import renames no record that was not made for an entry, and no guest's reservation.
+        let keepsName =
+            draft.names.contains { $0.name == draft.entry.name }
+            || draft.names.allSatisfy { $0.name == nil }
+            || draft.names.first?.name.map(present.contains) == true
+            || state.ownEntry(at: draft.entry.address) == nil || draft.holder != nil
+        var needsName = draft.isDevice && (draft.entry.name == nil || !keepsName)
+        if !needsName, let name = draft.entry.name {
+            named[.init(owner: name, type: draft.entry.address.address.recordType)] =
+                draft.entry.address
+        }
+        var (texts, seen) = (Set<String>(), Set<DomainName>())
+        for name in draft.names where texts.insert(name.text.lowercased()).inserted {
+            let isPresent = name.name.map { present.contains($0) || seen.contains($0) } == true
+            if !isPresent, let holder = draft.holder, isOwn(name, of: holder) {
+                let text = ListReport.quoted(name.text)
+                report.add("\(text) is left to \(holder), which has it already", line: name.line)
+                continue
+            }
+            let isMain = needsName && !isPresent && canBeMain(name)
+            let isNew = !isPresent && (isMain || !name.answers(in: state))
+            if isNew, let reason = objection(to: name, of: draft, isMain: isMain) {
+                drafts[place].keptNames.append((name.line, name.text))
+                let text = ListReport.quoted(name.text)
+                report.add("\(text) is only kept in the note, since \(reason)", line: name.line)
+                continue
+            }
+            guard let key = name.key else { continue }
+            seen.insert(key.owner)
+            if isMain {
+                (drafts[place].entry.name, named[key], needsName) = (key.owner, name.address, false)
+            } else if isNew {
+                further[key.owner, default: []].append(place)
+            }
+            keepSpelling(of: name, at: place)
+        }
+    }
+
+    /// Whether the guest or host that has the address has this name too.
+    private func isOwn(_ name: ImportedName, of holder: AddressUse) -> Bool {
+        guard let id = holder.guest else {
+            return name.key.flatMap(state.zones.set)?.data.contains(name.address.address.octets)
+                == true
+                && !name.answers(in: state)
+        }
+        if let name = name.name, state.zones.occupants(of: name).contains(id) { return true }
+        let isElsewhere = name.isExact && name.name?.parent != state.domain(of: name.address)
+        return !isElsewhere && state.guests[id]?.guest.isCalled(name.text) == true
+    }
+
+    /// A whole name may lead to several addresses, but only one entry has it.
+    private func canBeMain(_ name: ImportedName) -> Bool {
+        guard let key = name.key else { return true }
+        return HostLabel.isHostName("\(key.owner)") && state.zones.zones[key.owner] == nil
+            && (name.written == nil || named[key] == nil)
+    }
+
+    private func objection(to name: ImportedName, of draft: Draft, isMain: Bool) -> String? {
+        if let reason = name.objection(in: state) { return reason }
+        guard let key = name.key else { return nil }
+        if isMain, let other = named[key] { return "\(key.owner) is the name of \(other)" }
+        if let first = spellings[key], first.address != name.address, !name.isExact,
+            first.text.lowercased() != name.text.lowercased()
+        {
+            return "\(key.owner) is the name of \(first.address)"
+        }
+        guard !isMain else { return nil }
+        // A record would keep its name from the guest that a claim is for.
+        if let holder = draft.holder, !draft.isDevice, !holder.isGuestOrHost {
+            return "\(name.address) \(holder.phrase)"
+        }
+        return state.rules.keepsEntriesWhole
+            ? nil : "further names need this version on every host; import again after the upgrade"
+    }
+
+    /// Lists a name that got another domain, and keeps a phrase in the note.
+    private mutating func keepSpelling(of name: ImportedName, at place: Int) {
+        guard !name.isExact, let new = name.name else { return }
+        if name.written != nil {
+            let text = ListReport.quoted(name.text)
+            report.add("\(text) is in none of pipam's zones, and becomes \(new)", line: name.line)
+        }
+        if name.written == nil || new == drafts[place].entry.name {
+            drafts[place].keptNames.append((name.line, name.text))
+        }
+    }
+
+    /// A further name of one device becomes its alias if it can be a CNAME, and any other a record.
+    private mutating func placeFurtherNames() {
+        guard !further.isEmpty else { return }
+        // MX, NS and SRV records must not lead to a CNAME (RFC 2181 section 10.3).
+        let targets = state.zones.statics.sets.values.filter { $0.key.type != .cname }
+            .flatMap { set in set.data.compactMap(set.key.type.target) }
+        let barred = Set(targets + named.keys.map(\.owner))
+        for (name, places) in further.sorted(by: { $0.key < $1.key }) {
+            let main = drafts[places[0]].entry.name
+            let isOfOneDevice = places.map { drafts[$0] }.allSatisfy {
+                $0.holder == nil && $0.entry.name == main
+                    && $0.entry.aliases.count < OwnEntry.aliasLimit
+            }
+            // Through a name with several addresses, an alias would lead to all of them.
+            let isAlias =
+                main.map { further[$0] == nil } == true && isOfOneDevice && !barred.contains(name)
+                && canBeAlias(name)
+            for place in places {
+                let entry = drafts[place].entry
+                if isAlias {
+                    drafts[place].entry.aliases = (entry.aliases + [name]).sorted()
+                } else {
+                    let key = RecordSetKey(owner: name, type: entry.address.address.recordType)
+                    records[key, default: []].append(entry.address.address.octets)
+                }
+            }
+        }
+    }
+
+    private func canBeAlias(_ name: DomainName) -> Bool {
+        HostLabel.isHostName("\(name)".dropFirst(name.isWildcard ? 2 : 0))
+            && state.objection(toAlias: name) == nil && state.zones.staticSets(at: name).isEmpty
+            && !state.zones.hasRecords(at: name)
     }
 }

@@ -182,19 +182,20 @@ struct EntryOperations: Sendable {
     func importFile(_ request: EntryImportRequest) async throws(ControlError)
         -> EditAnswer
     {
-        let sheet = try AddressSheet(request.text)
+        let list = try HostList(addressesIn: request.text, columns: request.columns)
         return try await editor.run(request) { _, state throws(ControlError) in
             try state.rules.require("address import")
-            let plan = try EntryImport(sheet, into: state)
-            let (edit, warnings) = (EntryEdit(plan.changes).expecting(state), plan.warnings)
+            let plan = try EntryImport(list, into: state)
+            let (edit, report) = (plan.edit, plan.report)
             return try PlannedEdit(.entries(edit), in: state) { answer, _ in
-                answer.warnings = warnings
+                answer.warnings = report.warnings
+                answer.tables = report.tables
             }
         }
     }
 
     func export() async throws(ControlError) -> String {
-        AddressSheet.text(of: await store.read { $0.ownEntries })
+        HostList.text(of: await store.read { $0.ownEntries })
     }
 
     private static func plan(

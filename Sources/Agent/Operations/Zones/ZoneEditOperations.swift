@@ -28,10 +28,14 @@ struct ZoneEditOperations: Sendable {
         try await store.catchUp()
         let asked = try request.zone.map(Self.newZone)
         let ttlSeconds = await store.read { $0.settings.zones.times.fixed }
-        let file = try ZoneFileContent(request.text, apex: asked, ttlSeconds: ttlSeconds)
-        return try await editor.run(request) { request, state throws(ControlError) in
+        let file = try ZoneFileContent(
+            request.text, apex: asked, ttlSeconds: ttlSeconds, columns: request.columns)
+        var answer = try await editor.run(request) { request, state throws(ControlError) in
             try ImportPlan(file, request, state).planned(file, request)
         }
+        answer.findings = answer.findings.map(file.report.placed)
+        answer.tables = file.isList ? file.report.tables : nil
+        return answer
     }
 
     func add(_ request: ZoneAddRequest) async throws(ControlError) -> RecordChangeAnswer {

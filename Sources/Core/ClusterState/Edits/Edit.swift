@@ -1,5 +1,5 @@
 package import Inventory
-import Records
+package import Records
 package import Zones
 
 /// A change that the operator asks for. It is made as a whole or not at all. From level 4 on.
@@ -65,6 +65,9 @@ package struct EntryEdit: Hashable, Sendable {
     /// A checksum of the entries that the changes were planned against. The edit is refused if they
     /// have changed since. From level 5 on.
     var expected: UInt32?
+    /// Data that are added to own record sets, for an import's names that belong to no entry. Their
+    /// TTLs are ignored. From level 5 on.
+    package var records: [RecordSet] = []
 
     package init(_ changes: [Change], replaces: Bool = false, claim: ClaimKey? = nil) {
         self.changes = changes

@@ -21,6 +21,10 @@ extension EditPlan {
             try checkAliases(of: new, after: former, replaces: edit.replaces)
             add(new, formerName: change.former.flatMap { state.entries.all[$0]?.name })
         }
+        guard edit.records.isEmpty || state.rules.keepsEntriesWhole else {
+            throw .levelUnsupported(.someMember)
+        }
+        for new in edit.records { setData((set(new.key)?.data ?? []) + new.data, at: new.key) }
         if let refusal = state.objection(to: records, ZoneAudit.Scope(), takesNames: edit.replaces)
         {
             throw refusal

@@ -86,6 +86,7 @@ extension Edit {
             let claim = list.hasClaim ? try ClaimKey(list.claim) : nil
             var edit = EntryEdit(changes, replaces: message.replaces, claim: claim)
             edit.expected = list.hasExpected ? list.expected : nil
+            for set in list.records { edit.records.append(try RecordSet(set, "records")) }
             self = .entries(edit)
         case .undo(let order): self = .undo(order: order)
         case .forget(let list): self = .forget(list.guests.map { GuestID($0, cluster: cluster) })
@@ -110,6 +111,7 @@ extension Edit {
             }
             if let claim = edit.claim { message.entries.claim = claim.message }
             if let expected = edit.expected { message.entries.expected = expected }
+            message.entries.records = edit.records.map(\.message)
             message.replaces = edit.replaces
         case .undo(let order): message.undo = order
         case .forget(let ids): message.forget.guests = ids.map(\.message)

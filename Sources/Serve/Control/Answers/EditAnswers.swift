@@ -60,6 +60,8 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
     /// The address of an entry that was added or moved.
     package var address: String?
     package var undoes: Undone?
+    /// The tables of an imported list; missing for other edits.
+    package var tables: [ImportedTable]?
     package var edit: EditReport?
 
     /// How many changes are listed.

@@ -15,13 +15,15 @@ package struct RecordChangeAnswer: EditResponse, Codable, Hashable {
     /// The first `listed` differences, in the order of their names.
     package let differences: [RecordDifference]
     /// Errors and warnings, errors first.
-    package let findings: [RecordRemark]
+    package var findings: [RecordRemark]
     /// The guests that lose names, or would lose them, sorted.
     package let guests: [UInt32]
     /// Whether the zone itself is added or removed; missing if neither.
     package var zoneChange: ZoneChange?
     /// Whether `POST /v1/static-zones/undo` can undo this; missing if no whole zone was changed.
     package var canUndo: Bool?
+    /// The tables of an imported list; missing for other edits.
+    package var tables: [ImportedTable]?
     package var edit: EditReport?
 
     /// The most differences that are listed.

@@ -19,6 +19,8 @@ package struct ZoneFileReader {
     private static let depthLimit = 10
     private static let portionOctets = 1 << 20
     private static let directive = "$INCLUDE"
+    /// A workbook begins so, and is sent as it is.
+    private static let archiveMark = Array("PK\u{3}\u{4}".utf8)
 
     /// Reads the zone file at `path` with its includes; "-" is standard input, which cannot include
     /// files. The result is UTF-8, whatever the file's encoding, and ends with a comment that names
@@ -27,13 +29,16 @@ package struct ZoneFileReader {
         var reader = ZoneFileReader(folder: path == "-" ? nil : folder(of: path))
         let text = try reader.text(of: path, depth: 0)
         // An empty text stays empty, so that the agent refuses it.
-        guard !text.isEmpty, let zone = zoneName(ofFile: path) else { return text }
+        guard !text.isEmpty, !text.starts(with: archiveMark), let zone = zoneName(ofFile: path)
+        else { return text }
         return text + Array("\n\(zoneComment)\(zone)\n".utf8)
     }
 
     private mutating func text(of path: String, depth: Int) throws(ControlError) -> [UInt8] {
         let octets = try PlainText.octets(of: try content(of: path))
-        guard folder != nil, octets.contains(UInt8(ascii: "$")) else { return octets }
+        guard folder != nil, !octets.starts(with: Self.archiveMark),
+            octets.contains(UInt8(ascii: "$"))
+        else { return octets }
         var text: [UInt8] = []
         var rest = octets[...]
         var number = 0
@@ -161,7 +166,7 @@ extension ZoneFileReader {
         }
         for end in [
             ".zone", ".db", ".dns", ".txt", ".hosts", ".zonefile", ".json", ".yaml", ".yml", ".csv",
-            ".tsv", ".conf", ".toml", ".list",
+            ".tsv", ".conf", ".toml", ".list", ".md",
         ]
         where name.hasSuffix(end) {
             name.removeLast(end.count)

@@ -79,7 +79,9 @@
  * @typedef {{name: string, type: string, from: string[], to: string[]}} RecordDifference
  * @typedef {{message: string}} RecordRemark
  * @typedef {{index: number, outcome: string, changes: EditChange[], further_changes: number,
- *   warnings: string[], address?: string, edit?: EditReport}} EditAnswer
+ *   warnings: string[], address?: string, tables?: ImportedTable[], edit?: EditReport}} EditAnswer
+ * @typedef {{place: string, columns: ImportedColumn[]}} ImportedTable
+ * @typedef {{id: string, title: string, role: string}} ImportedColumn
  * @typedef {{subject: string, from: string[], to: string[]}} EditChange
  * @typedef {{lines: string[], undo?: number, warnings?: string[]}} EditReport
  * @typedef {{items: HistoryItem[], gaps: HistoryGap[], is_cut: boolean,

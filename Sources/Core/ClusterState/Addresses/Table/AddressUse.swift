@@ -87,6 +87,9 @@ package struct AddressUse: Hashable, Sendable {
         return entry
     }
 
+    /// Whether a guest or a host has the address, so that names may lead to it without an entry.
+    package var isGuestOrHost: Bool { guest != nil || useKind == .host }
+
     /// Whether `pipamctl address release` would end this use.
     package var canBeReleased: Bool { useKind == .claim || useKind == .reservation }
 

@@ -15,22 +15,66 @@ const MOST_BYTES = 4 << 20;
 /** @param {EditAnswer} answer */
 const countOf = (answer) => amount(answer.changes.length + answer.further_changes, 'change');
 
+/** The roles that mean something for devices. */
+const ROLES = ['address', 'name', 'alias', 'mac', 'note', 'status', 'domain', 'routing_domain'];
+
+/** The role of each column, to be seen and changed. A change makes a new preview. */
+function columnRoles() {
+  const box = element('div', {});
+  /** @type {Map<string, string>} */
+  const chosen = new Map();
+  /** @param {import('../types.js').ImportedColumn} column */
+  const picker = ({ id, title, role }) => {
+    /** @param {{target: HTMLSelectElement}} event */
+    const change = ({ target }) => {
+      chosen.set(id, target.value);
+      target.form?.requestSubmit();
+    };
+    const options = [...new Set([...ROLES, 'unused', role])].map((one) =>
+      element('option', { value: one, selected: one === role }, one.replace('_', ' ')),
+    );
+    return labelled(title || `Column ${id}`, element('select', { name: id, change }, options));
+  };
+  return {
+    box,
+    choices: () => [...chosen].map((pair) => pair.join('=')).join(','),
+    /** @param {import('../types.js').ImportedTable[]} tables */
+    show(tables) {
+      const focused = box.querySelector(':focus')?.getAttribute('name');
+      const groups = tables.map(({ place, columns }) => {
+        const legend = element('legend', { class: 'muted' }, `Columns at ${place}`);
+        return element('fieldset', { class: 'roles' }, legend, columns.map(picker));
+      });
+      box.replaceChildren(...groups);
+      [...box.querySelectorAll('select')].find(({ name }) => name === focused)?.focus();
+    },
+    clear() {
+      chosen.clear();
+      box.replaceChildren();
+    },
+  };
+}
+
 /**
  * @param {Blob} content
+ * @param {ReturnType<typeof columnRoles>} roles
  * @returns {Promise<import('../dialog.js').Preview>}
  */
-async function preview(content) {
+async function preview(content, roles) {
   if (!content.size) throw new Failure(400, { error: 'paste some rows, or choose a file' });
   if (content.size > MOST_BYTES) {
     throw new Failure(413, { error: 'that is more than 4 MiB', remedy: 'import it in parts' });
   }
   // A copy, so that what is imported is what was shown.
   const copy = new Blob([await content.arrayBuffer()]);
+  const columns = roles.choices();
   /** @type {EditAnswer} */
-  const shown = await post('/v1/addresses/import', copy, { dry_run: true });
+  const shown = await post('/v1/addresses/import', copy, { dry_run: true, columns });
+  if (columns !== roles.choices()) return preview(content, roles);
+  roles.show(shown.tables ?? []);
   const act = async () => {
     /** @type {EditAnswer} */
-    const answer = await post('/v1/addresses/import', copy);
+    const answer = await post('/v1/addresses/import', copy, { columns });
     report(`The import made ${countOf(answer)}.`, consequences(answer), undoOf(answer));
   };
   const heading = element('p', { class: 'strong' }, `The import would make ${countOf(shown)}.`);
@@ -41,23 +85,30 @@ async function preview(content) {
 }
 
 export function askToImport() {
+  const roles = columnRoles();
+  /** @param {{value: string}} other The field that is not used. */
+  const startOver = (other) => {
+    other.value = '';
+    roles.clear();
+  };
   /** @type {HTMLInputElement} */
-  const file = element('input', { type: 'file', change: () => (text.value = '') });
+  const file = element('input', { type: 'file', change: () => startOver(text) });
   /** @type {HTMLTextAreaElement} */
   const text = element('textarea', {
     rows: '6',
     spellcheck: 'false',
     placeholder: 'address,name,mac,note\n10.0.5.30,printer,,second floor',
-    input: () => (file.value = ''),
+    input: () => startOver(file),
   });
   const about = 'Adds and updates devices, and removes none.';
   ask(
     'Import addresses',
     [
       element('p', { class: 'muted' }, about),
-      labelled('Paste rows', text, 'From a spreadsheet, with its headings, or from a hosts file.'),
-      labelled('Or choose a file', file, 'CSV, also as phpIPAM and NetBox export it.'),
+      labelled('Paste rows', text, 'A table with its headings, a hosts file or a Pi-hole list.'),
+      labelled('Or choose a file', file, 'Also .xlsx, Markdown, or CSV from phpIPAM and NetBox.'),
+      roles.box,
     ],
-    [{ text: 'Preview', act: () => preview(file.files?.[0] || new Blob([text.value])) }],
+    [{ text: 'Preview', act: () => preview(file.files?.[0] || new Blob([text.value]), roles) }],
   );
 }

@@ -18,18 +18,6 @@ struct TableRow {
         self.mark = mark
     }
 
-    /// Reads a line as the head of a table: its most frequent separator, and the letters of each
-    /// title in lower case. `nil` if it has no separator.
-    static func head(_ line: String) -> (mark: Character, titles: [String])? {
-        let count = { (mark: Character) in line.count { $0 == mark } }
-        guard let mark = "\t;,".max(by: { count($0) < count($1) }), count(mark) > 0 else {
-            return nil
-        }
-        var row = TableRow(line: 1, mark: mark)
-        row.append(line)
-        return (mark, row.cells.map { $0.lowercased().filter(\.isLetter) })
-    }
-
     var cells: [String] { texts.map { Self.unquoted($0.withoutBlanksAround) } }
 
     /// Adds the next line of the row.

@@ -1,0 +1,113 @@
+package import ClusterState
+package import Control
+import Inventory
+import TerminalText
+
+extension HostList {
+    /// Reads a file for `address import`. Throws if it has no addresses, or one that is mistyped.
+    ///
+    /// - `columns`: the user's roles for columns, such as "Service=name,3=unused".
+    package init(addressesIn octets: [UInt8], columns: String? = nil) throws(ControlError) {
+        let format = OtherFileFormat(of: try PlainText.octets(of: octets))
+        if let format, [.configuration, .json, .yaml].contains(format), columns == nil,
+            let settings = try? RecordList(octets, format), !settings.records.isEmpty
+        {
+            self.init()
+            records = settings.records
+            let read = Set(records.map(\.data))
+            let found = RecordList.lines(of: octets).map(AddressCell.firstAddress)
+            leaveOut(
+                zip(1..., found).filter { format == .configuration || !read.contains($1 ?? "") },
+                since: "the line names no host that pipam reads")
+        } else {
+            try self.init(octets, columns: columns)
+            if let format, [.json, .dhcpServer, .firewall, .webPage].contains(format),
+                !hasHeader || hosts.isEmpty
+            {
+                throw .invalid(
+                    "the file is \(format.rawValue), and no list of addresses",
+                    remedy: OtherFileFormat.sheetRemedy)
+            }
+        }
+        if let (line, problem, remedy) = mistakes.first {
+            throw .invalid("\(report.place(of: line)): \(problem)", remedy: remedy)
+        }
+        // The user can give a role only to columns that an answer shows.
+        guard hasHeader || !hosts.isEmpty || !records.isEmpty || !report.tables.isEmpty else {
+            throw .invalid(
+                "the file has no column of addresses",
+                remedy: "give its columns titles such as address, name, mac and note")
+        }
+        for host in hosts {
+            for text in host.phrases.map(ListReport.quoted) {
+                report.add("\(text) is only kept in the note, since it is no name", line: host.line)
+            }
+        }
+        adoptRecords()
+        try checkSize()
+    }
+
+    /// Makes hosts of A and AAAA records, and further names of the CNAMEs that lead to them.
+    private mutating func adoptRecords() {
+        guard !records.isEmpty else { return }
+        var others: [ListedRecord] = []
+        for record in records {
+            if let address = IPAddress(record.data),
+                ["", "A", "AAAA"].contains(record.type.uppercased())
+            {
+                hosts.append(ListedHost(record, at: [address]))
+            } else {
+                others.append(record)
+            }
+        }
+        var named: [DomainName: [IPAddress]] = [:]
+        for host in hosts {
+            for name in host.names.compactMap({ DomainName($0) }) {
+                named[name, default: []] += host.addresses
+            }
+        }
+        for record in others {
+            guard ["", "CNAME"].contains(record.type.uppercased()), let name = record.domainName,
+                let addresses = DomainName(record.data).flatMap({ named[$0] })
+            else {
+                report.leaveOut(
+                    ListReport.quoted("\(record.name) \(record.type)"), line: record.line,
+                    since:
+                        "it leads to no address in the file; pipamctl zone import --merge reads it")
+                continue
+            }
+            named[name] = addresses
+            hosts.append(ListedHost(record, at: addresses))
+        }
+    }
+
+    /// Exports entries as CSV that imports again without change. The columns of routing domains and
+    /// aliases are there only if an entry needs them.
+    package static func text(of entries: [OwnEntry]) -> String {
+        let hasDomains = entries.contains { $0.address.routingDomain != .global }
+        let hasAliases = entries.contains { !$0.aliases.isEmpty }
+        let line = { (cells: [String], domain: String, aliases: String) in
+            CSVText.line(cells + (hasDomains ? [domain] : []) + (hasAliases ? [aliases] : []))
+        }
+        let text = { (name: DomainName) in String("\(name)".dropLast()) }
+        return line(["address", "name", "mac", "note", "status"], "routing_domain", "aliases")
+            + entries.sorted { $0.address < $1.address }.map { entry in
+                let cells: [String] = [
+                    "\(entry.address.address)", entry.name.map(text) ?? "",
+                    entry.mac?.description ?? "",
+                    CellText.isGuarded(entry.note) ? "'" + entry.note : entry.note, "used",
+                ]
+                let aliases = entry.aliases.map(text).joined(separator: " ")
+                return line(cells, entry.address.routingDomain.name, aliases)
+            }.joined()
+    }
+}
+
+extension ListedHost {
+    fileprivate init(_ record: ListedRecord, at addresses: [IPAddress]) {
+        self.init(
+            line: record.line, addresses: addresses,
+            names: [CellText.oneLine(record.name)].filter { !$0.isEmpty },
+            mac: CellText.oneLine(record.mac), note: record.note)
+    }
+}

@@ -1,0 +1,81 @@
+package import Control
+
+/// How a list was read: the roles of its columns, and what was left out or changed.
+package struct ListReport: Sendable {
+    private struct Remark {
+        let line: Int
+        let text: String
+        /// Why an address is left out; `nil` for other remarks.
+        var reason: String?
+    }
+
+    package internal(set) var tables: [ImportedTable] = []
+    /// The sheets of a workbook. Their rows count as the lines of one file, from `offset` on.
+    var sheets: [(name: String, offset: Int)] = []
+    private var remarks: [Remark] = []
+
+    /// How many remarks are listed.
+    static let remarkLimit = 1_000
+    /// From this many lines in a row that are left out for one reason, they share a remark.
+    private static let runLength = 6
+    /// How much of a user's text is repeated.
+    private static let quoteLimit = 255
+
+    /// Adds a remark about a line.
+    package mutating func add(_ text: String, line: Int) {
+        remarks.append(Remark(line: line, text: text))
+    }
+
+    /// Records that an address is not imported. `reason` follows "since".
+    package mutating func leaveOut(_ address: String, line: Int, since reason: String) {
+        remarks.append(
+            Remark(line: line, text: "\(address) is left out, since \(reason)", reason: reason))
+    }
+
+    /// A user's text for a remark.
+    package static func quoted(_ text: String) -> String {
+        "\"\(CellText.oneLine(String(text.unicodeScalars.prefix(quoteLimit))))\""
+    }
+
+    /// The remarks in the order of the file, each with its place.
+    package var warnings: [String] { listed.map { "\(place(of: $0.line)): \($0.text)" } }
+
+    /// "line 3", or "sheet LAN, line 3".
+    package func place(of line: Int) -> String {
+        (sheet(of: line).map { "sheet \($0.name), " } ?? "") + "line \(row(of: line))"
+    }
+
+    /// The finding with the sheet and row that a spreadsheet shows.
+    package func placed(_ finding: RecordRemark) -> RecordRemark {
+        guard let line = finding.line, let name = sheet(of: line)?.name else { return finding }
+        return RecordRemark(
+            finding.severity, line: row(of: line), "sheet \(name): \(finding.message)")
+    }
+
+    var lines: [Int] { remarks.map(\.line) }
+
+    var listed: [(line: Int, text: String)] {
+        var listed: [(line: Int, text: String)] = []
+        var rest = remarks.sorted { $0.line < $1.line }[...]
+        while let first = rest.first, listed.count < Self.remarkLimit {
+            let run = zip(rest, first.line...).prefix {
+                $0.reason != nil && $0.reason == first.reason && $0.line == $1
+            }
+            if let reason = first.reason, run.count >= Self.runLength {
+                let last = row(of: first.line) + run.count - 1
+                listed.append(
+                    (first.line, "each address up to line \(last) is left out, since \(reason)"))
+                rest.removeFirst(run.count)
+            } else {
+                listed.append((first.line, rest.removeFirst().text))
+            }
+        }
+        return listed + rest.prefix(1).map { ($0.line, "and \(rest.count) more like these") }
+    }
+
+    private func sheet(of line: Int) -> (name: String, offset: Int)? {
+        sheets.last { $0.offset < line }
+    }
+
+    private func row(of line: Int) -> Int { line - (sheet(of: line)?.offset ?? 0) }
+}

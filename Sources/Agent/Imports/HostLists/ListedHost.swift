@@ -1,0 +1,81 @@
+import Control
+package import Inventory
+
+/// What a line of a list says about a host.
+package struct ListedHost: Sendable {
+    package let line: Int
+    package var addresses: [IPAddress] = []
+    /// As they are written, the main one first. That may be a phrase, such as "Living room TV".
+    package var names: [String] = []
+    package var mac = ""
+    package var note = ""
+    package var routingDomain: String?
+    var ttl = ""
+    /// Texts in columns of further names that are none. They are in the note.
+    var phrases: [String] = []
+    /// Its status says that the address is in use.
+    var isMarkedUsed = false
+    /// A zone gets no record for it.
+    var isDisabled = false
+
+    var isUsed: Bool { !names.isEmpty || !mac.isEmpty || !note.isEmpty || isMarkedUsed }
+
+    /// The label for a phrase: "kueche-2" for "Küche 2"; `nil` if nothing is left of it.
+    package static func label(for text: some StringProtocol) -> String? {
+        HostLabel.suggestion(for: text.lowercased().map(plainLetters).joined())
+    }
+
+    /// Transliterates a letter to ASCII: "ü" is "ue", and "é" is "e".
+    private static func plainLetters(_ letter: Character) -> String {
+        guard !letter.isASCII || letter == "'" else { return String(letter) }
+        let spellings = [
+            "ae": "äæ", "oe": "öø", "ue": "ü", "ss": "ß", "a": "áàâãå", "c": "çč",
+            "e": "éèêë", "i": "íìîï", "n": "ñ", "o": "óòôõ", "s": "š", "u": "úùû",
+            "z": "ž", "": "'’",
+        ]
+        return spellings.first { $0.value.contains(letter) }?.key ?? String(letter)
+    }
+}
+
+extension ListedHost {
+    /// Reads all of a row but its addresses.
+    init(_ row: Table.Row, _ columns: TableColumns) {
+        let isUsed = columns[.status].contains { CellText.isUsed(row[$0]) }
+        let filled = { (places: [Int]) in
+            places.filter { !CellText.isBlank(row[$0], isUsed: isUsed) }
+        }
+        let texts = { (role: ColumnRole) in filled(columns[role]).map { CellText.oneLine(row[$0]) }
+        }
+        self.init(
+            line: row.line, mac: texts(.mac).first ?? "",
+            routingDomain: texts(.routingDomain).first, ttl: texts(.ttl).first ?? "",
+            isMarkedUsed: isUsed, isDisabled: columns.isDisabled(row))
+        let own = filled(columns[.name])
+        let main = own.isEmpty ? Array(filled(columns.spareNames).prefix(1)) : own
+        for column in main + filled(columns[.alias]) {
+            // One "Alias" may be a nickname of several words.
+            let title = columns.titles[column].letters
+            let isList = main.contains(column) ? title.hasSuffix("names") : title != "alias"
+            if let listed = CellText.names(in: row[column], isList: isList) {
+                names += listed.map { Self.name($0, in: texts(.domain).first ?? "") }
+            } else if column == main.first {
+                names.append(CellText.oneLine(row[column]))
+            } else {
+                phrases.append(CellText.oneLine(row[column]))
+            }
+        }
+        var seen = Set(main.prefix(1).map { CellText.oneLine(row[$0]) })
+        note = (phrases + texts(.note) + texts(.mac).dropFirst())
+            .filter { seen.insert($0).inserted }.joined(separator: "; ")
+    }
+
+    /// A dot does not make one label absolute. People also write a host's whole name
+    /// under "Domain".
+    private static func name(_ name: String, in domain: String) -> String {
+        let name = name.firstIndex(of: ".") == name.indices.last ? String(name.dropLast()) : name
+        guard CellText.isName(domain) else { return name }
+        let isWhole = domain.lowercased().hasPrefix("\(name.lowercased()).")
+        return isWhole && domain.split(separator: ".").count > 2
+            ? domain : CellText.wholeName(name, in: domain)
+    }
+}

@@ -1,0 +1,97 @@
+import Documents
+import Inventory
+
+/// What the texts in people's lists mean.
+enum CellText {
+    private static let blanks: Set = ["", "-", "--", "---", "–", "—", "/", "n/a", "null", "..."]
+    private static let freeWords: Set = ["?", "none", "free", "frei", "unused", "available"]
+    private static let usedStates: Set = [
+        "used", "active", "reserved", "offline", "online", "deprecated", "static", "in use",
+        "belegt", "reserviert",
+    ]
+    private static let answers: Set = ["yes", "no", "ja", "nein", "true", "false", "x", "dhcp"]
+    /// More words than these are a sentence, and no name.
+    private static let nameWordLimit = 4
+
+    /// The cell says nothing, or that the address is free.
+    ///
+    /// - `isUsed`: the row's status says otherwise.
+    static func isBlank(_ cell: String, isUsed: Bool = false) -> Bool {
+        let text = cell.lowercased()
+        let isStruckOut = text.hasPrefix("~~") && text.hasSuffix("~~")
+        return blanks.contains(text)
+            || !isUsed && (isStruckOut || freeWords.contains(text.filter { !"()".contains($0) }))
+    }
+
+    /// A cell of states says that the address is in use.
+    static func isUsed(_ cell: String) -> Bool { usedStates.contains(cell.lowercased()) }
+
+    /// A cell as one line, without the apostrophe that keeps a spreadsheet from taking it for a
+    /// formula.
+    static func oneLine(_ cell: String) -> String {
+        let scalars = cell.unicodeScalars.map {
+            $0.properties.generalCategory == .control ? " " : $0
+        }
+        let text = String(String.UnicodeScalarView(scalars)).withoutBlanksAround
+        return isGuarded(text) ? String(text.dropFirst()) : text
+    }
+
+    static func isGuarded(_ text: String) -> Bool {
+        text.hasPrefix("'") && text.first { $0 != "'" }.map("=+-@".contains) ?? false
+    }
+
+    /// Whether a word can be a name in a hosts file.
+    static func isName(_ word: String) -> Bool {
+        let isPlain = { (letter: Character) in letter.isLetter || letter.isNumber }
+        return word.allSatisfy { isPlain($0) || "-_.*".contains($0) }
+            && word.contains(where: isPlain) && !AddressCell.looksLikeAddress(word)
+    }
+
+    /// Whether people would call a device so.
+    ///
+    /// - `isLikely`: the column's title suggests names, so they may have any punctuation.
+    static func mayBeName(_ text: String, isLikely: Bool) -> Bool {
+        guard text.contains(where: \.isLetter), MACAddress(text) == nil, !AddressCell.isHost(text),
+            !answers.contains(text.lowercased())
+        else { return false }
+        // "x7Kp2mQ" is a password.
+        let isRandom =
+            text != text.lowercased() && text != text.uppercased()
+            && text.allSatisfy { $0.isLetter || $0.isNumber }
+            && text.split(whereSeparator: \.isLetter).count > 1
+        return isLikely
+            || !isRandom && text.split(separator: " ").count <= nameWordLimit && !isUsed(text)
+                && isName(text.filter { !" ()'’".contains($0) })
+    }
+
+    /// The names in a cell that lists some; `nil` if it is a phrase, such as "Living room TV".
+    ///
+    /// - `isList`: blanks separate names even if they have no domain.
+    static func names(in cell: String, isList: Bool) -> [String]? {
+        let parts = cell.split { ",;\n".contains($0) }.map { part in
+            part.split(whereSeparator: \.isWhitespace).filter { $0 != "/" }
+                .map { host(ofURL: String($0)) ?? String($0) }
+        }
+        let areNames = parts.allSatisfy { words in
+            words.allSatisfy { isName($0) && (words.count == 1 || isList || $0.contains(".")) }
+        }
+        return areNames ? parts.flatMap(\.self) : nil
+    }
+
+    /// "nas.example" for "https://nas.example:5001/files"; `nil` for what is no such URL.
+    static func host(ofURL text: String) -> String? {
+        ["http://", "https://"].first { text.hasPrefix($0) }.map { scheme in
+            String(text.dropFirst(scheme.count).prefix { $0 != "/" && $0 != ":" })
+        }
+    }
+
+    /// OPNsense, among others, lists the domain of a host beside its name. A domain without a dot
+    /// may be one of Windows.
+    static func wholeName(_ name: String, in domain: String) -> String {
+        let domain = domain.hasSuffix(".") ? String(domain.dropLast()) : domain
+        guard domain.contains("."), !name.hasSuffix("."), IPAddress(name) == nil,
+            !".\(name)".lowercased().hasSuffix(".\(domain)".lowercased())
+        else { return name }
+        return ["", "@"].contains(name) ? "\(domain)." : "\(name).\(domain)."
+    }
+}

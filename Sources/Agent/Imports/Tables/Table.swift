@@ -1,0 +1,97 @@
+import Documents
+
+/// Rows of cells below their titles, from CSV, Markdown or a workbook.
+struct Table {
+    struct Row {
+        /// The line where it begins; the first is 1.
+        let line: Int
+        /// Without blanks around them, and without empty ones at the end.
+        let cells: [String]
+        /// The first IP address anywhere in the row.
+        let address: String?
+
+        init(line: Int, cells: some Sequence<String>) {
+            var cells = cells.map(\.withoutBlanksAround)
+            while cells.last == "" { cells.removeLast() }
+            (self.line, self.cells) = (line, cells)
+            address = cells.lazy.compactMap(AddressCell.firstAddress).first
+        }
+
+        subscript(column: Int) -> String { cells.indices.contains(column) ? cells[column] : "" }
+    }
+
+    let line: Int
+    /// Empty for a table without a header.
+    let titles: [String]
+    var rows: [Row] = []
+
+    var width: Int { rows.reduce(titles.count) { max($0, $1.cells.count) } }
+
+    /// Splits the rows of a sheet at each header. Rows above the first one are in no table.
+    static func all(in rows: [Row]) -> [Table] {
+        let rows = rows.filter { !$0.cells.isEmpty }
+        var tables: [Table] = []
+        var rest = rows[...]
+        if !rows.contains(where: { ColumnTitle.isHeader($0.cells) }) {
+            guard let first = firstTable(in: rows) else { return [] }
+            tables = [first]
+            rest = rows.drop { $0.line < first.line }.dropFirst(first.titles.isEmpty ? 0 : 1)
+        }
+        for row in rest {
+            if tables.last?.ends(at: row) ?? ColumnTitle.isHeader(row.cells) {
+                tables.append(Table(line: row.line, titles: row.cells))
+            } else if !tables.isEmpty {
+                tables[tables.count - 1].rows.append(row)
+            }
+        }
+        return tables
+    }
+
+    /// Where no title is known, the header is the last full row above the first address.
+    private static func firstTable(in rows: [Row]) -> Table? {
+        guard let start = rows.firstIndex(where: { $0.cells.contains(where: AddressCell.isHost) }),
+            let column = rows[start].cells.firstIndex(where: AddressCell.isHost)
+        else { return nil }
+        let header = rows[..<start].last { row in
+            row.address == nil && row.cells.count { !$0.isEmpty } > 1 && !row[0].hasPrefix("# ")
+                && row[column].contains(where: \.isLetter) && row[column].uppercased() != "DHCP"
+        }
+        return Table(line: (header ?? rows[0]).line, titles: header?.cells ?? [])
+    }
+
+    /// Whether the row is the header of another table, as in an export of several networks.
+    private func ends(at row: Row) -> Bool {
+        if row[0].lowercased().hasPrefix(ColumnTitle.infobloxHeader) { return true }
+        guard row.address == nil, ColumnTitle.isHeader(row.cells) else { return false }
+        // Amid other rows, "laptop,,Static IP" is a host.
+        let isApart =
+            rows.last.map { $0.cells.count { !$0.isEmpty } < 2 || $0.line + 1 < row.line } ?? true
+        guard
+            isApart
+                && row.cells.contains(where: { ColumnTitle($0).mentions(ColumnTitle.addressHints) })
+                || row.cells == titles || row.cells.count(where: { ColumnTitle($0).isKnown }) > 1
+        else { return false }
+        // "host,CNAME,target" is a record.
+        return !zip(titles, row.cells).contains {
+            ColumnTitle.types.contains(ColumnTitle($0).letters) && RecordRow.isType($1)
+        }
+    }
+
+    /// The tables that stand side by side in this one, with the same titles.
+    var parts: [Table] {
+        guard let first = titles.firstIndex(where: { !$0.isEmpty }),
+            titles.count(where: { ColumnTitle($0).isAddress }) > 1
+        else { return [self] }
+        let starts = titles.indices.filter {
+            titles[$0...].starts(with: titles[first...].prefix(2))
+        }
+        guard starts.count > 1 else { return [self] }
+        return zip(starts, starts.dropFirst() + [width]).map { start, end in
+            let cut = { (cells: [String]) in cells.prefix(end).dropFirst(start) }
+            return Table(
+                line: line, titles: Array(cut(titles)),
+                rows: rows.filter { $0.cells.count > start }
+                    .map { Row(line: $0.line, cells: cut($0.cells)) })
+        }
+    }
+}

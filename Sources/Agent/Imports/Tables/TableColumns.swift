@@ -1,0 +1,174 @@
+import Control
+import Inventory
+
+/// The role of each column of a table: as the user chose it, else by its title, else by its values.
+struct TableColumns {
+    let titles: [ColumnTitle]
+    /// Keyed by position; a column that is missing is unused.
+    private(set) var roles: [Int: ColumnRole] = [:]
+    /// Columns of notes that name a row which has no name.
+    private(set) var spareNames: [Int] = []
+    /// An unused column of prefix lengths, such as "/30". They tell networks from hosts.
+    private(set) var prefixLengths: Int?
+    /// The columns of each role, the most specific first.
+    private var places: [ColumnRole: [Int]] = [:]
+    /// The cells of each column that say something, with the index of their row.
+    private var values: [[(row: Int, text: String)]]
+
+    /// The most columns of a table.
+    static let limit = 256
+    /// Under a title that suggests names, one value in so many may be repeated, or be no name.
+    private static let valuesPerFlaw = 8
+
+    /// - `chosen`: the user's roles, keyed by position.
+    /// - `isDocument`: the table is one of many on any subject, so "Name | Value" are no records.
+    init(_ table: Table, chosen: [Int: ColumnRole], isDocument: Bool) {
+        let header = Table.Row(line: table.line, cells: table.titles)
+        titles = (0..<table.width).map { ColumnTitle(header[$0]) }
+        values = titles.map { _ in [] }
+        for (index, row) in table.rows.enumerated() {
+            for (column, cell) in row.cells.enumerated() where !CellText.isBlank(cell) {
+                values[column].append((index, cell))
+            }
+        }
+        for (column, role) in chosen.sorted(by: { $0.key < $1.key }) { assign(role, [column]) }
+        if header[0].lowercased().hasPrefix(ColumnTitle.infobloxHeader) {
+            assignFirst(.type, titled(ColumnTitle.types) + [0])
+        }
+        findRecords(isDocument: isDocument)
+        findAddresses()
+        guard hasContent else { return }
+        findKnownColumns()
+        prefixLengths = open.first { mostly($0) { $0.hasPrefix("/") } }
+        if table.titles.isEmpty { findUntitledColumns() } else { findNames(in: table) }
+    }
+
+    subscript(role: ColumnRole) -> [Int] { places[role] ?? [] }
+
+    /// Whether the table has hosts or records.
+    var hasContent: Bool { !self[.address].isEmpty || !self[.data].isEmpty }
+
+    /// A column has record types, and no title says so.
+    var hasUnreadTypes: Bool {
+        self[.type].isEmpty && !titles.contains(where: \.isAddress)
+            && titles.indices.contains {
+                roles[$0] != .unused && titles[$0].plainRole == nil
+                    && mostly($0, RecordRow.isCommonType)
+            }
+    }
+
+    func isEmpty(_ column: Int) -> Bool { values[column].isEmpty }
+
+    private mutating func findRecords(isDocument: Bool) {
+        let hasAddresses = !(self[.address] + titled(ColumnTitle.addresses)).isEmpty
+        // A list of hosts may have types of its own, such as "printer".
+        let types = titled(ColumnTitle.types).filter { column in
+            values[column].contains { RecordRow.isCommonType($0.text) }
+        }
+        guard !(self[.type] + self[.data] + types).isEmpty || !hasAddresses && !isDocument else {
+            return
+        }
+        let name = (self[.name] + titled(ColumnTitle.recordNames)).first
+        let data = self[.data] + titled(ColumnTitle.data).filter { $0 != name }
+        guard let name, !data.isEmpty || hasAddresses else { return }
+        assignFirst(.name, [name])
+        assignFirst(.type, types + titled(ColumnTitle.types))
+        assignFirst(.data, data.prefix(1).filter { !titles[$0].isAddress })
+        for (role, words) in ColumnTitle.numbers { assignFirst(role, titled(words)) }
+    }
+
+    private mutating func findAddresses() {
+        let known = titled(ColumnTitle.addresses)
+        let filled = known.filter { values[$0].contains { AddressCell.isHost($0.text) } }
+        // "Address" may be that of a street or a web page.
+        let others = known.filter { !titles[$0].letters.contains("ip") && !filled.contains($0) }
+        assign(.address, filled.isEmpty ? known : known.filter { !others.contains($0) })
+        guard !hasContent else { return }
+        let likely = open.filter { column in
+            !titles[column].mentions(ColumnTitle.foreignHints)
+                && (titles[column].mentions(["ip"])
+                    || !titles[column].mentions(ColumnTitle.networkHints))
+                && values[column].contains { AddressCell.isHost($0.text) }
+        }
+        assignFirst(
+            .address,
+            likely.filter { titles[$0].mentions(ColumnTitle.addressHints) }
+                + likely.filter { mostly($0, AddressCell.isBare) })
+    }
+
+    private mutating func findKnownColumns() {
+        if self[.name].isEmpty { assign(.name, titled(ColumnTitle.dnsNames)) }
+        // The same "Host" in many rows is the one that they run on.
+        let hosts = titled(["host", "server"]).filter { column in
+            let count = { [values] (column: Int) in Set(values[column].map(\.text)).count }
+            return self[.address].contains { count($0) >= 2 * count(column) }
+                && count(column) < values[column].count
+        }
+        let names = titled(ColumnTitle.dnsNames + ColumnTitle.names).filter { !hosts.contains($0) }
+        let others = titled(ColumnTitle.devices + ColumnTitle.recordNames + ["domainname"])
+        assignFirst(.name, names + others.filter { !hosts.contains($0) })
+        spareNames = names.filter { roles[$0] == nil }
+        assign(.note, spareNames + hosts)
+        for (role, words) in ColumnTitle.plain { assign(role, titled(words)) }
+        assign(.note, titled(ColumnTitle.devices))
+        assignFirst(.mac, open.filter { titles[$0].mentions(["mac"]) && hasMACs($0) })
+    }
+
+    /// Without a header, the first text of a row is its name, and the others are notes.
+    private mutating func findUntitledColumns() {
+        assignFirst(.mac, open.filter(hasMACs))
+        let texts = open.filter { !isEmpty($0) && !mostly($0, AddressCell.isBare) }
+        assignFirst(.name, texts.filter { mostly($0) { $0.contains(where: \.isLetter) } })
+        assign(.note, texts)
+    }
+
+    /// If no known column has names, one with an unknown title and distinct names gives them.
+    private mutating func findNames(in table: Table) {
+        guard (self[.name] + spareNames).allSatisfy(isEmpty) else { return }
+        let widths = table.rows.map { row in
+            self[.address].lazy.compactMap { AddressCell(row[$0]).hosts.first?.bitWidth }.first
+        }
+        let possible = open.filter {
+            !titles[$0].mentions(ColumnTitle.secretHints + ColumnTitle.propertyHints)
+        }
+        let hinted = ColumnTitle.nameHints.flatMap { hint in
+            possible.filter { titles[$0].mentions([hint]) }
+        }
+        let found = (hinted + (self[.name].isEmpty ? possible : [])).first { column in
+            let isLikely = hinted.contains(column)
+            let all = values[column].filter { widths[$0.row] != nil }
+            let names = all.filter { CellText.mayBeName($0.text, isLikely: isLikely) }
+            // A host may have a row for IPv4 and one for IPv6.
+            let distinct = Set(names.map { "\(widths[$0.row] ?? 0) \($0.text.lowercased())" })
+            let allowed = isLikely ? all.count / Self.valuesPerFlaw : 0
+            return !all.isEmpty && all.count - distinct.count <= allowed
+        }
+        if let found { assign(.name, [found]) }
+    }
+
+    /// The columns that have no role yet.
+    private var open: [Int] { titles.indices.filter { roles[$0] == nil } }
+
+    private func titled(_ words: [String]) -> [Int] {
+        let open = open
+        return words.flatMap { word in open.filter { titles[$0].letters == word } }
+    }
+
+    private func mostly(_ column: Int, _ fits: (String) -> Bool) -> Bool {
+        2 * values[column].count { fits($0.text) } > values[column].count
+    }
+
+    private func hasMACs(_ column: Int) -> Bool { mostly(column) { MACAddress($0) != nil } }
+
+    private mutating func assign(_ role: ColumnRole, _ columns: [Int]) {
+        for column in columns where roles[column] == nil {
+            roles[column] = role
+            places[role, default: []].append(column)
+        }
+    }
+
+    /// Gives the role to the first of the columns, unless one has it already.
+    private mutating func assignFirst(_ role: ColumnRole, _ columns: [Int]) {
+        if self[role].isEmpty { assign(role, Array(columns.prefix(1))) }
+    }
+}
