@@ -48,8 +48,8 @@ struct Address: AsyncParsableCommand {
             discussion: """
                 A key holds one address per network, so claiming again with the same key returns \
                 the same address. After its claim has expired, a key gets its address back if it \
-                is still free. A guest that exists keeps its address if you give its --vmid or \
-                --address.
+                is still free. A guest that exists keeps its address if you give its --vmid, or \
+                its --address and --name.
 
                 pipam never assigns an address that it knows to be in use or held in NetBox or \
                 phpIPAM, and never chooses a router that this host knows. If this host has an \
@@ -99,7 +99,8 @@ struct Address: AsyncParsableCommand {
         @Option(
             help: """
                 The VMID of the guest that the address is for. If that guest already has an \
-                address in the network, the claim gets that one.
+                address in the network, the claim gets that one, unless it is somebody else's or \
+                in a DHCP range.
                 """)
         var vmid: UInt32?
 

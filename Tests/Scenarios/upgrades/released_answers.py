@@ -31,7 +31,18 @@ from page_lab import DEADLINE, HERE, PROGRAMS, ROOT, Lab, Server, check, contain
 RELEASE = "0.4.0"
 RECORDING = ROOT / f"Tests/Recordings/control-{RELEASE}.txt"
 # What differs on purpose: the start of the request, the recorded text, today's, and the reason.
-DELIBERATE: list[tuple[str, str, str, str]] = []
+# An empty recorded text stands for the whole answer.
+DELIBERATE: list[tuple[str, str, str, str]] = [
+    (
+        'POST addresses/claim {"subnet":"10.0.5.0/24","key":"b","strategy":"exact",'
+        '"address":"10.0.5.11"}',
+        "",
+        "409 address_conflict | in use by guest 101 (db) | ask for another address, or give that "
+        "guest another one; a claim for that guest needs its VMID or name, and VM.Config.Network "
+        "on it",
+        "a number alone does not get a guest's address, as in 0.3.0",
+    ),
+]
 
 SETTINGS = """\
 [mapping."lab.example"]
@@ -198,7 +209,7 @@ def differences(request: str, recorded: str, answer: str) -> list[str]:
     changed = recorded
     for start, old, new, _ in DELIBERATE:
         if request.startswith(start):
-            changed = changed.replace(old, new)
+            changed = changed.replace(old, new) if old else new
     return against(expand(recorded)) and against(expand(changed))
 
 

@@ -15,13 +15,23 @@ extension ClaimOperations {
     }
 
     /// Checks the caller's rights and returns the request to submit. Whoever may change a guest's
-    /// network can claim that guest's address, by naming the address or the VMID.
+    /// network can claim that guest's address, by naming the guest.
     func admitted(_ wanted: ClaimRequest) async throws(ControlError) -> ClaimRequest {
-        guard let (guest, address) = await store.read({ $0.guestAskedFor(by: wanted) }) else {
-            try await requireRanges(of: wanted)
-            return wanted
+        let isQuestion = wanted.strategy == .onlyHeld
+        let (resident, objection) = await store.read { state in
+            let table = state.addressTable
+            let resident = table.resident(
+                askedForBy: isQuestion ? wanted.with(strategy: .sequential) : wanted)
+            return (resident, resident.flatMap { table.objection(toKeeping: $0, in: wanted.pool) })
         }
-        let vmid = guest.id.vmid
+        guard let resident, !isQuestion else {
+            try await requireRanges(of: wanted)
+            // A question must not tie the key's address to a guest that would keep its own.
+            var request = wanted
+            if resident != nil { request.guest = nil }
+            return request
+        }
+        let vmid = resident.guest.id.vmid
         guard RemoteCaller.current?.mayChangeNetwork(ofGuest: vmid) ?? true else {
             // By number, the claim is refused like any other for an address in use.
             guard wanted.isChosenHere else { return wanted }
@@ -30,8 +40,12 @@ extension ClaimOperations {
                     + "VM.Config.Network on /vms/\(vmid) may claim it",
                 remedy: "give the token that privilege, or leave vmid out to get a new address")
         }
-        var request = wanted.with(strategy: .exactly(address))
-        request.guest = wanted.guest ?? ClaimedGuest(name: guest.name)
+        if wanted.isChosenHere, objection != nil {
+            try await requireRanges(of: wanted)
+            return wanted
+        }
+        var request = wanted.with(strategy: .exactly(resident.address))
+        request.guest = wanted.guest ?? ClaimedGuest(name: resident.guest.name)
         request.guest?.matchedVMID = vmid
         request.takesOver = vmid
         return request
@@ -58,9 +72,15 @@ extension ClaimOperations {
                 remedy: "ask for another address, or give that guest another one; a claim for that "
                     + "guest needs its VMID or name, and VM.Config.Network on it", conflict)
         }
+        var remedy = "pipamctl address list shows who holds which address"
+        if case .held(.claim(let claim)) = refusal, let user = claim.key.user {
+            remedy +=
+                "; to end that claim, run pipamctl address release \(claim.pool.subnet) --key KEY "
+                + "--user \(user) on a host"
+        }
         return .addressConflict(
             "\(refusal)" + (guest.map { ", and in use by guest \($0.id)\(name)" } ?? ""),
-            remedy: "pipamctl address list shows who holds which address", conflict)
+            remedy: remedy, conflict)
     }
 
     /// The network that a token means by a prefix: the declared one that has its key's claim, if
@@ -78,37 +98,18 @@ extension ClaimOperations {
 }
 
 extension ReplicatedState {
-    /// The guest and its address that a request asks for; `nil` if the key has that address anyway.
-    fileprivate func guestAskedFor(by request: ClaimRequest) -> (Guest, IPAddress)? {
-        guard rules.tiesClaimsToGuests, request.key.mac == nil, !isGuests(request) else {
-            return nil
-        }
-        let held = claim(of: request.key, in: request.pool)
-        if case .exactly(let address) = request.strategy {
-            let scoped = ScopedAddress(address, in: request.pool.routingDomain)
-            guard claim(on: scoped) == nil else { return nil }
-            let entry = addressTable.entry(of: scoped)
-            let there = ([entry.holder].compactMap(\.self) + entry.others)
-                .compactMap { $0.guest.flatMap { guests[$0] } }
-                .filter { ($0.goneAtSeconds == nil || $0.isMissing) && !$0.guest.isTemplate }
-            return there.map(\.guest).first { request.guest?.matches($0) ?? true }
-                .map { ($0, address) }
-        }
-        // A key keeps what it got for this guest, whatever address a new clone has meanwhile.
-        let last = held ?? endedClaim(of: request.key, in: request.pool)
-        guard request.isChosenHere, let vmid = request.guest?.vmid, last?.guest?.vmid != vmid,
-            held == nil || held?.expiresAtSeconds != nil, let entry = guest(numbered: vmid),
-            entry.goneAtSeconds == nil || entry.isMissing,
-            request.guest?.name.map(entry.guest.isCalled) ?? true
-        else { return nil }
-        return entry.guest.mainAddress(in: request.pool).map { (entry.guest, $0) }
-    }
-
     /// What the holder of a new or renewed claim should know.
     ///
     /// - `former`: the key's ended claim before the request.
-    func warnings(about claim: Claim, _ request: ClaimRequest, former: Claim?) -> [String] {
+    /// - `mayRead`: the caller may know of other guests.
+    func warnings(
+        about claim: Claim, _ request: ClaimRequest, former: Claim?, mayRead: Bool
+    ) -> [String] {
         var warnings: [String] = []
+        if let warning = guestWarning(about: claim, request) {
+            warnings.append(
+                mayRead ? warning : "\(claim.address) is not the guest's present address")
+        }
         if let vmid = request.takesOver {
             warnings.append("guest \(vmid) has \(claim.address), so the claim is for that guest")
         }
@@ -120,23 +121,25 @@ extension ReplicatedState {
         }
         return warnings
     }
-}
 
-extension Guest {
-    /// The guest's main address in a network: one in use before one that is only configured, a
-    /// configured one before others, then the lowest.
-    fileprivate func mainAddress(in pool: ClaimPool) -> IPAddress? {
-        let own = interfaces.filter { $0.routingDomain == pool.routingDomain && !$0.isOtherNIC }
-        let ranked = own.flatMap { interface in
-            interface.addresses.filter { found in
-                pool.subnet.contains(found.address.address) && found.deviceMAC == nil
-                    && !found.isGivenUp
-            }.map { found in
-                let address = found.address.address
-                let isUnused = hasBeenObserved && found.origin.isConfigured
-                return (isUnused ? 1 : 0, interface.isConfigured(address) ? 0 : 1, address)
-            }
+    /// The guest with the request's VMID would get another guest's address, or lose its own.
+    private func guestWarning(about claim: Claim, _ request: ClaimRequest) -> String? {
+        let table = addressTable
+        let there = table.guests(at: claim.scopedAddress)
+        guard let vmid = request.guest?.vmid, !there.contains(where: { $0.id.vmid == vmid })
+        else { return nil }
+        if let other = there.first {
+            return "guest \(other.id) still has \(claim.address): unless guest \(vmid) replaces "
+                + "it, claim with another key"
         }
-        return ranked.min { $0 < $1 }?.2
+        guard let resident = table.resident(numberedIn: request) else { return nil }
+        let has = "guest \(vmid) has \(resident.address)"
+        if let use = table.objection(toKeeping: resident, in: request.pool) {
+            return "\(has), which \(use.phrase), so it gets \(claim.address)"
+        }
+        if let name = request.guest?.name, !resident.guest.isCalled(name) {
+            return "\(has), but is not called \(name), so the claim has \(claim.address)"
+        }
+        return "\(has), and the claim has \(claim.address)"
     }
 }

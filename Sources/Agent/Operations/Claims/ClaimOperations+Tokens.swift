@@ -5,6 +5,9 @@ import Inventory
 
 /// What holders of Proxmox's API tokens may claim.
 extension ClaimOperations {
+    /// The caller may know of guests, devices and others' claims.
+    var mayRead: Bool { RemoteCaller.current?.user.right != .nothing }
+
     /// The user whose claim a request is about; `nil` for one of those that are made on hosts. A
     /// token has its own user's claims, and only somebody on a host can name another user.
     func owner(named user: String?) async throws(ControlError) -> String? {
@@ -54,9 +57,9 @@ extension ClaimOperations {
             let last =
                 state.claim(of: request.key, in: pool)
                 ?? state.endedClaim(of: request.key, in: pool)
-            let scoped = ScopedAddress(address, in: pool.routingDomain)
             // The cluster refuses it, and names the holder.
-            let isTaken = state.claim(on: scoped) != nil || !state.guests(using: scoped).isEmpty
+            let isTaken = [.held, .inUse].contains(
+                state.objection(to: address, for: request)?.reason)
             return (ranges, last?.address == address || isTaken ? nil : AddressRange(address))
         }
         guard let wanted, !ranges.isEmpty,

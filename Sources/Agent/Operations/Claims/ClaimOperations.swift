@@ -57,7 +57,9 @@ struct ClaimOperations: Sendable {
             throw ControlError(error)
         }
         let claim = try await claim(in: receipt, at: wanted.namedAddress)
-        var warnings = await store.read { $0.warnings(about: claim, wanted, former: former) }
+        var warnings = await store.read { [mayRead] in
+            $0.warnings(about: claim, wanted, former: former, mayRead: mayRead)
+        }
         if let device { warnings.append(device.text(about: claim.address)) }
         if wanted.isChosenHere,
             let warning = advice.warning(of: claim, hasRange: wanted.range != nil)
@@ -222,7 +224,7 @@ struct ClaimOperations: Sendable {
                 remedy: "no claim was changed; pipamctl address claim --help shows the options and "
                     + "their limits")
         }
-        if RemoteCaller.current?.user.right == .nothing, [.held, .inUse, .excluded].contains(kind) {
+        if !mayRead, [.held, .inUse, .excluded].contains(kind) {
             return .addressConflict(
                 "the address is in use, or the key already has another one",
                 remedy: "ask for any address",

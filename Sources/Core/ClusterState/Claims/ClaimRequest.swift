@@ -179,6 +179,14 @@ package struct ClaimRequest: Hashable, Sendable {
     /// The user of Proxmox that the claim would count for.
     var user: String? { key.user ?? maker }
 
+    /// The name of the guest that the request is for, or a key that may be that name.
+    package var guestName: String? {
+        switch key {
+        case .token(let text), .owned(let text, _): guest?.name ?? text
+        case .mac, .id: guest?.name
+        }
+    }
+
     /// Whom the address is requested for, in a form that anybody may see.
     package var holder: String { key.holder(guest, user: user) }
 }

@@ -122,11 +122,9 @@ extension ReplicatedState {
         return wanted
     }
 
-    /// The guests at an address that a claim may follow; those that are not back yet count.
+    /// The guests at an address that a claim may follow.
     private func guests(at address: ScopedAddress, for wanted: ClaimedGuest?) -> [Guest] {
-        (guestAddresses.living[address] + guestAddresses.missing[address])
-            .compactMap { guests[$0]?.guest }
-            .filter { !$0.isTemplate && wanted?.matches($0) ?? true }
+        addressTable.guests(at: address).filter { wanted?.matches($0) ?? true }
     }
 
     /// Confirms or releases what a key holds.

@@ -1,0 +1,113 @@
+package import Inventory
+
+// The existing guests that a request for a claim is about.
+
+/// A guest, and the address that it has in one network.
+package struct Resident: Sendable {
+    package let guest: Guest
+    package let address: IPAddress
+}
+
+extension AddressTable {
+    /// The guest whose address a request asks for: by its VMID, or by the number together with its
+    /// VMID or name. `nil` if the request names none, or its key has that address anyway.
+    package func resident(askedForBy request: ClaimRequest) -> Resident? {
+        guard state.rules.tiesClaimsToGuests, request.key.mac == nil, !state.isGuests(request)
+        else { return nil }
+        if let address = request.namedAddress {
+            guard state.claim(on: address) == nil else { return nil }
+            let named = request.guest ?? ClaimedGuest(name: request.guestName)
+            return guests(at: address).first { named.matches($0) && rival(of: $0, address) == nil }
+                .map { Resident(guest: $0, address: address.address) }
+        }
+        let held = state.claim(of: request.key, in: request.pool)
+        guard request.isChosenHere, held == nil || held?.expiresAtSeconds != nil,
+            let resident = resident(numberedIn: request),
+            request.guest?.isNumberAndName(of: resident.guest) ?? false
+        else { return nil }
+        // A key keeps what it got for this guest, whatever address a new clone has meanwhile.
+        let last = held ?? state.endedClaim(of: request.key, in: request.pool)
+        return last?.guest?.isNumberAndName(of: resident.guest) ?? false ? nil : resident
+    }
+
+    /// The guest with the request's VMID, if it has an address in the request's network.
+    package func resident(numberedIn request: ClaimRequest) -> Resident? {
+        guard let entry = request.guest?.vmid.flatMap({ state.guest(numbered: $0) }),
+            entry.goneAtSeconds == nil || entry.isMissing
+        else { return nil }
+        return Resident(entry.guest, in: request.pool)
+    }
+
+    /// Why a guest needs another address than the one it has: that one is somebody else's, as with
+    /// a clone, or a DHCP server's. `nil` if it can keep it.
+    package func objection(toKeeping resident: Resident, in pool: ClaimPool) -> AddressUse? {
+        let address = ScopedAddress(resident.address, in: pool.routingDomain)
+        // A running guest is not moved for an entry, which may be outdated.
+        let other = conflict(at: address)?.other.flatMap {
+            $0.canBeReleased || resident.guest.runState != .running ? $0 : nil
+        }
+        return rival(of: resident.guest, address) ?? other
+            ?? uses(of: address).first {
+                if case .range(_, .dhcp) = $0.usedBy { true } else { false }
+            }
+    }
+
+    /// The guests of this name in a network, sorted by VMID. Takes time for each guest there.
+    package func residents(called name: String, in pool: ClaimPool) -> [Resident] {
+        let numbers = state.guestAddresses.living.numbers(in: pool.space)
+        var found: [GuestID: Resident] = [:]
+        for number in numbers.runs(in: pool.subnet.numbers).joined() {
+            let address = ScopedAddress(pool.space.address(number), in: pool.routingDomain)
+            for guest in guests(at: address) where guest.isCalled(name) {
+                found[guest.id] = Resident(guest, in: pool)
+            }
+        }
+        return found.values.sorted { $0.guest.id < $1.guest.id }
+    }
+
+    /// The guests that have an address, without templates. Those that are not back yet count.
+    package func guests(at address: ScopedAddress) -> [Guest] {
+        (state.guestAddresses.living[address] + state.guestAddresses.missing[address])
+            .compactMap { state.guests[$0]?.guest }.filter { !$0.isTemplate }
+    }
+
+    /// The host or the other guest that holds an address, or has an equal right to it.
+    private func rival(of guest: Guest, _ address: ScopedAddress) -> AddressUse? {
+        let entry = entry(of: address)
+        guard entry.holder?.guest != guest.id else { return nil }
+        return ([entry.holder].compactMap(\.self) + entry.others).first { use in
+            use.useKind == .host
+                || use.useKind == .guest && use.guest != guest.id
+                    && GuestUse(use, at: address, in: state)?.isRival ?? false
+        }
+    }
+}
+
+extension Resident {
+    /// Takes the guest's main address in a network: one in use before one that is only configured,
+    /// a configured one before others, then the lowest.
+    fileprivate init?(_ guest: Guest, in pool: ClaimPool) {
+        let own = guest.interfaces.filter {
+            $0.routingDomain == pool.routingDomain && !$0.isOtherNIC
+        }
+        let ranked = own.flatMap { interface in
+            interface.addresses.filter { found in
+                pool.subnet.contains(found.address.address) && found.deviceMAC == nil
+                    && !found.isGivenUp
+            }.map { found in
+                let address = found.address.address
+                let isUnused = guest.hasBeenObserved && found.origin.isConfigured
+                return (isUnused ? 1 : 0, interface.isConfigured(address) ? 0 : 1, address)
+            }
+        }
+        guard let main = ranked.min(by: { $0 < $1 }) else { return nil }
+        self.init(guest: guest, address: main.2)
+    }
+}
+
+extension ClaimedGuest {
+    /// It has the guest's VMID, and no other name than the guest's.
+    fileprivate func isNumberAndName(of guest: Guest) -> Bool {
+        vmid == guest.id.vmid && name.map(guest.isCalled) ?? true
+    }
+}
