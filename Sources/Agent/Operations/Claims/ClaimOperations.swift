@@ -40,7 +40,8 @@ struct ClaimOperations: Sendable {
         (claim.guest, claim.maker) = (guest, request.id != nil ? user : nil)
         // Which guest's address it gets depends on the key's last claim, made on any host.
         if guest != nil { try await store.catchUp() }
-        return try await grant(try await admitted(claim))
+        return try await grant(
+            tellingOfNamesake: try await admitted(claim), called: claim.guestName)
     }
 
     /// Claims an address that the caller may ask for.

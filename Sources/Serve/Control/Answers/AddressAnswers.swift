@@ -77,15 +77,31 @@ package struct AddressAnswer: Codable, Hashable, Sendable {
     /// The address and who holds it.
     package let claim: AddressClaim
     /// What to check before the address is used; missing if nothing.
-    package let warning: String?
+    package var warning: String?
     /// What a new guest needs; missing from agents of earlier versions.
     package var guest: GuestNetworkSettings?
+    /// Missing if there is none, or once the claim's own guest has the address.
+    package var namesake: Namesake?
 
     package init(index: UInt64, time: UInt64, claim: AddressClaim, warning: String? = nil) {
         self.index = index
         self.time = time
         self.claim = claim
         self.warning = warning
+    }
+}
+
+/// A guest that has the name in a request for a claim, and runs at another address of the network.
+package struct Namesake: Codable, Hashable, Sendable {
+    package let name: String
+    /// Missing for a caller who may not list guests, as is `address`.
+    package let vmid: UInt32?
+    package let address: String?
+
+    package init(name: String, vmid: UInt32?, address: String?) {
+        self.name = name
+        self.vmid = vmid
+        self.address = address
     }
 }
 
@@ -139,6 +155,8 @@ package struct AddressConflict: Codable, Hashable, Sendable {
     package var vmid: UInt32?
     /// The Proxmox name of the guest that uses the address.
     package var guestName: String?
+    /// Only with the reason `noClaim`.
+    package var namesake: Namesake?
 
     package init(_ reason: Reason, holder: String? = nil) {
         self.reason = reason

@@ -10,6 +10,7 @@ private struct ErrorMessage: Encodable {
     let holder: String?
     let vmid: UInt32?
     let guestName: String?
+    let namesake: Namesake?
 }
 
 extension ControlError {
@@ -70,7 +71,7 @@ extension ControlError {
         let message = ErrorMessage(
             code: code.rawValue, error: problem, remedy: remedy, oldest: oldest,
             reason: conflict?.reason, holder: conflict?.holder, vmid: conflict?.vmid,
-            guestName: conflict?.guestName)
+            guestName: conflict?.guestName, namesake: conflict?.namesake)
         do {
             return try JSONText.encode(message)
         } catch {

@@ -1,0 +1,51 @@
+import ClusterState
+import Control
+import Inventory
+
+/// Claims for a name that a guest has already.
+extension ClaimOperations {
+    /// Claims an address, and tells if a guest of that name would be renumbered by it.
+    func grant(tellingOfNamesake request: ClaimRequest, called name: String?)
+        async throws(ControlError) -> AddressAnswer
+    {
+        var answer: AddressAnswer
+        do throws(ControlError) { answer = try await grant(request) } catch {
+            guard case .addressConflict(let problem, let remedy, var conflict) = error,
+                conflict.reason == .noClaim
+            else { throw error }
+            conflict.namesake = await namesake(called: name, of: request)
+            throw .addressConflict(problem, remedy: remedy, conflict)
+        }
+        answer.namesake = await namesake(called: name, of: request)
+        // The guest with the request's VMID has a warning of its own.
+        if let namesake = answer.namesake, request.guest?.vmid ?? 0 != namesake.vmid {
+            answer.warning = namesake.warning + (answer.warning.map { "; \($0)" } ?? "")
+        }
+        return answer
+    }
+
+    /// A guest of that name that runs in the network; `nil` once the key's address has its guest.
+    private func namesake(called name: String?, of request: ClaimRequest) async -> Namesake? {
+        guard let name else { return nil }
+        let resident = await store.read { state -> Resident? in
+            let (table, pool) = (state.addressTable, request.pool)
+            let last =
+                state.claim(of: request.key, in: pool)
+                ?? state.endedClaim(of: request.key, in: pool)
+            let there = last.map { table.guests(at: $0.scopedAddress) } ?? []
+            guard !there.contains(where: { last?.guest?.matches($0) ?? true }) else { return nil }
+            return table.residents(called: name, in: pool).first { $0.guest.runState == .running }
+        }
+        guard let resident else { return nil }
+        return Namesake(
+            name: name, vmid: mayRead ? resident.guest.id.vmid : nil,
+            address: mayRead ? "\(resident.address)" : nil)
+    }
+}
+
+extension Namesake {
+    fileprivate var warning: String {
+        "a guest called \(name) already runs at \(address ?? "another address") in this network: "
+            + "for it to keep that address, claim with its VMID" + (vmid.map { " \($0)" } ?? "")
+    }
+}
