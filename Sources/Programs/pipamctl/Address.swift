@@ -16,11 +16,8 @@ struct Address: AsyncParsableCommand {
             ExportEntries.self, Claim.self, Confirm.self, Release.self,
         ])
 
-    /// Options that name an address by its network and key.
+    /// Options that name an address of a network by its key.
     struct Holder: ParsableArguments {
-        @Argument(help: "The network's name, or its prefix such as 10.0.0.0/24.")
-        var subnet: String
-
         @Option(
             help: "The key that holds the address: the guest's name, a MAC address, or any text.")
         var key: String?
@@ -33,12 +30,12 @@ struct Address: AsyncParsableCommand {
                 "The routing domain, if several networks use the same addresses (default: global).")
         var routingDomain: String?
 
-        func validate() throws {
+        /// Throws unless there is either a key or an ID.
+        func requireOne() throws {
             guard (key == nil) != (id == nil) else {
                 throw ValidationError("Give either '--key <key>' or '--id <id>'.")
             }
         }
-
     }
 
     /// `pipamctl address claim`
@@ -59,6 +56,14 @@ struct Address: AsyncParsableCommand {
                 """)
 
         @OptionGroup var common: CommonOptions
+
+        @Argument(
+            help: """
+                The network's name, or its prefix such as 10.0.0.0/24 (default: the only declared \
+                network).
+                """)
+        var subnet: String?
+
         @OptionGroup var holder: Holder
 
         @Option(
@@ -92,7 +97,8 @@ struct Address: AsyncParsableCommand {
         @Option(
             help: """
                 The name of the guest that the address is for. Another guest using it is a \
-                conflict.
+                conflict. Without --key it is also the key, and is refused if a guest already \
+                uses that name's address.
                 """)
         var name: String?
 
@@ -106,11 +112,18 @@ struct Address: AsyncParsableCommand {
 
         @Option(
             name: .customLong("print"),
-            help:
-                "Print only the address, or only the value for --ipconfig0 of qm or --net0 of pct.")
+            help: """
+                Print only the address, the address with its prefix length (cidr), or the value \
+                for --ipconfig0 of qm or --net0 of pct.
+                """)
         var part: ClaimPart?
 
         func validate() throws {
+            if holder.key != nil || holder.id != nil {
+                try holder.requireOne()
+            } else if name == nil {
+                throw ValidationError("Give '--name <name>', '--key <key>' or '--id <id>'.")
+            }
             guard part == nil || !common.json else {
                 throw ValidationError("--print and --json exclude each other.")
             }
@@ -118,21 +131,48 @@ struct Address: AsyncParsableCommand {
 
         func run() async throws {
             var request = AddressClaimRequest(
-                subnet: holder.subnet, key: holder.key ?? "",
+                subnet: subnet ?? "", key: holder.key ?? "",
                 strategy: strategy ?? (address == nil ? .sequential : .exact), address: address,
                 range: range, routingDomain: holder.routingDomain, ttlSeconds: ttl.seconds,
                 followGuest: followGuest ? true : nil)
             (request.id, request.name, request.vmid) = (holder.id, name, vmid)
-            let answer = try await common.withClient { [request] client in
-                try await common.print(
+            let answer = try await common.withClient { client in
+                if subnet == nil {
+                    let network = try await onlyNetwork(of: client)
+                    (request.subnet, request.routingDomain) = (
+                        network.prefix, network.routingDomain
+                    )
+                }
+                return try await common.print(
                     ClaimAPI.claim(request), of: client, text: part?.line ?? \.text)
             }
             if let warning = answer.warning { StandardStreams.complain("pipamctl: \(warning)") }
+        }
+
+        private func onlyNetwork(of client: ControlClient) async throws -> NetworkSummary {
+            let declared = try await client.answer(to: NetworkAPI.list()).networks.filter {
+                $0.isDeclared && holder.routingDomain ?? $0.routingDomain == $0.routingDomain
+            }
+            guard let first = declared.first else {
+                throw ControlError.invalid(
+                    "no network is declared",
+                    remedy: "give a prefix of pipamctl network list, or run pipamctl network add")
+            }
+            guard declared.count == 1 else {
+                throw ControlError.invalid(
+                    "\(declared.count) networks are declared",
+                    remedy: "name one of pipamctl network list, as in pipamctl address claim "
+                        + (first.name ?? first.prefix))
+            }
+            return first
         }
     }
 
     /// Options that name an address, and conditions for the change.
     struct Grant: ParsableArguments {
+        @Argument(help: "The network's name, or its prefix such as 10.0.0.0/24.")
+        var subnet: String
+
         @OptionGroup var holder: Holder
 
         @Option(help: "Refuse if the key holds another address.")
@@ -149,9 +189,11 @@ struct Address: AsyncParsableCommand {
             help: "The Proxmox user who made the claim with an API token, such as terraform@pve.")
         var user: String?
 
+        func validate() throws { try holder.requireOne() }
+
         var request: AddressSettleRequest {
             var request = AddressSettleRequest(
-                subnet: holder.subnet, key: holder.key ?? "", address: address, fence: fence,
+                subnet: subnet, key: holder.key ?? "", address: address, fence: fence,
                 routingDomain: holder.routingDomain, user: user)
             request.id = holder.id
             return request
@@ -187,11 +229,12 @@ struct Address: AsyncParsableCommand {
 
 /// The part of a claim that `--print` shows.
 enum ClaimPart: String, CaseIterable, ExpressibleByArgument {
-    case address, ipconfig0, net0
+    case address, cidr, ipconfig0, net0
 
     var line: KeyPath<AddressAnswer, String> {
         switch self {
         case .address: \.addressLine
+        case .cidr: \.cidrLine
         case .ipconfig0: \.ipconfigLine
         case .net0: \.netLine
         }
@@ -200,6 +243,7 @@ enum ClaimPart: String, CaseIterable, ExpressibleByArgument {
 
 extension AddressAnswer {
     fileprivate var addressLine: String { claim.address + "\n" }
+    fileprivate var cidrLine: String { (guest?.address ?? "").printable + "\n" }
     fileprivate var ipconfigLine: String { (guest?.ipconfig ?? "").printable + "\n" }
     fileprivate var netLine: String { (guest?.net ?? "").printable + "\n" }
 }

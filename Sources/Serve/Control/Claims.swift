@@ -15,7 +15,7 @@ package enum ClaimAPI {
     package static let claim = ControlOperation<AddressClaimRequest, AddressAnswer>(
         .post("/v1/addresses/claim", remote: .claiming, membersMayAsk: true),
         defaults: .init(subnet: "", key: ""),
-        fields: AddressClaimRequest.holderFields + choice)
+        fields: [Field("name", \.name, .text(255))] + AddressClaimRequest.holderFields + choice)
 
     /// Confirm a claimed address, so that it does not expire.
     package static let confirm = ControlOperation<AddressSettleRequest, AddressAnswer>(
@@ -34,7 +34,6 @@ package enum ClaimAPI {
         Field("range", \.range, .addressRange).checked(by: checkRange),
         Field("ttl_seconds", \.ttlSeconds, .number(AddressClaimRequest.lifeSecondsBounds)),
         Field("follow_guest", \.followGuest, .flag),
-        Field("name", \.name, .text(255)),
         Field("vmid", \.vmid, .number(1...UInt32.max)),
     ]
     private static let grant: [Field<AddressSettleRequest>] = [
@@ -88,6 +87,7 @@ package struct AddressClaimRequest: HolderRequest, Hashable {
     /// The network, by its prefix ("10.0.0.0/24") or its name.
     package var subnet: String
     /// Who wants the address: a MAC address, or any text of 1...128 visible ASCII characters.
+    /// Empty to take `name`, which has to be that of a new guest then.
     package var key: String
     /// How the address is chosen.
     package var strategy: AddressStrategy
@@ -108,6 +108,9 @@ package struct AddressClaimRequest: HolderRequest, Hashable {
     package var name: String?
     /// The VMID of the guest that the claim is for; it has precedence over `name`.
     package var vmid: UInt32?
+
+    /// The key, or the id or the name in its place.
+    package var holder: String { id ?? (key.isEmpty ? name ?? "" : key) }
 
     /// The default for `ttlSeconds`, enough to install a machine.
     package static let defaultLifeSeconds: UInt64 = 1_800
@@ -181,6 +184,7 @@ package protocol HolderRequest: Sendable {
     var key: String { get set }
     var id: String? { get set }
     var address: String? { get set }
+    var holder: String { get }
 }
 
 extension HolderRequest {

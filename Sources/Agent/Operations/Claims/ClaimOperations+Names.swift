@@ -4,6 +4,26 @@ import Inventory
 
 /// Claims for a name that a guest has already.
 extension ClaimOperations {
+    /// Throws if a guest uses the address of a name that stands in for a key, unless the request
+    /// names that guest. Whoever types a name a second time may mean a second guest.
+    func requireUnusedName(_ request: ClaimRequest) async throws(ControlError) {
+        let name = request.key.text
+        let user = await store.read { state -> Resident? in
+            let (table, pool, vmid) = (state.addressTable, request.pool, request.guest?.vmid)
+            if let own = table.resident(ofKeyIn: request), own.guest.id.vmid != vmid { return own }
+            guard vmid == nil, table.resident(askedForBy: request) == nil else { return nil }
+            return table.residents(called: name, in: pool).first
+        }
+        guard let guest = user?.guest, let address = user?.address else { return }
+        var conflict = AddressConflict(.inUse, holder: mayRead ? "guest \(guest.id)" : nil)
+        if mayRead { (conflict.vmid, conflict.guestName) = (guest.id.vmid, guest.name) }
+        throw .addressConflict(
+            "\(conflict.holder ?? "a guest") already uses the address of \(name)"
+                + (mayRead ? ", \(address)" : ""),
+            remedy: "for a new guest, choose another name; for that guest, claim with --vmid"
+                + (mayRead ? " \(guest.id.vmid)" : ""), conflict)
+    }
+
     /// Claims an address, and tells if a guest of that name would be renumbered by it.
     func grant(tellingOfNamesake request: ClaimRequest, called name: String?)
         async throws(ControlError) -> AddressAnswer
@@ -29,11 +49,7 @@ extension ClaimOperations {
         guard let name else { return nil }
         let resident = await store.read { state -> Resident? in
             let (table, pool) = (state.addressTable, request.pool)
-            let last =
-                state.claim(of: request.key, in: pool)
-                ?? state.endedClaim(of: request.key, in: pool)
-            let there = last.map { table.guests(at: $0.scopedAddress) } ?? []
-            guard !there.contains(where: { last?.guest?.matches($0) ?? true }) else { return nil }
+            guard table.resident(ofKeyIn: request) == nil else { return nil }
             return table.residents(called: name, in: pool).first { $0.guest.runState == .running }
         }
         guard let resident else { return nil }

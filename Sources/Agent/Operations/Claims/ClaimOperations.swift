@@ -40,6 +40,7 @@ struct ClaimOperations: Sendable {
         (claim.guest, claim.maker) = (guest, request.id != nil ? user : nil)
         // Which guest's address it gets depends on the key's last claim, made on any host.
         if guest != nil { try await store.catchUp() }
+        if request.key.isEmpty, request.id == nil { try await requireUnusedName(claim) }
         return try await grant(
             tellingOfNamesake: try await admitted(claim), called: claim.guestName)
     }

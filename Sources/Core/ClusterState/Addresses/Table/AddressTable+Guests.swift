@@ -38,6 +38,19 @@ extension AddressTable {
         return Resident(entry.guest, in: request.pool)
     }
 
+    /// The guest for which the request's key holds or held an address, if it is at that address.
+    package func resident(ofKeyIn request: ClaimRequest) -> Resident? {
+        let held = state.claim(of: request.key, in: request.pool)
+        guard let claim = held ?? state.endedClaim(of: request.key, in: request.pool) else {
+            return nil
+        }
+        let own = guests(at: claim.scopedAddress).filter {
+            claim.guest?.matches($0) ?? (held != nil || $0.isCalled(claim.key.text))
+        }
+        return (own.first { rival(of: $0, claim.scopedAddress) == nil } ?? own.first)
+            .map { Resident(guest: $0, address: claim.address) }
+    }
+
     /// Why a guest needs another address than the one it has: that one is somebody else's, as with
     /// a clone, or a DHCP server's. `nil` if it can keep it.
     package func objection(toKeeping resident: Resident, in pool: ClaimPool) -> AddressUse? {

@@ -98,7 +98,7 @@ async function claim({ prefix, routing_domain }, { name, address }) {
   if (!name) throw new Failure(400, { error: 'a claim needs the name of its guest' });
   /** @type {import('../types.js').AddressAnswer} */
   const answer = await post('/v1/addresses/claim', {
-    ...{ subnet: prefix, routing_domain, key: name },
+    ...{ subnet: prefix, routing_domain, name },
     ...(address ? { strategy: 'exact', address } : {}),
     ...{ follow_guest: true, ttl_seconds: CLAIM_SECONDS },
   });
