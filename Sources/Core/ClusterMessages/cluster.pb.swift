@@ -3657,6 +3657,9 @@ package nonisolated struct MessageClaim: Sendable {
   /// Clears the value of `maker`. Subsequent reads from it will return its default value.
   package mutating func clearMaker() {self._maker = nil}
 
+  /// It has ended, and its holder has given it up. From level 5 on.
+  package var released: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -12708,7 +12711,7 @@ nonisolated extension MessageClaimAction.Action: SwiftProtobuf._ProtoNameProvidi
 
 nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Claim"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}address\0\u{3}granted_at_index\0\u{3}granted_at_seconds\0\u{3}expires_at_seconds\0\u{3}follows_guest\0\u{1}guest\0\u{1}maker\0\u{2}Y\u{5}offer\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}address\0\u{3}granted_at_index\0\u{3}granted_at_seconds\0\u{3}expires_at_seconds\0\u{3}follows_guest\0\u{1}guest\0\u{1}maker\0\u{1}released\0\u{2}X\u{5}offer\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -12725,6 +12728,7 @@ nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._Messag
       case 7: try { try decoder.decodeSingularBoolField(value: &self.followsGuest) }()
       case 8: try { try decoder.decodeSingularMessageField(value: &self._guest) }()
       case 9: try { try decoder.decodeSingularStringField(value: &self._maker) }()
+      case 10: try { try decoder.decodeSingularBoolField(value: &self.released) }()
       case 354: try { try decoder.decodeSingularBoolField(value: &self.offer) }()
       default: break
       }
@@ -12763,6 +12767,9 @@ nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._Messag
     try { if let v = self._maker {
       try visitor.visitSingularStringField(value: v, fieldNumber: 9)
     } }()
+    if self.released != false {
+      try visitor.visitSingularBoolField(value: self.released, fieldNumber: 10)
+    }
     if self.offer != false {
       try visitor.visitSingularBoolField(value: self.offer, fieldNumber: 354)
     }
@@ -12780,6 +12787,7 @@ nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._Messag
     if lhs.followsGuest != rhs.followsGuest {return false}
     if lhs._guest != rhs._guest {return false}
     if lhs._maker != rhs._maker {return false}
+    if lhs.released != rhs.released {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

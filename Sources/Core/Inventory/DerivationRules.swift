@@ -185,6 +185,12 @@ package struct DerivationRules: Hashable, Sendable {
     /// Hosts whose network has no domain keep theirs when another one is added.
     package var keepsHostDomain: Bool { level >= 5 }
 
+    /// The address of a released claim goes to others before that of an expired one.
+    package var remembersReleases: Bool { level >= 5 }
+
+    /// A request with an id that names no guest and follows none makes its claim one for no guest.
+    package var untiesClaims: Bool { level >= 5 }
+
     /// Snapshots keep the reason of a refusal and the values that callers decide by, and no text.
     package var storesRefusalValues: Bool { level >= 5 }
 

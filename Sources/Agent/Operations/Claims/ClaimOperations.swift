@@ -105,6 +105,8 @@ struct ClaimOperations: Sendable {
         let released: Claim?
         switch receipt.outcomes.first {
         case .claimed(let claim): released = claim
+        // The claim had expired.
+        case .done: released = nil
         // The claim is gone already, as when a request is repeated because the answer was lost.
         case .refused(let refusal) where refusal.reason == .noClaim: released = nil
         case .refused(let refusal): throw await error(refusal)

@@ -241,6 +241,9 @@ package struct Claim: Hashable, Sendable {
     package internal(set) var guest: ClaimedGuest?
     /// The Proxmox user who requested the claim with an id.
     package internal(set) var maker: String?
+    /// The claim has ended, and its holder has given it up. The holder of one that only expired may
+    /// still count on the address.
+    package internal(set) var isReleased = false
 
     /// How long a claim outlasts the guest that it follows, so that a replacement gets the address.
     package static let afterGuestSeconds: UInt64 = 600

@@ -153,7 +153,7 @@ extension ReplicatedState {
     private static let draws = 16
 
     /// The lowest free address, or a random one if there is a seed. When none is left, the one that
-    /// has been unused for longest.
+    /// has been unused for longest, of a released claim before an expired one.
     private func search(_ request: ClaimRequest, seed: UInt64?) -> Choice {
         var found = free(for: request, seed: seed, isLastResort: false)
         if found == nil, rules.tiesClaimsToGuests, !request.hasAlternatives {
@@ -172,7 +172,9 @@ extension ReplicatedState {
                 && ranges.contains { $0.contains(claim.address.number) }
                 && !inner.contains { $0.contains(claim.address.number) }
         }
-        let age = { (claim: Claim) in (claim.expiresAtSeconds ?? 0, claim.grantedAtIndex) }
+        let age = { (claim: Claim) in
+            (claim.isReleased ? 0 : 1, claim.expiresAtSeconds ?? 0, claim.grantedAtIndex)
+        }
         return ended.sorted { age($0) == age($1) ? $0.address < $1.address : age($0) < age($1) }
             .first { claim in
                 objection(toPlaceOf: claim.address, for: request) == nil

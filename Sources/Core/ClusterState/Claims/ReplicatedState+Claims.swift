@@ -72,7 +72,7 @@ extension ReplicatedState {
             isOffer: request.isOffer && rules.provisionsHosts, followsGuest: request.followsGuest,
             guest: request.guest, maker: request.maker)
         if let ended = endedClaim(of: request.key, in: request.pool) {
-            if ended.address == address { claim.guest = request.guest(after: ended.guest) }
+            if ended.address == address { claim.guest = guest(of: request, after: ended) }
             endedClaims.remove(ended.slot)
         }
         claim = following(claim)
@@ -85,7 +85,7 @@ extension ReplicatedState {
     private mutating func renew(_ held: Claim, by request: ClaimRequest) -> Outcome {
         var kept = held
         kept.pool = request.pool
-        kept.guest = request.guest(after: held.guest)
+        kept.guest = guest(of: request, after: held)
         if let foreignHolder = addressTable.foreignHolder(at: kept) {
             return .refused(.inUse(vmid: foreignHolder.vmid))
         }
@@ -98,6 +98,16 @@ extension ReplicatedState {
         claimTable.remove(held.slot)
         claimTable.put(kept)
         return .claimed(kept)
+    }
+
+    /// The guest that the claim is for from now on. One that was found under an earlier name stays.
+    private func guest(of request: ClaimRequest, after former: Claim) -> ClaimedGuest? {
+        guard var new = request.guest else {
+            if case .id = request.key, !request.followsGuest, rules.untiesClaims { return nil }
+            return former.guest
+        }
+        new.matchedVMID = new.matchedVMID ?? former.guest?.matchedVMID
+        return new
     }
 
     /// The claim, confirmed if it follows a guest that shows its address, and with an end if the
@@ -130,7 +140,7 @@ extension ReplicatedState {
     /// Confirms or releases what a key holds.
     mutating func apply(_ settlement: ClaimSettlement) -> Outcome {
         guard var claim = claim(of: settlement.key, in: settlement.pool) else {
-            return .refused(.noClaim(.key(settlement.key)))
+            return releaseExpired(by: settlement) ? .done : .refused(.noClaim(.key(settlement.key)))
         }
         if let index = settlement.grantedAtIndex, index != claim.grantedAtIndex {
             return .refused(.otherGrant(index: claim.grantedAtIndex))
@@ -139,7 +149,9 @@ extension ReplicatedState {
         case .release, .withdraw:
             claimTable.remove(claim.slot)
             endReservations(of: claim)
-            if settlement.action == .release { remember(ended: [claim]) }
+            var ended = claim
+            ended.isReleased = rules.remembersReleases
+            if settlement.action == .release { remember(ended: [ended]) }
         case .confirm:
             (claim.expiresAtSeconds, claim.followsGuest) = (nil, false)
             claimTable.put(claim)
@@ -149,13 +161,6 @@ extension ReplicatedState {
 }
 
 extension ClaimRequest {
-    /// The guest that the claim is for from now on. One that was found under an earlier name stays.
-    fileprivate func guest(after former: ClaimedGuest?) -> ClaimedGuest? {
-        guard var new = guest else { return former }
-        new.matchedVMID = new.matchedVMID ?? former?.matchedVMID
-        return new
-    }
-
     /// The address, which the key holds already, fits the request.
     fileprivate func accepts(_ address: IPAddress) -> Bool {
         if let range, !range.contains(address) { return false }

@@ -37,6 +37,17 @@ extension ReplicatedState {
         }
     }
 
+    /// Notes that the holder of an expired claim has released it. `false` if there is none.
+    mutating func releaseExpired(by settlement: ClaimSettlement) -> Bool {
+        guard rules.remembersReleases, settlement.action == .release,
+            var ended = endedClaim(of: settlement.key, in: settlement.pool), !ended.isReleased,
+            settlement.grantedAtIndex ?? ended.grantedAtIndex == ended.grantedAtIndex
+        else { return false }
+        ended.isReleased = true
+        endedClaims.put(ended)
+        return true
+    }
+
     /// A running guest takes the address of one that is not back after a restore, and so the claim
     /// that follows that one ends.
     mutating func endIfTakenFromMissingGuest(_ claim: Claim) {

@@ -196,7 +196,7 @@ extension Claim {
             expiresAtSeconds: message.hasExpiresAtSeconds ? message.expiresAtSeconds : nil,
             isOffer: message.offer, followsGuest: message.followsGuest,
             guest: message.hasGuest ? ClaimedGuest(message.guest) : nil,
-            maker: message.hasMaker ? message.maker : nil)
+            maker: message.hasMaker ? message.maker : nil, isReleased: message.released)
         guard pool.subnet.contains(address) else {
             throw .meaningless(field: "claim.address")
         }
@@ -212,6 +212,7 @@ extension Claim {
         if let expiresAtSeconds { message.expiresAtSeconds = expiresAtSeconds }
         if let guest { message.guest = guest.message }
         if let maker { message.maker = maker }
+        message.released = isReleased
         message.offer = isOffer
         message.followsGuest = followsGuest
         return message

@@ -58,7 +58,9 @@ struct ClaimWorld {
             case .otherGrant: return .otherGrant
             default: return nil
             }
-        case .done, .settings, .admitted, .dropped: return nil
+        // The release of a claim that had expired.
+        case .done: return .nothing
+        case .settings, .admitted, .dropped: return nil
         }
     }
 }
