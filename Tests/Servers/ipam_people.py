@@ -38,6 +38,9 @@ class SharedNetBox(NetBox):
     def add_subnet(self, prefix: str) -> int:
         return self.ask("POST", "ipam/prefixes/", {"prefix": prefix})["id"]
 
+    def add_address(self, address: str) -> None:
+        self.ask("POST", "ipam/ip-addresses/", {"address": f"{address}/24"})
+
     def addresses(self) -> dict[str, dict]:
         return {row["address"].split("/")[0]: row for row in self.rows("ipam/ip-addresses/")}
 
@@ -61,6 +64,10 @@ class SharedPHPIPAM:
         body = {"subnet": subnet, "mask": mask, "sectionId": 1, "masterSubnetId": parent}
         self.subnets.append(int(self.ask("POST", "subnets/", body)["id"]))
         return self.subnets[-1]
+
+    def add_address(self, address: str) -> None:
+        """In the subnet that was added last."""
+        self.ask("POST", "addresses/", {"ip": address, "subnetId": self.subnets[-1]})
 
     def addresses(self) -> dict[str, dict]:
         answers = (self.ask("GET", f"subnets/{one}/addresses/") for one in self.subnets)

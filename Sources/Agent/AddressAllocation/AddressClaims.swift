@@ -95,12 +95,6 @@ package struct AddressClaims: Sendable {
         return try await isMade(claim, giver)
     }
 
-    /// Whether others hold the address at an IPAM server.
-    package func isHeld(_ address: IPAddress, in pool: ClaimPool) async throws(ClaimFailure) -> Bool
-    {
-        try await held(in: pool, entries()).contains { $0.contains(address) }
-    }
-
     // MARK: Addresses that pipam chooses
 
     /// Claims an address that nobody holds at any server. `isNew` if the key had none before.
@@ -144,29 +138,6 @@ package struct AddressClaims: Sendable {
         return around.map { Self.refused(.held(.nestedSubnet($0, server: giver.name))) } ?? receipt
     }
 
-    /// The requests to make in turn. One that may give the key its former address comes first, and
-    /// none takes an ended claim's address while a later one may find a free one.
-    private func parts(
-        of request: ClaimRequest, sparing held: [AddressRange]
-    ) async -> [ClaimRequest] {
-        let parts = request.sparing(held)
-        let (remembers, former) = await stateStore.read { state in
-            (
-                state.hasEndedClaims(in: request.pool),
-                state.endedClaim(of: request.key, in: request.pool)
-            )
-        }
-        guard parts.count > 1, remembers else { return parts }
-        let first = parts.filter { part in
-            former.flatMap { part.range?.contains($0.address) } ?? false
-        }
-        return (first + parts).map { part in
-            var part = part
-            part.hasAlternatives = true
-            return part
-        } + parts
-    }
-
     /// A receipt for the claim that the key already has; `nil` if none fits the request.
     private func holding(_ request: ClaimRequest) async throws(ClaimFailure) -> Receipt? {
         let (held, isGuests) = await stateStore.read { state in
@@ -178,18 +149,6 @@ package struct AddressClaims: Sendable {
         }
         let receipt = try await submit(.claim(request.with(strategy: .onlyHeld)))
         return receipt.outcomes.first?.refusal?.reason == .noClaim ? nil : receipt
-    }
-
-    private func held(
-        in pool: ClaimPool, _ entries: [AddressServers.Entry]
-    ) async throws(ClaimFailure) -> [AddressRange] {
-        var held: [AddressRange] = []
-        for entry in entries {
-            do throws(ProviderError) { held += try await entry.reader.held(in: pool) } catch {
-                throw .server(error)
-            }
-        }
-        return held
     }
 
     // MARK: Addresses that a server chooses
@@ -327,7 +286,7 @@ package struct AddressClaims: Sendable {
                     grantedAtIndex: claim.grantedAtIndex)))
     }
 
-    private func entries() throws(ClaimFailure) -> [AddressServers.Entry] {
+    func entries() throws(ClaimFailure) -> [AddressServers.Entry] {
         guard let entries = servers.current else {
             throw .server(
                 ProviderError(

@@ -69,7 +69,7 @@ package struct Subjects: Sendable {
     var guestEdits: GuestEditOperations { .init(editor: editor) }
     var hosts: HostOperations { .init(store: store, memberList: memberList) }
     var entries: EntryOperations {
-        .init(store: store, editor: editor, claims: claims, addressServers: addressServers)
+        .init(store: store, editor: editor, claims: claims)
     }
     var claims: ClaimOperations {
         .init(store: store, files: files, addressServers: addressServers, network: network)

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """In claim_networks, an address typed into Foreman reaches the IPAM server and goes with its host.
 
-Claims also pass over subnets that a colleague nests in phpIPAM. PIPAM_PROGRAMS names the folder of
-the programs, and PIPAM_NETBOX_TEST a real NetBox.
+Claims also pass over subnets that a colleague nests in phpIPAM, and entries over a colleague's
+addresses. PIPAM_PROGRAMS names the folder of the programs, and PIPAM_NETBOX_TEST a real NetBox.
 """
 
 import itertools
@@ -93,6 +93,26 @@ def check_nesting(site, phpipam, port):
     assert "outside its nested subnets" in refusal, refusal
 
 
+def check_entries(site, server):
+    def warnings(words):
+        return " ".join(site.ask(f"address {words}")["warnings"])
+
+    server.add_subnet("10.0.6.0/24")
+    site.ask("network add iot 10.0.6.0/24 --no-names --range 10.0.6.10-10.0.6.99")
+    for number in (10, 11, 20):
+        server.add_address(f"10.0.6.{number}")
+    for flag in ("--dry-run", ""):
+        chosen = site.ask(f"address add iot --note lamp {flag}")["address"]
+        check(f"an entry passes over a colleague's addresses {flag}", chosen, "10.0.6.12")
+    check("a free number has no warning", warnings("add 10.0.6.30 --note fan"), "")
+    for words in ("add 10.0.6.10 --note tv", "set 10.0.6.30 --address 10.0.6.20"):
+        check(f"{words} warns", "is in use at" in warnings(words), True)
+    if server.server:
+        server.server.end()
+        said = warnings("add 10.0.6.40 --note bell")
+        check("a server that is down holds up no entry", "could not be asked" in said, True)
+
+
 def run(server):
     port = free_port()
     server.add_subnet("10.0.5.0/24")
@@ -106,8 +126,7 @@ def run(server):
         if isinstance(server, SharedPHPIPAM):
             check_refused_write(server, port)
             check_nesting(Site(lab), server, port)
-    if server.server:
-        server.server.end()
+        check_entries(Site(lab), server)
 
 
 if __name__ == "__main__":

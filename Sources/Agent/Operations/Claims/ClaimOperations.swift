@@ -14,6 +14,10 @@ struct ClaimOperations: Sendable {
     let addressServers: AddressServers
     let network: LocalNetwork
 
+    var addressClaims: AddressClaims {
+        .init(stateStore: store.stateStore, servers: addressServers)
+    }
+
     var routes: [Route] {
         [
             Route(ClaimAPI.claim, claim),
@@ -52,9 +56,8 @@ struct ClaimOperations: Sendable {
         let request = advice.narrowing(wanted)
         let (receipt, device): (Receipt, DeviceWarning?)
         do throws(ClaimFailure) {
-            (receipt, device) =
-                try await AddressClaims(stateStore: store.stateStore, servers: addressServers)
-                .claim(request, asking: deviceProbe(for: request))
+            (receipt, device) = try await addressClaims.claim(
+                request, asking: deviceProbe(for: request))
         } catch {
             throw ControlError(error)
         }
@@ -72,12 +75,15 @@ struct ClaimOperations: Sendable {
             claim, index: receipt.index, time: store.clock(), advice, warnings: warnings)
     }
 
-    /// The address that a claim would get, unless an IPAM server or a probe says otherwise.
+    /// The address that a claim would get, unless a probe says otherwise.
     func likelyAddress(for wanted: ClaimRequest) async throws(ControlError) -> ScopedAddress {
-        let command = Command(
-            .claim(await advice(in: wanted.pool).narrowing(wanted)),
-            atSeconds: store.clock())
-        let outcome = await store.read { $0.trying(command).step.outcome }
+        let request = await advice(in: wanted.pool).narrowing(wanted)
+        let outcome: Outcome
+        do throws(ClaimFailure) {
+            outcome = try await addressClaims.trying(request, atSeconds: store.clock())
+        } catch {
+            throw ControlError(error)
+        }
         return try await claim(in: Receipt(index: 0, outcomes: [outcome])).scopedAddress
     }
 
@@ -254,7 +260,7 @@ struct ClaimOperations: Sendable {
 }
 
 extension ControlError {
-    fileprivate init(_ failure: ClaimFailure) {
+    init(_ failure: ClaimFailure) {
         switch failure {
         case .cluster(let error): self.init(error)
         case .server(let error): self = .unavailable(error.reason, remedy: error.remedy)

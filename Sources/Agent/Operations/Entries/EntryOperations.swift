@@ -14,7 +14,6 @@ struct EntryOperations: Sendable {
     let store: ControlStore
     let editor: Editor
     let claims: ClaimOperations
-    let addressServers: AddressServers
 
     var routes: [Route] {
         [
@@ -32,7 +31,8 @@ struct EntryOperations: Sendable {
         guard isAddress || request.address.allSatisfy({ "0123456789.".contains($0) }) else {
             return try await addNext(request)
         }
-        return try await editor.run(request, plan: Self.planAdd)
+        return await askingServers(
+            about: try await editor.run(request, plan: Self.planAdd), request)
     }
 
     private static func planAdd(_ request: EntryRequest, _ state: ReplicatedState)
@@ -106,8 +106,7 @@ struct EntryOperations: Sendable {
         }
         // A new entry ends its claim, so one that is left was not needed.
         if let claim = await store.read({ $0.claim(of: wanted.key, in: wanted.pool) }) {
-            try? await AddressClaims(stateStore: store.stateStore, servers: addressServers)
-                .withdraw(claim)
+            try? await claims.addressClaims.withdraw(claim)
         }
         return try result.get()
     }
@@ -149,7 +148,8 @@ struct EntryOperations: Sendable {
     }
 
     func set(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, plan: Self.planSet)
+        let answer = try await editor.run(request, plan: Self.planSet)
+        return request.newAddress == nil ? answer : await askingServers(about: answer, request)
     }
 
     private static func planSet(_ request: EntryRequest, _ state: ReplicatedState)

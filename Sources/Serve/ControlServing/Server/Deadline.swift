@@ -1,9 +1,9 @@
-import Control
+package import Control
 import HTTPServer
 
 /// Runs `body`, and cancels it after the deadline. Then throws `unavailable`, or for an action
 /// `unknownOutcome`.
-func withDeadline<Value: Sendable>(
+package func withDeadline<Value: Sendable>(
     _ deadline: Duration, isAction: Bool = false,
     _ body: @escaping @Sendable () async throws(ControlError) -> Value
 ) async throws(ControlError) -> Value {

@@ -1,0 +1,84 @@
+package import ClusterState
+package import Inventory
+import Planning
+import StateStorage
+
+/// What others hold at IPAM servers.
+extension AddressClaims {
+    /// Whether others hold the address at an IPAM server.
+    package func isHeld(_ address: IPAddress, in pool: ClaimPool) async throws(ClaimFailure) -> Bool
+    {
+        try await held(in: pool, entries()).contains { $0.contains(address) }
+    }
+
+    /// The name of an IPAM server at which others hold the address. Unlike `isHeld`, this shares
+    /// its reads with nobody, and so can be cancelled.
+    package func server(holding address: ScopedAddress) async throws(ClaimFailure) -> String? {
+        let entries = try entries()
+        guard !entries.isEmpty else { return nil }
+        let around = await stateStore.read { state in
+            state.knownNetworks().map(\.network).filter { $0.contains(address) }.map(\.prefix)
+        }
+        let alone = InterfaceAddress(address.address, prefixLength: address.address.bitWidth)
+        guard let prefix = around.max(by: { $0.prefixLength < $1.prefixLength }) ?? alone?.network
+        else { return nil }
+        for server in entries.map(\.server) {
+            do throws(ProviderError) {
+                let held = try await server.held(
+                    in: AddressPlace(prefix, in: address.routingDomain))
+                if held.contains(where: { $0.contains(address.address) }) { return server.name }
+            } catch {
+                throw .server(error)
+            }
+        }
+        return nil
+    }
+
+    /// The outcome that a claim would have, without a probe. Changes nothing.
+    package func trying(
+        _ request: ClaimRequest, atSeconds seconds: UInt64
+    ) async throws(ClaimFailure) -> Outcome {
+        var outcome = Outcome.refused(.subnetFull(.pool(request.pool)))
+        for part in await parts(of: request, sparing: try await held(in: request.pool, entries())) {
+            let command = Command(.claim(part), atSeconds: seconds)
+            outcome = await stateStore.read { $0.trying(command).step.outcome }
+            if outcome.refusal == nil { break }
+        }
+        return outcome
+    }
+
+    /// The requests to make in turn. One that may give the key its former address comes first, and
+    /// none takes an ended claim's address while a later one may find a free one.
+    func parts(
+        of request: ClaimRequest, sparing held: [AddressRange]
+    ) async -> [ClaimRequest] {
+        let parts = request.sparing(held)
+        let (remembers, former) = await stateStore.read { state in
+            (
+                state.hasEndedClaims(in: request.pool),
+                state.endedClaim(of: request.key, in: request.pool)
+            )
+        }
+        guard parts.count > 1, remembers else { return parts }
+        let first = parts.filter { part in
+            former.flatMap { part.range?.contains($0.address) } ?? false
+        }
+        return (first + parts).map { part in
+            var part = part
+            part.hasAlternatives = true
+            return part
+        } + parts
+    }
+
+    func held(
+        in pool: ClaimPool, _ entries: [AddressServers.Entry]
+    ) async throws(ClaimFailure) -> [AddressRange] {
+        var held: [AddressRange] = []
+        for entry in entries {
+            do throws(ProviderError) { held += try await entry.reader.held(in: pool) } catch {
+                throw .server(error)
+            }
+        }
+        return held
+    }
+}
