@@ -39,7 +39,13 @@ extension AddressClaims {
         _ request: ClaimRequest, atSeconds seconds: UInt64
     ) async throws(ClaimFailure) -> Outcome {
         var outcome = Outcome.refused(.subnetFull(.pool(request.pool)))
-        for part in await parts(of: request, sparing: try await held(in: request.pool, entries())) {
+        // As with a real claim, servers have no say in what the key or its guest has already.
+        let isOwn = await stateStore.read { state in
+            let own = state.claim(of: request.key, in: request.pool)?.scopedAddress
+            return state.isGuests(request) || own != nil && (request.namedAddress ?? own) == own
+        }
+        let spared = isOwn ? [] : try await held(in: request.pool, entries())
+        for part in await parts(of: request, sparing: spared) {
             let command = Command(.claim(part), atSeconds: seconds)
             outcome = await stateStore.read { $0.trying(command).step.outcome }
             if outcome.refusal == nil { break }

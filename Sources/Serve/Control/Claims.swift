@@ -35,6 +35,7 @@ package enum ClaimAPI {
         Field("ttl_seconds", \.ttlSeconds, .number(AddressClaimRequest.lifeSecondsBounds)),
         Field("follow_guest", \.followGuest, .flag),
         Field("vmid", \.vmid, .number(1...UInt32.max)),
+        Field("dry_run", \.dryRun, .flag),
     ]
     private static let grant: [Field<AddressSettleRequest>] = [
         Field("fence", \.fence, .number),
@@ -108,6 +109,8 @@ package struct AddressClaimRequest: HolderRequest, Hashable {
     package var name: String?
     /// The VMID of the guest that the claim is for; it has precedence over `name`.
     package var vmid: UInt32?
+    /// Only tell what the claim would give. Missing for no, which earlier versions can read.
+    package var dryRun: Bool?
 
     /// The key, or the id or the name in its place.
     package var holder: String { id ?? (key.isEmpty ? name ?? "" : key) }

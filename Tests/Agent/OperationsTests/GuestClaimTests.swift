@@ -89,18 +89,18 @@ import Threads
 
     @Test func aRunningNamesakeIsToldAndCanStillKeepItsAddress() async throws {
         let namesake = Namesake(name: "web1", vmid: 101, address: "10.0.0.1")
-        let question = try await refusal {
-            try await claim(key: "web1") { $0.strategy = .heldOnly }
-        }
-        #expect(question?.namesake == namesake)
+        #expect(try await claim(key: "k", name: "web1") { $0.dryRun = true }.namesake == namesake)
         let first = try await claim(key: "web1", name: "web1")
         #expect(first.claim.address == "10.0.0.50" && first.namesake == namesake)
         #expect(first.warning?.hasPrefix("a guest called web1 already runs at 10.0.0.1") == true)
         let mistyped = try await claim(key: "web1", name: "web", vmid: 101)
         #expect(mistyped.warning?.contains("is not called web") == true)
-        try await claim(key: "web1", name: "web1", vmid: 101) { $0.strategy = .heldOnly }
+        let tried = try await claim(key: "web1", name: "web1", vmid: 101) { $0.dryRun = true }
         let kept = try await claim(key: "web1", name: "web1", vmid: 101)
         #expect(kept.claim.address == "10.0.0.1" && kept.namesake == nil)
+        #expect(tried.guest == kept.guest && tried.warning == kept.warning && tried.namesake == nil)
+        let colleague = try await refusal { try await claim(key: "other", vmid: 101) }
+        #expect(colleague?.reason == .held && colleague?.guestSettings == kept.guest)
     }
 
     @Test func aSecondGuestOfOneNameEndsTheWarning() async throws {

@@ -96,17 +96,16 @@ package struct AddressAdvice: Sendable {
             "\(pool) has no declared range, so a DHCP server may use the same addresses: \(remedy)"
     }
 
-    /// The network settings for a guest with this claim, also as Proxmox's `ipconfigN` and `netN`.
-    package func settings(for claim: Claim) -> GuestNetworkSettings {
-        let (network, length) = (known.network, claim.pool.subnet.prefixLength)
-        var guest = GuestNetworkSettings(
-            address: "\(claim.address)/\(length)", prefixLength: length)
+    /// The network settings for a guest at this address, also as Proxmox's `ipconfigN` and `netN`.
+    package func settings(at address: IPAddress, in pool: ClaimPool) -> GuestNetworkSettings {
+        let (network, length) = (known.network, pool.subnet.prefixLength)
+        var guest = GuestNetworkSettings(address: "\(address)/\(length)", prefixLength: length)
         guest.gateway = gateway?.description
         guest.nameServers = network.nameServers.map(\.description)
         guest.domain = network.domain
         guest.bridge = place.bridge
         guest.vlan = place.tag.map { Int($0.number) }
-        let six = claim.address.bitWidth == 128 ? "6" : ""
+        let six = address.bitWidth == 128 ? "6" : ""
         guest.ipconfig = "ip\(six)=\(guest.address)" + (gateway.map { ",gw\(six)=\($0)" } ?? "")
         let port = [guest.bridge.map { "bridge=\($0)" }, guest.vlan.map { "tag=\($0)" }]
         guest.net = (["name=eth0"] + port.compactMap(\.self) + [guest.ipconfig]).joined(

@@ -17,19 +17,14 @@ extension ClaimOperations {
     /// Checks the caller's rights and returns the request to submit. Whoever may change a guest's
     /// network can claim that guest's address, by naming the guest.
     func admitted(_ wanted: ClaimRequest) async throws(ControlError) -> ClaimRequest {
-        let isQuestion = wanted.strategy == .onlyHeld
         let (resident, objection) = await store.read { state in
             let table = state.addressTable
-            let resident = table.resident(
-                askedForBy: isQuestion ? wanted.with(strategy: .sequential) : wanted)
+            let resident = table.resident(askedForBy: wanted)
             return (resident, resident.flatMap { table.objection(toKeeping: $0, in: wanted.pool) })
         }
-        guard let resident, !isQuestion else {
+        guard let resident else {
             try await requireRanges(of: wanted)
-            // A question must not tie the key's address to a guest that would keep its own.
-            var request = wanted
-            if resident != nil { request.guest = nil }
-            return request
+            return wanted
         }
         let vmid = resident.guest.id.vmid
         guard RemoteCaller.current?.mayChangeNetwork(ofGuest: vmid) ?? true else {
@@ -52,9 +47,8 @@ extension ClaimOperations {
     }
 
     /// The error for an address that a guest or another claim holds.
-    ///
-    /// - `address`: the one that was asked for by number.
-    func taken(_ refusal: Refusal, at address: ScopedAddress?) async -> ControlError {
+    func taken(_ refusal: Refusal, for request: ClaimRequest?) async -> ControlError {
+        let address = request?.namedAddress
         let isClaimed = refusal.reason == .held
         var conflict = AddressConflict(isClaimed ? .held : .inUse, holder: refusal.holder)
         let guest = await store.read { state in
@@ -65,6 +59,9 @@ extension ClaimOperations {
             return vmid.flatMap { state.guest(numbered: $0) }?.guest
         }
         (conflict.vmid, conflict.guestName) = (guest?.id.vmid, guest?.name)
+        if guest != nil, let pool = request?.pool, let address {
+            conflict.guestSettings = await advice(in: pool).settings(at: address.address, in: pool)
+        }
         let name = guest?.name.map { " (\($0))" } ?? ""
         guard isClaimed else {
             return .addressConflict(
@@ -73,10 +70,11 @@ extension ClaimOperations {
                     + "guest needs its VMID or name, and VM.Config.Network on it", conflict)
         }
         var remedy = "pipamctl address list shows who holds which address"
-        if case .held(.claim(let claim)) = refusal, let user = claim.key.user {
+        if case .held(.claim(let claim)) = refusal, let user = claim.user {
+            let holder = claim.key.user == nil ? "--id ID" : "--key KEY --user \(user)"
             remedy +=
-                "; to end that claim, run pipamctl address release \(claim.pool.subnet) --key KEY "
-                + "--user \(user) on a host"
+                "; to end that claim, run pipamctl address release \(claim.pool.subnet) \(holder) "
+                + "on a host"
         }
         return .addressConflict(
             "\(refusal)" + (guest.map { ", and in use by guest \($0.id)\(name)" } ?? ""),

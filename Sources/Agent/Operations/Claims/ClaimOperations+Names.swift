@@ -24,19 +24,12 @@ extension ClaimOperations {
                 + (mayRead ? " \(guest.id.vmid)" : ""), conflict)
     }
 
-    /// Claims an address, and tells if a guest of that name would be renumbered by it.
-    func grant(tellingOfNamesake request: ClaimRequest, called name: String?)
-        async throws(ControlError) -> AddressAnswer
+    /// The answer, with the guest of that name that its address would renumber.
+    func tellingOfNamesake(_ granted: AddressAnswer, to request: ClaimRequest) async
+        -> AddressAnswer
     {
-        var answer: AddressAnswer
-        do throws(ControlError) { answer = try await grant(request) } catch {
-            guard case .addressConflict(let problem, let remedy, var conflict) = error,
-                conflict.reason == .noClaim
-            else { throw error }
-            conflict.namesake = await namesake(called: name, of: request)
-            throw .addressConflict(problem, remedy: remedy, conflict)
-        }
-        answer.namesake = await namesake(called: name, of: request)
+        var answer = granted
+        answer.namesake = await namesake(of: request)
         // The guest with the request's VMID has a warning of its own.
         if let namesake = answer.namesake, request.guest?.vmid ?? 0 != namesake.vmid {
             answer.warning = namesake.warning + (answer.warning.map { "; \($0)" } ?? "")
@@ -45,8 +38,8 @@ extension ClaimOperations {
     }
 
     /// A guest of that name that runs in the network; `nil` once the key's address has its guest.
-    private func namesake(called name: String?, of request: ClaimRequest) async -> Namesake? {
-        guard let name else { return nil }
+    private func namesake(of request: ClaimRequest) async -> Namesake? {
+        guard let name = request.guestName, request.takesOver == nil else { return nil }
         let resident = await store.read { state -> Resident? in
             let (table, pool) = (state.addressTable, request.pool)
             guard table.resident(ofKeyIn: request) == nil else { return nil }

@@ -43,25 +43,34 @@ struct ClaimOperations: Sendable {
             followsGuest: follows)
         (claim.guest, claim.maker) = (guest, request.id != nil ? user : nil)
         // Which guest's address it gets depends on the key's last claim, made on any host.
-        if guest != nil { try await store.catchUp() }
+        if guest != nil || request.dryRun == true { try await store.catchUp() }
         if request.key.isEmpty, request.id == nil { try await requireUnusedName(claim) }
-        return try await grant(
-            tellingOfNamesake: try await admitted(claim), called: claim.guestName)
+        claim = try await admitted(claim)
+        return await tellingOfNamesake(
+            try await grant(claim, isDryRun: request.dryRun == true), to: claim)
     }
 
-    /// Claims an address that the caller may ask for.
-    func grant(_ wanted: ClaimRequest) async throws(ControlError) -> AddressAnswer {
+    /// Claims an address that the caller may ask for. A dry run sends no probe.
+    func grant(_ wanted: ClaimRequest, isDryRun: Bool = false) async throws(ControlError)
+        -> AddressAnswer
+    {
         let advice = await advice(in: wanted.pool)
         let former = await store.read { $0.endedClaim(of: wanted.key, in: wanted.pool) }
         let request = advice.narrowing(wanted)
         let (receipt, device): (Receipt, DeviceWarning?)
         do throws(ClaimFailure) {
-            (receipt, device) = try await addressClaims.claim(
-                request, asking: deviceProbe(for: request))
+            if isDryRun {
+                let outcome = try await addressClaims.trying(request, atSeconds: store.clock())
+                receipt = Receipt(index: await store.read(\.index), outcomes: [outcome])
+                device = nil
+            } else {
+                (receipt, device) = try await addressClaims.claim(
+                    request, asking: deviceProbe(for: request))
+            }
         } catch {
             throw ControlError(error)
         }
-        let claim = try await claim(in: receipt, at: wanted.namedAddress)
+        let claim = try await claim(in: receipt, for: wanted)
         var warnings = await store.read { [mayRead] in
             $0.warnings(about: claim, wanted, former: former, mayRead: mayRead)
         }
@@ -75,19 +84,7 @@ struct ClaimOperations: Sendable {
             claim, index: receipt.index, time: store.clock(), advice, warnings: warnings)
     }
 
-    /// The address that a claim would get, unless a probe says otherwise.
-    func likelyAddress(for wanted: ClaimRequest) async throws(ControlError) -> ScopedAddress {
-        let request = await advice(in: wanted.pool).narrowing(wanted)
-        let outcome: Outcome
-        do throws(ClaimFailure) {
-            outcome = try await addressClaims.trying(request, atSeconds: store.clock())
-        } catch {
-            throw ControlError(error)
-        }
-        return try await claim(in: Receipt(index: 0, outcomes: [outcome])).scopedAddress
-    }
-
-    private func advice(in pool: ClaimPool) async -> AddressAdvice {
+    func advice(in pool: ClaimPool) async -> AddressAdvice {
         await store.read { [routers = network.routers(), ownNetworks = network.ownNetworks] state in
             AddressAdvice(pool, knowing: routers, own: ownNetworks, in: state)
         }
@@ -126,12 +123,12 @@ struct ClaimOperations: Sendable {
 
     // MARK: Commands
 
-    private func claim(in receipt: Receipt, at address: ScopedAddress? = nil)
+    private func claim(in receipt: Receipt, for request: ClaimRequest? = nil)
         async throws(ControlError) -> Claim
     {
         switch receipt.outcomes.first {
         case .claimed(let claim): return claim
-        case .refused(let refusal): throw await error(refusal, at: address)
+        case .refused(let refusal): throw await error(refusal, for: request)
         default: throw .broken("the address was not claimed", remedy: "")
         }
     }
@@ -214,7 +211,7 @@ struct ClaimOperations: Sendable {
         }
     }
 
-    private func error(_ refusal: Refusal, at address: ScopedAddress? = nil) async -> ControlError {
+    private func error(_ refusal: Refusal, for request: ClaimRequest? = nil) async -> ControlError {
         let kind: AddressConflict.Reason
         switch refusal.reason {
         case .held: kind = .held
@@ -249,7 +246,7 @@ struct ClaimOperations: Sendable {
                     """,
                 AddressConflict(kind))
         }
-        if kind == .inUse || kind == .held { return await taken(refusal, at: address) }
+        if kind == .inUse || kind == .held { return await taken(refusal, for: request) }
         return .addressConflict(
             "\(refusal)",
             remedy: kind == .excluded
@@ -276,7 +273,7 @@ extension AddressAnswer {
         self.init(
             index: index, time: time, claim: AddressClaim(claim),
             warning: warnings.isEmpty ? nil : warnings.joined(separator: "; "))
-        guest = advice.settings(for: claim)
+        guest = advice.settings(at: claim.address, in: claim.pool)
     }
 }
 

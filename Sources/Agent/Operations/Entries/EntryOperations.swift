@@ -69,7 +69,9 @@ struct EntryOperations: Sendable {
             "\(EntryRequest.claimKeyPrefix)\(UInt32.random(in: .min ... .max))")
         let wanted = ClaimRequest(
             pool: pool, key: key, strategy: .sequential, lifeSeconds: Self.findingSeconds)
-        let likely = try await claims.likelyAddress(for: wanted)
+        let tried = try await claims.grant(wanted, isDryRun: true).claim
+        let likely = ScopedAddress(
+            try IPAddress.checked(tried.address).address, in: pool.routingDomain)
         let trial: Editor.Plan<EntryRequest, EditAnswer> = { request, state throws(ControlError) in
             try Self.planAdd(
                 request, at: likely, in: pool, claim: state.claim(on: likely)?.key, state)

@@ -155,8 +155,8 @@ package struct AddressConflict: Codable, Hashable, Sendable {
     package var vmid: UInt32?
     /// The Proxmox name of the guest that uses the address.
     package var guestName: String?
-    /// Only with the reason `noClaim`.
-    package var namesake: Namesake?
+    /// What a claim of the address would have given that guest.
+    package var guestSettings: GuestNetworkSettings?
 
     package init(_ reason: Reason, holder: String? = nil) {
         self.reason = reason

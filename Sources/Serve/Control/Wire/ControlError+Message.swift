@@ -10,7 +10,7 @@ private struct ErrorMessage: Encodable {
     let holder: String?
     let vmid: UInt32?
     let guestName: String?
-    let namesake: Namesake?
+    let guestSettings: GuestNetworkSettings?
 }
 
 extension ControlError {
@@ -71,7 +71,7 @@ extension ControlError {
         let message = ErrorMessage(
             code: code.rawValue, error: problem, remedy: remedy, oldest: oldest,
             reason: conflict?.reason, holder: conflict?.holder, vmid: conflict?.vmid,
-            guestName: conflict?.guestName, namesake: conflict?.namesake)
+            guestName: conflict?.guestName, guestSettings: conflict?.guestSettings)
         do {
             return try JSONText.encode(message)
         } catch {
