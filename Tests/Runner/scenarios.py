@@ -88,6 +88,7 @@ SCENARIOS = [
     script("mutated_inputs-more", f"--programs {SHIPPED} --rounds 10", tiers=LONG, seconds=1800),
     script("operator_edits"),
     script("sdn_networks"),
+    script("workbook_import"),
     # dns
     cluster("cluster_resolvers", expect=counts("resolvers", 6), seconds=60),
     cluster("cluster_signing", expect=counts("killed", 2), seconds=40),

@@ -238,6 +238,14 @@ def importing(visit: Visit, page: Page) -> None:
     press(page, "Import")
     submit(page, "Preview", {"Paste rows": "10.0.5.81 scanner\n"})
     expect(page.get_by_role("alert")).to_contain_text("scanner.lab.example")
+    plan = "| IP | Service | Also |\n|---|---|---|\n| 10.0.5.82 | fax | telefax |\n"
+    submit(page, "Preview", {"Paste rows": plan})
+    expect(page.get_by_label("Service", exact=True)).to_have_value("name")
+    page.get_by_label("Also", exact=True).select_option("alias")
+    expect(page.get_by_role("alert")).to_contain_text("telefax.lab.example")
+    submit(page, "Import", {})
+    expect_outcome(page, "telefax.lab.example")
+    press(page, "Import")
     # Larger than other requests may be.
     sheet = f"IP;Name;Description\n10.0.5.80;tv;{MARKUP}\n" + ";;\n" * 25_000
     page.get_by_label("Or choose a file").set_input_files(

@@ -1,0 +1,90 @@
+#!/usr/bin/env python3
+"""Both imports read an .xlsx file, and refuse one that is damaged or unpacks to too much.
+
+PIPAM_PROGRAMS names the folder of the programs.
+"""
+
+import io
+import zipfile
+
+from operator_edits import run, says
+from page_lab import Lab, Node, check, container, wait_for
+
+SETTINGS = '[mapping."lab.example"]\nnetworks = ["10.0.5.0/24"]\n'
+STRINGS = "<si><t>IP</t></si><si><r><t>n</t></r><r><t>as</t></r><rPh><t>nasu</t></rPh></si>"
+LAN = """
+<row r="2"><c r="B2" t="s"><v>0</v></c><c r="D2" t="inlineStr"><is><t>Service</t></is></c></row>
+<row r="3"><c r="B3" t="str"><f>A1&amp;20</f><v>10.0.5.20</v></c><c r="D3" t="s"><v>1</v></c></row>
+"""
+
+
+def rows(*lines: str) -> str:
+    cell = '<c t="str"><v>{}</v></c>'
+    return "".join(f"<row>{''.join(map(cell.format, line.split(',')))}</row>" for line in lines)
+
+
+def archive(files: dict[str, str]) -> bytes:
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as packed:
+        for name, text in files.items():
+            packed.writestr(name, text)
+    return content.getvalue()
+
+
+def workbook(strings: str = STRINGS, prologue: str = "", **sheets: str) -> bytes:
+    tabs = "".join(f'<sheet name="{name}" r:id="{name}"/>' for name in sheets)
+    links = "".join(f'<Relationship Id="{name}" Target="{name}.xml"/>' for name in sheets)
+    links += '<Relationship Type="relationships/sharedStrings" Target="/xl/strings.xml"/>'
+    files = {
+        "xl/workbook.xml": f"<workbook><sheets>{tabs}</sheets></workbook>",
+        "xl/_rels/workbook.xml.rels": f"<Relationships>{links}</Relationships>",
+        "xl/strings.xml": f"{prologue}<sst>{strings}</sst>",
+    }
+    for name, text in sheets.items():
+        files[f"xl/{name}.xml"] = f"<worksheet><sheetData>{text}</sheetData></worksheet>"
+    return archive(files)
+
+
+def reads(node: Node) -> None:
+    file = node.directory / "plan.xlsx"
+    apps = rows("Name,IP,Also", "films,10.0.5.10,series", ",10.0.5.31")
+    file.write_bytes(workbook(LAN=LAN, Apps=apps))
+    for command, listed in (
+        (["address", "import"], "sheet Apps, line 3: 10.0.5.31"),
+        (["zone", "import", "--zone", "lab.example"], ":3: warning: sheet Apps: 10.0.5.31"),
+    ):
+        says(run(node, *command, file, "--dry-run"), "Service=name", "Also=unused", listed)
+        said = run(node, *command, file, "--column", "also=alias")
+        says(said, "nas.lab.example.", "films.lab.example.", "series.lab.example.")
+        run(node, "undo")
+        check("a record after the undo", "films" in run(node, "record", "list"), False)
+
+
+def refuses(node: Node) -> None:
+    whole, shared = workbook(LAN=LAN), '<row><c t="s"><v>0</v></c></row>'
+    for content, words in (
+        (workbook(LAN=" " * (33 << 20)), "32 MiB"),
+        (workbook(f"<si><t>{'a' * 30_000}</t></si>", LAN=shared * 2_000), "32 MiB"),
+        (workbook(LAN='<row><c r="XFD1"><v>1</v></c></row>' * 200), "32 MiB"),
+        (workbook(prologue='<!DOCTYPE sst [<!ENTITY a "b">]>', LAN=LAN), "damaged"),
+        (workbook("", LAN=shared), "damaged"),
+        (workbook(LAN="<row>"), "damaged"),
+        (workbook(LAN=rows("IP,Name", "10.0.5.300,tv")), "sheet LAN, line 2"),
+        (archive({"mimetype": "application/vnd.oasis.opendocument.spreadsheet"}), "CSV, or paste"),
+        (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + bytes(504), "CSV, or paste"),
+        *((whole[:length], "whole .xlsx") for length in range(4, len(whole) - 22, 37)),
+    ):
+        (node.directory / "bad").write_bytes(content)
+        says(run(node, "address", "import", node.directory / "bad", status=1), words)
+
+
+def main() -> None:
+    with Lab([container(100, "proxy", "10.0.5.10/24")], SETTINGS) as lab:
+        node = lab.nodes[0]
+        wait_for(lambda: "proxy.lab.example" in node.ctl("guest", "list"), "the guest")
+        reads(node)
+        refuses(node)
+
+
+if __name__ == "__main__":
+    main()
