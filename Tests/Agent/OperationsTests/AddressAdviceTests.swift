@@ -5,6 +5,7 @@ import StateStorage
 import Testing
 
 @testable import AgentTestSupport
+@testable import ControlServing
 @testable import Operations
 
 /// Claims in a network whose other addresses pipam does not know.
@@ -40,6 +41,30 @@ import Testing
         let answer = try await control.claims.claim(.init(subnet: "10.0.5.0/24", key: "a"))
         #expect(answer.warning?.hasSuffix("give the subnet a DHCP range in Proxmox") == true)
         withExtendedLifetime(alone) {}
+    }
+
+    @Test(arguments: ["office", "office/70", "office/71"])
+    func aVNetThatAddsTheVLANNeedsNoTag(path: String) async throws {
+        let (control, alone) = try await Subjects.sample()
+        defer { withExtendedLifetime(alone) {} }
+        var network = Network(try #require(CIDR("10.0.5.0/24")))
+        (network.bridges, network.vlan, network.zone) = (["office"], VLANID(70), "house")
+        var settings = await alone.stateStore.read(\.settings)
+        settings.networks = [network]
+        let layout = SDNLayout(vnets: ["office": .init(zone: "house", vlan: network.vlan)])
+        try await alone.stateStore.propose(
+            [
+                .changeSDN(SDNChange(layout: layout)),
+                .configure(settings, ConfigureTerms(isApproved: true)),
+            ],
+            atSeconds: SampleCluster().seconds)
+        let user = RemoteUser(
+            "ci@pve", right: .nothing, hasToken: true, granted: ["/sdn/zones/house/\(path)"])
+        let answer = try? await RemoteCaller.$current.withValue(RemoteCaller(user)) {
+            try await control.claims.claim(.init(subnet: "10.0.5.0/24", key: "a"))
+        }
+        let line = "name=eth0,bridge=office,ip=10.0.5.2/24"
+        #expect(answer?.guest?.net == (path == "office/71" ? nil : line))
     }
 
     @Test func theEndsOfANetworkAreLeftToARouterThatNobodyKnows() async throws {

@@ -365,8 +365,20 @@ def flood(lab: Lab) -> None:
     check("the hosts agree", "states_differ" in json.dumps(status), False)
 
 
+def gaps(lab: Lab) -> None:
+    def says(host: host_lab.Host, text: str) -> None:
+        wait_for(lambda: text in host.ctl("network", "show", "lan"), text, 0.3)
+
+    wait_for(lambda: "unheard" not in lab.ask(lab.second, "network", "show", "lan"), "no gap", 0.3)
+    host_lab.end(lab.third.observer)
+    says(lab.second, "cannot hear devices on pve3: pipam-observer is down")
+    host_lab.end(lab.third.agent)
+    for host in (lab.first, lab.second):
+        says(host, "cannot hear devices on pve3: its agent is down")
+
+
 def main() -> None:
-    steps = {step.__name__: step for step in (probing, hearing, duplicates, proxy, flood)}
+    steps = {step.__name__: step for step in (probing, hearing, duplicates, proxy, flood, gaps)}
     host_lab.enter()
     with tempfile.TemporaryDirectory(prefix="pipam-devices-") as folder:
         lab = Lab(pathlib.Path(folder))

@@ -26,7 +26,8 @@ struct BridgeNetworks: Sendable {
         /// Whether nothing speaks against that.
         func mayBeAt(_ sighting: BridgeSighting, on bridge: String) -> Bool {
             guard known.isPlaced else {
-                return !known.isDeclared || bridges.isEmpty || bridges.contains(bridge)
+                let isDeclared = known.isDeclared || known.network.zone != nil
+                return !isDeclared || bridges.isEmpty || bridges.contains(bridge)
             }
             return sighting.vlan == nil ? bridges.contains(bridge) : isAt(sighting, on: bridge)
         }

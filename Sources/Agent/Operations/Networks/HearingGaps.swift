@@ -71,7 +71,11 @@ struct HearingGaps {
         guard host.links.contains(where: { $0.master == bridge.name && carries($0) }) else {
             return "no uplink of \(bridge.name) carries VLAN \(vlan)"
         }
-        guard host.hearing == .ownVLANs, !carries(bridge) || isShared else { return nil }
+        // Of the links on top of a bridge, only internal ports of Open vSwitch have VLANs.
+        let hasPort = host.links.contains {
+            $0.below == bridge.name && $0.kind == .vlan(vlan) && carries($0)
+        }
+        guard host.hearing == .ownVLANs, !hasPort, !carries(bridge) || isShared else { return nil }
         return (carries(bridge) ? shared : "the host is not in VLAN \(vlan) of \(bridge.name)")
             + "; set listening.all_vlans = true"
     }

@@ -33,7 +33,8 @@ final class BridgeListeners {
         guard now >= nextRead || orders.bridges != names else { return false }
         (nextRead, names) = (now + Self.interval, orders.bridges)
         let bridges = names.compactMap { table[$0] }.filter { $0.owner == nil }
-        open(bridges)
+        // Open vSwitch hands the host's frames to internal ports, and the bridge's own may be down.
+        open(bridges + bridges.flatMap(table.exits).filter { $0.kind == .port && $0.owner == nil })
         open(orders.hearsAllVLANs ? bridges.flatMap(table.uplinks) : [])
         let count = max(1, sockets.count + uplinks.count)
         let limit = min(Self.framesInTurn.each, Self.framesInTurn.all / count)
@@ -46,8 +47,11 @@ final class BridgeListeners {
                     frame.sender, mac: frame.mac, isReply: frame.asker != nil,
                     wasTagged: wasTagged, vlan: vlan))
         }
-        for (bridge, socket) in sockets {
-            socket.read(upTo: limit) { add($0, on: bridge, wasTagged: $1, vlan: nil) }
+        for (name, socket) in sockets {
+            let port = table[name].flatMap { $0.kind == .port ? $0 : nil }
+            let bridge = port.flatMap { table[$0.master]?.name } ?? name
+            let vlan = port.flatMap(table.vlans)?.native.flatMap { VLANID(Int($0)) }
+            socket.read(upTo: limit) { add($0, on: bridge, wasTagged: $1, vlan: $1 ? nil : vlan) }
         }
         for (uplink, socket) in uplinks {
             socket.read(upTo: limit) { add($0, on: uplink.bridge, wasTagged: false, vlan: $1) }
