@@ -16,7 +16,6 @@ import ssl
 import sys
 import time
 import urllib.error
-import urllib.parse
 import urllib.request
 from typing import Any
 
@@ -24,7 +23,8 @@ ELECTION_SECONDS = 45
 CONNECTION_ATTEMPTS = 4
 TIMEOUT_SECONDS = 20
 MAXIMUM_ANSWER_BYTES = 1 << 20
-REPLACE = "For another address, run tofu apply -replace='module.NAME.terraform_data.claim'."
+REPLACEMENT = "tofu apply -replace='module.NAME.terraform_data.claim'"
+REPLACE = f"For another address, run {REPLACEMENT}."
 
 
 class Refusal(Exception):
@@ -84,8 +84,8 @@ def send(request: urllib.request.Request, context: ssl.SSLContext) -> tuple[int,
         time.sleep(1)
 
 
-def ask(query: dict[str, str], path: str, body: dict[str, object] | None = None) -> dict[str, Any]:
-    """pipam's answer to a GET, or to a POST of the body."""
+def post(query: dict[str, str], verb: str, **fields: object) -> dict[str, Any]:
+    """pipam's answer to a request about the claim."""
     token, url = os.environ.get("PIPAM_TOKEN", "").strip(), query["url"].rstrip("/")
     # Python's own error for a bad header would quote the secret.
     if not re.fullmatch(r"[!-~]+![!-~]+=[!-~]+", token):
@@ -93,8 +93,8 @@ def ask(query: dict[str, str], path: str, body: dict[str, object] | None = None)
     if not re.fullmatch(r"https://([\w.-]+|\[[0-9a-fA-F:.]+\])(:\d+)?(/[!-~]*)?", url, re.ASCII):
         raise Refusal(f"url is {url!r}; set it to a host's page, such as https://pve1:8053")
     request = urllib.request.Request(
-        url + path,
-        json.dumps(body).encode() if body else None,
+        f"{url}/v1/addresses/{verb}",
+        json.dumps({"subnet": query["network"], "id": query["id"], **fields}).encode(),
         {"Content-Type": "application/json"},
     )
     request.add_unredirected_header("Authorization", f"PVEAPIToken={token}")
@@ -110,15 +110,28 @@ def ask(query: dict[str, str], path: str, body: dict[str, object] | None = None)
     return answer
 
 
-def post(query: dict[str, str], verb: str, **fields: object) -> dict[str, Any]:
-    body = {"subnet": query["network"], "id": query["id"], **fields}
-    return ask(query, f"/v1/addresses/{verb}", body)
+def is_for_guest(query: dict[str, str]) -> bool:
+    return bool(query["name"] or query["vmid"])
 
 
 def claim(query: dict[str, str], **fields: object) -> dict[str, Any]:
+    if query["name"]:
+        fields["name"] = query["name"]
     if query["vmid"]:
         fields["vmid"] = json.loads(query["vmid"])
-    return post(query, "claim", name=query["name"], **fields)
+    return post(query, "claim", follow_guest=is_for_guest(query), **fields)
+
+
+def heed_namesake(query: dict[str, str], answer: dict[str, Any]) -> None:
+    """Stops or advises if a guest of that name runs at another address."""
+    if "namesake" not in answer:
+        return
+    vmid = str(answer["namesake"].get("vmid", "VMID"))
+    answer["warning"] += "."
+    if vmid != query["vmid"]:
+        answer["warning"] += f" If it is this guest, set vmid = {vmid} and run {REPLACEMENT}."
+    if query["stops"] == "true":
+        raise Refusal(f"{answer['warning']} For a new address, set stop_if_name_in_use = false.")
 
 
 def without_length(address: str) -> str:
@@ -133,8 +146,24 @@ def claim_first(query: dict[str, str]) -> None:
         answer = claim(query, strategy="exact", address=without_length(query["wanted"]))
     else:
         answer = claim(query)
+    try:
+        heed_namesake(query, answer)
+    except Refusal:
+        # A resource whose creation has failed is destroyed without its provisioner.
+        release(query)
+        raise
     if "warning" in answer:
         print("Warning:", message(query, answer["warning"]))
+
+
+def release(query: dict[str, str]) -> None:
+    try:
+        post(query, "release")
+    except Refusal as refusal:
+        raise Refusal(
+            f"{refusal}. To release the claim, run on a host:"
+            f" pipamctl address release {query['network']} --id {query['id']}"
+        ) from None
 
 
 def read(query: dict[str, str]) -> dict[str, Any]:
@@ -153,14 +182,26 @@ def is_own_guest(query: dict[str, str], conflict: dict[str, Any]) -> bool:
     return conflict.get("guest_name", "").lower() == query["name"].lower()
 
 
-def settings_without_claim(query: dict[str, str], address: str) -> dict[str, Any]:
-    """The outputs from the network itself, which may have changed since the first answer."""
-    parameters = urllib.parse.urlencode({"network": query["network"], "limit": 1})
-    network = ask(query, f"/v1/networks/addresses?{parameters}")["network"]
-    guest = {key: network.get(key) for key in ("gateway", "name_servers", "domain", "vlan")}
-    guest["address"] = f"{address}/{network['prefix'].partition('/')[2]}"
-    guest["bridge"] = next(iter(network["bridges"]), None)
-    return guest
+def without_claim(query: dict[str, str], address: str, refusal: Refusal) -> dict[str, Any]:
+    """Goes on with a warning if only the guest that should have the address is in the way."""
+    conflict = refusal.answer
+    if "reason" not in conflict:
+        raise refusal
+    name, vmid = conflict.get("guest_name", ""), conflict.get("vmid")
+    if conflict["reason"] == "in_use" and "guest_settings" in conflict:
+        lost = f"it keeps {address}, but pipam has no claim for it."
+        token = f"a token that has VM.Config.Network on /vms/{vmid}"
+        if not is_for_guest(query):
+            warning = (
+                f"{lost} Guest {vmid} ({name}) uses it. If it should, plan once with vmid = {vmid}"
+                f" and {token}, and once more without vmid. {REPLACE}"
+            )
+            return {"guest": conflict["guest_settings"], "warning": warning}
+        if is_own_guest(query, conflict):
+            warning = f"{lost} To claim it again, plan with {token}."
+            return {"guest": conflict["guest_settings"], "warning": warning}
+    holder = "" if name in str(refusal) else f" The guest there is {name}."
+    raise Refusal(f"cannot keep {address} in {query['network']}: {refusal}.{holder} {REPLACE}")
 
 
 def assert_kept(query: dict[str, str]) -> dict[str, Any]:
@@ -172,26 +213,20 @@ def assert_kept(query: dict[str, str]) -> dict[str, Any]:
     if query["wanted"] and without_length(query["wanted"]) != address:
         raise Refusal(f"address is {query['wanted']}, but the state holds {address}. {REPLACE}")
     try:
-        return claim(query, strategy="exact", address=address)
+        answer = claim(query, strategy="exact", address=address)
     except Refusal as refusal:
-        conflict = refusal.answer
-        if "reason" not in conflict:
-            raise
-        if conflict["reason"] == "in_use" and is_own_guest(query, conflict):
-            warning = (
-                f"it keeps {address}, but pipam has no claim for it. To claim it again, plan with"
-                f" a token that has VM.Config.Network on /vms/{conflict['vmid']}."
-            )
-            return {"guest": settings_without_claim(query, address), "warning": warning}
-        name = conflict.get("guest_name", "")
-        holder = "" if name in str(refusal) else f" The guest there is {name}."
-        raise Refusal(
-            f"cannot keep {address} in {query['network']}: {refusal}.{holder} {REPLACE}"
-        ) from None
+        return without_claim(query, address, refusal)
+    heed_namesake(query, answer)
+    # Only here, where a state holds the address: the claim of an interrupted apply has to expire.
+    can_end = answer["claim"]["state"] != "confirmed" or answer["claim"].get("follows_guest")
+    if can_end and not is_for_guest(query):
+        post(query, "confirm", address=address)
+    return answer
 
 
 def message(query: dict[str, str], text: object) -> str:
-    return f"pipam, for {query['name']}: {text}" if text else ""
+    unnamed = f"guest {query['vmid']}" if query["vmid"] else f"an address in {query['network']}"
+    return f"pipam, for {query['name'] or unnamed}: {text}" if text else ""
 
 
 def provision(verb: str) -> None:
@@ -200,7 +235,7 @@ def provision(verb: str) -> None:
         if verb == "claim":
             claim_first(query)
         else:
-            post(query, "release")
+            release(query)
     except Refusal as refusal:
         sys.exit(message(query, refusal))
 

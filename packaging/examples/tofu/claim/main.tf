@@ -32,12 +32,18 @@ variable "network" {
 }
 
 variable "name" {
-  description = "The guest's name in Proxmox."
+  description = "The guest's name in Proxmox; null for an address of no guest, such as a virtual one."
   type        = string
+  default     = null
+
+  validation {
+    condition     = var.name != ""
+    error_message = "Give the guest's name in Proxmox, or null for an address of no guest."
+  }
 }
 
 variable "vmid" {
-  description = "The guest's VMID. A guest that has an address in the network keeps it."
+  description = "The guest's VMID. It keeps its address, unless that is another's or a DHCP lease."
   type        = number
   default     = null
 }
@@ -48,14 +54,22 @@ variable "address" {
   default     = null
 }
 
+variable "stop_if_name_in_use" {
+  description = "Fail, and not only warn, if a guest of that name runs elsewhere in the network."
+  type        = bool
+  default     = false
+  nullable    = false
+}
+
 locals {
   request = {
     url     = var.url
     ca_file = var.ca_file == null ? "" : var.ca_file
     network = var.network
-    name    = var.name
+    name    = var.name == null ? "" : var.name
     vmid    = var.vmid == null ? "" : tostring(var.vmid)
     wanted  = var.address == null ? "" : var.address
+    stops   = tostring(var.stop_if_name_in_use)
   }
 }
 
@@ -71,7 +85,7 @@ resource "terraform_data" "claim" {
     quiet       = true
   }
 
-  # If this fails, the claim ends ten minutes after its guest.
+  # If this fails, a guest's claim ends ten minutes after the guest.
   provisioner "local-exec" {
     when        = destroy
     on_failure  = continue
@@ -131,8 +145,32 @@ check "pipam" {
   }
 }
 
+# Unlike a data source, this is known at plan time even while something in depends_on changes. `kept`
+# will not do: in a state from before this resource, it may hold settings that the guest has left.
+resource "terraform_data" "first" {
+  input            = data.external.asserted.result.guest
+  triggers_replace = terraform_data.claim.id
+
+  lifecycle {
+    ignore_changes = [input]
+  }
+}
+
 locals {
   guest = jsondecode(data.external.asserted.result.guest)
+  first = jsondecode(terraform_data.first.input)
+}
+
+output "first" {
+  description = "The other outputs as they were at the first apply; known in every later plan."
+  value = {
+    address      = try(local.first.address, null)
+    gateway      = try(local.first.gateway, null)
+    name_servers = try(local.first.name_servers, [])
+    domain       = try(local.first.domain, null)
+    bridge       = try(local.first.bridge, null)
+    vlan         = try(local.first.vlan, null)
+  }
 }
 
 output "address" {
@@ -157,5 +195,6 @@ output "bridge" {
 }
 
 output "vlan" {
-  value = try(local.guest.vlan, null)
+  description = "The tag for the guest's NIC; null if the bridge or vnet needs none."
+  value       = try(local.guest.vlan, null)
 }
