@@ -43,7 +43,7 @@ percent = 100
 """
 GUESTS = [
     dict(container(101, "web1", "10.0.5.11/24", tags="web"), pool="shop"),
-    container(102, "db1", "10.0.5.12/24", "pve2"),
+    container(102, "mail", "10.0.5.12/24", "pve2"),
 ]
 BRIDGE = "/sdn/zones/localnetwork/vmbr"
 NAMES = [f"node{number}" for number in range(20)]
@@ -306,7 +306,7 @@ def main() -> None:
     steps = [tofu] if sys.argv[1:] == ["tofu"] else [ansible, prometheus, shell, tokens]
     with page_lab.Lab(GUESTS, SETTINGS, count=3) as lab:
         wait_for(
-            lambda: all(lab.nodes[0].ask("guest", "show", name) for name in ("web1", "db1")),
+            lambda: all(lab.nodes[0].ask("guest", "show", name) for name in ("web1", "mail")),
             "the guests",
         )
         client = Client(lab)
