@@ -54,6 +54,8 @@ SCENARIOS = [
     cluster("proxy_cluster", expect=counts("callers", 220)),
     cluster("proxy_dhcp"),
     script("proxy_guests"),
+    script("recipes", seconds=50, computes=True),
+    script("recipes-tofu", "tofu", requires=TOFU, seconds=70, computes=True),
     script("tofu_month", requires=TOFU, seconds=90),
     script("tofu_month-whole", "--whole", requires=TOFU, tiers=LONG, seconds=400),
     # cluster

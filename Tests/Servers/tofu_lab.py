@@ -11,7 +11,7 @@ import time
 import page_lab
 from children import die_with_parent, stop
 from fake_clock import FAKETIME
-from page_lab import PROGRAMS, ROOT, container, wait_for
+from page_lab import PROGRAMS, ROOT, check, container, wait_for
 
 TOFU = ROOT / ".build/servers/tofu"
 SETTINGS = """\
@@ -56,11 +56,15 @@ def host(address: str) -> str:
     return address.partition("/")[0]
 
 
+def says(what: str, text: str, *parts: str) -> None:
+    check(what, "" if all(part in text for part in parts) else text or "nothing", "")
+
+
 class Site(page_lab.Lab):
     """One host. `running` has the address of each guest by VMID, apart from what pipam knows."""
 
-    def __init__(self):
-        super().__init__([container(100, "other", "10.0.5.10/24")], SETTINGS)
+    def __init__(self, settings: str = SETTINGS):
+        super().__init__([container(100, "other", "10.0.5.10/24")], settings)
         self.node, self.ahead, self.running = self.nodes[0], 0, {100: "10.0.5.10"}
         self.clock, self.projects, self.vmids = self.directory / "clock", [], iter(range(200, 999))
         self.clock.write_text("+0")

@@ -14,7 +14,7 @@ import zipfile
 sys.dont_write_bytecode = True
 from children import free_port  # noqa: E402
 from page_lab import check  # noqa: E402
-from tofu_lab import PROJECT, Project, Site, host  # noqa: E402
+from tofu_lab import PROJECT, Project, Site, host, says  # noqa: E402
 
 DAY = 86_400
 OLD_PROJECT = """\
@@ -33,10 +33,6 @@ module "address" {
 
 output "addresses" { value = module.address }
 """
-
-
-def says(what: str, text: str, *parts: str) -> None:
-    check(what, "" if all(part in text for part in parts) else text, "")
 
 
 class Month:
