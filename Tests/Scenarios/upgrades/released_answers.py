@@ -42,6 +42,12 @@ DELIBERATE: list[tuple[str, str, str, str]] = [
         "on it",
         "a number alone does not get a guest's address, as in 0.3.0",
     ),
+    (
+        'POST networks/add {"network":"held","prefix":"10.0.9.0/24"',
+        "",
+        '200 {"name":"held","named_guests":0,"outcome":"added","prefix":"10.0.9.0/24"}',
+        "a second domain does not rename the hosts",
+    ),
 ]
 
 SETTINGS = """\
