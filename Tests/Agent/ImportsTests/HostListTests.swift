@@ -78,6 +78,18 @@ import Testing
         ("Host,IP / Range,Mask\na,10.0.0.4,/30\nb,10.0.0.9 / .10,/24", ["10.0.0.9,10.0.0.10,b"]),
         ("Name,IP,How\na,10.0.0.2\nb,,Static IP\nc,10.0.0.3", ["10.0.0.2,a", "10.0.0.3,c"]),
         ("IP,Name,More\n10.0.0.2,a,\"x\n|a|b|\n|--|--|\n\"", ["10.0.0.2,a"]),
+        ("- **Big TV 2**: 10.0.0.2\n- Ask for 10.0.0.3", ["10.0.0.2,Big TV 2"]),
+        ("IP,Name\n10.0.0.2,a / b\n10.0.0.3,TV / Radio", ["10.0.0.2,a,b", "10.0.0.3,TV / Radio"]),
+        (
+            "IP,Name\n10.0.0.2,nas (old)\n10.0.0.3,cam (door)\n10.0.0.4,Cam (yard)",
+            ["10.0.0.2,nas (old),nas", "10.0.0.3,cam (door)", "10.0.0.4,Cam (yard)"]
+        ),
+        ("IP,Name,Status\n10.0.0.2,,✅ Assigned\n10.0.0.3,unassigned,not used", ["10.0.0.2"]),
+        ("|Was|Wert|\n|--|--|\n|Broadcast|10.0.0.255|", []),
+        (
+            "Service,Host,IP\na,x,10.0.0.2\nb,x,10.0.0.3\nc,y,10.0.0.4",
+            ["10.0.0.2,a # x", "10.0.0.3,b # x", "10.0.0.4,c # y"]
+        ),
         ("nas,10.0.0.2,cellar", ["10.0.0.2,nas # cellar"]),
         ("nas 10.0.0.2\nThe router is at 10.0.0.1", ["10.0.0.2,nas"]),
         ("IP,Name,,IP,Name\n10.0.0.2,a,,10.0.1.2,b", ["10.0.0.2,a", "10.0.1.2,b"]),
@@ -95,6 +107,10 @@ import Testing
         ("IP,Salasana\n10.0.0.2,x7Kp2mQ\n10.0.0.3,hunter3", "address unused", 0),
         ("IP,Password\n10.0.0.2,hunter2\n10.0.0.3,hunter3", "address unused", 0),
         ("IP,Name,Via\n10.0.0.2,nas,10.0.0.1\n10.0.0.3,,10.0.0.1", "address name unused", 1),
+        ("IP,Root\n10.0.0.2,hunter2\n10.0.0.3,hunter3", "address unused", 0),
+        ("IP,Device access\n10.0.0.2,hunter2!\n10.0.0.3,$hunter3", "address unused", 0),
+        ("10.0.0.2,nas,gate,hunter2!\n10.0.0.3,,gate,x7Kp2mQ", "address name unused unused", 1),
+        ("Name,LAN IP,IPv6\na,10.0.0.2,fd00::2\nb,10.0.0.3,", "name address address", 2),
         ("IP,Host,Service\n10.0.0.2,pve,a\n10.0.0.3,pve,b", "address note name", 2),
     ])
     func unknownTitles(text: String, roles: String, count: Int) throws {
@@ -105,9 +121,13 @@ import Testing
         #expect(!list.report.warnings.joined().contains("hunter"))
     }
 
-    @Test func oneRepeatedNameDoesNotCostALongListItsNames() throws {
+    @Test func anUnknownColumnWithOneRepeatedValueGivesNoNames() throws {
         let list = try read("IP,Service\n" + (1...20).map { "10.0.0.\($0),h\($0 % 19)\n" }.joined())
-        #expect(list.hosts.flatMap(\.names).count == 20)
+        #expect(list.hosts.isEmpty && !list.report.warnings.isEmpty)
+    }
+
+    @Test func aFixedBlankOfAWorkbookIsStoredAsAnExportReadsBack() {
+        #expect(CellText.oneLine("Big\u{A0}TV") == "Big TV")
     }
 
     @Test(arguments: ["a, b=name,Name=note", "3=name", "1.3=NAME"])

@@ -33,7 +33,21 @@ package struct HostList: Sendable {
             try read(RecordList.lines(of: octets), &choices)
         }
         try choices.checkAllMatched()
+        addShortNames()
         try checkSize()
+    }
+
+    /// "nas (cellar)" answers as "nas" too, unless another name of the list begins so.
+    private mutating func addShortNames() {
+        let start = { (name: String) in name.prefix { !" .".contains($0) }.lowercased() }
+        let rivals = Dictionary(grouping: hosts.flatMap(\.names) + records.map(\.name), by: start)
+        for (index, host) in hosts.enumerated() {
+            guard let name = host.names.first, rivals[start(name)]?.count == 1 else { continue }
+            let word = String(name.prefix { $0 != " " })
+            if CellText.isName(word), name.hasPrefix("\(word) ("), name.hasSuffix(")") {
+                hosts[index].names.append(word)
+            }
+        }
     }
 
     func checkSize() throws(ControlError) {

@@ -27,12 +27,18 @@ struct HostsLine {
         let before = words[..<place].filter {
             $0.contains(where: \.isLetter) && !["IN", "A", "AAAA"].contains($0)
         }
-        guard before.count < 2 else { return nil }
+        // "- **Living room TV**: 10.0.0.5" is an item of a list.
+        let label = words[..<place].dropFirst().joined(separator: " ")
+        let phrase = label.filter { !":*`".contains($0) }
+        let isItem =
+            ["-", "*"].contains(words[0]) && label.last { $0 != "*" } == ":"
+            && CellText.mayBeName(phrase, isLikely: false)
+        guard before.count < 2 || isItem else { return nil }
         // "10.0.0.5 - Living room TV - black" has a phrase and a note.
         let after = words[(place + 1)...].drop(while: Self.isDash)
         let names = after.prefix { before.isEmpty && (CellText.isName($0) || $0 == "@") }
         let isPhrase = after.startIndex > place + 1 && !names.contains { $0.contains(".") }
-        host.names = before.map { $0.filter { !":*`".contains($0) } }
+        host.names = isItem ? [phrase] : before.map { $0.filter { !":*`".contains($0) } }
         host.names += isPhrase && !names.isEmpty ? [names.joined(separator: " ")] : Array(names)
         if host.names.allSatisfy({ CellText.isBlank($0) }) { host.names = [] }
         let rest = words[names.endIndex...].drop(while: Self.isDash).joined(separator: " ")

@@ -4,10 +4,12 @@ import Inventory
 /// What the texts in people's lists mean.
 enum CellText {
     private static let blanks: Set = ["", "-", "--", "---", "–", "—", "/", "n/a", "null", "..."]
-    private static let freeWords: Set = ["?", "none", "free", "frei", "unused", "available"]
+    private static let freeWords: Set = [
+        "?", "none", "free", "frei", "unused", "available", "unassigned",
+    ]
     private static let usedStates: Set = [
         "used", "active", "reserved", "offline", "online", "deprecated", "static", "in use",
-        "belegt", "reserviert",
+        "assigned", "allocated", "belegt", "reserviert", "aktiv",
     ]
     private static let answers: Set = ["yes", "no", "ja", "nein", "true", "false", "x", "dhcp"]
     /// More words than these are a sentence, and no name.
@@ -23,14 +25,16 @@ enum CellText {
             || !isUsed && (isStruckOut || freeWords.contains(text.filter { !"()".contains($0) }))
     }
 
-    /// A cell of states says that the address is in use.
-    static func isUsed(_ cell: String) -> Bool { usedStates.contains(cell.lowercased()) }
+    /// A cell of states says that the address is in use. A symbol may stand in front.
+    static func isUsed(_ cell: String) -> Bool {
+        usedStates.contains(cell.lowercased().drop { !$0.isASCII || $0 == " " }.description)
+    }
 
     /// A cell as one line, without the apostrophe that keeps a spreadsheet from taking it for a
     /// formula.
     static func oneLine(_ cell: String) -> String {
         let scalars = cell.unicodeScalars.map {
-            $0.properties.generalCategory == .control ? " " : $0
+            $0.properties.generalCategory == .control || $0 == "\u{A0}" ? " " : $0
         }
         let text = String(String.UnicodeScalarView(scalars)).withoutBlanksAround
         return isGuarded(text) ? String(text.dropFirst()) : text
@@ -49,26 +53,33 @@ enum CellText {
 
     /// Whether people would call a device so.
     ///
-    /// - `isLikely`: the column's title suggests names, so they may have any punctuation.
+    /// - `isLikely`: the column's title suggests names, so they may have punctuation.
     static func mayBeName(_ text: String, isLikely: Bool) -> Bool {
         guard text.contains(where: \.isLetter), MACAddress(text) == nil, !AddressCell.isHost(text),
             !answers.contains(text.lowercased())
         else { return false }
-        // "x7Kp2mQ" is a password.
-        let isRandom =
-            text != text.lowercased() && text != text.uppercased()
-            && text.allSatisfy { $0.isLetter || $0.isNumber }
+        if isLikely { return isName(text) || !looksLikePassword(text) }
+        return !looksLikePassword(text) && text.split(separator: " ").count <= nameWordLimit
+            && !isUsed(text) && isName(text.filter { !" ()'’".contains($0) })
+    }
+
+    /// Whether the text is like "x7Kp2mQ", "pa$$word" or "hello1!".
+    static func looksLikePassword(_ text: String) -> Bool {
+        guard text.allSatisfy({ $0.isLetter || $0.isNumber }) else {
+            return !text.contains(where: " /".contains) && text.contains(where: \.isLetter)
+                && (text.contains(where: "$%^".contains) || text.hasSuffix("!"))
+        }
+        return text != text.lowercased() && text != text.uppercased()
             && text.split(whereSeparator: \.isLetter).count > 1
-        return isLikely
-            || !isRandom && text.split(separator: " ").count <= nameWordLimit && !isUsed(text)
-                && isName(text.filter { !" ()'’".contains($0) })
     }
 
     /// The names in a cell that lists some; `nil` if it is a phrase, such as "Living room TV".
     ///
     /// - `isList`: blanks separate names even if they have no domain.
     static func names(in cell: String, isList: Bool) -> [String]? {
-        let parts = cell.split { ",;\n".contains($0) }.map { part in
+        // "gate / router" has two names, and "Router / Firewall" is a phrase.
+        let lists = cell == cell.lowercased() ? cell.split(separator: " / ") : [cell[...]]
+        let parts = lists.flatMap { $0.split(whereSeparator: ",;\n".contains) }.map { part in
             part.split(whereSeparator: \.isWhitespace).filter { $0 != "/" }
                 .map { host(ofURL: String($0)) ?? String($0) }
         }

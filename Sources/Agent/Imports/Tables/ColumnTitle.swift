@@ -105,7 +105,7 @@ extension ColumnTitle {
     static let secretHints = list(
         """
         pass pw pwd kennwort wachtwoord contraseña senha secret token key apikey psk pin cred
-        community user login benutzer account serial licen zugang auth code
+        community user login benutzer account serial licen zugang auth code root admin
         """)
     /// Such a column has properties of a host, and not its name.
     static let propertyHints = list(
@@ -118,7 +118,7 @@ extension ColumnTitle {
     static let foreignHints = list(
         """
         gateway gw router dns pool broadcast start first last end hop source destination value
-        default example
+        wert valeur valor default example
         """)
     /// Such a column has networks, unless its title is like "IP / Range".
     static let networkHints = list("mask cidr prefix subnet network range")

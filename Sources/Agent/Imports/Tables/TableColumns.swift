@@ -17,8 +17,6 @@ struct TableColumns {
 
     /// The most columns of a table.
     static let limit = 256
-    /// Under a title that suggests names, one value in so many may be repeated, or be no name.
-    private static let valuesPerFlaw = 8
 
     /// - `chosen`: the user's roles, keyed by position.
     /// - `isDocument`: the table is one of many on any subject, so "Name | Value" are no records.
@@ -83,13 +81,18 @@ struct TableColumns {
         // "Address" may be that of a street or a web page.
         let others = known.filter { !titles[$0].letters.contains("ip") && !filled.contains($0) }
         assign(.address, filled.isEmpty ? known : known.filter { !others.contains($0) })
-        guard !hasContent else { return }
         let likely = open.filter { column in
             !titles[column].mentions(ColumnTitle.foreignHints)
                 && (titles[column].mentions(["ip"])
                     || !titles[column].mentions(ColumnTitle.networkHints))
                 && values[column].contains { AddressCell.isHost($0.text) }
         }
+        // "LAN IP" may stand beside "IPv6".
+        if !known.isEmpty, self[.data].isEmpty, !self[.address].contains(where: hasIPv4) {
+            let beside = likely.filter { titles[$0].mentions(["ip", "ipv"]) && hasIPv4($0) }
+            assign(.address, Array(beside.prefix(1)))
+        }
+        guard !hasContent else { return }
         assignFirst(
             .address,
             likely.filter { titles[$0].mentions(ColumnTitle.addressHints) }
@@ -98,12 +101,7 @@ struct TableColumns {
 
     private mutating func findKnownColumns() {
         if self[.name].isEmpty { assign(.name, titled(ColumnTitle.dnsNames)) }
-        // The same "Host" in many rows is the one that they run on.
-        let hosts = titled(["host", "server"]).filter { column in
-            let count = { [values] (column: Int) in Set(values[column].map(\.text)).count }
-            return self[.address].contains { count($0) >= 2 * count(column) }
-                && count(column) < values[column].count
-        }
+        let hosts = titled(["host", "server"]).filter(isWhereTheyRun)
         let names = titled(ColumnTitle.dnsNames + ColumnTitle.names).filter { !hosts.contains($0) }
         let others = titled(ColumnTitle.devices + ColumnTitle.recordNames + ["domainname"])
         assignFirst(.name, names + others.filter { !hosts.contains($0) })
@@ -114,12 +112,29 @@ struct TableColumns {
         assignFirst(.mac, open.filter { titles[$0].mentions(["mac"]) && hasMACs($0) })
     }
 
+    /// The same "Host" in many rows, or in some behind a "Service", is the one that they run on.
+    private func isWhereTheyRun(_ column: Int) -> Bool {
+        let (count, rows) = (distinctCount(column), values[column].count)
+        let isBehindNames = open.contains {
+            $0 < column && distinctCount($0) >= rows && titles[$0].mentions(ColumnTitle.nameHints)
+                && !titles[$0].mentions(ColumnTitle.secretHints + ColumnTitle.propertyHints)
+                && mostly($0) { CellText.mayBeName($0, isLikely: true) }
+        }
+        let least = isBehindNames ? min(rows, 2 * count) : 2 * count
+        return count < rows && self[.address].contains { distinctCount($0) >= least }
+    }
+
     /// Without a header, the first text of a row is its name, and the others are notes.
     private mutating func findUntitledColumns() {
         assignFirst(.mac, open.filter(hasMACs))
         let texts = open.filter { !isEmpty($0) && !mostly($0, AddressCell.isBare) }
         assignFirst(.name, texts.filter { mostly($0) { $0.contains(where: \.isLetter) } })
-        assign(.note, texts)
+        let named = self[.name].first.map { values[$0].count } ?? .max
+        for column in texts where !mostly(column, CellText.looksLikePassword) {
+            // What is filled down beyond the names would make free rows used.
+            let isFilledDown = distinctCount(column) == 1 && values[column].count > named
+            if !isFilledDown || mostly(column, CellText.isUsed) { assign(.note, [column]) }
+        }
     }
 
     /// If no known column has names, one with an unknown title and distinct names gives them.
@@ -140,8 +155,7 @@ struct TableColumns {
             let names = all.filter { CellText.mayBeName($0.text, isLikely: isLikely) }
             // A host may have a row for IPv4 and one for IPv6.
             let distinct = Set(names.map { "\(widths[$0.row] ?? 0) \($0.text.lowercased())" })
-            let allowed = isLikely ? all.count / Self.valuesPerFlaw : 0
-            return !all.isEmpty && all.count - distinct.count <= allowed
+            return !all.isEmpty && all.count == distinct.count
         }
         if let found { assign(.name, [found]) }
     }
@@ -156,6 +170,12 @@ struct TableColumns {
 
     private func mostly(_ column: Int, _ fits: (String) -> Bool) -> Bool {
         2 * values[column].count { fits($0.text) } > values[column].count
+    }
+
+    private func distinctCount(_ column: Int) -> Int { Set(values[column].map(\.text)).count }
+
+    private func hasIPv4(_ column: Int) -> Bool {
+        values[column].contains { AddressCell($0.text).hosts.contains { $0.bitWidth == 32 } }
     }
 
     private func hasMACs(_ column: Int) -> Bool { mostly(column) { MACAddress($0) != nil } }
