@@ -103,8 +103,10 @@ import Testing
 
     /// A code that is missing there has no rank, and is in no document.
     @Test func everyProblemCodeIsListed() throws {
-        let file = try #require(SourceTree.read("Sources/Core/Problems/ProblemCode+All.swift"))
-        let text = file.code.joined(separator: " ")
+        let text = try ["All", "Notices"].flatMap { name in
+            try #require(SourceTree.read("Sources/Core/Problems/ProblemCode+\(name).swift")).code
+        }
+        .joined(separator: " ")
         let declared = text.matches(of: #/static let (\w+) = Self\(/#).map { String($0.1) }
         let list = try #require(text.firstMatch(of: #/all: \[ProblemCode\] = \[([^\]]*)\]/#))
         #expect(list.1.split { !$0.isLetter }.map(String.init) == declared)

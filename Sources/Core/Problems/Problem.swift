@@ -30,6 +30,10 @@ package struct Problem: Hashable, Sendable {
     package let action: Action?
     /// How many further guests have the same problem.
     package var others = 0
+    /// The subjects of its `keys`, where `subject` does not tell them: all guests of a list.
+    package var items: [String]
+    /// Whether the operator accepts all of it. A `ProblemRegistry` sets this.
+    package var isMuted = false
     /// When the problem was raised, in seconds since 1970; `nil` outside a `ProblemRegistry`.
     package var sinceSeconds: UInt64?
 
@@ -37,13 +41,14 @@ package struct Problem: Hashable, Sendable {
     /// declares.
     package init(
         _ code: ProblemCode, _ subject: Subject = .agent, _ message: String, remedy: String = "",
-        action: Action? = nil
+        action: Action? = nil, items: [String] = []
     ) {
         self.code = code
         self.subject = subject
         self.message = message
         self.remedy = remedy.isEmpty ? code.remedy : remedy
         self.action = action ?? code.action
+        self.items = items
     }
 
     /// Whether the problem fails `pipam health` and `pipamctl status --exit-code`.

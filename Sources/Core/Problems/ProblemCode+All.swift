@@ -1,4 +1,5 @@
-// Every code. A new one needs a line in `all`; `make reference` then adds it to the documents.
+// The codes, which go on in ProblemCode+Notices.swift. A new one needs a line in `all`;
+// `make reference` then adds it to the documents.
 
 extension ProblemCode {
     /// Every problem code, the most urgent first: what keeps DNS from answering, then what keeps it
@@ -36,17 +37,20 @@ extension ProblemCode {
 
 extension ProblemCode {
     package static let agentStopped = Self(
-        "agent_stopped", .error, .agent, "No agent runs on this host.",
+        "agent_stopped", .error, .agent, title: "Agent stopped",
+        "No agent runs on this host.",
         remedy: "run systemctl start pipam; journalctl -u pipam says why it stopped",
         see: "The agent is dead")
     package static let nameServerDown = Self(
-        "name_server_down", .error, .nameServer, "The name server cannot listen.",
+        "name_server_down", .error, .nameServer, title: "Name server down",
+        "The name server cannot listen.",
         remedy: "free the port, or correct nameserver.listen", see: "The port is taken")
     package static let firewallBlocks = Self(
-        "firewall_blocks", .error, .network, "Proxmox's firewall blocks a port of this host.",
+        "firewall_blocks", .error, .network, title: "Firewall blocks a port",
+        "Proxmox's firewall blocks a port of this host.",
         remedy: "run the pvesh commands that pipamctl status prints")
     package static let clockOff = Self(
-        "clock_off", .error, .clock,
+        "clock_off", .error, .clock, title: "Clock is wrong",
         "The clock differs from the cluster's or Proxmox's.",
         remedy: "set the clocks by NTP; chronyc tracking or timedatectl shows their state",
         see: "The clock is off")
@@ -56,88 +60,99 @@ extension ProblemCode {
 
 extension ProblemCode {
     package static let memberCertificateEnded = Self(
-        "member_certificate_ended", .error, .cluster,
+        "member_certificate_ended", .error, .cluster, title: "Member certificate expired",
         "This host's member certificate has expired.",
         remedy: "run pipam enroll as root", see: "A member certificate ends")
     package static let zonesNotServed = Self(
-        "zones_not_served", .error, .cluster, "The name server serves outdated zones.",
+        "zones_not_served", .error, .cluster, title: "Outdated zones served",
+        "The name server serves outdated zones.",
         remedy: "run systemctl restart pipam")
     package static let noCluster = Self(
-        "no_cluster", .error, .cluster, "This host belongs to no cluster yet.",
+        "no_cluster", .error, .cluster, title: "No cluster yet",
+        "This host belongs to no cluster yet.",
         remedy: "run pipam enroll as root; outside Proxmox, run pipamctl cluster join - and "
             + "paste what pipamctl cluster token prints on a member",
         see: "A host cannot join")
     package static let hostRemoved = Self(
-        "host_removed", .error, .cluster, "This host was removed from the cluster.",
+        "host_removed", .error, .cluster, title: "This host was removed",
+        "This host was removed from the cluster.",
         remedy: "to let it join again, run systemctl stop pipam && find DATA_DIR -mindepth 1 "
             + "-delete && systemctl start pipam", see: "A host cannot join")
     package static let logNotWritable = Self(
-        "log_not_writable", .error, .cluster, "The replicated log cannot be written.",
+        "log_not_writable", .error, .cluster, title: "Log cannot be written",
+        "The replicated log cannot be written.",
         remedy:
             "free space on the disk that holds data_dir; if it has room, check dmesg for disk "
             + "errors",
         see: "The disk is full")
     package static let memberPortClosed = Self(
-        "member_port_closed", .error, .cluster, "This host cannot listen for the other members.",
+        "member_port_closed", .error, .cluster, title: "Cluster port closed",
+        "This host cannot listen for the other members.",
         remedy: "free the port, or correct cluster.listen")
     package static let joinRefused = Self(
-        "join_refused", .error, .cluster, "The members do not let this host in.",
+        "join_refused", .error, .cluster, title: "Join refused",
+        "The members do not let this host in.",
         remedy: "check the clocks, then run pipam enroll as root", see: "A host cannot join")
     package static let noQuorum = Self(
-        "no_quorum", .error, .cluster, "No majority of the voters answers.",
+        "no_quorum", .error, .cluster, title: "No quorum",
+        "No majority of the voters answers.",
         remedy: "pipamctl cluster members --stale lists the members", see: "No majority")
     package static let voterDead = Self(
-        "voter_dead", .error, .cluster, "A voter has not answered for 30 seconds.",
+        "voter_dead", .error, .cluster, title: "Voter does not answer",
+        "A voter has not answered for 30 seconds.",
         remedy: "start it; if it is gone for good, run pipamctl cluster remove NAME",
         see: "No majority")
     package static let removedHostBack = Self(
-        "removed_host_back", .error, .cluster,
+        "removed_host_back", .error, .cluster, title: "Removed host still runs",
         "A removed host still runs with its old data.",
         remedy: "run systemctl stop pipam on NAME; to let it join again, empty its data_dir and "
             + "start it")
     package static let statesDiffer = Self(
-        "states_differ", .error, .cluster,
+        "states_differ", .error, .cluster, title: "Members' data differs",
         "Members have different data at the same log index.",
         remedy:
             "pipamctl cluster status shows which hosts; report this bug with the logs of all hosts",
         see: "A zone is withheld")
     package static let sharedSettingsUnusable = Self(
-        "shared_settings_unusable", .error, .settings,
+        "shared_settings_unusable", .error, .settings, title: "Shared settings unusable",
         "The shared settings are unreadable or invalid.",
         remedy:
             "run pipam check-config; if /etc/pve is not mounted, see systemctl status pve-cluster",
         see: "The shared settings cannot be seen")
     package static let providersDiffer = Self(
-        "providers_differ", .error, .settings,
+        "providers_differ", .error, .settings, title: "Provider settings differ",
         "A host's provider settings differ from the leader's, and would apply if it became leader.",
         remedy:
             "move these settings to /etc/pve/pipam/cluster.toml, or make them equal on all hosts")
     package static let memberCertificateEnding = Self(
-        "member_certificate_ending", .error, .cluster,
+        "member_certificate_ending", .error, .cluster, title: "Member certificate expires soon",
         "This host's member certificate expires within 14 days.",
         remedy: "run pipam enroll as root",
         see: "A member certificate ends")
     package static let settingsWaiting = Self(
-        "settings_waiting", .error, .cluster,
+        "settings_waiting", .error, .cluster, title: "Settings wait for approval",
         "New settings would remove names, and wait for approval.",
         remedy: "see pipamctl plan show, then run pipamctl plan apply --provider settings or "
             + "pipamctl config withdraw",
         see: "Settings wait")
     package static let joinWaiting = Self(
-        "join_waiting", .error, .cluster, "A host wants to join under a member's name.",
+        "join_waiting", .error, .cluster, title: "Host waits to join",
+        "A host wants to join under a member's name.",
         remedy: "if it was reinstalled, run pipamctl cluster replace NAME",
         see: "A host cannot join")
     package static let zoneWithheld = Self(
-        "zone_withheld", .error, .zones, "This host's copy of a zone differs from the majority's.",
+        "zone_withheld", .error, .zones, title: "Zone withheld",
+        "This host's copy of a zone differs from the majority's.",
         remedy: "run systemctl restart pipam; if it stays, run pipamctl cluster leave, and "
             + "pipamctl status says how to join again", see: "A zone is withheld")
     package static let zoneDisputed = Self(
-        "zone_disputed", .error, .zones, "Copies of a zone differ, and none has a majority.",
+        "zone_disputed", .error, .zones, title: "Copies of a zone differ",
+        "Copies of a zone differ, and none has a majority.",
         remedy: "compare pipamctl zone show --zonefile ZONE on the hosts; on the one that is "
             + "wrong, run systemctl restart pipam; if it stays, run pipamctl cluster leave there, "
             + "and pipamctl status says how to join again", see: "A zone is withheld")
     package static let zoneDiffersElsewhere = Self(
-        "zone_differs_elsewhere", .error, .zones,
+        "zone_differs_elsewhere", .error, .zones, title: "Zone differs on another host",
         "Another host's copy of a zone differs from the majority's.",
         remedy: "run pipamctl status on that host", see: "A zone is withheld")
 }
@@ -146,58 +161,65 @@ extension ProblemCode {
 
 extension ProblemCode {
     package static let configurationUnusable = Self(
-        "configuration_unusable", .error, .configuration, "The configuration file is invalid.",
+        "configuration_unusable", .error, .configuration, title: "Configuration invalid",
+        "The configuration file is invalid.",
         remedy: "correct the file, then run systemctl reload pipam")
     package static let apiNotConfigured = Self(
-        "api_not_configured", .error, .configuration,
+        "api_not_configured", .error, .configuration, title: "No Proxmox API set",
         "No Proxmox API is configured.",
         remedy: "run pipamctl setup, or write [proxmox] and [mapping], see pipam.toml(5)")
     package static let apiFailing = Self(
-        "api_failing", .error, .proxmox, "Proxmox's API does not answer, or refuses.",
+        "api_failing", .error, .proxmox, title: "Proxmox API fails",
+        "Proxmox's API does not answer, or refuses.",
         remedy: "check systemctl status pveproxy; pipam tries again by itself",
         see: "Guests are not read")
     package static let apiNotReadYet = Self(
-        "api_not_read_yet", .error, .proxmox, "The first poll of Proxmox has not finished.",
+        "api_not_read_yet", .error, .proxmox, title: "Guests not read yet",
+        "The first poll of Proxmox has not finished.",
         remedy: "wait until the first poll has finished")
     package static let tokenLacksPrivilege = Self(
-        "token_lacks_privilege", .error, .proxmox,
+        "token_lacks_privilege", .error, .proxmox, title: "Token lacks a privilege",
         "The API token lacks a privilege.",
         remedy: "run pipamctl setup, or grant the privilege", see: "Guests are not read")
     package static let apiCallFailed = Self(
-        "api_call_failed", .error, .proxmox,
+        "api_call_failed", .error, .proxmox, title: "Request to Proxmox failed",
         "A request to Proxmox failed or timed out.",
         remedy: "pipam tries again by itself; if it stays, see journalctl -u pveproxy",
         see: "Guests are not read")
     package static let proxmoxNoQuorum = Self(
-        "proxmox_no_quorum", .error, .proxmox,
+        "proxmox_no_quorum", .error, .proxmox, title: "Proxmox has no quorum",
         "Proxmox's own cluster has no quorum, so no guest is removed.",
         remedy: "start more of its hosts; pvecm status shows them")
     package static let proxmoxHostOffline = Self(
-        "proxmox_host_offline", .error, .proxmox, "A Proxmox host is offline or does not answer.",
+        "proxmox_host_offline", .error, .proxmox, title: "Host offline",
+        "A Proxmox host is offline or does not answer.",
         remedy: "start the host")
     package static let guestNotListed = Self(
-        "guest_not_listed", .error, .proxmox,
+        "guest_not_listed", .error, .proxmox, title: "Guest not listed",
         "Proxmox does not list a guest that may still exist.",
         remedy: "check that the token has VM.Audit on it")
     package static let guestTooLarge = Self(
-        "guest_too_large", .error, .proxmox,
+        "guest_too_large", .error, .proxmox, title: "Guest's data too large",
         "A guest has more addresses or longer notes than pipam keeps.",
         remedy: "shorten its notes, or see why it has so many addresses")
     package static let noDomain = Self(
-        "no_domain", .error, .guests, "No domain is set, so no guest has a name.",
+        "no_domain", .error, .guests, title: "No domain set",
+        "No domain is set, so no guest has a name.",
         remedy: "run pipamctl setup")
     package static let observerDown = Self(
-        "observer_down", .error, .host, "pipam-observer does not report this host's guests.",
+        "observer_down", .error, .host, title: "Observer down",
+        "pipam-observer does not report this host's guests.",
         remedy:
             "run systemctl restart pipam-observer; journalctl -u pipam-observer says why it "
             + "stopped",
         see: "Guests are not read")
     package static let pageUnusable = Self(
-        "page_unusable", .error, .agent,
+        "page_unusable", .error, .agent, title: "Web page unusable",
         "The page's certificate or access list is missing or unusable.",
         remedy: "correct that, then run systemctl restart pipam pipam-web")
     package static let unitDown = Self(
-        "unit_down", .error, .agent, "One of pipam's systemd units has stopped or failed.",
+        "unit_down", .error, .agent, title: "Service stopped",
+        "One of pipam's systemd units has stopped or failed.",
         remedy: "run systemctl restart UNIT; journalctl -u UNIT says why it stopped")
 }
 
@@ -205,44 +227,47 @@ extension ProblemCode {
 
 extension ProblemCode {
     package static let nameServersUnreachable = Self(
-        "name_servers_unreachable", .error, .nameServers,
+        "name_servers_unreachable", .error, .nameServers, title: "NS records lead nowhere",
         "The NS records point to an address where nothing answers.",
         remedy: "list the servers and their addresses in dns.name_servers")
     package static let sdnGatewayTaken = Self(
-        "sdn_gateway_taken", .error, .nameServers,
+        "sdn_gateway_taken", .error, .nameServers, title: "SDN's DHCP blocked",
         "The name server blocks SDN's dnsmasq, so DHCP fails.",
         remedy: "take that address out of nameserver.listen, restart pipam, and apply the SDN "
             + "configuration again")
     package static let tlsCertificateUnusable = Self(
-        "tls_certificate_unusable", .error, .dnsOverTLS,
+        "tls_certificate_unusable", .error, .dnsOverTLS, title: "TLS certificate unusable",
         "The certificate or key for DNS over TLS is unusable.",
         remedy: "correct the files; the agent reloads them",
         see: "The certificate for DNS over TLS")
     package static let tlsCertificateDates = Self(
-        "tls_certificate_dates", .error, .dnsOverTLS,
+        "tls_certificate_dates", .error, .dnsOverTLS, title: "TLS certificate needs renewal",
         "The certificate expires soon, has expired, or is not valid yet.",
         remedy: "renew its files; the agent reloads them",
         see: "The certificate for DNS over TLS")
     package static let metricsDown = Self(
-        "metrics_down", .error, .metrics, "The metrics cannot be served.",
+        "metrics_down", .error, .metrics, title: "Metrics down",
+        "The metrics cannot be served.",
         remedy: "free the port, or correct metrics.listen")
     package static let smartProxyDown = Self(
-        "smart_proxy_down", .error, .smartProxy, "The Smart Proxy cannot listen.",
+        "smart_proxy_down", .error, .smartProxy, title: "Smart Proxy down",
+        "The Smart Proxy cannot listen.",
         remedy: "free the port, or correct smart_proxy.listen")
     package static let smartProxyFiles = Self(
-        "smart_proxy_files", .error, .smartProxy,
+        "smart_proxy_files", .error, .smartProxy, title: "Smart Proxy files unusable",
         "The Smart Proxy cannot use its certificates or write the DHCP server's files.",
         remedy: "correct the file; the agent tries again by itself")
     package static let secondaryBehind = Self(
-        "secondary_behind", .error, .secondaries,
+        "secondary_behind", .error, .secondaries, title: "Secondary is behind",
         "A secondary name server misses changes.",
         remedy: "start it, and let it accept NOTIFY from this host")
     package static let updateRefused = Self(
-        "update_refused", .notice, .zones,
+        "update_refused", .notice, .zones, title: "Update refused",
         "This host refused a signed dynamic update within the last hour.",
         remedy: "correct the client, or extend its key's rights with pipamctl key set NAME")
     package static let controlSocketDown = Self(
-        "control_socket_down", .error, .controlSocket, "The control socket cannot be opened.",
+        "control_socket_down", .error, .controlSocket, title: "Control socket down",
+        "The control socket cannot be opened.",
         remedy: "check the path in control.socket")
 }
 
@@ -250,66 +275,74 @@ extension ProblemCode {
 
 extension ProblemCode {
     package static let providerFailing = Self(
-        "provider_failing", .error, .provider, "A provider does not answer, or refuses.",
+        "provider_failing", .error, .provider, title: "Provider fails",
+        "A provider does not answer, or refuses.",
         remedy: "check that it runs; pipam tries again by itself", see: "A provider refuses")
     package static let providerZoneBlocked = Self(
-        "provider_zone_blocked", .error, .provider,
+        "provider_zone_blocked", .error, .provider, title: "Zone cannot be written",
         "A zone at a provider cannot be written.", remedy: "pipamctl plan show says why",
         see: "A provider refuses")
     package static let providerZoneUnapproved = Self(
-        "provider_zone_unapproved", .error, .provider,
+        "provider_zone_unapproved", .error, .provider, title: "Zone waits for approval",
         "A zone at a provider waits for its first approval.",
         remedy: "see pipamctl plan show, then run pipamctl plan apply")
     package static let providerBrake = Self(
-        "provider_brake", .error, .provider, "The brake holds back changes at a provider.",
+        "provider_brake", .error, .provider, title: "Brake holds at a provider",
+        "The brake holds back changes at a provider.",
         remedy: "see pipamctl plan show; if it is right, run pipamctl plan apply --force",
         see: "The brake holds")
     package static let providerZoneWarning = Self(
-        "provider_zone_warning", .error, .provider,
+        "provider_zone_warning", .error, .provider, title: "Zone has a warning",
         "A zone at a provider has a warning.",
         remedy: "see pipamctl plan show")
     package static let providerConflict = Self(
-        "provider_conflict", .error, .provider,
+        "provider_conflict", .error, .provider, title: "Conflict at a provider",
         "Somebody else's entry conflicts with pipam's.",
         remedy: "pipamctl conflicts lists them", see: "Conflicts")
     package static let providerDrift = Self(
-        "provider_drift", .error, .provider, "Somebody else changed pipam's entries.",
+        "provider_drift", .error, .provider, title: "Entries changed at a provider",
+        "Somebody else changed pipam's entries.",
         remedy: "see pipamctl plan show; pipam reconcile corrects it")
     package static let providerZoneLeft = Self(
-        "provider_zone_left", .error, .provider,
+        "provider_zone_left", .error, .provider, title: "Records left in a former zone",
         "A zone removed from dns.zones still has pipam's records.",
         remedy: "add it to dns.zones again; or run pipam clean --provider NAME, take the provider "
             + "out of the settings, run pipam clean --provider NAME --forget, put it back, and run "
             + "pipamctl publish resume and pipamctl plan apply")
     package static let providerAbandoned = Self(
-        "provider_abandoned", .error, .provider,
+        "provider_abandoned", .error, .provider, title: "Records left at a provider",
         "A provider that is no longer configured still has pipam's records.",
         remedy: "run pipam clean --provider NAME, or add --forget to leave them")
     package static let leaderProblem = Self(
-        "leader_problem", .error, .cluster,
+        "leader_problem", .error, .cluster, title: "Problem on the leader",
         "The leader has a problem that this host's version does not know.",
         remedy: "run pipamctl status on the leader")
     package static let zoneBrake = Self(
-        "zone_brake", .error, .brake, "The brake holds back changes in pipam's own zones.",
+        "zone_brake", .error, .brake, title: "Brake holds changes",
+        "The brake holds back changes in pipam's own zones.",
         remedy: "see pipamctl plan show; if it is right, run pipamctl plan apply --force",
         see: "The brake holds")
     package static let zoneNotSigned = Self(
-        "zone_not_signed", .error, .signing, "The leader cannot sign a zone.",
+        "zone_not_signed", .error, .signing, title: "Zone cannot be signed",
+        "The leader cannot sign a zone.",
         remedy: "see pipamctl zone dnssec status ZONE", see: "Signatures end")
     package static let keyWaitsForParent = Self(
-        "key_waits_for_parent", .error, .signing,
+        "key_waits_for_parent", .error, .signing, title: "Key waits for its DS record",
         "A new key waits for its DS record in the parent zone.",
         remedy: "give the DS record to the parent zone, then run pipamctl zone dnssec ds-seen "
             + "ZONE TAG")
     package static let signaturesEnding = Self(
-        "signatures_ending", .error, .signing, "A zone's signatures were not renewed in time.",
+        "signatures_ending", .error, .signing, title: "Signatures not renewed",
+        "A zone's signatures were not renewed in time.",
         remedy: "see pipamctl cluster status, then pipamctl zone dnssec status ZONE",
         see: "Signatures end")
     package static let keysOnTooFewHosts = Self(
-        "keys_on_too_few_hosts", .error, .signing, "Too few hosts can decrypt a zone's keys.",
+        "keys_on_too_few_hosts", .error, .signing, title: "Keys on too few hosts",
+        "Too few hosts can decrypt a zone's keys.",
         remedy: "start the other hosts; pipamctl cluster members shows which are down")
     package static let keysNotReadable = Self(
-        "keys_not_readable", .error, .signing, "This host cannot decrypt a zone's keys.",
+        "keys_not_readable", .error, .signing, title: "Keys not readable",
+        "This host cannot decrypt a zone's keys.",
         remedy:
             "wait a few seconds for another host to send the secret; if it stays, run systemctl "
             + "restart pipam"
@@ -320,178 +353,35 @@ extension ProblemCode {
 
 extension ProblemCode {
     package static let networkNotApplied = Self(
-        "network_not_applied", .error, .network,
+        "network_not_applied", .error, .network, title: "Network changes not applied",
         "A host has pending network changes in Proxmox.",
         remedy:
             "open the host's System > Network in Proxmox, and click Apply Configuration or Revert")
     package static let networkDrift = Self(
-        "network_drift", .error, .network,
+        "network_drift", .error, .network, title: "NIC not connected as set",
         "A guest's NIC is not connected as configured.",
         remedy: "pipamctl topology lists the differences")
     package static let addressInUseTwice = Self(
-        "address_in_use_twice", .error, .network,
+        "address_in_use_twice", .error, .network, title: "Address in use twice",
         "A running guest has another guest's or a host's address.",
         remedy: "give one of them another address; pipamctl topology shows both")
     package static let tokenMissing = Self(
-        "token_missing", .error, .network,
+        "token_missing", .error, .network, title: "No API token",
         "pipam has no API token to query guest agents.",
         remedy: "run pipamctl setup")
     package static let listeningFailed = Self(
-        "listening_failed", .error, .network,
+        "listening_failed", .error, .network, title: "Listening failed",
         "This host cannot listen on a VM's port or a bridge.",
         remedy:
             "pipam-observer needs CAP_NET_RAW, AF_PACKET and a file descriptor for each port; see "
             + "systemctl cat pipam-observer")
     package static let publishingPaused = Self(
-        "publishing_paused", .error, .publishing, "Somebody paused writing to providers.",
+        "publishing_paused", .error, .publishing, title: "Publishing paused",
+        "Somebody paused writing to providers.",
         remedy: "run pipamctl publish resume")
     package static let guestsNotRecorded = Self(
-        "guests_not_recorded", .error, .state,
+        "guests_not_recorded", .error, .state, title: "Guests not recorded",
         "The cluster did not accept this host's report of guests.",
         remedy: "pipamctl cluster status shows whether a majority of the hosts is up",
         see: "No majority")
-}
-
-// MARK: - Notices
-
-extension ProblemCode {
-    package static let firewallLimits = Self(
-        "firewall_limits", .notice, .network,
-        "Proxmox's firewall opens a port to others, but not to this host's network or resolver.",
-        remedy: "run the pvesh commands that pipamctl status prints")
-    package static let addressContested = Self(
-        "address_contested", .notice, .guests,
-        "A running guest's address is reserved, or is also a stopped or isolated guest's.",
-        remedy: "give one of them another address before both use it")
-    package static let guestsNotBack = Self(
-        "guests_not_back", .notice, .guests,
-        "Guests in the restored backup are missing in Proxmox.",
-        remedy: "restore them in Proxmox; for those that will not come back, run pipamctl guest "
-            + "forget")
-    package static let addressUsedByDevice = Self(
-        "address_used_by_device", .notice, .network,
-        "A device uses the address of a running guest, a host, a claim or another device.",
-        remedy: "give one of the two another address")
-    package static let tooManyDevices = Self(
-        "too_many_devices", .notice, .network,
-        "An ARP flood or proxy ARP keeps devices from being recorded.",
-        remedy: "stop the sender, or turn off proxy ARP at the router")
-    package static let guestAddressContradicted = Self(
-        "guest_address_contradicted", .notice, .guests,
-        "A running guest's address differs from the one you set.",
-        remedy: "run pipamctl guest unset VMID --address, or correct the address in the guest")
-    package static let guestAddressDoubted = Self(
-        "guest_address_doubted", .notice, .guests,
-        "For a minute, a VM has used only an address other than its published one.",
-        remedy: "if it still has the published address, ping that; if not, install the QEMU guest "
-            + "agent in it", see: "A name is not answered")
-    package static let guestAddressRefused = Self(
-        "guest_address_refused", .notice, .guests,
-        "A VM uses an address that pipam rejects, such as another guest's.",
-        remedy: "pipamctl guest show VMID says why, and what to do", see: "A name is not answered")
-    package static let guestAddressSilent = Self(
-        "guest_address_silent", .notice, .guests,
-        "A running VM has not taken its configured address, or has let its lease run out.",
-        remedy: "check the network settings inside the VM; if it has the address, ping that")
-    package static let guestDHCPUnanswered = Self(
-        "guest_dhcp_unanswered", .notice, .guests,
-        "A VM asks for a lease, and no DHCP server answers.",
-        remedy: "check the NIC's bridge and VLAN, and that the DHCP server has a free address")
-    package static let guestAddressReused = Self(
-        "guest_address_reused", .notice, .guests,
-        "The name of a stopped guest leads to another device.",
-        remedy: "start the guest, so that it gets another lease, or run pipamctl guest hide VMID")
-    package static let guestPrefixEnded = Self(
-        "guest_prefix_ended", .notice, .guests,
-        "A guest is configured with an IPv6 address whose prefix has ended.",
-        remedy: "give it an address in the present prefix, or let it use SLAAC")
-    package static let networkUnmapped = Self(
-        "network_unmapped", .notice, .guests,
-        "Running guests have no name, since their network has no domain.",
-        remedy: "run pipamctl network add NAME PREFIX with --domain DOMAIN or --no-names",
-        see: "A name is not answered")
-    package static let guestNoAgent = Self(
-        "guest_no_agent", .notice, .guests,
-        "A running VM has no guest agent, and so no name.",
-        remedy: "install the QEMU guest agent in it, run qm set VMID --agent 1, and stop and "
-            + "start it", see: "A name is not answered")
-    package static let guestAgentNotRunning = Self(
-        "guest_agent_not_running", .notice, .guests,
-        "A running VM has no name, since its guest agent does not answer.",
-        remedy: "install and start qemu-guest-agent in it", see: "A name is not answered")
-    package static let guestLocked = Self(
-        "guest_locked", .notice, .guests,
-        "A running guest has no name while Proxmox has it locked.",
-        remedy: "if no task runs for it, run qm unlock VMID or pct unlock VMID",
-        see: "A name is not answered")
-    package static let guestNoAddress = Self(
-        "guest_no_address", .notice, .guests,
-        "A running guest has no name, since its address is unknown.",
-        remedy: "wait if it is starting; else check its network", see: "A name is not answered")
-    package static let guestNoUsableName = Self(
-        "guest_no_usable_name", .notice, .guests, "A running guest's name cannot be used in DNS.",
-        remedy: "rename it in Proxmox, with letters, digits and hyphens",
-        see: "A name is not answered")
-    package static let guestNameTaken = Self(
-        "guest_name_taken", .notice, .guests,
-        "Another guest or your own record has this guest's name or address.",
-        remedy: "rename one of the two, or give it another address", see: "A name is not answered")
-    package static let guestNameWithheld = Self(
-        "guest_name_withheld", .notice, .guests, "A running guest has no name for another reason.",
-        remedy: "pipamctl guest show VMID says why", see: "A name is not answered")
-    package static let memberSilent = Self(
-        "member_silent", .notice, .cluster, "A member without a vote does not answer.",
-        remedy: "start it; if it is gone for good, run pipamctl cluster remove NAME")
-    package static let leaderSilent = Self(
-        "leader_silent", .notice, .cluster,
-        "The leader did not report its problems in time.",
-        remedy: "run pipamctl status on the leader")
-    package static let versionsDiffer = Self(
-        "versions_differ", .notice, .cluster,
-        "The members run different versions, so newer features wait.",
-        remedy: "upgrade the rest of the hosts")
-    package static let twoHosts = Self(
-        "two_hosts", .notice, .cluster,
-        "With two members, nothing can be changed if one crashes.",
-        remedy: "add a witness on any third computer, see /usr/share/doc/pipam/CLUSTER.md; a "
-            + "QDevice does not count"
-    )
-    package static let recordsLeftBehind = Self(
-        "records_left_behind", .notice, .cluster,
-        "This host had records of your own before it joined its Proxmox cluster.",
-        remedy: "import those that you need, then delete the file that lists them")
-    package static let accessListIgnored = Self(
-        "access_list_ignored", .notice, .agent,
-        "After an upgrade, the page is open to addresses that Proxmox bars.",
-        remedy: "check that the list admits your scripts, then run pipamctl setup "
-            + "--proxmox-access-list; to keep the page open, use --no-proxmox-access-list")
-    package static let apiCaution = Self(
-        "api_caution", .notice, .proxmox,
-        "A Proxmox setting works, but may not be what you want.",
-        remedy: "check the setting; man pipam.toml describes it")
-    package static let providerLacksPermission = Self(
-        "provider_lacks_permission", .notice, .provider,
-        "The token for an IPAM server lacks view permissions.",
-        remedy: "grant these permissions to the token's user")
-}
-
-// MARK: - Entries and own records
-
-extension ProblemCode {
-    package static let entryMoved = Self(
-        "entry_moved", .notice, .network,
-        "A named device was seen at another address than that of its entry.",
-        remedy: "run pipamctl address set ADDRESS --address NEW")
-    package static let entrySplit = Self(
-        "entry_split", .notice, .network,
-        "An entry or a PTR record of yours is at an address that its name does not lead to.",
-        remedy: "move the entry, or remove the PTR record, as pipamctl status says")
-    package static let recordOutsideZones = Self(
-        "record_outside_zones", .notice, .network,
-        "A record of yours is in none of the zones, so DNS does not answer with it.",
-        remedy: "rename its entry, remove it, or add its zone")
-    package static let recordTargetMissing = Self(
-        "record_target_missing", .notice, .zones,
-        "A CNAME, MX or SRV record of yours leads nowhere in pipam's zones.",
-        remedy: "change it with pipamctl record set, or remove it")
 }

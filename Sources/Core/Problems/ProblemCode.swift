@@ -26,6 +26,8 @@ package struct ProblemCode: Sendable {
     package let name: String
     package let severity: Severity
     package let part: Part
+    /// A heading of a few words, without a full stop.
+    package let title: String
     /// What the code means, in one sentence.
     package let meaning: String
     /// The default remedy, for problems that give none of their own.
@@ -34,12 +36,13 @@ package struct ProblemCode: Sendable {
     package let section: String?
 
     init(
-        _ name: String, _ severity: Severity, _ part: Part, _ meaning: String, remedy: String,
-        see section: String? = nil
+        _ name: String, _ severity: Severity, _ part: Part, title: String, _ meaning: String,
+        remedy: String, see section: String? = nil
     ) {
         self.name = name
         self.severity = severity
         self.part = part
+        self.title = title
         self.meaning = meaning
         self.remedy = remedy
         self.section = section

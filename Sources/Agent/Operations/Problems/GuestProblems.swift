@@ -41,7 +41,8 @@ struct NamelessGuests: Sendable {
                     code, .guests,
                     "\(ids.count) without a name, \(cause.words): \(state.label(of: ids))",
                     remedy: listening.advice(for: cause, count: ids.count) + cause.remedy
-                        + "; if it needs no name, run pipamctl guest hide VMID"))
+                        + "; if it needs no name, run pipamctl guest hide VMID",
+                    items: ids.map(\.description)))
         }
     }
 }

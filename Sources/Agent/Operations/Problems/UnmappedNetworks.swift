@@ -33,7 +33,8 @@ struct UnmappedNetworks {
                         + "since that network has no domain: "
                         + state.label(of: members.map(\.guest)),
                     remedy: state.remedy(forUnmapped: network, as: name, path: path),
-                    action: state.action(forUnmapped: network, as: name)))
+                    action: state.action(forUnmapped: network, as: name),
+                    items: members.map(\.guest.description)))
         }
         guard pools.count > Self.shownNetworks else { return notices }
         let rest = Wording.count(pools.count - Self.shownNetworks, "more network")

@@ -14,7 +14,7 @@ extension Problem {
         self.init(
             .guestNameWithheld, .guests,
             "\(ids.count) without a name until every host is upgraded: \(shown)\(more)",
-            remedy: Self.upgradeRemedy)
+            remedy: Self.upgradeRemedy, items: ids.map(\.description))
     }
 
     /// The notice about a guest without a name; `nil` if it has one, or somebody chose that.
