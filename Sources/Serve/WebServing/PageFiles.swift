@@ -26,6 +26,8 @@ struct PageFiles: Sendable {
             throw .broken(
                 "\(folder) has no index.html", remedy: "name the page's folder with --page")
         }
+        let sources = files.mapValues { String(decoding: $0.octets, as: UTF8.self) }
+        files["/main.js"]?.octets = Array(JoinedScript("/main.js", sources: sources).text.utf8)
     }
 
     subscript(path: Substring) -> ServedResponse? {

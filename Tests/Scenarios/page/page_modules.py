@@ -76,6 +76,13 @@ def imports() -> None:
     # Raises an error that names the circle.
     ordered = set(graphlib.TopologicalSorter(graph).static_order())
     check("no modules import each other, or one that is not there", ordered, set(MODULES))
+    joinable = r"import \{(\s+\w+,?)+\s\} from '|export (const|class|(async )?function) \w+[ (]"
+    others = [
+        line
+        for text in MODULES.values()
+        for line in re.findall(rf"^(?!{joinable})((?:import|export|await) .*)", text, re.MULTILINE)
+    ]
+    check("the server can join them", [line[-1] for line in others], ["export {};"])
 
 
 if __name__ == "__main__":
