@@ -27,7 +27,12 @@ package enum RecordAPI {
     package static let remove = ControlOperation<RecordRemoveRequest, RecordChangeAnswer>(
         .post("/v1/records/remove", remote: .changing), defaults: .init(name: ""),
         fields: [
-            Field("name", \.name, .name).required(),
+            Field(
+                "records", \.records, .texts(RecordRemoveRequest.maximumRecords, length: 1 << 19)),
+            Field("name", \.name, .name).checked { request throws(ControlError) in
+                guard request.name.isEmpty, request.records.isEmpty else { return }
+                throw .invalid("name is missing", remedy: "give it")
+            },
             Field("type", \.type, .recordType),
             Field("data", \.data, words),
             Field("zone", \.zone, .domainName),
@@ -151,6 +156,11 @@ package struct RecordRemoveRequest: EditRequest, Hashable {
     /// Refuse the request unless the records of the type have this version.
     package var version: UInt64?
     package var dryRun: Bool
+    /// Instead of the other fields: several records, such as "www.example.com. A 192.0.2.1".
+    package var records: [String] = []
+
+    /// The most items in `records`, so that an answer lists all of them.
+    package static let maximumRecords = 1_000
 
     package init(
         name: String, type: String? = nil, data: [String] = [], zone: String? = nil,

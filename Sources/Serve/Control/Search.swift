@@ -7,6 +7,8 @@ package enum SearchAPI {
             Field("text", \.text, .phrase(255)),
             Field("limit", \.limit, .number(1...SearchQuery.maximumLimit)),
             Field("records", \.isForRecords, .flag),
+            Field("devices", \.isForDevices, .flag),
+            Field("all", \.isUnlimited, .flag),
         ])
 }
 
@@ -18,6 +20,10 @@ package struct SearchQuery: Hashable, Sendable {
     package var limit: Int
     /// Only records are wanted, the reverse ones too.
     package var isForRecords: Bool
+    /// Only the addresses of named devices are wanted: entries with a name that are no guests.
+    package var isForDevices = false
+    /// All results are wanted, whatever `limit` is.
+    package var isUnlimited = false
 
     /// The limit unless another one is given.
     package static let defaultLimit = 100

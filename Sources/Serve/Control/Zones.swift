@@ -36,7 +36,7 @@ package enum ZoneAPI {
 
     /// Make a zone that has static records only.
     package static let add = ControlOperation<ZoneAddRequest, RecordChangeAnswer>(
-        .post("/v1/static-zones/add"), defaults: .init(zone: ""),
+        .post("/v1/static-zones/add", remote: .changing), defaults: .init(zone: ""),
         fields: [
             Field("zone", \.zone, .domainName).required(),
             Field("primary", \.primary, .domainName),

@@ -21,7 +21,7 @@ struct WebResponder: Sendable {
     /// The page sends it with each change. A form cannot, nor can a script of another origin.
     private static let pageHeader = "Pipam-Page"
     private static let maximumBodyOctets = 64 << 10
-    /// For a file that is imported, by a user who may change.
+    /// For an imported file or a list of records to remove, from a user who may change.
     private static let maximumImportOctets = 4 << 20
     /// Scripts of the page could read Proxmox's ticket, so none runs but the page's own files.
     private static let guards = [
@@ -192,8 +192,9 @@ struct WebResponder: Sendable {
         if path == StatusAPI.events.endpoint.path, request.method == "GET", user.right != .nothing {
             return agent.stream(request.target, for: user)
         }
-        let isImport = path.hasSuffix("/import") && user.right == .change
-        let limit = isImport ? Self.maximumImportOctets : Self.maximumBodyOctets
+        let isList = path.hasSuffix("/import") || path == RecordAPI.remove.endpoint.path
+        let limit =
+            isList && user.right == .change ? Self.maximumImportOctets : Self.maximumBodyOctets
         let body = request.method == "POST" ? try await body(of: request, upTo: limit) : nil
         var result = await agent.send(request.target, body: body, for: user)
         let needed = try? result.get().header(RemoteUser.headers.needs)

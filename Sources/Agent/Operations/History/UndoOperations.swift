@@ -51,6 +51,7 @@ extension Revision {
     fileprivate func requireAccess() throws(ControlError) {
         switch steps.first {
         case .rights?, .lostSet?: try CallerAccess.requireForUndo(KeyAPI.set.endpoint)
+        case .zone? where addsEmptyZone: try CallerAccess.requireForUndo(ZoneAPI.add.endpoint)
         case .zone?: try CallerAccess.requireForUndo(ZoneAPI.undo.endpoint)
         // These changes need no more rights than undo itself.
         case .record?, .entry?, .overrides?, .hiding?, .network?, nil: break

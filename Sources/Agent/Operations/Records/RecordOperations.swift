@@ -32,7 +32,15 @@ struct RecordOperations: Sendable {
     }
 
     func remove(_ request: RecordRemoveRequest) async throws(ControlError) -> RecordChangeAnswer {
-        try await editor.run(request, plan: Self.plan)
+        if request.records.isEmpty { return try await editor.run(request, plan: Self.plan) }
+        var bare = RecordRemoveRequest(name: "", dryRun: request.dryRun)
+        bare.records = request.records
+        guard request == bare else {
+            throw .invalid("records goes only with dry_run", remedy: "leave the other fields out")
+        }
+        return try await editor.run(request) { request, state throws(ControlError) in
+            try PlannedEdit(removing: request.records, isDryRun: request.dryRun, state)
+        }
     }
 
     private static func plan(

@@ -26,10 +26,12 @@ struct SearchOperations: Sendable {
         answer: SearchAnswer, hosts: [String]
     ) {
         let search = Search(
-            pattern: SearchPattern(query.text), limit: query.limit, state: state,
+            pattern: SearchPattern(query.text), limit: query.isUnlimited ? .max : query.limit,
+            state: state,
             aliases: AliasIndex(state), nowSeconds: store.clock())
         guard !query.isForRecords else { return (search.recordAnswer, []) }
-        return (search.answer(ownNetworks), search.hosts.prefix(query.limit).map(\.item))
+        guard !query.isForDevices else { return (search.deviceAnswer, []) }
+        return (search.answer(ownNetworks), search.hosts.prefix(search.limit).map(\.item))
     }
 }
 
@@ -85,6 +87,19 @@ private struct Search {
         return answer
     }
 
+    var deviceAnswer: SearchAnswer {
+        var answer = SearchAnswer(index: state.index, time: nowSeconds)
+        let found =
+            pattern.octets.isEmpty
+            ? state.ownEntries.map(\.address).sorted() : addresses.map(\.item)
+        let devices = found.filter { state.ownEntry(at: $0)?.name != nil }
+            .map { state.addressTable.entry(of: $0) }
+            .filter { $0.holder?.guest == nil || $0.isConflict }
+        answer.addresses = devices.prefix(limit).map { AddressRow($0, in: state) }
+        answer.isCut = devices.count > limit
+        return answer
+    }
+
     private func shown(_ keys: [RecordSetKey]) -> [SearchAnswer.Record] {
         keys.prefix(limit).flatMap { key -> [SearchAnswer.Record] in
             let keyed = keyedRecords(key)
@@ -124,6 +139,9 @@ private struct Search {
 
     /// The guests that match, and those that a matching CNAME record leads to; by VMID.
     private var guests: Found<UInt32> {
+        guard !pattern.octets.isEmpty else {
+            return Set(state.guests.keys.lazy.map(\.vmid)).sorted().map { (.holder, $0) }
+        }
         // Many guests may share the address, and finding its holder looks at all of them.
         var entries: [ScopedAddress: AddressEntry] = [:]
         let holder = { (address: ScopedAddress) -> GuestID? in
@@ -131,7 +149,6 @@ private struct Search {
             return entries[address]?.holder?.guest
         }
         let own = state.guests.values.lazy.map { (match($0, holder: holder), $0.guest.id.vmid) }
-        guard !pattern.octets.isEmpty else { return Self.ranked(own) }
         var found = Array(own.filter { $0.0 != nil })
         for name in aliases.targets.keys {
             guard let match = pattern.match(name) else { continue }
@@ -146,7 +163,7 @@ private struct Search {
         .Match?
     {
         let guest = entry.guest
-        guard !pattern.octets.isEmpty, guest.id.vmid != pattern.vmid else { return .holder }
+        guard guest.id.vmid != pattern.vmid else { return .holder }
         var best: SearchPattern.Match?
         func add(_ match: SearchPattern.Match?, isHolder: @autoclosure () -> Bool = false) {
             guard let match else { return }

@@ -42,6 +42,13 @@ struct ZoneChangeRecord: Hashable, Sendable {
     }
 }
 
+extension Revision {
+    /// Whether the change added a zone, and changed no records.
+    package var addsEmptyZone: Bool {
+        zoneChange.map { $0.formerZone == nil && $0.formers.isEmpty } ?? false
+    }
+}
+
 /// What undoing a change of a zone would do as things are now.
 package struct ZoneReversalPlan: Sendable {
     package let apex: DomainName
