@@ -217,6 +217,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// does not hold what was approved.
     package var chargesOwnRemovals: Bool { level >= 5 }
 
+    /// No brake counts the removal or change of a key's record set.
+    package var brakesNoKeys: Bool { level >= 5 }
+
     /// In an SDN zone without DHCP, the IPAM entry of a guest that is gone blocks nothing.
     package var ignoresOrphanedSDNEntries: Bool { level >= 5 }
 }

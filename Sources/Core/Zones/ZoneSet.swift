@@ -84,7 +84,7 @@ package struct ZoneSet: Sendable {
             count(set, in: apex)
         }
         let (isOperators, divided) = (touched.isOperators, touched.outerZones)
-        origins = ChangeOrigins()
+        origins = ChangeOrigins(sightings: touched.keyedSets)
         if !isOperators {
             markSightings(in: &open)
             markEvidentChanges(in: &open)

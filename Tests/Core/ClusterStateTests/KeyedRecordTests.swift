@@ -9,7 +9,7 @@ import Zones
     private var lab: StateUnderTest
 
     init() throws {
-        lab = try StateUnderTest()
+        lab = try StateUnderTest { $0.providers = ["dns": ProviderSettings()] }
         for name in ["kea", "other"] {
             var key = UpdateKey(name: name)
             key.subtrees = [try StateUnderTest.name("example.com")]
@@ -102,6 +102,19 @@ import Zones
         for name in names { try send(step(.add, name, .a, [10, 9, 9, 1])) }
         for name in names { try send(step(.deleteName, name)) }
         #expect(lab.addressSets == 0 && lab.state.zones.held.isEmpty)
+    }
+
+    @Test mutating func aProvidersBrakeCountsGuestsAlone() throws {
+        let names = ["web1", "web2", "gone", "renewed"].map { $0 + ".example.com" }
+        try lab.add(1..<2)
+        for name in names { try send(step(.add, name, .a, [10, 0, 0, 3])) }
+        try lab.add(2..<3)
+        for name in names { try send(step(.deleteName, name)) }
+        try send(step(.add, "renewed.example.com", .a, [10, 9, 9, 1]))
+        try lab.destroy(1..<2)
+        try lab.restart()
+        let exempt = try #require(lab.state.providers["dns"]?.sightings)
+        #expect(try names.filter { !exempt.contains(try StateUnderTest.key($0)) } == [names[0]])
     }
 
     /// Reports twenty guests, each with the alias `shopVMID`.

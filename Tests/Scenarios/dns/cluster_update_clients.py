@@ -173,6 +173,11 @@ def signatures_and_the_provider_follow(lab: Lab) -> None:
     expect(host.delete('printer'), 'NOERROR')
     assert '10.0.60.70' not in verify()
     wait('PowerDNS has lost it', lambda: provider.data('printer', 'A') == [])
+    phones = {f'phone{number}': f'10.0.60.{80 + number}' for number in range(8)}
+    expect({host.add(name, 'A', address) for name, address in phones.items()}, {'NOERROR'})
+    wait('PowerDNS has the phones', lambda: all(provider.data(name, 'A') for name in phones))
+    expect({host.delete(name) for name in phones}, {'NOERROR'})
+    wait('no brake holds them', lambda: not any(provider.data(name, 'A') for name in phones))
 
 
 def no_confirmed_update_is_lost(lab: Lab) -> None:

@@ -45,7 +45,11 @@ extension RecordReconciler {
             context.guests[step.key] = step.former?.hostName
         }
         let others = request.depth == .pending ? await wantedSets(in: zone) : []
-        context.wantedInZone = Set((others + desired.values).map(\.hostName)).count
+        context.wantedInZone = await stateStore.read { [sets = others + desired.values] state in
+            let exemptsKeys = state.rules.brakesNoKeys
+            return Set(sets.filter { !(exemptsKeys && state.zones.isKeyed($0)) }.map(\.hostName))
+                .count
+        }
         return planner.plan(context).limited(to: request)
     }
 

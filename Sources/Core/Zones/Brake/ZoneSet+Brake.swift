@@ -200,7 +200,8 @@ extension ZoneSet {
                     let home = self.apex(of: set.key.owner)
                 else { continue }
                 let former = brakes[home]?.held[set.key]
-                guard !isOperators || former != nil, !origins.sightings.contains(set.key)
+                guard !isOperators || former != nil, !origins.sightings.contains(set.key),
+                    !(rules.brakesNoKeys && isKeyed(set))
                 else { continue }
                 let loss = loss(of: set, in: home, heldAs: isFirstCheck ? nil : former)
                 if loss.isCounted { losses[home, default: []].append(loss) }

@@ -68,6 +68,8 @@ extension ZoneSet {
     /// The set as a sighting if it is one, else with what the brake has to remember of it.
     private func judged(_ set: HeldSet, in apex: DomainName) -> HeldSet {
         if followsEnding(set) { return set.asSighting }
+        // A router often names a new guest before pipam does.
+        if rules.brakesNoKeys, set.current.map(isKeyed) == true { return set.asSighting }
         guard let current = set.current, current.data != set.wanted?.data,
             set.key.type != .cname
         else { return set }
@@ -165,7 +167,7 @@ extension ZoneSet {
 /// Why record sets changed, as far as the brake at a provider has to know.
 package struct ChangeOrigins: Sendable {
     /// Sets that changed because guests were seen to have other addresses, because addresses
-    /// ended, or with approval.
+    /// ended, or with approval, and those of keys.
     var sightings: Set<RecordSetKey> = []
     /// Sets that did not exist before.
     var additions: Set<RecordSetKey> = []

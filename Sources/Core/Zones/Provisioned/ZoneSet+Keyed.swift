@@ -26,6 +26,7 @@ extension ZoneSet {
     /// lets it through.
     package mutating func setKeyed(_ set: KeyedSet?, at key: RecordSetKey, of keyName: String) {
         noteOwn(key)
+        if rules.brakesNoKeys, self.set(key).map(isKeyed) ?? true { touched.keyedSets.insert(key) }
         provisioned.keyed.replace(key, of: keyName, with: set)
         touched.names.insert(key.owner)
         if let address = address(ofPointer: key.owner) { touched.addresses.insert(address) }
@@ -71,7 +72,7 @@ extension ZoneSet {
     }
 
     /// A published set is a key's.
-    func isKeyed(_ set: RecordSet) -> Bool {
+    package func isKeyed(_ set: RecordSet) -> Bool {
         provisioned.keyed[set.key].contains { $0.records == set }
     }
 

@@ -20,6 +20,8 @@ struct TouchedNames: Sendable {
     private(set) var formerTypes: [DomainName: Set<RecordType>] = [:]
     /// Zones whose delegations of inner zones changed.
     var outerZones: Set<DomainName> = []
+    /// Sets of keys that changed, unless somebody else's set is published in their place.
+    var keyedSets: Set<RecordSetKey> = []
 
     /// The operator changed something; nobody else did, since one command has one author.
     var isOperators: Bool { !wasOwn.isEmpty || isAboutGuest }
