@@ -98,7 +98,9 @@ package struct ReplicatedState: Sendable {
     /// Who asked for the records of provisioned hosts: one note for each such record set.
     var provisionNotes: [RecordSetKey: ProvisionNote] = [:]
     /// The keys for dynamic updates, by name.
-    package internal(set) var updateKeys: [String: UpdateKey] = [:]
+    package internal(set) var updateKeys: [String: UpdateKey] = [:] {
+        didSet { noteACMEKeys() }
+    }
     /// The updates that their clients may still repeat, the latest last.
     var recentUpdates: [RecentUpdate] = []
     /// Who gave which static records, and imports under way.

@@ -220,6 +220,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// No brake counts the removal or change of a key's record set.
     package var brakesNoKeys: Bool { level >= 5 }
 
+    /// Keys' ACME challenges are published beside the TXT records of other owners.
+    package var sharesChallenges: Bool { level >= 5 }
+
     /// In an SDN zone without DHCP, the IPAM entry of a guest that is gone blocks nothing.
     package var ignoresOrphanedSDNEntries: Bool { level >= 5 }
 }

@@ -29,6 +29,8 @@ package struct ZoneSet: Sendable {
     package internal(set) var statics = StaticRecords()
     /// Records for provisioned hosts.
     package internal(set) var provisioned = ProvisionedRecords()
+    /// The keys whose TXT records are ACME challenges at any name.
+    var acmeKeys: Set<String> = []
     /// How many sets of a zone are no guest's.
     var fixedCounts: [DomainName: Int] = [:]
     /// The zones directly inside others, by the outer one.
@@ -188,8 +190,9 @@ extension ZoneSet {
             }
             addProvisioned(at: name, to: &sets)
             for (set, cover) in keyedSets(at: name) {
-                types.append(set.records.key.type)
-                if cover == nil { sets[set.records.key.type] = set.records }
+                let type = set.records.key.type
+                types.append(type)
+                if cover == nil { sets[type] = set.records.joined(to: sets[type]) }
             }
         }
         types += touched.ownTypes[name] ?? []

@@ -8,8 +8,10 @@ import Zones
 @Suite struct KeyedRecordTests {
     private var lab: StateUnderTest
 
-    init() throws {
-        lab = try StateUnderTest { $0.providers = ["dns": ProviderSettings()] }
+    init() throws { try self.init(level: 5) }
+
+    private init(level: UInt32) throws {
+        lab = try StateUnderTest(level: level) { $0.providers = ["dns": ProviderSettings()] }
         for name in ["kea", "other"] {
             var key = UpdateKey(name: name)
             key.subtrees = [try StateUnderTest.name("example.com")]
@@ -72,6 +74,46 @@ import Zones
         #expect(try lab.lookUp("web1.example.com") == ["10.0.0.2"])
         try lab.apply(.keyed(.remove("other")))
         #expect(try lab.lookUp("app.example.com") == ["10.9.9.2"])
+    }
+
+    /// The letters of the TXT records at a name, which a restart must not change.
+    private mutating func texts(at name: String) throws -> String {
+        let key = try StateUnderTest.key(name, .txt)
+        let found = try #require(lab.state.zones.set(key))
+        try lab.restart()
+        #expect(lab.state.zones.set(key) == found)
+        return found.presentations.sorted().joined().filter(\.isLetter)
+    }
+
+    /// The operator writes "O", then the keys "A" and "B".
+    private mutating func writeTexts(at name: String) throws {
+        let own = try step(.add, name, .txt, [1, 79]).record
+        try lab.apply(.editRecords(RecordEdit([.init(own.key, own)])))
+        try send(step(.add, name, .txt, [1, 65]))
+        try send(step(.deleteSet, name, .txt), step(.add, name, .txt, [1, 66]), by: "other")
+    }
+
+    @Test mutating func challengesStandSideBySideFromLevelFive() throws {
+        let name = "_acme-challenge.example.com"
+        try writeTexts(at: name)
+        #expect(try texts(at: name) == "ABO")
+        try send(step(.deleteRecord, name, .txt, [1, 66]), step(.deleteName, name))
+        #expect(try texts(at: name) == "BO")
+        self = try Self(level: 4)
+        try writeTexts(at: name)
+        #expect(try texts(at: name) == "O")
+    }
+
+    @Test mutating func otherTextsAreSharedByACMEClientsAlone() throws {
+        let name = "www.example.com"
+        try writeTexts(at: name)
+        #expect(try texts(at: name) == "O")
+        var key = try #require(lab.state.updateKeys["kea"])
+        key.client = "traefik"
+        try lab.apply(.keyed(.setRights(key)))
+        #expect(try texts(at: name) == "AO")
+        try lab.apply(.editRecords(RecordEdit([.init(StateUnderTest.key(name, .txt), nil)])))
+        #expect(try texts(at: name) == "AB")
     }
 
     @Test mutating func aRepeatGetsTheFirstAnswerForAMoment() throws {

@@ -86,22 +86,31 @@ def kea_names_a_lease(lab: Lab) -> None:
 
 
 def certificates_are_issued(lab: Lab) -> None:
-    """To certbot for a name and its wildcard; to Traefik for a name below a guest's alias."""
+    """To certbot and Traefik for one name, despite each other's leftovers; also below an alias."""
     resolver, pebble = clients.Dnsmasq(lab.directory), clients.Pebble(lab.directory)
     resolver.start(lab.control('resolver', 'dnsmasq'))
     wait('the resolver finds a guest', lambda: Sender(resolver.address).data('app100', 'A'))
     pebble.start(lab.unsigned[2].address)
     names = ['*.app100.example.com', 'app100.example.com']
-    expect(clients.Certbot(lab.directory).obtain(
-        lab.key('certbot', 'certbot').settings, pebble, names), names)
-    lab.see('_acme-challenge.app100', 'TXT')
+    proxy = lab.key('traefik', 'traefik')
+    expect(proxy.at[0].add('_acme-challenge.app100', 'TXT', 'left'), 'NOERROR')
+    certbot = lab.key('certbot', 'certbot')
+    expect(clients.Certbot(lab.directory).obtain(certbot.settings, pebble, names), names)
+    lab.see('_acme-challenge.app100', 'TXT', '"left"')
+    expect(certbot.at[0].add('_acme-challenge.app100', 'TXT', 'more'), 'NOERROR')
+    expect([record['key'] for record in lab.records('_acme-challenge.app100', 'TXT')],
+           ['traefik', 'certbot'])
     assert '_acme-challenge' not in lab.control('history')
     if clients.TRAEFIK.exists():
         lab.control('guest', 'set', '101', '--alias', '*.apps')
         lab.see('shop.apps', 'A', '10.0.1.2')
         traefik, name = clients.Traefik(lab.directory), 'shop.apps.example.com'
-        expect(traefik.obtain(lab.key('traefik', 'traefik').settings, pebble, name), [name])
-        lab.see('_acme-challenge.' + name + '.', 'TXT')
+        lab.control('record', 'add', 'app101.' + ZONE, 'TXT', 'mine')
+        expect(traefik.obtain(proxy.settings, pebble, name), [name])
+        lab.see('app101', 'TXT', '"mine"')
+        traefik.stop()
+        expect(traefik.obtain(proxy.settings, pebble, names[1]), names[1:])
+        lab.see('_acme-challenge.app100', 'TXT', '"more"')
         traefik.stop()
     else:
         print('Traefik is not installed, and is skipped', file=sys.stderr)

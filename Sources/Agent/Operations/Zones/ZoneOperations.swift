@@ -127,9 +127,16 @@ private struct RecordLister {
     }
 
     func items(_ set: RecordSet, in zone: Zone) -> [RecordItem] {
-        if let keyed = state.zones.uncoveredSet(set.key), keyed.records == set {
-            return items(keyed, coveredBy: nil, in: zone)
+        // The brake may hold a guest's set in the place of a key's.
+        let keyed = state.zones.keyedSets(at: set.key.owner).filter {
+            $0.cover == nil && $0.set.records.key == set.key && state.zones.isKeyed(set)
         }
+        let others = keyed.isEmpty ? set : state.zones.statics.sets[set.key]
+        return (others.map { unkeyedItems($0, in: zone) } ?? [])
+            + keyed.flatMap { items($0.set, coveredBy: nil, in: zone) }
+    }
+
+    private func unkeyedItems(_ set: RecordSet, in zone: Zone) -> [RecordItem] {
         let states = view.states(of: set.key)
         let guest = guestsByName[set.key.owner]
         let place = state.zones.place(of: set.key, in: zone.apex)

@@ -54,6 +54,7 @@ package struct SnapshotReader {
         }
         state.restore(statics, zones: staticZones)
         state.zones.adopt(signed)
+        state.noteACMEKeys()
         state.zones.adopt(provisioned)
         state.restoreAddressTable()
         state.zones.restore(

@@ -32,6 +32,11 @@ extension ReplicatedState {
         return .done
     }
 
+    /// Tells the zones whose TXT records are challenges.
+    mutating func noteACMEKeys() {
+        zones.setACMEKeys(Set(updateKeys.values.filter(\.isOfACMEClient).map(\.name)))
+    }
+
     /// Replaces a key's rights, and removes the sets that its client could not remove any more.
     mutating func setRights(_ rights: UpdateKey) {
         var key = rights

@@ -143,9 +143,7 @@ extension ReplicatedState {
         let before = zones.provisioned.keyed.usage[key.name] ?? KeyedRecords.Usage()
         var usage = before
         for change in changes {
-            // In an answer, twelve octets stand before each record's data.
-            let octets = change.new?.data.reduce(0) { $0 + 12 + $1.count } ?? 0
-            guard octets <= UpdateKey.setLimitOctets else {
+            guard change.new?.answerOctets ?? 0 <= UpdateKey.setLimitOctets else {
                 return .beyondRights(.setTooLarge(change.key))
             }
             usage.count(change.old, sign: -1)

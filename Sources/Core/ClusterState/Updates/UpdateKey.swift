@@ -32,6 +32,9 @@ package struct UpdateKey: Hashable, Sendable {
 
     package init(name: String) { self.name = name }
 
+    /// Whether its client writes nothing but ACME challenges, also at the targets of aliases.
+    var isOfACMEClient: Bool { client == "certbot" || client == "traefik" }
+
     /// The key without its secret.
     package var rights: UpdateKey {
         var key = self
@@ -80,9 +83,4 @@ package struct UpdateKey: Hashable, Sendable {
         return subtrees.contains { $0.isAtOrBelow(apex) }
             && apexPrefixes.contains { label.starts(with: $0.utf8) }
     }
-}
-
-extension DomainName {
-    /// Whether this is the name of an ACME DNS-01 challenge (RFC 8555 section 8.4).
-    package var isOfChallenge: Bool { labels.first?.elementsEqual("_acme-challenge".utf8) ?? false }
 }

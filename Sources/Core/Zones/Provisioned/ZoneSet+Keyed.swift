@@ -37,16 +37,19 @@ extension ZoneSet {
         var found: [(set: KeyedSet, cover: Cover?)] = []
         for set in provisioned.keyed.byName[name] ?? [] {
             let key = set.records.key
-            let earlier = found.first {
-                $0.cover == nil && key.type.clashes(with: $0.set.records.key.type)
+            let published = found.filter { $0.cover == nil }.map(\.set)
+            let isShared = joins(set, published)
+            let clashes = { (other: RecordType) in
+                key.type.clashes(with: other) && !(isShared && other == key.type)
             }
-            found.append((set, cover(above: key) ?? earlier.map { Cover.key($0.set.keyName) }))
+            let earlier = published.first { clashes($0.records.key.type) }
+            found.append((set, cover(above: key, clashes) ?? earlier.map { .key($0.keyName) }))
         }
         return found
     }
 
     /// The dynamic update's set that is published with this name and type.
-    package func uncoveredSet(_ key: RecordSetKey) -> KeyedSet? {
+    func uncoveredSet(_ key: RecordSetKey) -> KeyedSet? {
         keyedSets(at: key.owner).first { $0.cover == nil && $0.set.records.key == key }?.set
     }
 
@@ -66,21 +69,21 @@ extension ZoneSet {
     /// How many sets of keys are published in a zone.
     func keyedCount(in apex: DomainName) -> Int {
         guard let zone = zones[apex] else { return 0 }
-        return provisioned.keyed.byName.values.joined().count {
-            zone.sets[$0.records.key] == $0.records
-        }
+        let sets = provisioned.keyed.byName.values.joined().map(\.records)
+        guard rules.sharesChallenges else { return sets.count { zone.sets[$0.key] == $0 } }
+        return Set(sets.map(\.key)).count { zone.sets[$0].map(isKeyed) == true && !isOwn($0) }
     }
 
-    /// A published set is a key's.
+    /// A published set is a key's, or a TXT set in which a key may have records.
     package func isKeyed(_ set: RecordSet) -> Bool {
-        provisioned.keyed[set.key].contains { $0.records == set }
+        provisioned.keyed[set.key].contains { $0.records == set || set.key.type == .txt }
     }
 
-    private func cover(above key: RecordSetKey) -> Cover? {
+    private func cover(above key: RecordSetKey, _ clashes: (RecordType) -> Bool) -> Cover? {
         let name = key.owner
         // A name's addresses have one owner, whatever their family.
-        let outranks = { (other: RecordType) in
-            key.type.clashes(with: other) || key.type.isAddress && other.isAddress
+        func outranks(_ other: RecordType) -> Bool {
+            clashes(other) || key.type.isAddress && other.isAddress
         }
         let isApex = zones[name] != nil
         let own = statics.types(at: name) + (statics.services.names.contains(name) ? [.ptr] : [])
