@@ -83,7 +83,7 @@ struct History: AsyncParsableCommand {
     /// Each request continues after the last change shown, also after the agent's restart.
     private func follow(_ first: HistoryQuery, _ client: ControlClient) async throws {
         var query = first
-        query.after = after
+        (query.after, query.waits) = (after, true)
         while true {
             let answer = try await client.answer(to: HistoryAPI.list(query))
             for entry in answer.entries { try show(entry) }
@@ -94,7 +94,6 @@ struct History: AsyncParsableCommand {
             query.after = max(
                 query.after ?? 0, answer.items.last?.index ?? 0, answer.gaps.last?.until ?? 0,
                 searched)
-            query.waits = true
         }
     }
 

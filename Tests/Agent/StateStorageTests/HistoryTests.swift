@@ -85,6 +85,23 @@ import Testing
         #expect(log.seen == 1)
     }
 
+    @Test(arguments: [
+        ("10.0.0.1", 5, [2]), ("10.0.0.1", 6, [1, 2, 3]), ("10.0.0.2", 0, [1, 2, 3]),
+    ])
+    func onlyTheSameRecordSoonAfterIsARenewal(address: String, seconds: Int, kept: [Int]) {
+        func origin(_ index: UInt64, at time: Int = 0) -> HistoryItem.Origin {
+            .init(index: index, time: UInt64(time), host: "pve1", cause: "update with key kea")
+        }
+        var filter = RenewalFilter()
+        let now = ContinuousClock.now
+        filter.add([.init(origin(1), .record, "tv A", from: ["10.0.0.1"])], isUpdate: true, at: now)
+        filter.add([.init(origin(2), .guest, "guest 1", to: ["web"])], isUpdate: false, at: now)
+        #expect(filter.takeDue(at: now + .seconds(4)).isEmpty)
+        let again = HistoryItem(origin(3, at: seconds), .record, "tv A", to: [address])
+        filter.add([again], isUpdate: true, at: now)
+        #expect(filter.takeDue(at: now + .seconds(5)).map { Int($0.index) } == kept)
+    }
+
     /// An import takes over its file's serial, as a restored backup does.
     @Test func onlyABackupsClaimsAreARestoredBackup() async throws {
         let directory = try TemporaryDirectory()

@@ -15,6 +15,7 @@ import dns.query
 import dns.rcode
 import dns.tsig
 import update_lab
+from cluster_agents import Agent
 from cluster_scenario import wait
 from update_lab import Lab, expect
 from update_messages import REVERSE, ZONE, Sender, pointer
@@ -73,6 +74,23 @@ def a_repeat_gets_the_first_answer(lab: Lab) -> None:
         message.add('phone', 60, 'DHCID', DHCID)
         expect(host.send(message), 'NOERROR')
     lab.see('phone', 'DHCID', 'AAEBY2/AuCccgoJbsaxcQc9TUapptP69 lOjxfNuVAA2kjEA=')
+
+
+def history_leaves_renewals_out(lab: Lab) -> None:
+    """Also those of a covered record. A real deletion stays, and reaches the files."""
+    host = lab.key('renewing', 'kea').at[0]
+    for name in ('radio', 'app102'):
+        for _ in range(3):
+            expect(host.add(name, 'A', '10.0.60.25'), 'NOERROR')
+            expect(host.delete(name), 'NOERROR')
+
+    def changes(agent: Agent) -> list[bool]:
+        items = agent.ask('GET', '/v1/history?after=0&limit=10000')[1]['items']
+        return [bool(item['to']) for item in items if item['cause'].endswith('renewing')]
+    for agent in lab.agents:
+        # A snapshot between its two halves keeps one renewal.
+        wait('each came and went once', lambda agent=agent: changes(agent) in (
+            [True, False] * 2, [True, False] * 3))
 
 
 def guests_keep_their_names(lab: Lab) -> None:
@@ -213,6 +231,7 @@ def forgeries_never_reach_the_log(lab: Lab) -> None:
 
 CHECKS = [
     nsupdate_writes_at_any_host, one_of_three_hosts_succeeds, a_repeat_gets_the_first_answer,
+    history_leaves_renewals_out,
     guests_keep_their_names, later_owners_win, addresses_are_in_use, rights_are_kept,
     a_name_of_the_settings_is_refused, a_batch_is_written_and_transferred,
     a_long_text_is_read_back, forgeries_never_reach_the_log]

@@ -64,6 +64,8 @@ struct HistoryOperations: Sendable {
     ) async throws(ControlError) -> HistoryAnswer {
         // First, so that the files have everything up to this index.
         let seen = log.seen
+        // Whoever follows the history gets only what stays in it.
+        let unwritten = query.waits ? [] : log.unwritten
         let segments = log.segments ?? []
         var subject: HistorySubject?
         if let about = query.about {
@@ -74,8 +76,9 @@ struct HistoryOperations: Sendable {
             }
             subject = HistorySubject(about, guests: guests)
         }
-        let reader = HistoryReader(segments: segments, query: query, subject: subject)
-        let found = try await Self.onOwnThread { reader.read() }
+        var reader = HistoryReader(segments: segments, query: query, subject: subject)
+        reader.unwritten = unwritten
+        let found = try await Self.onOwnThread { [reader] in reader.read() }
         let first = segments.first
         return HistoryAnswer(
             index: seen, items: found.items, isCut: found.isCut,

@@ -5,27 +5,32 @@ import Records
 import Zones
 
 extension AppliedStep {
-    /// The records of an update that are kept but not published.
+    /// The command, if it is a dynamic update.
+    var update: ZoneUpdate? {
+        if case .keyed(.update(let update)) = command.body { update } else { nil }
+    }
+
+    /// The changes of an update's records that are kept but not published.
     func items(_ origin: HistoryItem.Origin, _ update: ZoneUpdate) -> [HistoryItem] {
-        covered.map { set, cover in
-            HistoryItem(
-                origin, .record, "\(set.key.owner) \(set.key.type)",
-                to: set.presentations.map { "\($0), covered by \(cover)" },
-                zone: "\(update.zone)", name: "\(set.key.owner)")
-        }
+        let former = context.covered
+        return Set(former.keys).union(covered.keys).filter { former[$0] != covered[$0] }.sorted()
+            .map { key in
+                HistoryItem(
+                    origin, .record, "\(key.owner) \(key.type)", from: former[key] ?? [],
+                    to: covered[key] ?? [], zone: "\(update.zone)", name: "\(key.owner)")
+            }
     }
 }
 
 extension ZoneUpdate {
-    /// The sets that it added to and that are covered.
-    func coveredSets(in zones: ZoneSet) -> [(set: RecordSet, cover: Cover)] {
-        Set(steps.filter { $0.kind == .add }.map(\.key)).sorted().compactMap { key in
-            let own = zones.keyedSets(at: key.owner).first {
-                $0.set.keyName == keyName && $0.set.records.key == key
-            }
-            guard let own, let cover = own.cover else { return nil }
-            return (set: own.set.records, cover: cover)
+    /// The covered sets of its key at its names, in words.
+    func coveredSets(in state: ReplicatedState) -> [RecordSetKey: [String]] {
+        var sets: [RecordSetKey: [String]] = [:]
+        for case (let set, let cover?) in Set(steps.map(\.key.owner)).flatMap(state.zones.keyedSets)
+        where set.keyName == keyName && !isPassing(set.records.key, in: state) {
+            sets[set.records.key] = set.records.presentations.map { "\($0), covered by \(cover)" }
         }
+        return sets
     }
 
     /// The set is a challenge for a certificate, which is gone in a minute.

@@ -45,8 +45,8 @@ package struct AppliedStep: Sendable {
     private(set) var editSteps: [EditStep] = []
     /// What waits for approval after the command, and the keys with their unpublished sets.
     private(set) var unpublished: UnpublishedState?
-    /// The sets of an update that are kept but not published.
-    private(set) var covered: [(set: RecordSet, cover: Cover)] = []
+    /// The sets of an update that are kept but not published, in words.
+    private(set) var covered: [RecordSetKey: [String]] = [:]
     /// The guests that were reported, after the command.
     private(set) var guests: [GuestID: CommandContext.Past] = [:]
 
@@ -75,11 +75,7 @@ package struct AppliedStep: Sendable {
         default: break
         }
         if context.unpublished != nil { unpublished = UnpublishedState(state) }
-        if case .keyed(.update(let update)) = command.body {
-            covered = update.coveredSets(in: state.zones).filter {
-                !update.isPassing($0.set.key, in: state)
-            }
-        }
+        covered = update?.coveredSets(in: state) ?? [:]
         if case .reportGuests(let reports) = command.body {
             for id in reports.map(\.guest.id) + context.guests.keys {
                 guests[id] = state.guests[id].map(CommandContext.Past.init)
@@ -146,9 +142,7 @@ package struct AppliedStep: Sendable {
         _ state: ReplicatedState
     ) {
         guard key.type != .soa, former != present else { return }
-        if case .keyed(.update(let update)) = command.body, update.isPassing(key, in: state) {
-            return
-        }
+        if update?.isPassing(key, in: state) == true { return }
         guard sets.count < Self.setLimit else {
             furtherSets += 1
             return

@@ -1,5 +1,6 @@
 import ClusterState
 import Inventory
+import Records
 import Zones
 
 /// The parts of the state that a command may change, from before it is applied. Single record sets
@@ -32,6 +33,8 @@ struct CommandContext: Sendable {
     private(set) var claim: Claim?
     /// What is kept without being published, if the command may change that.
     private(set) var unpublished: UnpublishedState?
+    /// The covered sets at the names of a dynamic update, in words.
+    private(set) var covered: [RecordSetKey: [String]] = [:]
 
     init(_ command: Command, in state: ReplicatedState) {
         switch command.body {
@@ -51,6 +54,7 @@ struct CommandContext: Sendable {
                 reports.compactMap { state.guest(numbered: $0.guest.id.vmid)?.guest.id }, in: state)
         case .edit(.guest(let edit)): note([edit.guest], in: state)
         case .reportGone(let ids), .edit(.forget(let ids)): note(ids, in: state)
+        case .keyed(.update(let update)): covered = update.coveredSets(in: state)
         case .hideGuest(let hiding): note([hiding.guest], in: state)
         case .advance: note(state.guestsDue(bySeconds: command.timeSeconds), in: state)
         case .signZone(let order): keys = state.zones.signed[order.apex]?.keys ?? []

@@ -1,4 +1,4 @@
-import Control
+package import Control
 import Glibc
 import Inventory
 package import Logging
@@ -15,6 +15,16 @@ package final class HistoryLog: Sendable {
         case gap(HistoryGap)
         /// A snapshot replaces the log entries up to this one, so they will not come again.
         case settle(UInt64)
+
+        /// The log entry that it belongs to or reaches.
+        var index: UInt64 {
+            switch self {
+            case .step(let step): step.index
+            case .members(let step): step.index
+            case .gap(let gap): gap.until
+            case .settle(let index): index
+            }
+        }
     }
 
     fileprivate struct Queue {
@@ -28,6 +38,7 @@ package final class HistoryLog: Sendable {
     static let limit = 20_000
 
     private let queue = Mutex(Queue())
+    private let renewals = Mutex(RenewalFilter())
     private let files = Mutex<HistoryFiles?>(nil)
     private let waiters = Mutex<[ObjectIdentifier: Signal]>([:])
     private let thread = Mutex<OwnThread?>(nil)
@@ -125,80 +136,89 @@ package final class HistoryLog: Sendable {
 
 extension HistoryLog.Queue {
     fileprivate mutating func lose(_ work: HistoryLog.Work) {
-        let index =
-            switch work {
-            case .step(let step): step.index
-            case .members(let step): step.index
-            case .gap(let gap): gap.until
-            case .settle(let index): index
-            }
-        lost = (lost?.after ?? index - 1, index)
+        lost = (lost?.after ?? work.index - 1, work.index)
     }
 }
 
 // MARK: - The thread
 
 extension HistoryLog {
-    private func write() {
+    /// What the thread remembers of failed writes.
+    private struct Failure {
         var problem: String?
-        // Log entries that could not be written; the next successful write records them as a gap.
+        /// Log entries that could not be written; the next successful write records them as a gap.
         var missing: HistoryGap?
+    }
+
+    private func write() {
+        var failure = Failure()
         while true {
-            var octets = [UInt8](repeating: 0, count: 64)
-            _ = read(ends.read, &octets, octets.count)
+            var end = pollfd(fd: ends.read, events: Int16(POLLIN), revents: 0)
+            if poll(&end, 1, unwritten.isEmpty ? -1 : 500) > 0 {
+                var octets = [UInt8](repeating: 0, count: 64)
+                _ = read(ends.read, &octets, octets.count)
+            }
             let (work, isClosed) = queue.withLock { queue in
                 defer { queue.work = [] }
                 return (queue.work, queue.isClosed)
             }
-            let new = write(work, &missing)
-            if let new, new != problem {
-                logger.error("the history is not written: \(new)")
-            } else if new == nil, problem != nil, !work.isEmpty {
-                logger.notice("the history is written again")
-            }
-            if !work.isEmpty { problem = new }
+            write(work, &failure)
+            writeItems(dueAt: isClosed ? nil : .now, &failure)
             for signal in waiters.withLock({ Array($0.values) }) { signal.send() }
             if isClosed { return files.withLock { $0?.finish() } }
         }
     }
 
-    /// Writes the work. Returns the last problem; `nil` if there was none.
-    private func write(_ work: [Work], _ missing: inout HistoryGap?) -> String? {
-        var problem: String?
-        var place = 0
-        while place < work.count {
+    private func write(_ work: [Work], _ failure: inout Failure) {
+        var last: UInt64?
+        for piece in work {
             // All changes of one log entry are written together.
-            var (lines, index) = ([UInt8](), UInt64(0))
-            var settled: UInt64?
-            switch work[place] {
-            case .step(let first):
-                index = first.index
-                while place < work.count, case .step(let step) = work[place], step.index == index {
-                    for item in step.items { lines += HistoryLine.octets(item) }
-                    place += 1
-                }
+            if let last, last != piece.index { writeItems(dueAt: .now, &failure) }
+            last = piece.index
+            switch piece {
+            case .step(let step):
+                let items = step.items
+                renewals.withLock { $0.add(items, isUpdate: step.update != nil, at: .now) }
             case .members(let step):
-                (lines, index) = (step.items.flatMap { HistoryLine.octets($0) }, step.index)
-                place += 1
+                renewals.withLock { $0.add(step.items, isUpdate: false, at: .now) }
             case .gap(let gap):
-                (lines, index) = (HistoryLine.octets(HistoryLine.Missing(gap: gap)), gap.until)
-                place += 1
+                writeItems(dueAt: nil, &failure)
+                append(HistoryLine.octets(HistoryLine.Missing(gap: gap)), of: gap.until, &failure)
             case .settle(let index):
-                settled = index
-                place += 1
+                writeItems(dueAt: nil, &failure)
+                if failure.missing != nil { append([], of: index, &failure) }
+                tell(store([], 0, settled: index), &failure)
             }
-            if let gap = missing, index > 0 {
-                lines = HistoryLine.octets(HistoryLine.Missing(gap: gap)) + lines
-            }
-            guard let new = store(lines, index, settled: settled) else {
-                if index > 0 { missing = nil }
-                continue
-            }
-            problem = new
-            guard index > 0 else { continue }
-            missing = HistoryGap(after: missing?.after ?? index - 1, until: index, time: clock())
         }
-        return problem
+    }
+
+    private func writeItems(dueAt now: ContinuousClock.Instant?, _ failure: inout Failure) {
+        // Within the lock, so that readers find each item either here or in the files.
+        renewals.withLock { renewals in
+            var rest = renewals.takeDue(at: now)[...]
+            while let index = rest.first?.index {
+                let entry = rest.prefix { $0.index == index }
+                append(entry.flatMap { HistoryLine.octets($0) }, of: index, &failure)
+                rest = rest.dropFirst(entry.count)
+            }
+        }
+    }
+
+    private func append(_ lines: [UInt8], of index: UInt64, _ failure: inout Failure) {
+        let gap = failure.missing.map { HistoryLine.octets(HistoryLine.Missing(gap: $0)) } ?? []
+        tell(store(gap + lines, index, settled: nil), &failure)
+        failure.missing =
+            failure.problem == nil
+            ? nil
+            : HistoryGap(after: failure.missing?.after ?? index - 1, until: index, time: clock())
+    }
+
+    /// Logs when writing begins to fail, and when it works again.
+    private func tell(_ problem: String?, _ failure: inout Failure) {
+        guard problem != failure.problem else { return }
+        failure.problem = problem
+        guard let problem else { return logger.notice("the history is written again") }
+        logger.error("the history is not written: \(problem)")
     }
 
     private func store(_ lines: [UInt8], _ index: UInt64, settled: UInt64?) -> String? {
@@ -220,6 +240,9 @@ extension HistoryLog {
 extension HistoryLog {
     /// The files; `nil` before this host belongs to a cluster.
     package var segments: [HistoryFiles.Segment]? { files.withLock { $0?.segments } }
+
+    /// The latest items, which are not in the files yet. A renewal may still take some back.
+    package var unwritten: [HistoryItem] { renewals.withLock { $0.items } }
 
     /// The index of the last log entry that the files cover.
     package var seen: UInt64 { files.withLock { $0?.seen ?? 0 } }

@@ -45,6 +45,8 @@ package struct HistoryReader: Sendable {
     let segments: [HistoryFiles.Segment]
     let query: HistoryQuery
     let subject: HistorySubject?
+    /// Items that follow those in the files; see `HistoryLog.unwritten`.
+    package var unwritten: [HistoryItem] = []
 
     /// Creates a reader that runs one query over these files.
     ///
@@ -90,10 +92,11 @@ package struct HistoryReader: Sendable {
     }
 
     private func latest() -> Found {
-        var found = Found()
+        var found = Found(items: unwritten.filter(isWanted))
+        let end = unwritten.first?.index ?? .max
         for (place, segment) in segments.enumerated().reversed() {
             let part = read(into: segment)
-            found.items = part.items + found.items
+            found.items = part.items.filter { $0.index < end } + found.items
             found.gaps = part.gaps + found.gaps
             if found.items.count > query.limit {
                 found.keep(last: query.limit)
