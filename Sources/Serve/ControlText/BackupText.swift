@@ -38,6 +38,7 @@ extension GuestHideAnswer {
         if edit?.outcome == .unchanged {
             let status = isHidden ? "hidden already" : "not hidden"
             return "Guest \(vmid) is \(status). Nothing was changed.\n"
+                + section("Warnings", edit?.warnings ?? [])
         }
         // Names end with a dot, so the sentence needs none.
         let list = names.isEmpty ? "it has no names." : names.joined(separator: ", ")

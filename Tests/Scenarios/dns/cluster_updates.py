@@ -107,6 +107,7 @@ def guests_keep_their_names(lab: Lab) -> None:
         expect(host.data(name, kind), data)
         expect(lab.covers(name, kind, 'router'), ['guest 100'])
     assert 'covered by guest 100' in lab.control('record', 'list')
+    expect(lab.control('guest', 'hide', '100', '--dry-run').count('the key router wrote'), 3)
     expect(host.delete('app100'), 'NOERROR')
     expect(host.delete(reverse, zone=REVERSE), 'NOERROR')
     expect(lab.covers('app100', 'A', 'router'), [])

@@ -107,7 +107,8 @@ extension PlannedEdit {
         case (_, nil): break
         }
         let gaps = former.map(state.latestSettings.providerGaps) ?? []
-        let warnings = gaps + state.zones.brokenLinks(after: step?.removedSets ?? [])
+        let warnings =
+            warnings(state) + gaps + state.zones.brokenLinks(after: step?.removedSets ?? [])
         report.warnings = warnings.isEmpty ? nil : warnings
         var answer = answer(result, state)
         answer.edit = report

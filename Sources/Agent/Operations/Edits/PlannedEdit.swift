@@ -13,6 +13,8 @@ struct PlannedEdit<Answer: EditResponse>: Sendable {
     var preparations: [Command.Body] = []
     /// Makes the answer from what happened, and from the state after it.
     let answer: @Sendable (EditResult, ReplicatedState) -> Answer
+    /// What the operator should know of the state after it.
+    var warnings: @Sendable (ReplicatedState) -> [String] = { _ in [] }
 }
 
 /// What applying a plan did, or would do.

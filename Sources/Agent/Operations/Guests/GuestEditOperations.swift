@@ -123,11 +123,15 @@ struct GuestEditOperations: Sendable {
         let (hiding, before) = (
             GuestHiding(id, isHidden: isHidden, comment: comment), names(of: id, in: state)
         )
-        return PlannedEdit(command: isSo ? nil : .hideGuest(hiding)) { result, state in
+        var edit = PlannedEdit(command: isSo ? nil : .hideGuest(hiding)) { result, state in
             GuestHideAnswer(
                 index: result.index, vmid: vmid, isHidden: isHidden,
                 names: isHidden ? before : names(of: id, in: state))
         }
+        guard isHidden else { return edit }
+        let former = before.compactMap { DomainName($0) }
+        edit.warnings = { $0.guests[id]?.keyWarnings(formerNames: former, in: $0.zones) ?? [] }
+        return edit
     }
 
     private static func names(of id: GuestID, in state: ReplicatedState) -> [String] {
