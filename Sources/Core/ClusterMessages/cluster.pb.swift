@@ -970,6 +970,16 @@ package nonisolated struct MessageGuestOverrides: Sendable {
 
   package var addresses: [MessageGuestOverrides.Address] = []
 
+  /// A URL or a port. From level 5 on.
+  package var link: String {
+    get {_link ?? String()}
+    set {_link = newValue}
+  }
+  /// Returns true if `link` has been explicitly set.
+  package var hasLink: Bool {self._link != nil}
+  /// Clears the value of `link`. Subsequent reads from it will return its default value.
+  package mutating func clearLink() {self._link = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Address: Sendable {
@@ -990,6 +1000,7 @@ package nonisolated struct MessageGuestOverrides: Sendable {
   package init() {}
 
   fileprivate var _name: String? = nil
+  fileprivate var _link: String? = nil
 }
 
 package nonisolated struct MessageOverridesChange: Sendable {
@@ -1091,6 +1102,16 @@ package nonisolated struct MessageOwnEntry: Sendable {
   /// The owners of its CNAME records. From level 5 on.
   package var aliases: [String] = []
 
+  /// A URL or a port. From level 5 on.
+  package var link: String {
+    get {_link ?? String()}
+    set {_link = newValue}
+  }
+  /// Returns true if `link` has been explicitly set.
+  package var hasLink: Bool {self._link != nil}
+  /// Clears the value of `link`. Subsequent reads from it will return its default value.
+  package mutating func clearLink() {self._link = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1098,6 +1119,7 @@ package nonisolated struct MessageOwnEntry: Sendable {
   fileprivate var _address: MessageScopedAddress? = nil
   fileprivate var _name: String? = nil
   fileprivate var _mac: UInt64? = nil
+  fileprivate var _link: String? = nil
 }
 
 package nonisolated struct MessageOwnEntries: Sendable {
@@ -8414,7 +8436,7 @@ nonisolated extension MessageHideGuest: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension MessageGuestOverrides: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".GuestOverrides"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}aliases\0\u{1}addresses\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}aliases\0\u{1}addresses\0\u{1}link\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8425,6 +8447,7 @@ nonisolated extension MessageGuestOverrides: SwiftProtobuf.Message, SwiftProtobu
       case 1: try { try decoder.decodeSingularStringField(value: &self._name) }()
       case 2: try { try decoder.decodeRepeatedStringField(value: &self.aliases) }()
       case 3: try { try decoder.decodeRepeatedMessageField(value: &self.addresses) }()
+      case 4: try { try decoder.decodeSingularStringField(value: &self._link) }()
       default: break
       }
     }
@@ -8444,6 +8467,9 @@ nonisolated extension MessageGuestOverrides: SwiftProtobuf.Message, SwiftProtobu
     if !self.addresses.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.addresses, fieldNumber: 3)
     }
+    try { if let v = self._link {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 4)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8451,6 +8477,7 @@ nonisolated extension MessageGuestOverrides: SwiftProtobuf.Message, SwiftProtobu
     if lhs._name != rhs._name {return false}
     if lhs.aliases != rhs.aliases {return false}
     if lhs.addresses != rhs.addresses {return false}
+    if lhs._link != rhs._link {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -8572,7 +8599,7 @@ nonisolated extension MessageScopedAddress: SwiftProtobuf.Message, SwiftProtobuf
 
 nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".OwnEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}name\0\u{1}mac\0\u{1}note\0\u{3}since_seconds\0\u{1}order\0\u{1}aliases\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}name\0\u{1}mac\0\u{1}note\0\u{3}since_seconds\0\u{1}order\0\u{1}aliases\0\u{1}link\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8587,6 +8614,7 @@ nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.sinceSeconds) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self.order) }()
       case 7: try { try decoder.decodeRepeatedStringField(value: &self.aliases) }()
+      case 8: try { try decoder.decodeSingularStringField(value: &self._link) }()
       default: break
       }
     }
@@ -8618,6 +8646,9 @@ nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if !self.aliases.isEmpty {
       try visitor.visitRepeatedStringField(value: self.aliases, fieldNumber: 7)
     }
+    try { if let v = self._link {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 8)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8629,6 +8660,7 @@ nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs.sinceSeconds != rhs.sinceSeconds {return false}
     if lhs.order != rhs.order {return false}
     if lhs.aliases != rhs.aliases {return false}
+    if lhs._link != rhs._link {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -182,6 +182,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// their name with the guest that they were made for.
     package var keepsEntriesWhole: Bool { level >= 5 }
 
+    /// Guests and entries can have a link for the page.
+    package var storesWebLinks: Bool { level >= 5 }
+
     /// Hosts whose network has no domain keep theirs when another one is added.
     package var keepsHostDomain: Bool { level >= 5 }
 

@@ -18,6 +18,9 @@ extension Address {
         @Option(help: "A note, which pipamctl search finds.")
         var note: String?
 
+        @Option(help: "What the page opens: an http or https address, a port, or none.")
+        var link: String?
+
         @Option(
             help:
                 "The routing domain, if several networks use the same addresses (default: global).")
@@ -37,8 +40,9 @@ extension Address {
         func request(for address: String) -> EntryRequest {
             var request = EntryRequest(address: address)
             // As for networks, "none" takes something away.
-            let given = [name, mac, note].map { $0 == "none" ? "" : $0 }
+            let given = [name, mac, note, link].map { $0 == "none" ? "" : $0 }
             (request.name, request.mac, request.note) = (given[0], given[1], given[2])
+            request.link = given[3]
             request.aliases = alias.isEmpty ? nil : alias.filter { $0 != "none" }
             (request.routingDomain, request.replace) = (routingDomain, replace)
             request.dryRun = trial.dryRun
@@ -87,9 +91,10 @@ extension Address {
         @OptionGroup var fields: EntryFields
 
         func validate() throws {
-            let given = [address, fields.name, fields.mac, fields.note].compactMap(\.self)
+            let given = [address, fields.name, fields.mac, fields.note, fields.link].compactMap(
+                \.self)
             guard !(given + fields.alias + removeAlias).isEmpty else {
-                throw ValidationError("Give --address, --name, --alias, --mac or --note.")
+                throw ValidationError("Give --address, --name, --alias, --mac, --note or --link.")
             }
         }
 

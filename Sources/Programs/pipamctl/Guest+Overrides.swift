@@ -6,7 +6,8 @@ extension Guest {
     /// `pipamctl guest set`
     struct SetOverrides: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "set", abstract: "Give a guest a name, aliases or an address in DNS.",
+            commandName: "set",
+            abstract: "Give a guest a name, aliases or an address in DNS, or a link.",
             discussion: """
                 What you set overrides the guest's notes and everything that pipam discovers, \
                 until you run guest unset or the guest is destroyed. Nothing is changed in Proxmox.
@@ -36,18 +37,22 @@ extension Guest {
                 """)
         var interface: String?
 
+        @Option(help: "What the page opens: an http or https address, a port, or none.")
+        var link: String?
+
         @Flag(help: "Take the name or address from whoever has it.")
         var replace = false
 
         func validate() throws {
-            guard name != nil || !alias.isEmpty || !address.isEmpty else {
-                throw ValidationError("Give --name, --alias or --address.")
+            guard name != nil || link != nil || !alias.isEmpty || !address.isEmpty else {
+                throw ValidationError("Give --name, --alias, --address or --link.")
             }
         }
 
         func run() async throws {
             var request = GuestSetRequest()
             (request.name, request.aliases, request.addresses) = (name, alias, address)
+            request.link = link == "none" ? "" : link
             (request.interface, request.replace, request.dryRun) = (
                 interface, replace, trial.dryRun
             )
@@ -84,6 +89,9 @@ extension Guest {
         @Flag(help: "Remove the addresses.")
         var address = false
 
+        @Flag(help: "Remove the link.")
+        var link = false
+
         func validate() throws {
             guard alias || aliases.isEmpty else {
                 throw ValidationError("Only --alias takes a value; leave out '\(aliases[0])'.")
@@ -94,6 +102,7 @@ extension Guest {
             var request = GuestUnsetRequest()
             (request.name, request.addresses, request.dryRun) = (name, address, trial.dryRun)
             (request.aliases, request.onlyAliases) = (alias && aliases.isEmpty, aliases)
+            request.link = link
             try await common.withClient { client in
                 request.vmid = try await client.guestNumber(guest)
                 _ = try await common.print(

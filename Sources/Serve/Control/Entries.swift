@@ -1,3 +1,5 @@
+import Inventory
+
 /// The operations on the operator's entries for addresses.
 package enum EntryAPI {
     /// Add an entry for an address.
@@ -44,6 +46,7 @@ package enum EntryAPI {
         Field("aliases", \.aliases, .names(64, length: 255)),
         Field("mac", \.mac, .phrase(FieldRule.maximumAddressOctets)),
         Field("note", \.note, .phrase(EntryRequest.maximumNoteOctets)),
+        Field("link", \.link, .phrase(WebLink.limitOctets)),
         Field("replace", \.replace, .flag),
     ]
 }
@@ -63,6 +66,8 @@ package struct EntryRequest: EditRequest, Hashable {
     package var removedAliases: [String]?
     package var mac: String?
     package var note: String?
+    /// An http or https URL, or a port.
+    package var link: String?
     /// Reassign the name even if a guest or another address has it.
     package var replace = false
     package var dryRun = false

@@ -1,3 +1,5 @@
+import Inventory
+
 /// The operations on guests.
 package enum GuestAPI {
     /// The guests, with their names and addresses.
@@ -36,6 +38,7 @@ package enum GuestAPI {
             Field("aliases", \.aliases, .names(64, length: 255)),
             Field("addresses", \.addresses, .texts(64, length: 255)),
             Field("interface", \.interface, .text(255)),
+            Field("link", \.link, .phrase(WebLink.limitOctets)),
             Field("replace", \.replace, .flag),
             Field("dry_run", \.dryRun, .flag),
         ])
@@ -48,6 +51,7 @@ package enum GuestAPI {
             Field("name", \.name, .flag),
             Field("addresses", \.addresses, .flag),
             Field("aliases", \.aliases, .flag),
+            Field("link", \.link, .flag),
             Field("only_aliases", \.onlyAliases, .names(64, length: 255)),
             Field("dry_run", \.dryRun, .flag),
         ])
@@ -106,6 +110,8 @@ package struct GuestSetRequest: EditRequest, Hashable {
     package var addresses: [String] = []
     /// The interface of the addresses, such as "net1"; missing for the one in their network.
     package var interface: String?
+    /// An http or https URL, or a port; empty to remove it.
+    package var link: String?
     /// Reassign names and addresses even if others have them.
     package var replace = false
     package var dryRun = false
@@ -118,6 +124,7 @@ package struct GuestUnsetRequest: EditRequest, Hashable {
     package var vmid: UInt32 = 0
     package var name = false
     package var addresses = false
+    package var link = false
     /// Whether to unset all aliases.
     package var aliases = false
     package var onlyAliases: [String] = []

@@ -43,7 +43,8 @@ extension GuestAnswer {
     /// The guest with the origin, age and state of each name and address.
     package var text: String {
         let lead = head.printable + (note.map { "\nNote: \($0.printable)" } ?? "")
-        return lead + "\n\n" + interfaceTable + "\n"
+        let linkLine = link.map { "\nLink: \($0.printable)" } ?? ""
+        return lead + linkLine + "\n\n" + interfaceTable + "\n"
             + items("NAME", names, withInterface: false) + "\n"
             + items("ADDRESS", addresses, withInterface: true)
             + recordTable + section("Set with pipamctl guest set", overrides?.lines ?? [])

@@ -150,8 +150,9 @@ extension AddressHolder {
         let parts = [
             vmid.map(String.init), name.isEmpty ? nil : name + state,
             aliases.map { "(also \($0.joined(separator: ", ")))" }, note.map { "\"\($0)\"" },
+            link.map { "link \($0)" },
         ]
-        return name.isEmpty && note == nil
+        return name.isEmpty && note ?? link == nil
             ? Wording.nothing : parts.compactMap(\.self).joined(separator: " ")
     }
 

@@ -140,7 +140,7 @@ def targets(site: Site) -> None:
 
 
 def planned_guests(site: Site) -> None:
-    site.edit("address add 10.0.5.60 --name mealie --note recipes")
+    site.edit("address add 10.0.5.60 --name mealie --note recipes --link 9000")
     site.edit("address add 10.0.5.61 --name other --mac 00:00:5e:00:53:07")
     for vmid, name in ((160, "mealie"), (161, "other")):
         site.lab.proxmox.do("add", guest=container(vmid, name, f"10.0.5.{vmid - 100}/24"))
@@ -153,12 +153,32 @@ def planned_guests(site: Site) -> None:
     site.expect("its note", "Note: recipes" in site.text("guest show mealie"), True)
 
 
+def links(site: Site) -> None:
+    def exported() -> list[str]:
+        return [row for row in site.text("address export").splitlines() if "10.0.5.7" in row]
+
+    for line, link in (("--link https://a.example/", "https://a.example/"), ("--name a", "9000")):
+        with undone(site, f"guest set 160 {line}"):
+            site.expect(f"{line}: own link or entry's", site.ask("guest show 160")["link"], link)
+    site.edit("address add 10.0.5.70 --name nas --link http://nas:81/a,b")
+    site.edit("address set nas --name files --address 10.0.5.71")
+    site.edit("record set files.lab.example A 10.0.5.72")
+    rows = exported()
+    site.expect("it moves", rows, ['10.0.5.72,files.lab.example,,,used,,"http://nas:81/a,b"'])
+    sheet = site.lab.nodes[0].directory / "links.csv"
+    sheet.write_text(site.text("address export"))
+    site.edit("address set files --link none")
+    site.expect("it is removed", "http" in site.text("address list"), False)
+    site.edit(f"address import {sheet}")
+    site.expect("and imported", exported(), rows)
+
+
 def main() -> None:
     with Lab([container(102, "web", "10.0.5.12/24")], SETTINGS, count=2) as lab:
         site = Site(lab)
         wait_for_guests(lab, 1)
         wait_for(lambda: records(site, "NS pve2"), "the second name server")
-        for part in (aliases, record_edits, domains, targets, planned_guests, equal_digests):
+        for part in (aliases, record_edits, domains, targets, planned_guests, links, equal_digests):
             part(site)
             print(part.__name__.replace("_", " "), flush=True)
     print(f"{site.failures} of {site.checks} checks failed")

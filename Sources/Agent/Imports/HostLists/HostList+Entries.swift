@@ -81,16 +81,19 @@ extension HostList {
         }
     }
 
-    /// Exports entries as CSV that imports again without change. The columns of routing domains and
-    /// aliases are there only if an entry needs them.
+    /// Exports entries as CSV that imports again without change. The columns of routing domains,
+    /// aliases and links are there only if an entry needs them.
     package static func text(of entries: [OwnEntry]) -> String {
-        let hasDomains = entries.contains { $0.address.routingDomain != .global }
-        let hasAliases = entries.contains { !$0.aliases.isEmpty }
-        let line = { (cells: [String], domain: String, aliases: String) in
-            CSVText.line(cells + (hasDomains ? [domain] : []) + (hasAliases ? [aliases] : []))
+        let areNeeded: [Bool] = [
+            entries.contains { $0.address.routingDomain != .global },
+            entries.contains { !$0.aliases.isEmpty }, entries.contains { $0.link != nil },
+        ]
+        let line = { (cells: [String], further: [String]) in
+            CSVText.line(cells + zip(further, areNeeded).filter(\.1).map(\.0))
         }
         let text = { (name: DomainName) in String("\(name)".dropLast()) }
-        return line(["address", "name", "mac", "note", "status"], "routing_domain", "aliases")
+        let titles = ["address", "name", "mac", "note", "status"]
+        return line(titles, ["routing_domain", "aliases", "link"])
             + entries.sorted { $0.address < $1.address }.map { entry in
                 let cells: [String] = [
                     "\(entry.address.address)", entry.name.map(text) ?? "",
@@ -98,7 +101,7 @@ extension HostList {
                     CellText.isGuarded(entry.note) ? "'" + entry.note : entry.note, "used",
                 ]
                 let aliases = entry.aliases.map(text).joined(separator: " ")
-                return line(cells, entry.address.routingDomain.name, aliases)
+                return line(cells, [entry.address.routingDomain.name, aliases, entry.link ?? ""])
             }.joined()
     }
 }

@@ -9,6 +9,7 @@ package struct ListedHost: Sendable {
     package var names: [String] = []
     package var mac = ""
     package var note = ""
+    package var link: String?
     package var routingDomain: String?
     var ttl = ""
     /// Texts in columns of further names that are none. They are in the note.
@@ -18,7 +19,9 @@ package struct ListedHost: Sendable {
     /// A zone gets no record for it.
     var isDisabled = false
 
-    var isUsed: Bool { !names.isEmpty || !mac.isEmpty || !note.isEmpty || isMarkedUsed }
+    var isUsed: Bool {
+        !names.isEmpty || !mac.isEmpty || !note.isEmpty || link != nil || isMarkedUsed
+    }
 
     /// The label for a phrase: "kueche-2" for "Küche 2"; `nil` if nothing is left of it.
     package static func label(for text: some StringProtocol) -> String? {
@@ -47,7 +50,7 @@ extension ListedHost {
         let texts = { (role: ColumnRole) in filled(columns[role]).map { CellText.oneLine(row[$0]) }
         }
         self.init(
-            line: row.line, mac: texts(.mac).first ?? "",
+            line: row.line, mac: texts(.mac).first ?? "", link: texts(.link).first,
             routingDomain: texts(.routingDomain).first, ttl: texts(.ttl).first ?? "",
             isMarkedUsed: isUsed, isDisabled: columns.isDisabled(row))
         let own = filled(columns[.name])

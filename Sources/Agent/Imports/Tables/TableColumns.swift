@@ -109,6 +109,10 @@ struct TableColumns {
         assign(.note, spareNames + hosts)
         for (role, words) in ColumnTitle.plain { assign(role, titled(words)) }
         assign(.note, titled(ColumnTitle.devices))
+        // "Link" may also be the state of a switch's port.
+        assignFirst(
+            .link,
+            titled(["link"]).filter { values[$0].map(\.text).contains(where: WebLink.isValid) })
         assignFirst(.mac, open.filter { titles[$0].mentions(["mac"]) && hasMACs($0) })
     }
 

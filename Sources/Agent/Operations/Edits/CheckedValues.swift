@@ -1,3 +1,4 @@
+import ClusterState
 import Control
 import Inventory
 
@@ -13,6 +14,27 @@ extension GivenName {
     /// Validates an alias, which is a host name that may begin with "*.".
     static func checked(alias text: String) throws(ControlError) -> String {
         text.hasPrefix("*.") ? "*." + (try checked(String(text.dropFirst(2)))) : try checked(text)
+    }
+}
+
+extension WebLink {
+    /// Validates a link; `nil` for an empty text, which removes one.
+    static func checked(_ text: String, under rules: DerivationRules) throws(ControlError)
+        -> String?
+    {
+        guard !text.isEmpty else { return nil }
+        guard isValid(text) else {
+            throw .invalid(
+                "the link is neither an http or https address nor a port from 1 to 65535",
+                remedy: "give one such as 8123 or https://nas.example.com:5001/, without blanks, "
+                    + "user or password")
+        }
+        guard rules.storesWebLinks else {
+            throw .unavailable(
+                "links need version 0.5.0 on every host",
+                remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+        }
+        return text
     }
 }
 

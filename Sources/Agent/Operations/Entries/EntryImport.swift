@@ -58,7 +58,7 @@ struct EntryImport {
     var edit: EntryEdit {
         let changed = drafts.filter { draft in
             draft.entry != state.ownEntry(at: draft.entry.address)
-                && (draft.isDevice || !draft.entry.note.isEmpty)
+                && (draft.isDevice || !draft.entry.note.isEmpty || draft.entry.link != nil)
         }
         var edit = EntryEdit(
             changed.sorted { $0.entry.address < $1.entry.address }
@@ -77,6 +77,12 @@ struct EntryImport {
         }
         let place = places[address] ?? start(address)
         drafts[place].notes.append((host.line, host.note))
+        do throws(ControlError) {
+            let link = try WebLink.checked(host.link ?? "", under: state.rules)
+            drafts[place].entry.link = link ?? drafts[place].entry.link
+        } catch {
+            report.leaveOut("the link of \(address)", line: host.line, since: error.problem)
+        }
         let mac = MACAddress(host.mac).flatMap { $0.isMulticast || $0.bits == 0 ? nil : $0 }
         if let mac, drafts[place].isDevice, !drafts[place].hasListedMAC {
             (drafts[place].entry.mac, drafts[place].hasListedMAC) = (mac, true)

@@ -213,10 +213,10 @@ struct EntryOperations: Sendable {
 }
 
 extension OwnEntry {
-    /// Whether `other` keeps the name, MAC address and note that this entry has.
+    /// Whether `other` keeps the name, MAC address, note and link that this entry has.
     fileprivate func isKept(in other: OwnEntry) -> Bool {
         name ?? other.name == other.name && mac ?? other.mac == other.mac
-            && (note.isEmpty || note == other.note)
+            && (note.isEmpty || note == other.note) && (link == nil || link == other.link)
     }
 }
 
@@ -275,7 +275,7 @@ extension ReplicatedState {
         return entry
     }
 
-    /// Applies a request's name, aliases, MAC address and note to an entry.
+    /// Applies a request's name, aliases, MAC address, note and link to an entry.
     fileprivate func entry(_ former: OwnEntry, changedBy request: EntryRequest) throws(ControlError)
         -> OwnEntry
     {
@@ -292,6 +292,7 @@ extension ReplicatedState {
             }
         }
         entry.note = request.note ?? entry.note
+        if let link = request.link { entry.link = try WebLink.checked(link, under: rules) }
         try entry.changeAliases(by: request, in: self)
         return entry
     }

@@ -25,13 +25,15 @@ struct GuestEditOperations: Sendable {
     private static func planSet(_ request: GuestSetRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
-        guard request.name != nil || !request.aliases.isEmpty || !request.addresses.isEmpty else {
+        guard request.name ?? request.link != nil || !(request.aliases + request.addresses).isEmpty
+        else {
             throw .invalid("no change was given", remedy: "give a name, an alias or an address")
         }
         try state.rules.require("guest set")
         let entry = try state.editableGuest(request.vmid)
         var new = entry.guest.overrides
         if let name = request.name { new.name = try GivenName.checked(name) }
+        if let link = request.link { new.link = try WebLink.checked(link, under: state.rules) }
         for alias in request.aliases {
             let text = try GivenName.checked(alias: alias)
             if !new.aliases.contains(text) { new.aliases.append(text) }
@@ -60,6 +62,8 @@ struct GuestEditOperations: Sendable {
         var new = entry.guest.overrides
         let isAll =
             !request.name && !request.addresses && !request.aliases && request.onlyAliases.isEmpty
+            && !request.link
+        if isAll || request.link { new.link = nil }
         if isAll || request.name { new.name = nil }
         if isAll || request.addresses { new.addresses = [] }
         if isAll || request.aliases { new.aliases = [] }

@@ -123,7 +123,7 @@ extension GuestListAnswer.GuestSummary {
             unpublished: findings.count,
             reason: nameless?.words ?? findings.first.map { "\($0.subject): \($0.reason)" },
             code: guest.runState == .running ? nameless?.cause.code?.name : nil)
-        (tags, pool) = (guest.tags, guest.pool)
+        (tags, pool, link) = (guest.tags, guest.pool, state.webLink(of: guest))
         isMissing = entry.isMissing ? true : nil
         macs = guest.interfaces.compactMap { $0.mac?.description }
         vlans = Set(guest.interfaces.compactMap { $0.vlan.map { Int($0.number) } }).sorted()

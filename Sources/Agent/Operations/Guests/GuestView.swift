@@ -31,11 +31,13 @@ struct GuestView {
             problem: problem.map { ReportedProblem($0) })
         let notes = state.ownEntries(of: guest.id).map(\.note).filter { !$0.isEmpty }
         answer.note = notes.isEmpty ? nil : notes.joined(separator: "; ")
+        answer.link = state.webLink(of: guest)
         let set = guest.overrides
         guard !set.isEmpty else { return answer }
         answer.overrides = GuestOverridesAnswer(
             name: set.name, aliases: set.aliases,
             addresses: set.addresses.map(\.address.address.description))
+        answer.overrides?.link = set.link
         return answer
     }
 

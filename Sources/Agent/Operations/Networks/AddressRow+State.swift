@@ -66,6 +66,7 @@ extension AddressHolder {
             self.init(.entry, name: entry.name?.description ?? "", evidence: "your own entry")
             (mac, note) = (entry.mac?.description, entry.note.isEmpty ? nil : entry.note)
             aliases = entry.aliases.isEmpty ? nil : entry.aliases.map(\.description)
+            link = entry.link
         case .gateway(let evidence): self.init(.gateway, name: "", evidence: evidence.phrase)
         case .sdnEntry(let entry):
             self.init(

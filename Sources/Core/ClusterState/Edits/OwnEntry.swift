@@ -14,6 +14,8 @@ package struct OwnEntry: Hashable, Sendable {
     package var aliases: [DomainName] = []
     package var mac: MACAddress?
     package var note: String
+    /// See `WebLink`. From level 5 on.
+    package var link: String?
     /// Since when it has had the address, in seconds since 1970.
     package internal(set) var sinceSeconds: UInt64 = 0
     /// The order of the command that gave it the address.
@@ -43,9 +45,10 @@ package struct OwnEntry: Hashable, Sendable {
         return names ?? macs == true && macs != false
     }
 
-    /// Its name, its aliases, its MAC address and its note in quotes, as far as it has them.
+    /// Its name, aliases, MAC address, link and note in quotes, as far as it has them.
     package var phrases: [String] {
-        let rest = [mac?.description, note.isEmpty ? nil : "\"\(note)\""].compactMap(\.self)
+        let quoted = note.isEmpty ? nil : "\"\(note)\""
+        let rest = [mac?.description, link.map { "link \($0)" }, quoted].compactMap(\.self)
         return (name.map { ["\($0)"] } ?? []) + aliases.map { "alias \($0)" } + rest
     }
 
@@ -146,6 +149,11 @@ extension ReplicatedState {
         if entry.isOf(guest) { return true }
         guard rules.keepsEntriesWhole, entry.mac == nil, let name = entry.name else { return false }
         return zones.guests(claiming: name).contains(guest.id)
+    }
+
+    /// A guest's own link, or else that of an entry which fits it.
+    package func webLink(of guest: Guest) -> String? {
+        guest.overrides.link ?? ownEntries(of: guest.id).compactMap(\.link).first
     }
 
     /// The entries at a guest's addresses that are notes or were made for it, sorted by address.

@@ -8,6 +8,7 @@ extension GuestOverrides {
         self.init()
         name = message.hasName ? message.name : nil
         aliases = message.aliases
+        link = message.hasLink ? message.link : nil
         for set in message.addresses {
             let address = try FieldReading.interfaceAddress(set.address, "overrides.addresses")
             addresses.append(Address(address, on: set.interface))
@@ -18,6 +19,7 @@ extension GuestOverrides {
         var message = MessageGuestOverrides()
         if let name { message.name = name }
         message.aliases = aliases
+        if let link { message.link = link }
         message.addresses = addresses.map { set in
             var message = MessageGuestOverrides.Address()
             (message.interface, message.address) = (set.interface, set.address.description)
@@ -50,6 +52,7 @@ extension OwnEntry {
             mac: message.hasMac ? try FieldReading.mac(message.mac, "own_entry.mac") : nil,
             note: message.note)
         (sinceSeconds, order) = (message.sinceSeconds, message.order)
+        link = message.hasLink ? message.link : nil
         for alias in message.aliases {
             aliases.append(try FieldReading.name(alias, "own_entry.aliases"))
         }
@@ -61,6 +64,7 @@ extension OwnEntry {
         if let name { message.name = name.description }
         message.aliases = aliases.map(\.description)
         if let mac { message.mac = mac.bits }
+        if let link { message.link = link }
         (message.note, message.sinceSeconds, message.order) = (note, sinceSeconds, order)
         return message
     }

@@ -20,6 +20,8 @@ package struct GuestOverrides: Hashable, Sendable {
     /// Addresses that replace the guest's others of the same family, on their interface and in
     /// their domain.
     package var addresses: [Address] = []
+    /// See `WebLink`. From level 5 on.
+    package var link: String?
 
     /// The maximum number of aliases, and of addresses, that can be set for one guest.
     package static let limit = 64
@@ -30,8 +32,9 @@ package struct GuestOverrides: Hashable, Sendable {
 
     /// The overrides for display: "name series", "alias *.apps", "address 10.0.5.7".
     package var phrases: [String] {
-        (name.map { ["name \($0)"] } ?? []) + aliases.map { "alias \($0)" }
-            + addresses.map { "address \($0.address.address)" }
+        let links = link.map { ["link \($0)"] } ?? []
+        return (name.map { ["name \($0)"] } ?? []) + aliases.map { "alias \($0)" }
+            + addresses.map { "address \($0.address.address)" } + links
     }
 }
 

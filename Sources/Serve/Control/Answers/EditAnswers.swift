@@ -3,6 +3,7 @@ package struct GuestOverridesAnswer: Codable, Hashable, Sendable {
     package let name: String?
     package let aliases: [String]
     package let addresses: [String]
+    package var link: String?
 
     package init(name: String?, aliases: [String], addresses: [String]) {
         self.name = name

@@ -20,6 +20,8 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package var overrides: GuestOverridesAnswer?
     /// The notes of the operator's entries for its addresses; missing if there are none.
     package var note: String?
+    /// The URL or port that the page opens; missing if none is set.
+    package var link: String?
     /// `true` if the operator hides it; otherwise missing.
     package var isHidden: Bool?
     package let pool: String?
@@ -73,7 +75,7 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
             tags
         case virtualCPUs = "virtualCpus"
         case memoryBytes, diskBytes, interfaces, names, addresses, duplicates, problem
-        case overrides, note
+        case overrides, note, link
     }
 }
 

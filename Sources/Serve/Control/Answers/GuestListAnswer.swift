@@ -40,6 +40,8 @@ extension GuestListAnswer {
         /// The guest's tags. Older agents omit this, `macs` and `unpublishedAddresses`.
         package var tags: [String]?
         package var pool: String?
+        /// The URL or port that the page opens; missing if none is set.
+        package var link: String?
         /// The MAC addresses of its interfaces.
         package var macs: [String]?
         /// Every name that leads to it by CNAME records, also the operator's; missing if none does.

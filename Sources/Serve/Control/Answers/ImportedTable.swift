@@ -27,7 +27,7 @@ package struct ImportedTable: Codable, Hashable, Sendable {
 
 /// What the cells of a column mean to an import.
 package enum ColumnRole: String, Codable, Hashable, Sendable, CaseIterable {
-    case address, name, alias, mac, note, status, domain
+    case address, name, alias, mac, note, link, status, domain
     case routingDomain = "routing_domain"
     case type, data, ttl, priority, weight, port, enabled, disabled, unused
 }

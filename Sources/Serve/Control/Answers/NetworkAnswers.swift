@@ -37,6 +37,8 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     package var dnsName: String?
     /// The note of an entry; missing if it has none.
     package var note: String?
+    /// The URL or port that the page opens; missing if none is set.
+    package var link: String?
     /// The aliases of an entry; missing if it has none.
     package var aliases: [String]?
 
