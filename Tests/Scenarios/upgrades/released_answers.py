@@ -48,6 +48,28 @@ DELIBERATE: list[tuple[str, str, str, str]] = [
         '200 {"name":"held","named_guests":0,"outcome":"added","prefix":"10.0.9.0/24"}',
         "a second domain does not rename the hosts",
     ),
+    (
+        "",
+        "not a text of 1 to 1004 visible ASCII characters",
+        "empty, too long, or not a name",
+        "that bound is of escaped names, and helps nobody",
+    ),
+    *(
+        (
+            start,
+            "",
+            f'400 invalid | "{given}" is not a legal host name; "{legal}" would be | use only '
+            "letters, digits and hyphens in a name",
+            "a name is proposed",
+        )
+        for start, given, legal in (
+            ("GET guests?name=a%20b", "a b", "a-b"),
+            ('POST guests/101/set {"name":"a b"}', "a b", "a-b"),
+            ('POST guests/101/set {"name":"ü b"}', "ü b", "ue-b"),
+            ('POST guests/101/set {"aliases":["ü b"]}', "ü b", "ue-b"),
+            ('POST static-zones/add {"zone":"ü b"}', "ü b", "ue-b"),
+        )
+    ),
 ]
 
 SETTINGS = """\

@@ -22,22 +22,6 @@ package struct ListedHost: Sendable {
     var isUsed: Bool {
         !names.isEmpty || !mac.isEmpty || !note.isEmpty || link != nil || isMarkedUsed
     }
-
-    /// The label for a phrase: "kueche-2" for "Küche 2"; `nil` if nothing is left of it.
-    package static func label(for text: some StringProtocol) -> String? {
-        HostLabel.suggestion(for: text.lowercased().map(plainLetters).joined())
-    }
-
-    /// Transliterates a letter to ASCII: "ü" is "ue", and "é" is "e".
-    private static func plainLetters(_ letter: Character) -> String {
-        guard !letter.isASCII || letter == "'" else { return String(letter) }
-        let spellings = [
-            "ae": "äæ", "oe": "öø", "ue": "ü", "ss": "ß", "a": "áàâãå", "c": "çč",
-            "e": "éèêë", "i": "íìîï", "n": "ñ", "o": "óòôõ", "s": "š", "u": "úùû",
-            "z": "ž", "": "'’",
-        ]
-        return spellings.first { $0.value.contains(letter) }?.key ?? String(letter)
-    }
 }
 
 extension ListedHost {

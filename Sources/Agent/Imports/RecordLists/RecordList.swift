@@ -82,7 +82,7 @@ struct RecordList {
     /// The text if it is a name, and else a label that is made of it.
     private mutating func name(_ text: String, line: Int) -> String? {
         if CellText.isName(text) || ["@", "*"].contains(text) { return text }
-        guard let label = ListedHost.label(for: text) else { return nil }
+        guard let label = HostLabel.label(forPhrase: text) else { return nil }
         report.add("\(ListReport.quoted(text)) gets the name \(label)", line: line)
         return label
     }

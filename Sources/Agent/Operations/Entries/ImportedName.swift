@@ -29,7 +29,7 @@ struct ImportedName {
         }
         let isWildcard = written?.isWildcard == true
         let words = isWhole ? text.dropFirst(isWildcard ? 2 : 0).prefix { $0 != "." } : text[...]
-        let label = ListedHost.label(for: words).flatMap { HostLabel($0) }
+        let label = HostLabel.label(forPhrase: words).flatMap { HostLabel($0) }
         let plain = state.domain(of: address).flatMap { label?.name(in: $0) }
         name = isWildcard ? plain.flatMap { DomainName(label: "*".utf8, in: $0) } : plain
     }

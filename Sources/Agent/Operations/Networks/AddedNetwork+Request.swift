@@ -29,6 +29,7 @@ extension AddedNetwork {
             throw .invalid(
                 "a network cannot have both a domain and no names", remedy: "give one of the two")
         }
+        try ControlError.refuseWords(in: domain)
         let ascii = (try? InternationalName.ascii(domain)) ?? domain
         guard case .success = GivenName.read(ascii),
             let name = DomainName(ascii.asciiLowercased),

@@ -40,6 +40,22 @@ package struct HostLabel: Hashable, Sendable {
         return label.isEmpty ? nil : String(decoding: label, as: UTF8.self)
     }
 
+    /// The label for a phrase: "kueche-2" for "Küche 2"; `nil` if nothing is left of it.
+    package static func label(forPhrase text: some StringProtocol) -> String? {
+        suggestion(for: text.lowercased().map(plainLetters).joined())
+    }
+
+    /// Transliterates a letter to ASCII: "ü" is "ue", and "é" is "e".
+    private static func plainLetters(_ letter: Character) -> String {
+        guard !letter.isASCII || letter == "'" else { return String(letter) }
+        let spellings = [
+            "ae": "äæ", "oe": "öø", "ue": "ü", "ss": "ß", "a": "áàâãå", "c": "çč",
+            "e": "éèêë", "i": "íìîï", "n": "ñ", "o": "óòôõ", "s": "š", "u": "úùû",
+            "z": "ž", "": "'’",
+        ]
+        return spellings.first { $0.value.contains(letter) }?.key ?? String(letter)
+    }
+
     /// The label for a dotted name that lies in no zone: without an ending that stands for "here",
     /// and with hyphens for its other dots. `nil` if that is too long.
     init?(flattening name: String) {

@@ -15,7 +15,7 @@ package enum FieldRule: Hashable, Sendable {
     case names(count: Int, length: Int)
     /// A relative or absolute name, which is converted to ASCII.
     case name
-    /// A name as a person typed it: it may be empty, or have blanks for the agent to explain.
+    /// A name that is converted to ASCII, and may be empty.
     case typedName
     /// A name that is converted to ASCII and lower case, with the dot at the end.
     case domainName

@@ -21,7 +21,7 @@ struct GivenField {
         case .texts(let count, let length): .texts(try texts(count, length: length))
         case .names(let count, let length): .texts(try texts(count, length: length).map(ascii))
         case .name: .text(try asciiName())
-        case .typedName: .text(try typedName())
+        case .typedName: .text(try ascii(phrase(upTo: FieldRule.maximumNameOctets)))
         case .domainName: .text(try domainName())
         case .recordType: .text(try recordType())
         case .address: .text(try address())
@@ -30,6 +30,8 @@ struct GivenField {
         }
     }
 
+    /// The fields of plain text in which people type names.
+    private static let nameFields: Set = ["name", "network", "address", "about"]
     private static let usualRemedy = "correct that value and try again"
 
     private func fault(_ words: String, remedy: String = usualRemedy) -> ControlError {
@@ -60,9 +62,16 @@ struct GivenField {
     // MARK: Texts
 
     private func text(upTo octets: Int) throws(ControlError) -> String {
+        if Self.nameFields.contains(name), case .string(let text) = value {
+            try ControlError.refuseWords(in: text)
+        }
         guard case .string(let text) = value, (1...octets).contains(text.utf8.count),
             text.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
-        else { throw fault("is not a text of 1 to \(octets) visible ASCII characters") }
+        else {
+            throw octets == FieldRule.maximumNameOctets
+                ? fault("is empty, too long, or not a name")
+                : fault("is not a text of 1 to \(octets) visible ASCII characters")
+        }
         return text
     }
 
@@ -101,6 +110,7 @@ struct GivenField {
     // MARK: DNS
 
     private func ascii(_ text: String) throws(ControlError) -> String {
+        try ControlError.refuseWords(in: text)
         do throws(InternationalName.Refusal) {
             return try InternationalName.ascii(text)
         } catch {
@@ -112,6 +122,8 @@ struct GivenField {
     private func asciiName() throws(ControlError) -> String {
         var converted = value
         if case .string(let text) = value, text.utf8.count <= FieldRule.maximumNameOctets {
+            // A service instance may have blanks, which get escaped (RFC 6763 section 4.1.1).
+            if !text.contains("._"), !text.contains("\\") { try ControlError.refuseWords(in: text) }
             do throws(InternationalName.Refusal) {
                 converted = .string(try InternationalName.ascii(text))
             } catch {
@@ -119,11 +131,6 @@ struct GivenField {
             }
         }
         return try Self(name: name, value: converted).text(upTo: FieldRule.maximumNameOctets)
-    }
-
-    private func typedName() throws(ControlError) -> String {
-        let text = try phrase(upTo: FieldRule.maximumNameOctets)
-        return text.isEmpty || text.contains(" ") ? text : try ascii(text)
     }
 
     private func domainName() throws(ControlError) -> String {
