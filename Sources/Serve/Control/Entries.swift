@@ -25,6 +25,7 @@ package enum EntryAPI {
         .post("/v1/addresses/import", remote: .changing), defaults: .init(text: [], dryRun: false),
         fields: [
             Field("dry_run", \.dryRun, .flag),
+            Field("seen", \.seen, .number),
             Field("columns", \.columns, .phrase(ImportedTable.maximumChoiceOctets)),
         ],
         upload: .init(
@@ -40,6 +41,7 @@ package enum EntryAPI {
         Field("address", \.address, .text(FieldRule.maximumNetworkOctets)).required(),
         Field("routing_domain", \.routingDomain, .routingDomain),
         Field("dry_run", \.dryRun, .flag),
+        Field("seen", \.seen, .number),
     ]
     private static let properties: [Field<EntryRequest>] = [
         Field("name", \.name, .typedName),
@@ -53,7 +55,7 @@ package enum EntryAPI {
 
 /// The body of `POST /v1/addresses/add`, `.../set` and `.../remove`. A field that is missing stays
 /// as it is, and an empty one is cleared.
-package struct EntryRequest: EditRequest, Hashable {
+package struct EntryRequest: ConditionalRequest, Hashable {
     /// The entry's address. To add one, a network's name or prefix stands for its next address.
     package var address: String
     package var routingDomain: String?
@@ -71,6 +73,7 @@ package struct EntryRequest: EditRequest, Hashable {
     /// Reassign the name even if a guest or another address has it.
     package var replace = false
     package var dryRun = false
+    package var seen: UInt32?
 
     /// The beginning of the key of the claim that finds a network's next address for an entry.
     package static let claimKeyPrefix = "new entry "
@@ -85,10 +88,11 @@ package struct EntryRequest: EditRequest, Hashable {
 }
 
 /// A table or hosts file from which entries are added and updated.
-package struct EntryImportRequest: EditRequest, Hashable {
+package struct EntryImportRequest: ConditionalRequest, Hashable {
     /// The content of the file.
     package var text: [UInt8]
     package var dryRun: Bool
+    package var seen: UInt32?
     /// Roles for the columns of tables, such as "Service=name,3=unused".
     package var columns: String?
 

@@ -41,6 +41,7 @@ package enum GuestAPI {
             Field("link", \.link, .phrase(WebLink.limitOctets)),
             Field("replace", \.replace, .flag),
             Field("dry_run", \.dryRun, .flag),
+            Field("seen", \.seen, .number),
         ])
 
     /// Remove the name, aliases or addresses that were set for a guest.
@@ -54,6 +55,7 @@ package enum GuestAPI {
             Field("link", \.link, .flag),
             Field("only_aliases", \.onlyAliases, .names(64, length: 255)),
             Field("dry_run", \.dryRun, .flag),
+            Field("seen", \.seen, .number),
         ])
 
     /// Stop publishing a guest.
@@ -61,18 +63,25 @@ package enum GuestAPI {
         .post("/v1/guests/{vmid}/hide", remote: .changing), defaults: .init(vmid: 0),
         fields: [
             Field("vmid", \.vmid, .number).required(), Field("dry_run", \.dryRun, .flag),
+            Field("seen", \.seen, .number),
             Field("comment", \.comment, .phrase(RecordAddRequest.maximumCommentOctets)),
         ])
 
     /// Publish a guest again.
     package static let unhide = ControlOperation<GuestHideRequest, GuestHideAnswer>(
         .post("/v1/guests/{vmid}/unhide", remote: .changing), defaults: .init(vmid: 0),
-        fields: [Field("vmid", \.vmid, .number).required(), Field("dry_run", \.dryRun, .flag)])
+        fields: [
+            Field("vmid", \.vmid, .number).required(), Field("dry_run", \.dryRun, .flag),
+            Field("seen", \.seen, .number),
+        ])
 
     /// Give up guests that are not back after a restore.
     package static let forget = ControlOperation<ForgetRequest, EditAnswer>(
         .post("/v1/missing-guests/forget", remote: .changing), defaults: .init(),
-        fields: [Field("vmid", \.vmid, .number), Field("dry_run", \.dryRun, .flag)])
+        fields: [
+            Field("vmid", \.vmid, .number), Field("dry_run", \.dryRun, .flag),
+            Field("seen", \.seen, .number),
+        ])
 
     private static let choice: [Field<GuestChoice>] = [
         Field("tag", \.tag, .text(255)),
@@ -100,7 +109,7 @@ package struct GuestChoice: Hashable, Sendable {
 }
 
 /// The body of `POST /v1/guests/{vmid}/set`. What it does not name stays as it is.
-package struct GuestSetRequest: EditRequest, Hashable {
+package struct GuestSetRequest: ConditionalRequest, Hashable {
     package var vmid: UInt32 = 0
     /// The guest's DNS name, with or without domain.
     package var name: String?
@@ -115,12 +124,13 @@ package struct GuestSetRequest: EditRequest, Hashable {
     /// Reassign names and addresses even if others have them.
     package var replace = false
     package var dryRun = false
+    package var seen: UInt32?
 
     package init() {}
 }
 
 /// The body of `POST /v1/guests/{vmid}/unset`. If it names nothing, everything is unset.
-package struct GuestUnsetRequest: EditRequest, Hashable {
+package struct GuestUnsetRequest: ConditionalRequest, Hashable {
     package var vmid: UInt32 = 0
     package var name = false
     package var addresses = false
@@ -129,15 +139,17 @@ package struct GuestUnsetRequest: EditRequest, Hashable {
     package var aliases = false
     package var onlyAliases: [String] = []
     package var dryRun = false
+    package var seen: UInt32?
 
     package init() {}
 }
 
 /// The request of `POST /v1/guests/{vmid}/hide` and `.../unhide`. Only `hide` sends `comment`.
-package struct GuestHideRequest: EditRequest, Hashable {
+package struct GuestHideRequest: ConditionalRequest, Hashable {
     package var vmid: UInt32
     package var comment: String?
     package var dryRun = false
+    package var seen: UInt32?
 
     package init(vmid: UInt32, comment: String? = nil) {
         self.vmid = vmid
@@ -146,10 +158,11 @@ package struct GuestHideRequest: EditRequest, Hashable {
 }
 
 /// The body of `POST /v1/missing-guests/forget`.
-package struct ForgetRequest: EditRequest, Hashable {
+package struct ForgetRequest: ConditionalRequest, Hashable {
     /// The guest to forget; `nil` for all that are still missing after a restore.
     package var vmid: UInt32?
     package var dryRun: Bool
+    package var seen: UInt32?
 
     package init(vmid: UInt32? = nil, dryRun: Bool = false) {
         self.vmid = vmid

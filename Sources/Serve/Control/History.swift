@@ -15,7 +15,10 @@ package enum HistoryAPI {
     /// Undo a recent change.
     package static let undo = ControlOperation<UndoRequest, EditAnswer>(
         .post("/v1/undo", remote: .changing), defaults: .init(),
-        fields: [Field("index", \.index, .number), Field("dry_run", \.dryRun, .flag)])
+        fields: [
+            Field("index", \.index, .number), Field("dry_run", \.dryRun, .flag),
+            Field("seen", \.seen, .number),
+        ])
 }
 
 /// Selects changes from the history.
@@ -42,10 +45,11 @@ package struct HistoryQuery: Hashable, Sendable {
 }
 
 /// The body of `POST /v1/undo`.
-package struct UndoRequest: EditRequest, Hashable {
+package struct UndoRequest: ConditionalRequest, Hashable {
     /// The change, by its entry in the log; missing for the caller's last one.
     package var index: UInt64?
     package var dryRun: Bool
+    package var seen: UInt32?
 
     package init(index: UInt64? = nil, dryRun: Bool = false) {
         self.index = index

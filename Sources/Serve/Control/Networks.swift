@@ -50,6 +50,7 @@ package enum NetworkAPI {
         Field("network", \.network, .network).required(),
         Field("routing_domain", \.routingDomain, .routingDomain),
         Field("dry_run", \.dryRun, .flag),
+        Field("seen", \.seen, .number),
     ]
     private static let prefix = Field<NetworkRequest>(
         "prefix", \.prefix, .text(FieldRule.maximumNetworkOctets))
@@ -105,7 +106,7 @@ package struct NetworkQuery: Hashable, Sendable {
 
 /// The request of `POST /v1/networks/add`, `.../set` and `.../remove`. `set` keeps properties that
 /// are `nil` here and clears those that are empty or 0; `remove` sends no properties.
-package struct NetworkRequest: EditRequest, Hashable {
+package struct NetworkRequest: ConditionalRequest, Hashable {
     /// The network's name; `set` and `remove` also accept its prefix.
     package var network: String
     /// The network in CIDR notation: "10.0.5.0/24".
@@ -125,6 +126,7 @@ package struct NetworkRequest: EditRequest, Hashable {
     /// Its guests get no names, on purpose.
     package var noNames: Bool?
     package var dryRun = false
+    package var seen: UInt32?
 
     /// The most items of each list.
     package static let maximumItems = 64

@@ -19,6 +19,7 @@ package enum ProviderAPI {
         defaults: .init(),
         fields: [
             Field("force", \.force, .flag),
+            Field("seen", \.seen, .number),
             Field("provider", \.provider, .provider),
             Field("zone", \.zone, .domainName),
         ])
@@ -89,6 +90,8 @@ package struct ApplyRequest: Hashable, Sendable {
     package var provider: String?
     /// Only this zone, with the dot at the end.
     package var zone: String?
+    /// The `fingerprint` of the plans that the user saw.
+    package var seen: UInt32?
 
     package init(force: Bool = false, provider: String? = nil, zone: String? = nil) {
         self.force = force

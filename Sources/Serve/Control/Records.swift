@@ -50,6 +50,7 @@ package enum RecordAPI {
         Field("zone", \.zone, .domainName),
         Field("comment", \.comment, .phrase(RecordAddRequest.maximumCommentOctets)),
         Field("version", \.version, .number),
+        Field("seen", \.seen, .number),
         Field("replace", \.replace, .flag),
         Field("dry_run", \.dryRun, .flag),
     ]
@@ -79,7 +80,7 @@ package struct RecordQuery: FilteredQuery {
 
 /// The body of `POST /v1/records/add` and `.../set`: a static record. `add` appends it to the
 /// records of its name and type; `set` replaces them, or only the one given in `old`.
-package struct RecordAddRequest: EditRequest, Hashable {
+package struct RecordAddRequest: ConditionalRequest, Hashable {
     /// The owner; relative to `zone` if that is given and the name does not end in it.
     package var name: String
     package var type: String
@@ -102,6 +103,7 @@ package struct RecordAddRequest: EditRequest, Hashable {
     /// Take the name from guests that have it.
     package var replace: Bool
     package var dryRun: Bool
+    package var seen: UInt32?
 
     /// The most words in `data`.
     package static let maximumWords = 300

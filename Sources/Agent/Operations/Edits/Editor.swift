@@ -21,14 +21,19 @@ struct Editor: Sendable {
         async throws(ControlError) -> Answer
     {
         try await store.catchUp()
+        let conditional = request as? any ConditionalRequest
         if request.dryRun {
             let state = await store.state
-            return try preview(try plan(request, state), on: state)
+            let planned = try check(plan(request, state), seen: conditional?.seen, on: state)
+            var (answer, fingerprint) = try preview(planned, on: state)
+            if conditional != nil { answer.edit?.fingerprint = fingerprint }
+            return answer
         }
         var refused: (command: Command.Body, refusal: Refusal, times: Int)?
         while true {
             let (planned, index, settings) = try await store.read { state throws(ControlError) in
-                (try plan(request, state), state.index, state.latestSettings)
+                let planned = try check(plan(request, state), seen: conditional?.seen, on: state)
+                return (planned, state.index, state.latestSettings)
             }
             let limit = planned.preparations.count > 1 ? Self.importAttempts : Self.attempts
             // If planning again gives the same command, no race caused the refusal.
@@ -55,13 +60,23 @@ struct Editor: Sendable {
         }
     }
 
+    /// Returns the plan if its subject, or else its dry run, is the one that the user has seen.
+    private func check<Answer>(
+        _ planned: PlannedEdit<Answer>, seen: UInt32?, on state: ReplicatedState
+    ) throws(ControlError) -> PlannedEdit<Answer> {
+        guard let seen, planned.command != nil, seen != planned.subject?.fingerprint,
+            seen != (try preview(planned, on: state).fingerprint)
+        else { return planned }
+        throw .changedSinceSeen(planned.subject?.name ?? "what this would do")
+    }
+
     /// Applies the plan to a copy of the state.
     private func preview<Answer>(_ planned: PlannedEdit<Answer>, on present: ReplicatedState)
-        throws(ControlError) -> Answer
+        throws(ControlError) -> (answer: Answer, fingerprint: UInt32)
     {
         guard let command = planned.command else {
             let result = EditResult(index: present.index, outcome: planned.otherwise)
-            return planned.answer(result, step: nil, in: present)
+            return (planned.answer(result, step: nil, in: present), 0)
         }
         var (state, step) = (present, AppliedStep?.none)
         for body in planned.preparations + [command] {
@@ -69,7 +84,11 @@ struct Editor: Sendable {
             if let refusal = step?.outcome.refusal { throw ControlError(refusal) }
         }
         let result = EditResult(index: present.index, outcome: .shown, items: step?.items ?? [])
-        return planned.answer(result, step: step, in: state, since: present.latestSettings)
+        let lines = result.items.flatMap { [[$0.subject], $0.from, $0.to] }
+        return (
+            planned.answer(result, step: step, in: state, since: present.latestSettings),
+            UInt32(fingerprintOf: lines + [["\(planned.subject?.fingerprint ?? 0)"]])
+        )
     }
 
     /// Submits commands one by one, and returns the index of the last; `nil` if there are none.

@@ -11,10 +11,18 @@ struct PlannedEdit<Answer: EditResponse>: Sendable {
     var otherwise = EditReport.Outcome.unchanged
     /// Commands that go first, such as the parts of a large import.
     var preparations: [Command.Body] = []
+    /// The thing that is edited, as it is before the edit.
+    var subject: (name: String, fingerprint: UInt32)?
     /// Makes the answer from what happened, and from the state after it.
     let answer: @Sendable (EditResult, ReplicatedState) -> Answer
     /// What the operator should know of the state after it.
     var warnings: @Sendable (ReplicatedState) -> [String] = { _ in [] }
+
+    func about(_ name: String, fingerprint: UInt32) -> Self {
+        var planned = self
+        planned.subject = (name, fingerprint)
+        return planned
+    }
 }
 
 /// What applying a plan did, or would do.

@@ -205,10 +205,11 @@ struct EntryOperations: Sendable {
         in state: ReplicatedState
     ) throws(ControlError) -> PlannedEdit<EditAnswer> {
         let edit = EntryEdit([change], replaces: request.replace, claim: claim).expecting(state)
+        let former = change.former.flatMap(state.editableEntry)
         return try PlannedEdit(.entries(edit), in: state) { answer, state in
             answer.warnings = state.warnings(after: change)
             answer.address = change.new?.address.address.description
-        }
+        }.about("the entry for \(request.address)", fingerprint: former?.fingerprint ?? 0)
     }
 }
 

@@ -90,7 +90,7 @@ struct GuestEditOperations: Sendable {
         let edit = GuestEdit(id, from: entry.guest.overrides, to: new, replaces: replaces)
         return try PlannedEdit(.guest(edit), in: state) {
             $0.warnings = $1.warnings(aboutOverridesOf: id)
-        }
+        }.about("guest \(id)", fingerprint: entry.fingerprint)
     }
 
     func hide(_ request: GuestHideRequest) async throws(ControlError)
@@ -131,7 +131,7 @@ struct GuestEditOperations: Sendable {
             GuestHideAnswer(
                 index: result.index, vmid: vmid, isHidden: isHidden,
                 names: isHidden ? before : names(of: id, in: state))
-        }
+        }.about("guest \(id)", fingerprint: state.guests[id]?.fingerprint ?? 0)
         guard isHidden else { return edit }
         let former = before.compactMap { DomainName($0) }
         edit.warnings = { $0.guests[id]?.keyWarnings(formerNames: former, in: $0.zones) ?? [] }

@@ -31,7 +31,7 @@ struct GuestView {
             problem: problem.map { ReportedProblem($0) })
         let notes = state.ownEntries(of: guest.id).map(\.note).filter { !$0.isEmpty }
         answer.note = notes.isEmpty ? nil : notes.joined(separator: "; ")
-        answer.link = state.webLink(of: guest)
+        (answer.link, answer.fingerprint) = (state.webLink(of: guest), entry.fingerprint)
         let set = guest.overrides
         guard !set.isEmpty else { return answer }
         answer.overrides = GuestOverridesAnswer(

@@ -61,7 +61,7 @@ extension AddressHolder {
             self.init(
                 .claim, name: claim.guest?.description ?? claim.shownKey ?? "",
                 evidence: claim.evidence)
-            mac = claim.key.mac?.description
+            (mac, fence) = (claim.key.mac?.description, claim.grantedAtIndex)
         case .entry(let entry):
             self.init(.entry, name: entry.name?.description ?? "", evidence: "your own entry")
             (mac, note) = (entry.mac?.description, entry.note.isEmpty ? nil : entry.note)
@@ -93,6 +93,10 @@ extension AddressHolder {
             self.init(purpose == .dhcp ? .dhcp : .reserved, name: "\(range)", evidence: "declared")
         }
         since = use.sinceSeconds
+        guard kind == .entry || kind == .record, let entry = state.editableEntry(at: address) else {
+            return
+        }
+        if kind == .entry || name == entry.name?.description { fingerprint = entry.fingerprint }
     }
 }
 
@@ -140,6 +144,7 @@ extension NetworkSummary {
         self.init(prefix: "\(network.prefix)", routingDomain: network.routingDomain.name)
         (name, isDeclared, bridges) = (network.name, known.isDeclared, network.bridges)
         isAdded = known.added == nil ? nil : true
+        fingerprint = known.added?.fingerprint
         noNames = known.added?.names == .leftOut ? true : nil
         description = network.summary.isEmpty ? nil : network.summary
         vlan = network.vlan.map { Int($0.number) }

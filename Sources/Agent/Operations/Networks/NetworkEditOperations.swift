@@ -174,7 +174,7 @@ struct NetworkEditOperations: Sendable {
                     change.former == nil ? .added : change.new == nil ? .removed : .changed
                 }
             return NetworkChangeAnswer(change, outcome, index: result.index, in: state)
-        }
+        }.about("network \(change.name)", fingerprint: change.former?.fingerprint ?? 0)
     }
 }
 

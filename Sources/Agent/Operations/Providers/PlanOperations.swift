@@ -24,7 +24,9 @@ struct PlanOperations: Sendable {
 
     func plan(_ query: PlanQuery) async throws(ControlError) -> PlanAnswer {
         let held = await store.read { HeldSettings(in: $0) }
-        if query.provider == PlanQuery.settingsProvider { return PlanAnswer(settings: held) }
+        if query.provider == PlanQuery.settingsProvider {
+            return try PlanAnswer(settings: held).fingerprinted()
+        }
         var plans: [ZonePlan] = []
         if query.provider == nil || query.provider == PlanQuery.ownProvider {
             plans += await ownPlans().filter { query.zone == nil || $0.zone == query.zone }
@@ -42,9 +44,10 @@ struct PlanOperations: Sendable {
                 remedy: "pipamctl plan show lists each provider's zones")
         }
         let concernsAll = query.provider == nil && query.zone == nil
-        return PlanAnswer(
+        return try PlanAnswer(
             plans: plans.sorted { ($0.provider, $0.zone) < ($1.provider, $1.zone) },
-            settings: concernsAll ? held : nil)
+            settings: concernsAll ? held : nil
+        ).fingerprinted()
     }
 
     /// The changes that the brake holds back in our own zones.
@@ -63,6 +66,10 @@ struct PlanOperations: Sendable {
     }
 
     func apply(_ request: ApplyRequest) async throws(ControlError) -> ApplyAnswer {
+        let query = PlanQuery(provider: request.provider, zone: request.zone)
+        if let seen = request.seen, try await plan(query).fingerprint != seen {
+            throw .changedSinceSeen("the plan")
+        }
         let settings = try await applySettings(request)
         if request.provider == PlanQuery.settingsProvider {
             return ApplyAnswer(settings: settings)

@@ -1,7 +1,7 @@
-/// Checksums that show a damaged snapshot.
-enum Checksum {
+/// Checksums that show a damaged snapshot, or a change.
+package enum Checksum {
     /// CRC-32 as in ISO 3309 and RFC 1952 section 8, of several pieces as if they were one.
-    static func crc32(_ pieces: ArraySlice<UInt8>...) -> UInt32 {
+    package static func crc32(_ pieces: ArraySlice<UInt8>...) -> UInt32 {
         var sum = UInt32.max
         for piece in pieces {
             for octet in piece {

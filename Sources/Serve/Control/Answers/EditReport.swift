@@ -4,6 +4,12 @@ package protocol EditRequest: Sendable {
     var dryRun: Bool { get }
 }
 
+/// An edit that can be made on condition that what its user saw has not changed.
+package protocol ConditionalRequest: EditRequest {
+    /// The `fingerprint` of the thing to change, or of the request's dry run.
+    var seen: UInt32? { get }
+}
+
 /// The answer to an `EditRequest`.
 package protocol EditResponse: Sendable {
     /// What the edit changed; `nil` from an agent before 0.5.0.
@@ -36,6 +42,8 @@ package struct EditReport: Codable, Hashable, Sendable {
     /// Which DNS providers do not get the names that the edit gives, and which records lose their
     /// targets; `nil` if there are none.
     package var warnings: [String]?
+    /// Identifies the changes that the dry run of a `ConditionalRequest` shows.
+    package var fingerprint: UInt32?
 
     package init(_ outcome: Outcome, changes: [EditAnswer.Change] = []) {
         self.outcome = outcome

@@ -22,6 +22,8 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package var note: String?
     /// The URL or port that the page opens; missing if none is set.
     package var link: String?
+    /// For `ConditionalRequest.seen`.
+    package var fingerprint: UInt32?
     /// `true` if the operator hides it; otherwise missing.
     package var isHidden: Bool?
     package let pool: String?
@@ -75,7 +77,7 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
             tags
         case virtualCPUs = "virtualCpus"
         case memoryBytes, diskBytes, interfaces, names, addresses, duplicates, problem
-        case overrides, note, link
+        case overrides, note, link, fingerprint
     }
 }
 

@@ -41,6 +41,10 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     package var link: String?
     /// The aliases of an entry; missing if it has none.
     package var aliases: [String]?
+    /// For `ConditionalRequest.seen`, if `address set` would change this entry or record.
+    package var fingerprint: UInt32?
+    /// The fence of a claim.
+    package var fence: UInt64?
 
     package init(_ kind: Kind, name: String, evidence: String) {
         self.kind = kind
@@ -85,6 +89,8 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
     package var isDeclared = false
     /// `true` if a command declared it, and can change it; otherwise missing.
     package var isAdded: Bool?
+    /// For `ConditionalRequest.seen`, if a command declared it.
+    package var fingerprint: UInt32?
     /// `true` if its guests get no names, on purpose; otherwise missing.
     package var noNames: Bool?
     /// The network's bridges, the most common one first.

@@ -5,6 +5,8 @@ package struct PlanAnswer: Codable, Hashable, Sendable {
     /// Settings that wait for approval, which count as the provider "settings"; missing if there
     /// are none, or if the query selects others.
     package let settings: HeldSettings?
+    /// For `ApplyRequest.seen`; missing from an agent before 0.5.0.
+    package var fingerprint: UInt32?
 
     package init(plans: [ZonePlan] = [], settings: HeldSettings? = nil) {
         self.plans = plans

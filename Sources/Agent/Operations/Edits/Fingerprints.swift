@@ -1,0 +1,60 @@
+import ClusterState
+import Control
+import Inventory
+
+// A request names what its user saw by a checksum, which is the same on every host.
+
+extension UInt32 {
+    /// The fingerprint of no lines is 0.
+    init(fingerprintOf lines: [[String]]) {
+        self = Checksum.crc32(lines.flatMap { "\($0.joined(separator: "\t"))\n".utf8 }[...])
+    }
+}
+
+extension OwnEntry {
+    var fingerprint: UInt32 { .init(fingerprintOf: [["\(address) \(sinceSeconds)"], phrases]) }
+}
+
+extension GuestEntry {
+    /// Covers which guest has the VMID, and what the operator has set for it.
+    var fingerprint: UInt32 {
+        let macs = guest.interfaces.filter { !$0.isOtherNIC }.compactMap { $0.mac?.description }
+        let hidden = hiding.map { ["hidden", $0.comment] } ?? []
+        let identity = [guest.id.incarnation, guest.name ?? ""]
+        return .init(fingerprintOf: [identity, macs, guest.overrides.phrases, hidden])
+    }
+}
+
+extension AddedNetwork {
+    var fingerprint: UInt32 {
+        let lists = [network.gateways, network.nameServers].map { "\($0)" }
+        let ranges = [network.ranges, network.dhcpRanges].map { "\($0)" }
+        let rest = "\(network.prefix) \(names) \(network.vlan?.number ?? 0)"
+        return .init(fingerprintOf: [lists, ranges, network.bridges, [rest]])
+    }
+}
+
+extension PlanAnswer {
+    /// The answer with a fingerprint of what an approval lets through. New records do not count,
+    /// since they take nothing away, and keep coming in a busy cluster.
+    func fingerprinted() throws(ControlError) -> Self {
+        let lines = plans.flatMap { plan -> [[String]] in
+            let waiting = plan.isApproved ? [] : plan.groups.flatMap(\.steps)
+            let steps = plan.held.flatMap(\.steps) + waiting.filter { $0.action != .create }
+            let zone: [[String]] = plan.isApproved ? [] : [[plan.provider, plan.zone]]
+            return zone + steps.flatMap { [[$0.name, $0.type], $0.from, $0.to] }
+        }
+        let held = String(decoding: try JSONText.encode([settings]), as: UTF8.self)
+        var answer = self
+        answer.fingerprint = UInt32(fingerprintOf: lines + [[held]])
+        return answer
+    }
+}
+
+extension ControlError {
+    static func changedSinceSeen(_ subject: String) -> Self {
+        .conflict(
+            "\(subject) has changed since it was shown, so nothing was done",
+            remedy: "look at it again")
+    }
+}
