@@ -43,6 +43,12 @@ DELIBERATE: list[tuple[str, str, str, str]] = [
         "a number alone does not get a guest's address, as in 0.3.0",
     ),
     (
+        'POST addresses/add {"address":"10.0.5.45","mac":"00:00:5e:00:53:07"',
+        '"warnings":[]',
+        '"warnings":["00:00:5e:00:53:07 also has the entry for 10.0.5.44, which stays"]',
+        "one device rarely has two addresses on purpose",
+    ),
+    (
         'POST networks/add {"network":"held","prefix":"10.0.9.0/24"',
         "",
         '200 {"name":"held","named_guests":0,"outcome":"added","prefix":"10.0.9.0/24"}',

@@ -29,10 +29,38 @@ struct EntryOperations: Sendable {
         let isAddress =
             IPAddress(request.address) != nil || InterfaceAddress(request.address)?.isEdge == false
         guard isAddress || request.address.allSatisfy({ "0123456789.".contains($0) }) else {
-            return try await addNext(request)
+            return await withGuestSettings(try await addNext(request), request)
         }
-        return await askingServers(
-            about: try await editor.run(request, plan: Self.planAdd), request)
+        let answer = try await editor.run(request, plan: Self.planAdd)
+        return await withGuestSettings(await askingServers(about: answer, request), request)
+    }
+
+    /// Adds the network settings with which a new guest fits the entry.
+    private func withGuestSettings(_ answer: EditAnswer, _ request: EntryRequest) async
+        -> EditAnswer
+    {
+        guard let number = answer.address.flatMap({ IPAddress($0) }) else { return answer }
+        let domain = request.routingDomain.flatMap { RoutingDomain(spelled: $0) }
+        let found = await store.read { state -> (ClaimPool, MACAddress?)? in
+            let address = state.scoped(number, in: domain)
+            guard let entry = state.addressTable.entry(of: address).holder?.entry,
+                state.devices.at(address).isEmpty
+            else { return nil }
+            if let given = InterfaceAddress(request.address)?.network {
+                return (ClaimPool(given, in: address.routingDomain), entry.mac)
+            }
+            let around = state.knownNetworks().filter { $0.network.contains(address) }
+            let declared = around.filter(\.isDeclared)
+            let pools = (declared.isEmpty ? around : declared).map(\.network.pool)
+            return pools.max { $0.subnet.prefixLength < $1.subnet.prefixLength }.map {
+                ($0, entry.mac)
+            }
+        }
+        guard let (pool, mac) = found else { return answer }
+        var answer = answer
+        answer.guest = await claims.advice(in: pool).settings(at: number, in: pool)
+        if let mac { answer.guest?.net += ",hwaddr=\(mac)" }
+        return answer
     }
 
     private static func planAdd(_ request: EntryRequest, _ state: ReplicatedState)
@@ -209,7 +237,9 @@ struct EntryOperations: Sendable {
         return try PlannedEdit(.entries(edit), in: state) { answer, state in
             answer.warnings = state.warnings(after: change)
             answer.address = change.new?.address.address.description
-        }.about("the entry for \(request.address)", fingerprint: former?.fingerprint ?? 0)
+        }.about(
+            "the entry for \(request.address.prefix { $0 != "/" })",
+            fingerprint: former?.fingerprint ?? 0)
     }
 }
 
@@ -319,7 +349,7 @@ extension ReplicatedState {
         return full
     }
 
-    /// Warnings about other uses of an entry's old and new address.
+    /// Warnings about other uses of an entry's old and new address, and of its MAC address.
     fileprivate func warnings(after change: EntryEdit.Change) -> [String] {
         var warnings: [String] = []
         if let left = change.former, left != change.new?.address,
@@ -328,6 +358,9 @@ extension ReplicatedState {
             warnings.append("\(other) still points to \(left); pipamctl record set changes it")
         }
         guard let new = change.new, new.address != change.former else { return warnings }
+        if let mac = new.mac, let other = otherAddress(withMACOf: new) {
+            warnings.append("\(mac) also has the entry for \(other), which stays")
+        }
         let row = addressTable.entry(of: new.address)
         if let holder = row.holder, holder.entry == nil {
             warnings.append("\(new.address) \(holder.phrase), and the entry does not change that")

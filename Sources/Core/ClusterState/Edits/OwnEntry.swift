@@ -104,6 +104,13 @@ extension ReplicatedState {
         }.compactMap(ownEntry)
     }
 
+    /// The address of another entry with the same MAC address and IP version.
+    package func otherAddress(withMACOf entry: OwnEntry) -> ScopedAddress? {
+        entries.all.values.filter { $0.mac == entry.mac }.map(\.address).filter {
+            $0 != entry.address && $0.address.bitWidth == entry.address.address.bitWidth
+        }.min()
+    }
+
     /// The operator's entry for an address.
     package func ownEntry(at address: ScopedAddress) -> OwnEntry? {
         guard var entry = entries.all[address] else { return nil }

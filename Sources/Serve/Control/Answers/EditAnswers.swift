@@ -60,6 +60,8 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
     package var warnings: [String] = []
     /// The address of an entry that was added or moved.
     package var address: String?
+    /// The network settings for a guest at a new entry's address; missing if that is in use.
+    package var guest: GuestNetworkSettings?
     package var undoes: Undone?
     /// The tables of an imported list; missing for other edits.
     package var tables: [ImportedTable]?
