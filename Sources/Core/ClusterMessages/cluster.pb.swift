@@ -1325,35 +1325,34 @@ package nonisolated struct MessageRevision: Sendable {
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   /// The keys have no secrets.
-  package nonisolated struct Rights: Sendable {
+  package nonisolated struct Rights: @unchecked Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
     // methods supported on all messages.
 
     package var former: MessageUpdateKey {
-      get {_former ?? MessageUpdateKey()}
-      set {_former = newValue}
+      get {_storage._former ?? MessageUpdateKey()}
+      set {_uniqueStorage()._former = newValue}
     }
     /// Returns true if `former` has been explicitly set.
-    package var hasFormer: Bool {self._former != nil}
+    package var hasFormer: Bool {_storage._former != nil}
     /// Clears the value of `former`. Subsequent reads from it will return its default value.
-    package mutating func clearFormer() {self._former = nil}
+    package mutating func clearFormer() {_uniqueStorage()._former = nil}
 
     package var new: MessageUpdateKey {
-      get {_new ?? MessageUpdateKey()}
-      set {_new = newValue}
+      get {_storage._new ?? MessageUpdateKey()}
+      set {_uniqueStorage()._new = newValue}
     }
     /// Returns true if `new` has been explicitly set.
-    package var hasNew: Bool {self._new != nil}
+    package var hasNew: Bool {_storage._new != nil}
     /// Clears the value of `new`. Subsequent reads from it will return its default value.
-    package mutating func clearNew() {self._new = nil}
+    package mutating func clearNew() {_uniqueStorage()._new = nil}
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
 
-    fileprivate var _former: MessageUpdateKey? = nil
-    fileprivate var _new: MessageUpdateKey? = nil
+    fileprivate var _storage = _StorageClass.defaultInstance
   }
 
   package nonisolated struct Record: Sendable {
@@ -2060,6 +2059,9 @@ package nonisolated struct MessageUpdateKey: Sendable {
 
   package var apexPrefixes: [String] = []
 
+  /// In snapshots: when an update last succeeded. From level 5 on.
+  package var successSeconds: UInt64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2109,63 +2111,75 @@ package nonisolated struct MessageRecentUpdate: Sendable {
 }
 
 /// A change of a key for dynamic updates, or of its records. From level 4 on.
-package nonisolated struct MessageKeyedChange: Sendable {
+package nonisolated struct MessageKeyedChange: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var change: MessageKeyedChange.OneOf_Change? = nil
+  package var change: OneOf_Change? {
+    get {return _storage._change}
+    set {_uniqueStorage()._change = newValue}
+  }
 
   package var add: MessageUpdateKey {
     get {
-      if case .add(let v)? = change {return v}
+      if case .add(let v)? = _storage._change {return v}
       return MessageUpdateKey()
     }
-    set {change = .add(newValue)}
+    set {_uniqueStorage()._change = .add(newValue)}
   }
 
   /// The secret stays.
   package var setRights: MessageUpdateKey {
     get {
-      if case .setRights(let v)? = change {return v}
+      if case .setRights(let v)? = _storage._change {return v}
       return MessageUpdateKey()
     }
-    set {change = .setRights(newValue)}
+    set {_uniqueStorage()._change = .setRights(newValue)}
   }
 
   package var remove: String {
     get {
-      if case .remove(let v)? = change {return v}
+      if case .remove(let v)? = _storage._change {return v}
       return String()
     }
-    set {change = .remove(newValue)}
+    set {_uniqueStorage()._change = .remove(newValue)}
   }
 
   package var reseal: MessageKeyedChange.Reseal {
     get {
-      if case .reseal(let v)? = change {return v}
+      if case .reseal(let v)? = _storage._change {return v}
       return MessageKeyedChange.Reseal()
     }
-    set {change = .reseal(newValue)}
+    set {_uniqueStorage()._change = .reseal(newValue)}
+  }
+
+  /// Only the name and the secret. From level 5 on.
+  package var replaceSecret: MessageUpdateKey {
+    get {
+      if case .replaceSecret(let v)? = _storage._change {return v}
+      return MessageUpdateKey()
+    }
+    set {_uniqueStorage()._change = .replaceSecret(newValue)}
   }
 
   package var update: MessageKeyedChange.Update {
     get {
-      if case .update(let v)? = change {return v}
+      if case .update(let v)? = _storage._change {return v}
       return MessageKeyedChange.Update()
     }
-    set {change = .update(newValue)}
+    set {_uniqueStorage()._change = .update(newValue)}
   }
 
   /// With set_rights: the key as the proposer saw it, without its secret. From level 5 on.
   package var formerRights: MessageUpdateKey {
-    get {_formerRights ?? MessageUpdateKey()}
-    set {_formerRights = newValue}
+    get {_storage._formerRights ?? MessageUpdateKey()}
+    set {_uniqueStorage()._formerRights = newValue}
   }
   /// Returns true if `formerRights` has been explicitly set.
-  package var hasFormerRights: Bool {self._formerRights != nil}
+  package var hasFormerRights: Bool {_storage._formerRights != nil}
   /// Clears the value of `formerRights`. Subsequent reads from it will return its default value.
-  package mutating func clearFormerRights() {self._formerRights = nil}
+  package mutating func clearFormerRights() {_uniqueStorage()._formerRights = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2175,6 +2189,8 @@ package nonisolated struct MessageKeyedChange: Sendable {
     case setRights(MessageUpdateKey)
     case remove(String)
     case reseal(MessageKeyedChange.Reseal)
+    /// Only the name and the secret. From level 5 on.
+    case replaceSecret(MessageUpdateKey)
     case update(MessageKeyedChange.Update)
 
   }
@@ -2241,7 +2257,7 @@ package nonisolated struct MessageKeyedChange: Sendable {
 
   package init() {}
 
-  fileprivate var _formerRights: MessageUpdateKey? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 /// These guests were found missing or different at an IPAM server. From level 2 on.
@@ -8968,36 +8984,74 @@ nonisolated extension MessageRevision.Rights: SwiftProtobuf.Message, SwiftProtob
   package static let protoMessageName: String = MessageRevision.protoMessageName + ".Rights"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}former\0\u{1}new\0")
 
+  fileprivate class _StorageClass {
+    var _former: MessageUpdateKey? = nil
+    var _new: MessageUpdateKey? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _former = source._former
+      _new = source._new
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._former) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._new) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._former) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._new) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._former {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    try { if let v = self._new {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    } }()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._former {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      try { if let v = _storage._new {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageRevision.Rights, rhs: MessageRevision.Rights) -> Bool {
-    if lhs._former != rhs._former {return false}
-    if lhs._new != rhs._new {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._former != rhs_storage._former {return false}
+        if _storage._new != rhs_storage._new {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -10048,7 +10102,7 @@ nonisolated extension MessageProvisionedRecords: SwiftProtobuf.Message, SwiftPro
 
 nonisolated extension MessageUpdateKey: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".UpdateKey"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}client\0\u{3}sealed_secret\0\u{1}subtrees\0\u{1}networks\0\u{1}types\0\u{3}is_for_challenges\0\u{3}apex_prefixes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}client\0\u{3}sealed_secret\0\u{1}subtrees\0\u{1}networks\0\u{1}types\0\u{3}is_for_challenges\0\u{3}apex_prefixes\0\u{3}success_seconds\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10064,6 +10118,7 @@ nonisolated extension MessageUpdateKey: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 6: try { try decoder.decodeRepeatedUInt64Field(value: &self.types) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.isForChallenges) }()
       case 8: try { try decoder.decodeRepeatedStringField(value: &self.apexPrefixes) }()
+      case 9: try { try decoder.decodeSingularUInt64Field(value: &self.successSeconds) }()
       default: break
       }
     }
@@ -10094,6 +10149,9 @@ nonisolated extension MessageUpdateKey: SwiftProtobuf.Message, SwiftProtobuf._Me
     if !self.apexPrefixes.isEmpty {
       try visitor.visitRepeatedStringField(value: self.apexPrefixes, fieldNumber: 8)
     }
+    if self.successSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.successSeconds, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -10106,6 +10164,7 @@ nonisolated extension MessageUpdateKey: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.types != rhs.types {return false}
     if lhs.isForChallenges != rhs.isForChallenges {return false}
     if lhs.apexPrefixes != rhs.apexPrefixes {return false}
+    if lhs.successSeconds != rhs.successSeconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -10197,117 +10256,171 @@ nonisolated extension MessageRecentUpdate: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension MessageKeyedChange: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".KeyedChange"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}add\0\u{3}set_rights\0\u{1}remove\0\u{1}reseal\0\u{1}update\0\u{3}former_rights\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}add\0\u{3}set_rights\0\u{1}remove\0\u{1}reseal\0\u{1}update\0\u{3}former_rights\0\u{4}\u{3}replace_secret\0")
+
+  fileprivate class _StorageClass {
+    var _change: MessageKeyedChange.OneOf_Change?
+    var _formerRights: MessageUpdateKey? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _change = source._change
+      _formerRights = source._formerRights
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try {
-        var v: MessageUpdateKey?
-        var hadOneofValue = false
-        if let current = self.change {
-          hadOneofValue = true
-          if case .add(let m) = current {v = m}
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try {
+          var v: MessageUpdateKey?
+          var hadOneofValue = false
+          if let current = _storage._change {
+            hadOneofValue = true
+            if case .add(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._change = .add(v)
+          }
+        }()
+        case 2: try {
+          var v: MessageUpdateKey?
+          var hadOneofValue = false
+          if let current = _storage._change {
+            hadOneofValue = true
+            if case .setRights(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._change = .setRights(v)
+          }
+        }()
+        case 3: try {
+          var v: String?
+          try decoder.decodeSingularStringField(value: &v)
+          if let v = v {
+            if _storage._change != nil {try decoder.handleConflictingOneOf()}
+            _storage._change = .remove(v)
+          }
+        }()
+        case 4: try {
+          var v: MessageKeyedChange.Reseal?
+          var hadOneofValue = false
+          if let current = _storage._change {
+            hadOneofValue = true
+            if case .reseal(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._change = .reseal(v)
+          }
+        }()
+        case 5: try {
+          var v: MessageKeyedChange.Update?
+          var hadOneofValue = false
+          if let current = _storage._change {
+            hadOneofValue = true
+            if case .update(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._change = .update(v)
+          }
+        }()
+        case 6: try { try decoder.decodeSingularMessageField(value: &_storage._formerRights) }()
+        case 9: try {
+          var v: MessageUpdateKey?
+          var hadOneofValue = false
+          if let current = _storage._change {
+            hadOneofValue = true
+            if case .replaceSecret(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._change = .replaceSecret(v)
+          }
+        }()
+        default: break
         }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.change = .add(v)
-        }
-      }()
-      case 2: try {
-        var v: MessageUpdateKey?
-        var hadOneofValue = false
-        if let current = self.change {
-          hadOneofValue = true
-          if case .setRights(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.change = .setRights(v)
-        }
-      }()
-      case 3: try {
-        var v: String?
-        try decoder.decodeSingularStringField(value: &v)
-        if let v = v {
-          if self.change != nil {try decoder.handleConflictingOneOf()}
-          self.change = .remove(v)
-        }
-      }()
-      case 4: try {
-        var v: MessageKeyedChange.Reseal?
-        var hadOneofValue = false
-        if let current = self.change {
-          hadOneofValue = true
-          if case .reseal(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.change = .reseal(v)
-        }
-      }()
-      case 5: try {
-        var v: MessageKeyedChange.Update?
-        var hadOneofValue = false
-        if let current = self.change {
-          hadOneofValue = true
-          if case .update(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.change = .update(v)
-        }
-      }()
-      case 6: try { try decoder.decodeSingularMessageField(value: &self._formerRights) }()
-      default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    switch self.change {
-    case .add?: try {
-      guard case .add(let v)? = self.change else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    }()
-    case .setRights?: try {
-      guard case .setRights(let v)? = self.change else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    }()
-    case .remove?: try {
-      guard case .remove(let v)? = self.change else { preconditionFailure() }
-      try visitor.visitSingularStringField(value: v, fieldNumber: 3)
-    }()
-    case .reseal?: try {
-      guard case .reseal(let v)? = self.change else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-    }()
-    case .update?: try {
-      guard case .update(let v)? = self.change else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
-    }()
-    case nil: break
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      switch _storage._change {
+      case .add?: try {
+        guard case .add(let v)? = _storage._change else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      }()
+      case .setRights?: try {
+        guard case .setRights(let v)? = _storage._change else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      }()
+      case .remove?: try {
+        guard case .remove(let v)? = _storage._change else { preconditionFailure() }
+        try visitor.visitSingularStringField(value: v, fieldNumber: 3)
+      }()
+      case .reseal?: try {
+        guard case .reseal(let v)? = _storage._change else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+      }()
+      case .update?: try {
+        guard case .update(let v)? = _storage._change else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+      }()
+      default: break
+      }
+      try { if let v = _storage._formerRights {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+      } }()
+      try { if case .replaceSecret(let v)? = _storage._change {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      } }()
     }
-    try { if let v = self._formerRights {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
-    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageKeyedChange, rhs: MessageKeyedChange) -> Bool {
-    if lhs.change != rhs.change {return false}
-    if lhs._formerRights != rhs._formerRights {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._change != rhs_storage._change {return false}
+        if _storage._formerRights != rhs_storage._formerRights {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

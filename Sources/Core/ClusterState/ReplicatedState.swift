@@ -101,6 +101,8 @@ package struct ReplicatedState: Sendable {
     package internal(set) var updateKeys: [String: UpdateKey] = [:] {
         didSet { noteACMEKeys() }
     }
+    /// When an update last succeeded, keyed by the name of its key. From level 5 on.
+    package internal(set) var keySuccessSeconds: [String: UInt64] = [:]
     /// The updates that their clients may still repeat, the latest last.
     var recentUpdates: [RecentUpdate] = []
     /// Who gave which static records, and imports under way.

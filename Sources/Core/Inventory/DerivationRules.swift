@@ -174,6 +174,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// TSIG keys can be added, and can write records by dynamic updates (RFC 2136).
     package var acceptsUpdates: Bool { level >= 4 }
 
+    /// A key's secret can be replaced, and the time of its last successful update is kept.
+    package var maintainsKeys: Bool { level >= 5 }
+
     /// Edits of entries and keys name what they were planned against. Changes of keys and waiting
     /// changes can be undone, and so can several changes of one thing in a row.
     package var unifiesEdits: Bool { level >= 5 }

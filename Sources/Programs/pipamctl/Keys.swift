@@ -15,7 +15,7 @@ struct Keys: AsyncParsableCommand {
     /// `pipamctl key list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "List the keys with their permissions, without their secrets.")
+            abstract: "List the keys with their permissions and their last successful update.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var table: TableOptions
@@ -55,27 +55,39 @@ struct Keys: AsyncParsableCommand {
     struct Change: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "set",
-            abstract: "Change a key's permissions, and print its client's settings again.",
+            abstract: "Change a key's permissions or secret, and print its client's settings.",
             discussion: """
-                Only the permissions that you give are replaced. Records that the key may no \
-                longer write are removed; on a terminal it lists them first, and asks. The \
-                secret stays. The changes are printed on standard error.
+                Only the permissions that you give are replaced, or with --add extended. Records \
+                that the key may no longer write are removed; on a terminal it lists them first, \
+                and asks. The changes are printed on standard error.
                 """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var rights: Rights
         @OptionGroup var question: ChangeQuestion
 
+        @Flag(help: "Add the given zones, networks and types to those that the key has.")
+        var add = false
+
+        @Flag(help: "Replace the secret, and keep the records. The old secret stops working.")
+        var newSecret = false
+
+        private var request: UpdateKeyRequest {
+            var request = rights.request
+            (request.adds, request.replacesSecret) = (add, newSecret)
+            return request
+        }
+
         func run() async throws {
             try await common.withClient { client in
                 guard try await isConfirmed(client) else { return }
-                try await Keys.print(KeyAPI.set(rights.request), client, common)
+                try await Keys.print(KeyAPI.set(request), client, common)
             }
         }
 
         /// Asks the person at a terminal if the key would lose records.
         private func isConfirmed(_ client: ControlClient) async throws -> Bool {
-            var request = rights.request
+            var request = request
             guard question.isAsked(common, isDryRun: request.dryRun) else { return true }
             request.dryRun = true
             let present = try await client.answer(to: KeyAPI.list()).keys.first {
@@ -116,7 +128,8 @@ struct Keys: AsyncParsableCommand {
     ) async throws {
         let answer = try await common.print(call, of: client, text: \.text)
         guard !common.json, let edit = answer.edit, edit.outcome == .done else { return }
-        StandardStreams.complain(String(edit.text.dropLast()))
+        StandardStreams.complain(
+            String((edit.text + section("Warnings", edit.warnings ?? [])).dropLast()))
     }
 
     /// A value of `--for`.

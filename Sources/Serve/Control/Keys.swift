@@ -9,10 +9,11 @@ package enum KeyAPI {
         .post("/v1/keys/add", access: .root), defaults: .init(name: ""),
         fields: [name, dryRun, Field("client", \.client, .word).required()] + rights)
 
-    /// Change a key's rights. The answer has its secret.
+    /// Change a key's rights, or replace its secret. The answer has its secret.
     package static let set = ControlOperation<UpdateKeyRequest, UpdateKeyAnswer>(
         .post("/v1/keys/set", access: .root), defaults: .init(name: ""),
-        fields: [name, dryRun, Field("client", \.client, .word)] + rights)
+        fields: [name, dryRun, Field("client", \.client, .word)] + rights
+            + [Field("add", \.adds, .flag), Field("new_secret", \.replacesSecret, .flag)])
 
     /// Remove a key with its records.
     package static let remove = ControlOperation<UpdateKeyRequest, UpdateKeyAnswer>(
@@ -47,6 +48,9 @@ package struct UpdateKeyRequest: EditRequest, Hashable {
     /// Networks whose reverse names it may write.
     package var networks: [String] = []
     package var types: [String] = []
+    /// Whether the lists are added to the key's, instead of replacing them.
+    package var adds = false
+    package var replacesSecret = false
     package var dryRun = false
 
     package init(name: String) { self.name = name }

@@ -2,16 +2,19 @@ package import Control
 import TerminalText
 
 extension UpdateKeyListAnswer: TabularAnswer {
-    package static let headings = ["NAME", "FOR", "ZONES", "NETWORKS", "TYPES", "SETS"]
+    package static let headings = [
+        "NAME", "FOR", "ZONES", "NETWORKS", "TYPES", "SETS", "LAST SUCCESS",
+    ]
 
     package var text: String {
         guard !keys.isEmpty else { return "There are no keys; pipamctl key add makes one.\n" }
-        var table = TextTable(Self.headings, whole: ["NAME", "ZONES", "NETWORKS", "TYPES"])
+        var table = TextTable(
+            Self.headings, whole: ["NAME", "ZONES", "NETWORKS", "TYPES", "LAST SUCCESS"])
         for key in keys {
             table.append(
                 key.name, key.client, Wording.list(key.zones), Wording.list(key.networks),
                 Wording.list(key.types),
-                "\(key.sets)")
+                "\(key.sets)", key.lastSuccessAt.map(Wording.time) ?? Wording.nothing)
         }
         return table.text
     }
@@ -25,5 +28,6 @@ extension UpdateKeyAnswer {
             ?? text(
                 after:
                     "Removed the key \(key.name) with \(Wording.count(key.sets, "record set")).\n")
+            + section("Warnings", edit?.warnings ?? [])
     }
 }

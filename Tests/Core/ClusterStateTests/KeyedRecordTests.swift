@@ -47,6 +47,18 @@ import Zones
         }
     }
 
+    @Test mutating func aNewSecretKeepsRecordsAndTheLastSuccess() throws {
+        try send(step(.add, "tv.example.com", .a, [10, 9, 9, 9]))
+        let seconds = lab.state.clockSeconds
+        try send(step(.nameNotInUse, "tv.example.com"), by: "other")
+        try lab.apply(.keyed(.replaceSecret("kea", sealed: [1])))
+        try lab.apply(.keyed(.reseal("kea", former: [], sealed: [2])))
+        try lab.restart()
+        #expect(lab.state.updateKeys["kea"]?.sealedSecret == [1])
+        #expect(lab.state.keySuccessSeconds == ["kea": seconds])
+        #expect(try lab.lookUp("tv.example.com") == ["10.9.9.9"])
+    }
+
     @Test mutating func aGuestThatComesLaterWinsUntilItGoes() throws {
         let (name, pointer) = ("web7.example.com", "8.0.0.10.in-addr.arpa")
         try lab.add(1..<7)

@@ -6,6 +6,7 @@ import ControlServing
 import Inventory
 import Records
 import StateStorage
+import Threads
 import ZonePublishing
 import Zones
 
@@ -45,16 +46,49 @@ struct KeyOperations: Sendable {
                 "the settings have a key of this name: [nameserver.keys.\(request.name)]",
                 remedy: "choose another name")
         }
-        let answer = try await editor.run(request, plan: planAdd)
-        return try await withSettings(answer, for: request)
+        try await awaitSecret()
+        return try await withSettings(try await run(request, plan: planAdd), for: request)
     }
 
     func set(_ request: UpdateKeyRequest) async throws(ControlError) -> UpdateKeyAnswer {
-        try await withSettings(try await editor.run(request, plan: Self.planSet), for: request)
+        if request.replacesSecret { try await awaitSecret() }
+        return try await withSettings(try await run(request, plan: planSet), for: request)
     }
 
     func remove(_ request: UpdateKeyRequest) async throws(ControlError) -> UpdateKeyAnswer {
-        try await editor.run(request, plan: Self.planRemove)
+        try await run(request, plan: Self.planRemove)
+    }
+
+    /// Makes an edit, and waits until it is in force on every host that answers.
+    private func run(
+        _ request: UpdateKeyRequest, plan: Editor.Plan<UpdateKeyRequest, UpdateKeyAnswer>
+    ) async throws(ControlError) -> UpdateKeyAnswer {
+        var answer = try await editor.run(request, plan: plan)
+        guard let edit = answer.edit, edit.outcome == .done else { return answer }
+        let late = await peers.awaitKeys().map {
+            "\($0) did not confirm the change; it takes effect there when that host catches up"
+        }
+        if !late.isEmpty { answer.edit?.warnings = (edit.warnings ?? []) + late }
+        return answer
+    }
+
+    /// Waits for what a new cluster or member gets in its first seconds: a secret that no former
+    /// member knows. If there is still none afterwards, the plan says so.
+    private func awaitSecret() async throws(ControlError) {
+        guard peers.cluster != nil, !peers.isWitness else { return }
+        try await store.catchUp()
+        let end = ContinuousClock.now + Peers.secretTimeout
+        while .now < end, !Task.isCancelled,
+            await store.read({ $0.needsSecret || $0.secret?.id != secrets.current?.id })
+        {
+            await Task.pause(for: .milliseconds(100))
+        }
+    }
+
+    private func makeSecret(for key: inout UpdateKey) throws(ControlError) {
+        do { try key.makeSecret(sealedWith: secrets) } catch {
+            throw .unavailable("\(error)", remedy: "try again in a minute")
+        }
     }
 
     private func planAdd(_ request: UpdateKeyRequest, _ state: ReplicatedState) throws(ControlError)
@@ -67,22 +101,41 @@ struct KeyOperations: Sendable {
             throw ControlError(Refusal.keyExists(name: key.name))
         }
         if state.updateKeys.count >= UpdateKey.limit { throw ControlError(Refusal.tooMany(.keys)) }
-        do throws(SecretError) {
-            try key.makeSecret(sealedWith: secrets)
-        } catch {
-            throw .unavailable("\(error)", remedy: "try again in a minute")
-        }
+        try makeSecret(for: &key)
         return PlannedEdit(command: .keyed(.add(key))) { [key] in .init(key: .init(key, in: $1)) }
     }
 
-    private static func planSet(_ request: UpdateKeyRequest, _ state: ReplicatedState)
+    private func planSet(_ request: UpdateKeyRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<UpdateKeyAnswer>
     {
-        let former = try updateKey(request.name, in: state)
+        let former = try Self.updateKey(request.name, in: state)
         let key = try former.changed(by: request, in: state)
+        if request.replacesSecret {
+            guard key == former else {
+                throw .invalid(
+                    "a change of rights can be undone, but a new secret cannot",
+                    remedy: "give --new-secret in a command of its own")
+            }
+            return try planNewSecret(key, state)
+        }
         let change = KeyedChange.setRights(
             key, former: state.rules.unifiesEdits ? former.rights : nil)
         return PlannedEdit(command: key == former ? nil : .keyed(change)) {
+            .init(key: .init(key, in: $1))
+        }
+    }
+
+    private func planNewSecret(_ key: UpdateKey, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<UpdateKeyAnswer>
+    {
+        guard state.rules.maintainsKeys else {
+            throw .unavailable(
+                "replacing a secret needs version 0.5.0 on every host",
+                remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+        }
+        var new = key
+        try makeSecret(for: &new)
+        return PlannedEdit(command: .keyed(.replaceSecret(key.name, sealed: new.sealedSecret))) {
             .init(key: .init(key, in: $1))
         }
     }
@@ -148,5 +201,6 @@ extension UpdateKeyItem {
             zones: key.subtrees.map(\.description), networks: key.networks.map(\.description),
             types: key.types.map(\.description),
             sets: state.zones.provisioned.keyed.usage[key.name]?.sets ?? 0)
+        lastSuccessAt = state.keySuccessSeconds[key.name]
     }
 }

@@ -13,6 +13,11 @@ extension UpdateKey {
         var key = self
         let zones = state.zones
         if let client = request.client, client.rawValue != key.client {
+            guard !request.adds else {
+                throw .invalid(
+                    "another client replaces the key's rights",
+                    remedy: "give --for and --add in separate commands")
+            }
             key.adapt(to: client, in: zones)
         }
         if !request.zones.isEmpty {
@@ -24,6 +29,18 @@ extension UpdateKey {
             key.types = Set(key.types + [.ptr]).sorted()
         }
         if !request.types.isEmpty { key.types = try Self.types(request.types) }
+        if request.adds {
+            key.subtrees = Set(subtrees + key.subtrees).sorted()
+            key.networks = networks + key.networks.filter { !networks.contains($0) }
+            key.types = Set(types + key.types + (request.networks.isEmpty ? [] : [.ptr])).sorted()
+            guard key.subtrees.count <= max(subtrees.count, Self.placeLimit),
+                key.networks.count <= max(networks.count, Self.placeLimit)
+            else {
+                throw .invalid(
+                    "a key can have \(Self.placeLimit) zones, and as many networks",
+                    remedy: "replace them with fewer and wider ones, without --add")
+            }
+        }
         guard !key.subtrees.isEmpty || !key.networks.isEmpty else {
             throw .conflict(
                 "there is no zone that the key could write to",

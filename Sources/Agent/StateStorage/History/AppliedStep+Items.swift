@@ -112,6 +112,8 @@ extension AppliedStep {
         case .claim, .settleClaim, .allocate: claimItems(origin)
         case .reserveAddress, .freeAddress: [reservationItem(origin)].compactMap(\.self)
         case .signZone(let order): keyItems(origin, order.apex, order.keys)
+        case .keyed(.replaceSecret(let name, _)):
+            [HistoryItem(origin, .setting, "key \(name)", from: ["old secret"], to: ["new secret"])]
         case .keyed(.update(let update)): items(origin, update)
         case .unsignZone(let apex, _): keyItems(origin, apex, [])
         case .reportHosts, .advance, .recordWrites, .markPending, .reportSDN, .reportMember,

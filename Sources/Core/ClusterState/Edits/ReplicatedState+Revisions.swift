@@ -61,6 +61,7 @@ extension ReplicatedState {
     private func isFinal(_ body: Command.Body, _ steps: [EditStep]) -> Bool {
         switch (body, steps.first) {
         case (.keyed(.add), _), (.keyed(.remove), _), (.edit(.forget), _): true
+        case (.keyed(.replaceSecret), _): true
         // The change was too large to keep.
         case (_, .zone(let apex)?): reversibleVersion(of: apex) == nil
         default: false

@@ -75,6 +75,8 @@ extension KeyedChange {
         case .reseal(let change):
             self = .reseal(
                 change.keyName, former: Array(change.former), sealed: Array(change.sealedSecret))
+        case .replaceSecret(let key):
+            self = .replaceSecret(key.name, sealed: Array(key.sealedSecret))
         case .update(let update): self = .update(try ZoneUpdate(update))
         case nil: throw .unknownCommand
         }
@@ -92,6 +94,9 @@ extension KeyedChange {
             message.reseal.keyName = name
             message.reseal.former = FieldReading.bytes(former)
             message.reseal.sealedSecret = FieldReading.bytes(sealed)
+        case .replaceSecret(let name, let sealed):
+            message.replaceSecret.name = name
+            message.replaceSecret.sealedSecret = FieldReading.bytes(sealed)
         case .update(let update): message.update = update.message
         }
         return message
@@ -107,6 +112,7 @@ extension ReplicatedState {
         for (_, key) in updateKeys.sorted(by: { $0.key < $1.key }) {
             var record = MessageSnapshotRecord()
             record.updateKey = key.message
+            record.updateKey.successSeconds = keySuccessSeconds[key.name] ?? 0
             records.append(record)
         }
         for set in zones.provisioned.keyed.all {
@@ -122,6 +128,11 @@ extension ReplicatedState {
             records.append(record)
         }
         return records
+    }
+
+    mutating func restore(_ message: MessageUpdateKey) throws(ClusterStateError) {
+        updateKeys[message.name] = try UpdateKey(message)
+        if message.successSeconds > 0 { keySuccessSeconds[message.name] = message.successSeconds }
     }
 
     mutating func restore(_ message: MessageRecentUpdate) throws(ClusterStateError) {

@@ -139,7 +139,7 @@ extension SnapshotReader {
         case .networkDevices(let message): try state.devices.restore(message)
         case .providerMarks(let message): try state.restore(message)
         case .provisionedRecords(let message): try state.restore(message, into: &provisioned)
-        case .updateKey(let message): state.updateKeys[message.name] = try UpdateKey(message)
+        case .updateKey(let message): try state.restore(message)
         case .keyedSet(let message): try provisioned.keyed.restore(message)
         case .recentUpdate(let message): try state.restore(message)
         case .reservation(let message): try state.restore(message)

@@ -11,6 +11,8 @@ package enum KeyedChange: Hashable, Sendable {
     case remove(String)
     /// Keep the same secret, encrypted with a later one of the cluster's.
     case reseal(String, former: [UInt8], sealed: [UInt8])
+    /// Give a key another secret. From level 5 on.
+    case replaceSecret(String, sealed: [UInt8])
     case update(ZoneUpdate)
 
     /// The name of the TSIG key that the change concerns.
@@ -18,6 +20,7 @@ package enum KeyedChange: Hashable, Sendable {
         switch self {
         case .add(let key), .setRights(let key, _): key.name
         case .remove(let name), .reseal(let name, _, _): name
+        case .replaceSecret(let name, _): name
         case .update(let update): update.keyName
         }
     }

@@ -22,12 +22,16 @@ extension ReplicatedState {
             }
             setRights(key)
         case (.remove, .some):
-            updateKeys[name] = nil
+            (updateKeys[name], keySuccessSeconds[name]) = (nil, nil)
             removeSets(zones.provisioned.keyed.all.filter { $0.keyName == name })
         case (.reseal(_, let former, let sealed), let key?):
             if key.sealedSecret == former { updateKeys[name]?.sealedSecret = sealed }
+        case (.replaceSecret(_, let sealed), .some):
+            guard rules.maintainsKeys else { return .refused(.levelUnsupported(.level(level))) }
+            updateKeys[name]?.sealedSecret = sealed
         case (.update(let update), let key?):
-            return apply(update, with: key).map(Outcome.refused) ?? .done
+            if let refusal = apply(update, with: key) { return .refused(refusal) }
+            if rules.maintainsKeys { keySuccessSeconds[name] = clockSeconds }
         }
         return .done
     }
@@ -64,6 +68,9 @@ extension ReplicatedState {
     mutating func keepKeys(of present: ReplicatedState) {
         recentUpdates = []
         updateKeys.merge(present.updateKeys) { $1 }
+        for name in present.updateKeys.keys {
+            keySuccessSeconds[name] = present.keySuccessSeconds[name]
+        }
         for set in present.zones.provisioned.keyed.all {
             zones.setKeyed(set, at: set.records.key, of: set.keyName)
         }

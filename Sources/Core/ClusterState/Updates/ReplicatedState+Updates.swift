@@ -62,7 +62,7 @@ extension ReplicatedState {
     }
 
     /// What is outside the zone or the key's rights, or is no record.
-    private func objection(to update: ZoneUpdate, with key: UpdateKey) -> Refusal? {
+    package func objection(to update: ZoneUpdate, with key: UpdateKey) -> Refusal? {
         guard zones.apex(of: update.zone) == update.zone else {
             return .noSuchZone(update.zone)
         }

@@ -22,6 +22,8 @@ package struct UpdateKey: Hashable, Sendable {
 
     /// How many keys there can be.
     package static let limit = 64
+    /// How many zones a key can be given, and how many networks.
+    package static let placeLimit = 256
     package static let setLimit = 10_000
     /// The most data in all sets of a key.
     package static let dataLimitOctets = 4 << 20
@@ -65,7 +67,7 @@ package struct UpdateKey: Hashable, Sendable {
     /// Whether it may change a set in a zone.
     ///
     /// - `type`: `nil` for all its own sets at the name.
-    func mayWrite(_ type: RecordType?, at name: DomainName, in apex: DomainName) -> Bool {
+    package func mayWrite(_ type: RecordType?, at name: DomainName, in apex: DomainName) -> Bool {
         if let type, !types.contains(type) { return false }
         if type == .txt, isForChallenges, !name.isOfChallenge { return false }
         if name.isAtOrBelow(.inAddrArpa) || name.isAtOrBelow(.ip6Arpa) {

@@ -15,6 +15,8 @@ package struct UpdateKeyItem: Codable, Hashable, Sendable {
     package let types: [String]
     /// How many record sets it has.
     package let sets: Int
+    /// When an update last succeeded, in seconds since 1970; `nil` if none is known.
+    package var lastSuccessAt: UInt64?
 
     package init(
         name: String, client: String, algorithm: String, zones: [String], networks: [String],

@@ -1,0 +1,48 @@
+import ClusterMembership
+import ClusterState
+import Control
+import NodeEnrolment
+import StateStorage
+import Threads
+
+extension Peers {
+    /// How long a host that does not answer holds up a change of a key.
+    private static let keyTimeout = Duration.seconds(3)
+    /// How long `key add` waits for the cluster's secret, and for a new member's copy of it.
+    static let secretTimeout = Duration.seconds(20)
+
+    /// Waits until the other hosts use the present keys. Returns those that did not confirm it.
+    func awaitKeys() async -> [String] {
+        guard let own = cluster?.identity.node else { return [] }
+        let others = await store.read(\.memberList).filter { $0.kind == .full && $0.node != own }
+        return await withTaskGroup(of: [String].self) { group in
+            for member in others { group.addTask { await hasKeys(member) ? [] : [member.name] } }
+            return await group.reduce([], +).sorted()
+        }
+    }
+
+    private func hasKeys(_ member: Member) async -> Bool {
+        let hasSecrets: @Sendable (borrowing ReplicatedState) -> Bool = { state in
+            let used = state.usedSecrets
+            return state.secrets.allSatisfy {
+                !used.contains($0.id) || $0.copies[member.node] != nil
+            }
+        }
+        if await !store.stateStore.read(hasSecrets) {
+            guard await catchesUp(member),
+                await store.stateStore.wait(within: Self.secretTimeout, until: hasSecrets)
+            else { return false }
+        }
+        return await catchesUp(member)
+    }
+
+    /// A member of any version answers a linearizable read only after it has applied the log.
+    private func catchesUp(_ member: Member) async -> Bool {
+        let end = ContinuousClock.now + Self.keyTimeout
+        while case let rest = end - .now, rest > .zero, !Task.isCancelled {
+            if (try? await ask(member, ClusterAPI.members(), within: rest)) != nil { return true }
+            await Task.pause(for: .milliseconds(200))
+        }
+        return false
+    }
+}
