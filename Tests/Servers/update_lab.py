@@ -82,14 +82,25 @@ class Lab:
         return json.loads(self.control(*words, '--json'))
 
     def key(self, name: str, client: str, *options: str) -> Key:
-        """Adds a key, and waits until all hosts know it."""
-        settings = wait(f'the key {name} is added', lambda: self.control(
-            'key', 'add', name, '--for', client, *options))
+        """Adds a key."""
+        return self.printed(name, self.control('key', 'add', name, '--for', client, *options))
+
+    def printed(self, name: str, settings: str) -> Key:
+        """The key in a client's settings. All hosts have to know it at once."""
         tsig = key_in(name, settings)
         key = Key(settings, tsig, [Sender(host.address, tsig) for host in self.unsigned])
         for host in key.at:
-            wait(f'{host.address} knows {name}', lambda host=host: host.data(ZONE, 'SOA'))
+            host.data(ZONE, 'SOA')
         return key
+
+    def notice(self, code: str, *words: str) -> dict:
+        """Waits until all hosts show a notice with these words in its message."""
+        def find(agent: Agent) -> list[dict]:
+            return [notice for notice in json.loads(control(agent, 'status', '--json'))['notices']
+                    if notice['code'] == code and all(word in notice['message'] for word in words)]
+        for agent in self.agents:
+            found = wait(f'{code} says {words}', lambda agent=agent: find(agent))
+        return found[0]
 
     def see(self, name: str, kind: str, *data: str) -> None:
         """Waits until all hosts answer with exactly these records."""

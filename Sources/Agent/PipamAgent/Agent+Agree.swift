@@ -21,6 +21,7 @@ extension Agent {
             ClusterService(cluster: cluster, handlers: clusterHandlers),
             LateEnrolment(cluster: cluster, logger: logger),
             ClusterChangeWatch(cluster: cluster),
+            updateNotices,
             FormerRecords(
                 dataDirectory: loaded.configuration.dataDirectory, parts: parts, logger: logger),
         ]
@@ -37,6 +38,7 @@ extension Agent {
         handlers.answerForwarded = { [router = subjects.router] in
             await ControlForwarding.answer(to: $0, by: router)
         }
+        handlers.refusals = { await updateNotices.receive($0) }
         handlers.handsOverVote = { files.loaded.configuration.handsOverVote }
         handlers.providers = { files.loaded.providers }
         handlers.installation = {

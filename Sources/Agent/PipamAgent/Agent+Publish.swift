@@ -34,8 +34,7 @@ extension Agent {
                 $0, served: identity, parts: parts, logger: logger,
                 clock: { [stateStore] in await stateStore.plausibleSeconds() })
         }
-        let updates = UpdateService(
-            queue: store.updates, stateStore: stateStore, secrets: cluster.secrets, parts: parts)
+        let updates = UpdateService(queue: store.updates, cluster: cluster, notices: updateNotices)
         let restored: @Sendable () async -> Void = { [cluster] in
             await cluster.restored()
             await updates.grantKeys()

@@ -37,6 +37,7 @@ package struct Agent: Sendable {
     let statistics = StatisticsSource()
     let feed: EventFeed
     let signing: SigningServices
+    let updateNotices: UpdateNotices
     let comparison = ComparisonResults()
     /// Sent when a restored backup made another cluster's marks at providers ours.
     let marks = Signal()
@@ -88,6 +89,8 @@ package struct Agent: Sendable {
             configuration: loaded.configuration, keepJournals: { store.keep($0) },
             publish: { try store.publish($0) }, logger: logger)
         signing = SigningServices(secrets: cluster.secrets)
+        updateNotices = UpdateNotices(
+            failures: store.updates.failures, cluster: cluster, parts: parts, logger: logger)
         devices = DeviceWatch(view: host, stateStore: cluster.stateStore, logger: logger)
         files = SettingsProposer(loaded, stateStore: cluster.stateStore, logger: logger) {
             try ConfigurationFile.load(path: path, environment: environment)

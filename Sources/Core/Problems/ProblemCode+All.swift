@@ -16,7 +16,7 @@ extension ProblemCode {
         observerDown, pageUnusable, unitDown, nameServersUnreachable, sdnGatewayTaken,
         tlsCertificateUnusable,
         tlsCertificateDates, metricsDown, smartProxyDown, smartProxyFiles, secondaryBehind,
-        updateRefused,
+        updateRefused, signatureRefused,
         controlSocketDown, providerFailing, providerZoneBlocked, providerZoneUnapproved,
         providerBrake, providerZoneWarning, providerConflict, providerDrift, providerZoneLeft,
         providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent,
@@ -263,8 +263,12 @@ extension ProblemCode {
         remedy: "start it, and let it accept NOTIFY from this host")
     package static let updateRefused = Self(
         "update_refused", .notice, .zones, title: "Update refused",
-        "This host refused a signed dynamic update within the last hour.",
-        remedy: "correct the client, or extend its key's rights with pipamctl key set NAME")
+        "A host refused a signed dynamic update within the last hour.",
+        remedy: "correct the client, or extend its key's rights with pipamctl key set NAME --add")
+    package static let signatureRefused = Self(
+        "signature_refused", .notice, .nameServer, title: "Signature refused",
+        "Within the last hour, a request had a wrong TSIG key, secret, algorithm or time.",
+        remedy: "if the sender is yours, give it the settings from pipamctl key set NAME")
     package static let controlSocketDown = Self(
         "control_socket_down", .error, .controlSocket, title: "Control socket down",
         "The control socket cannot be opened.",

@@ -88,7 +88,7 @@ package enum TSIGVerdict: Sendable {
 /// Why a request is refused, and the session that signs the answer.
 package struct TSIGRefusal: Sendable {
     package let error: TSIGError
-    let record: TSIGRecord
+    package let record: TSIGRecord
     /// `nil` if the client did not prove that it has the key: then the answer is not signed.
     fileprivate let session: TSIGSession?
 

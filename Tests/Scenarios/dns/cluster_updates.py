@@ -10,12 +10,16 @@ root. Prints one JSON object; the status is 1 if a check fails, and the logs are
 
 import base64
 import concurrent.futures
+import json
+import time
+import unittest.mock
 
 import dns.query
 import dns.rcode
 import dns.tsig
 import update_lab
 from cluster_agents import Agent
+from cluster_history import control
 from cluster_scenario import wait
 from update_lab import Lab, expect
 from update_messages import REVERSE, ZONE, Sender, pointer
@@ -157,7 +161,19 @@ def rights_are_kept(lab: Lab) -> None:
     message.add('cart', 60, 'A', '10.0.60.51')
     expect(host.send(message), 'REFUSED')
     expect(host.data('cart.k8s', 'A'), [])
-    wait('it is a notice', lambda: 'update_refused' in lab.control('status', '--json'))
+    for record, word, rights in (
+            (('*.cart', 'MX', '10 mail.example.org.'), '*.cart',
+             '--zone cart.example.com --type MX'),
+            ((pointer('10.0.60.51'), 'PTR', ZONE, REVERSE), REVERSE,
+             '--network 10.0.0.0/16 --type PTR')):
+        expect(host.add(*record), 'REFUSED')
+        command = lab.notice('update_refused', 'narrow', word)['remedy'].split('pipamctl ')[1]
+        expect(command, f'key set narrow --add {rights}')
+        lab.control(*command.split())
+        expect(host.add(*record), 'NOERROR')
+    lab.see('shop.k8s', 'A', '10.0.60.50')
+    expect(host.add('wpad', 'A', '10.0.60.51'), 'REFUSED')
+    assert 'key set' not in lab.notice('update_refused', 'wpad')['remedy']
     lab.control('key', 'set', 'narrow', '--zone', ZONE)
     expect(host.add('cart', 'A', '10.0.60.51'), 'NOERROR')
     expect(host.add('wpad', 'A', '10.0.60.51'), 'REFUSED')
@@ -166,6 +182,7 @@ def rights_are_kept(lab: Lab) -> None:
     lab.see('shop.k8s', 'A')
     assert 'narrow' not in [key['name'] for key in lab.json('key', 'list')['keys']]
     expect(rejection(host), 'PeerBadKey')
+    lab.notice('signature_refused', 'narrow', 'removed')
 
 
 def a_name_of_the_settings_is_refused(lab: Lab) -> None:
@@ -209,6 +226,28 @@ def rejection(host: Sender) -> str:
         return type(error).__name__
 
 
+def a_secret_is_replaced(lab: Lab) -> None:
+    """The records stay, and all hosts tell of a client with the old secret, MD5 or a slow clock."""
+    old = lab.key('gateway', 'kea')
+    lab.control('key', 'set', 'gateway', '--new-secret', '--dry-run')
+    expect(old.at[1].add('tablet', 'A', '10.0.60.70'), 'NOERROR')
+    new = lab.printed('gateway', lab.control('key', 'set', 'gateway', '--new-secret'))
+    expect({rejection(host) for host in old.at}, {'PeerBadSignature'})
+    expect(rejection(Sender(new.at[1].address, dns.tsig.Key(
+        'gateway', new.tsig.secret, dns.tsig.HMAC_MD5))), 'PeerBadKey')
+    with unittest.mock.patch('time.time', return_value=time.time() - 7200):
+        expect(rejection(new.at[2]), 'PeerBadTime')
+    for cause in ('secret', 'md5', 'behind'):
+        lab.notice('signature_refused', 'gateway', cause)
+    successes = {key['last_success_at'] for agent in lab.agents
+                 for key in json.loads(control(agent, 'key', 'list', '--json'))['keys']
+                 if key['name'] == 'gateway'}
+    expect(len(successes), 1)
+    lab.see('tablet', 'A', '10.0.60.70')
+    expect(new.at[2].delete('tablet'), 'NOERROR')
+    lab.see('tablet', 'A')
+
+
 def forgeries_never_reach_the_log(lab: Lab) -> None:
     """Unsigned updates, and those with a wrong secret or an unknown key."""
     key = lab.key('honest', 'nsupdate')
@@ -235,7 +274,7 @@ CHECKS = [
     history_leaves_renewals_out,
     guests_keep_their_names, later_owners_win, addresses_are_in_use, rights_are_kept,
     a_name_of_the_settings_is_refused, a_batch_is_written_and_transferred,
-    a_long_text_is_read_back, forgeries_never_reach_the_log]
+    a_long_text_is_read_back, a_secret_is_replaced, forgeries_never_reach_the_log]
 
 if __name__ == '__main__':
     update_lab.main(__doc__, CHECKS, start)

@@ -30,6 +30,7 @@ final class ClusterPeers: PeerHandler {
         let presence: @Sendable (Presence, ReplicaID) async -> Bool
         /// What this host's configuration says of providers.
         let providers: @Sendable () -> ProviderDigests
+        let refusals: @Sendable ([UInt8]) async -> Void
         /// Answers a node that asks whether it is still a member; `nil` if that is not known yet.
         let membership: @Sendable (MembershipReport, NodeID) async -> MembershipReport?
     }
@@ -111,6 +112,9 @@ final class ClusterPeers: PeerHandler {
             return [1]
         case (.presence(let presence), .member(let replica, _)):
             return await parts.withLock { $0 }?.presence(presence, replica) == true ? [1] : [0]
+        case (.refusals(let octets), .member):
+            await parts.withLock { $0 }?.refusals(octets)
+            return [1]
         case (.providers, .member):
             return parts.withLock { $0 }.map { PeerJSON.encode($0.providers()) } ?? []
         case (.introduction(let contacts), .certified(let identity)):

@@ -29,6 +29,8 @@ package enum PeerRequest: Hashable, Sendable {
     case providers
     /// Asks whether the sender is still a member. A node before 0.4.0 answers with no octets.
     case membership(MembershipReport)
+    /// Sends recent refusals, which `UpdateNotices` decodes. A node before 0.5.0 ignores them.
+    case refusals([UInt8])
 
     package var octets: [UInt8] {
         switch self {
@@ -42,6 +44,7 @@ package enum PeerRequest: Hashable, Sendable {
         case .presence(let presence): [8] + PeerJSON.encode(presence)
         case .providers: [9]
         case .membership(let report): [10] + PeerJSON.encode(report)
+        case .refusals(let octets): [11] + octets
         }
     }
 
@@ -74,6 +77,7 @@ package enum PeerRequest: Hashable, Sendable {
         case 10:
             guard let report = PeerJSON.decode(MembershipReport.self, rest) else { return nil }
             self = .membership(report)
+        case 11: self = .refusals(rest)
         default: return nil
         }
     }
@@ -177,7 +181,8 @@ package struct StateReply: Codable, Hashable, Sendable {
 
 /// JSON for messages between nodes. Later versions may add fields.
 package enum PeerJSON {
-    static func encode(_ value: some Encodable) -> [UInt8] {
+    /// Encodes a message for a peer.
+    package static func encode(_ value: some Encodable) -> [UInt8] {
         do {
             return Array(try JSONEncoder().encode(value))
         } catch {

@@ -11,6 +11,8 @@ package struct ClusterHandlers: Sendable {
     package var listRead: @Sendable (ListNotice) -> Void = { _ in }
     /// Answers a request of the control API that another node forwards to this one as the leader.
     package var answerForwarded: @Sendable ([UInt8]) async -> [UInt8] = { _ in [] }
+    /// Called with the refused signatures and updates that another member knows of.
+    package var refusals: @Sendable ([UInt8]) async -> Void = { _ in }
     /// The setting `hand_over_vote`, as it is now.
     package var handsOverVote: @Sendable () -> Bool? = { nil }
     /// Returns the digests of this host's current provider settings.

@@ -39,7 +39,7 @@ extension ClusterRuntime {
                 introduced: { [self] in await record($0, from: $1) },
                 moved: { [self] in await reach($0, at: $1) },
                 listed: handlers.listRead, presence: { [self] in await follow($0, of: $1) },
-                providers: handlers.providers,
+                providers: handlers.providers, refusals: handlers.refusals,
                 membership: { [self] request, node in
                     guard await restoration.wait(within: .seconds(3)) else { return nil }
                     return await removals.answer(request, of: node)

@@ -26,6 +26,16 @@ extension ClusterRuntime {
         return try? await ask(replica, request, within: Self.answerTimeout)
     }
 
+    /// Sends a request to the members that can be reached, and ignores their answers.
+    package func broadcast(_ request: PeerRequest) async {
+        let (replicas, octets) = (await current?.network.reachable() ?? [], request.octets)
+        await withDiscardingTaskGroup { group in
+            for replica in replicas {
+                group.addTask { _ = try? await self.ask(replica, octets, within: .seconds(1)) }
+            }
+        }
+    }
+
     private static let answerTimeout = Duration.seconds(5)
 
     /// Connects to the members of the state, and disconnects from former ones.

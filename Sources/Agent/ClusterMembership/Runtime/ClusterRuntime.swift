@@ -160,6 +160,11 @@ package final class ClusterRuntime: Sendable {
         await secretTask()?.openCopies()
     }
 
+    /// Decrypts this node's copies of a state's secrets, without waiting for `SecretTask`'s round.
+    package func openSecrets(of state: borrowing ReplicatedState) {
+        secretTask()?.openCopies(in: state)
+    }
+
     /// This host's name among the nodes.
     package var nodeName: String { configuration.cluster.node ?? LocalHost.name() }
 

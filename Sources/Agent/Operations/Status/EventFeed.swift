@@ -52,12 +52,16 @@ package struct EventFeed: Sendable {
                 || owner == .leader && problem.code != .providerConflict
                     && problem.code != .zoneNotSigned
         }
-        for problem in changes.cleared {
+        // Each refused update of a key can have another remedy.
+        let isRepeat = { (problem: Problem, others: [Problem]) in
+            problem.code == .updateRefused && others.contains { $0.keys == problem.keys }
+        }
+        for problem in changes.cleared where !isRepeat(problem, changes.raised) {
             append(problem, "over: \(problem.about): \(problem.message)", remedy: nil)
             guard isLogged(problem) else { continue }
             logger.notice("over: \(problem.message)", metadata: ["about": "\(problem.about)"])
         }
-        for problem in changes.raised {
+        for problem in changes.raised where !isRepeat(problem, changes.cleared) {
             append(problem, "\(problem.about): \(problem.message)", remedy: problem.remedy)
             guard isLogged(problem) else { continue }
             logger.warning(

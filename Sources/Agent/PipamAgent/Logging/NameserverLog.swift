@@ -105,8 +105,7 @@ struct NameserverLog {
         case .wholeZone: logger.info("zone transferred", metadata: metadata)
         case .changes: logger.info("changes of a zone transferred", metadata: metadata)
         case .refused: logger.notice("transfer of a zone refused", metadata: metadata)
-        case .badSignature: logger.notice("signature of a request refused", metadata: metadata)
-        case .onlySerial, .notify, .notifyHeard, .notifyLost, .notifyRefused: break
+        case .badSignature, .onlySerial, .notify, .notifyHeard, .notifyLost, .notifyRefused: break
         }
     }
 

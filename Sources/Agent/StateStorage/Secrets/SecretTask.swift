@@ -71,8 +71,13 @@ package struct SecretTask: Sendable {
 
     /// Decrypts this node's copies of the secrets, and proposes nothing.
     package func openCopies() async {
+        await stateStore.read { openCopies(in: $0) }
+    }
+
+    /// Decrypts this node's copies of the secrets in a state.
+    package func openCopies(in state: borrowing ReplicatedState) {
         var task = self
-        if let view = await currentView() { task.learn(from: view) }
+        if let view = View(state) { task.learn(from: view) }
     }
 
     private struct View: Sendable {
@@ -80,15 +85,19 @@ package struct SecretTask: Sendable {
         let secrets: [KeptSecret]
         let needsSecret: Bool
         let readers: [Member]
+
+        init?(_ state: borrowing ReplicatedState) {
+            guard let cluster = state.cluster else { return nil }
+            (self.cluster, secrets) = (cluster, state.secrets)
+            (needsSecret, readers) = (state.needsSecret, state.secretReaders)
+        }
     }
 
     private func currentView() async -> View? {
         await stateStore.read { state in
-            state.cluster.map {
-                View(
-                    cluster: $0, secrets: state.secrets, needsSecret: state.needsSecret,
-                    readers: state.secretReaders)
-            }
+            // Within the read, so that no secret of a later state is dropped.
+            secretStore.keep(only: Set(state.secrets.map(\.id)))
+            return View(state)
         }
     }
 
@@ -106,7 +115,6 @@ package struct SecretTask: Sendable {
                     metadata: ["secret": "\(secret.id)"])
             }
         }
-        secretStore.keep(only: Set(view.secrets.map(\.id)))
         if isNew { changed() }
     }
 

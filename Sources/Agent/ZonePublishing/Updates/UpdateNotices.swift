@@ -1,50 +1,105 @@
-import AgentStatus
+package import AgentStatus
+package import ClusterMembership
 import ClusterState
 import Inventory
-import Nameserver
+package import Logging
+package import Nameserver
 import Problems
+import ServiceLifecycle
+import StateStorage
 import Synchronization
+import Threads
 
-/// The last refused update of each key, for `pipamctl status`: routers hide their logs.
-final class UpdateNotices: Sendable {
-    private struct Notes {
-        var problems: [String: (problem: Problem, time: ContinuousClock.Instant)] = [:]
-        var keys: [String: UpdateKey] = [:]
-    }
+/// Shows refused signatures and updates on every host, since routers hide their logs. Anybody can
+/// cause them, so hosts keep them in memory and send them to each other outside the log.
+package final class UpdateNotices: Service {
+    /// The least time between two rounds of fetching, or of sending.
+    private static let rest = Duration.milliseconds(250)
+    /// A notice that names no more senders than before is logged at most once in this time.
+    private static let logSeconds: Int64 = 600
+    /// How many notes go into one request, to keep it well below the size of a frame.
+    private static let batch = 128
 
-    private static let lifetime = Duration.seconds(3_600)
-
+    private let failures: SignatureFailures
+    private let cluster: ClusterRuntime
     private let parts: PartStatus
-    private let notes = Mutex(Notes())
+    private let logger: Logger
+    private let table = Mutex(RefusalTable())
+    private let logged = Mutex<[RefusalNote.Topic: Int64]>([:])
+    private let changed = Signal()
+    private let start = ContinuousClock.now
 
-    init(parts: PartStatus) { self.parts = parts }
+    private var now: Int64 { (ContinuousClock.now - start).components.seconds }
 
-    func note(_ reason: String, of job: UpdateQueue.Job, in zone: DomainName?) {
-        let (name, sender) = (job.keyName, job.client.map { " from \($0)" } ?? "")
-        let problem = Problem(
-            .updateRefused, zone.map { Problem.Subject.zone("\($0)") } ?? .agent,
-            "an update\(sender) with the key \(name) was refused: \(reason)",
-            remedy: "correct the client, or extend the key's rights with pipamctl key set \(name); "
-                + "its options replace those in pipamctl key list, so repeat the ones that stay")
-        notes.withLock { notes in
-            notes.problems[name] = (problem, ContinuousClock.now)
-            show(notes)
-        }
+    package init(
+        failures: SignatureFailures, cluster: ClusterRuntime, parts: PartStatus, logger: Logger
+    ) {
+        (self.failures, self.cluster, self.parts, self.logger) = (failures, cluster, parts, logger)
     }
 
-    /// Ends the notices that are old, or whose key was changed or removed.
-    func keep(for keys: [String: UpdateKey]) {
-        notes.withLock { notes in
-            let (former, now) = (notes.keys, ContinuousClock.now)
-            notes.problems = notes.problems.filter { name, note in
-                keys[name] != nil && keys[name] == former[name] && now - note.time < Self.lifetime
+    package func run() async {
+        await cancelWhenGracefulShutdown { [self] in
+            async let _ = share()
+            while !Task.isCancelled {
+                await failures.arrived.wait(untilBeat: Beat.interval)
+                let notes = failures.drain().map { RefusalNote($0, host: cluster.nodeName) }
+                await add(notes)
+                if !notes.isEmpty { await Task.pause(for: Self.rest) }
             }
-            notes.keys = keys
-            show(notes)
         }
     }
 
-    private func show(_ notes: Notes) {
-        parts.set(notes.problems.sorted { $0.key < $1.key }.map(\.value.problem), of: .updates)
+    /// Merges the notes that another member has sent.
+    package func receive(_ octets: [UInt8]) async {
+        await review(merging: PeerJSON.decode([RefusalNote].self, octets) ?? [])
+    }
+
+    /// Shows, logs and sends refusals at this host.
+    func add(_ notes: [RefusalNote]) async {
+        let (keys, now) = (await cluster.stateStore.read(\.updateKeys), now)
+        for note in notes where note.applies(to: keys[note.key]) {
+            let isNew = table.withLock {
+                $0.add(note, floor: WallClock.nowSeconds() << 20, at: now)
+            }
+            logged.withLock { logged in
+                logged = logged.filter { now - $0.value < Self.logSeconds }
+                guard isNew || logged[note.topic] == nil else { return }
+                logged[note.topic] = now
+                logger.notice("\(note.text)", metadata: ["remedy": "\(note.remedy)"])
+            }
+            changed.send()
+        }
+        await review()
+    }
+
+    /// Records that an update had a valid signature.
+    func recordVerified(_ job: UpdateQueue.Job) {
+        let sender = RefusalNote.word(job.client)
+        if table.withLock({ $0.mend(key: job.keyName, sender: sender) }) { changed.send() }
+    }
+
+    /// Sets the notices, without those that are over.
+    func review(merging notes: [RefusalNote] = []) async {
+        await cluster.stateStore.read { [self] state in
+            let (keys, now) = (state.updateKeys, now)
+            table.withLock { table in
+                table.merge(notes, at: now)
+                table.prune(for: keys, at: now)
+                _ = parts.set(table.problems(at: now), of: .updates)
+            }
+        }
+    }
+
+    /// Sends the notes after each change, and regularly for the hosts that were away.
+    private func share() async {
+        while !Task.isCancelled {
+            await changed.wait(untilBeat: Beat.interval * 2)
+            let notes = table.withLock { $0.shared(at: now) }
+            for first in stride(from: 0, to: notes.count, by: Self.batch) {
+                let batch = Array(notes[first...].prefix(Self.batch))
+                await cluster.broadcast(.refusals(PeerJSON.encode(batch)))
+                await Task.pause(for: Self.rest)
+            }
+        }
     }
 }

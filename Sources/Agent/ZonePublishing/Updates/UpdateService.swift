@@ -1,11 +1,11 @@
-package import AgentStatus
+package import ClusterMembership
 import ClusterState
 import DNSWire
 import Inventory
 package import Nameserver
 import Records
 import ServiceLifecycle
-package import StateStorage
+import StateStorage
 import Synchronization
 import Threads
 import Zones
@@ -18,15 +18,14 @@ package struct UpdateService: Service {
     private static let signingTimeout = Duration.seconds(15)
 
     private let queue: UpdateQueue
-    private let stateStore: StateStore
-    private let secrets: SecretStore
+    private let cluster: ClusterRuntime
     private let notices: UpdateNotices
 
-    package init(
-        queue: UpdateQueue, stateStore: StateStore, secrets: SecretStore, parts: PartStatus
-    ) {
-        (self.queue, self.stateStore, self.secrets) = (queue, stateStore, secrets)
-        notices = UpdateNotices(parts: parts)
+    private var stateStore: StateStore { cluster.stateStore }
+    private var secrets: SecretStore { cluster.secrets }
+
+    package init(queue: UpdateQueue, cluster: ClusterRuntime, notices: UpdateNotices) {
+        (self.queue, self.cluster, self.notices) = (queue, cluster, notices)
     }
 
     package func run() async throws {
@@ -34,6 +33,7 @@ package struct UpdateService: Service {
             await withDiscardingTaskGroup { group in
                 group.addTask { await followKeys() }
                 for await job in queue.jobs {
+                    notices.recordVerified(job)
                     group.addTask { job.finish(await result(of: job)) }
                 }
             }
@@ -48,7 +48,7 @@ package struct UpdateService: Service {
             let octets = job.octets
             update = try ZoneUpdate(try UpdateMessage(octets.span), keyName: job.keyName)
         } catch {
-            notices.note("the message is malformed", of: job, in: nil)
+            await report(job, refused: nil)
             return error
         }
         let receipt = try? await stateStore.submit(
@@ -59,9 +59,25 @@ package struct UpdateService: Service {
         }
         let result = UpdateResult(refusal.reason)
         if [.refused, .notAuthoritative, .outsideZone, .formatError].contains(result) {
-            notices.note("\(refusal)", of: job, in: update.zone)
+            await report(job, refused: (update, refusal))
         }
         return result
+    }
+
+    /// Raises the notice of a refused update; `refused` is `nil` if it could not be read.
+    private func report(_ job: UpdateQueue.Job, refused: (update: ZoneUpdate, why: Refusal)?) async
+    {
+        let notes = await stateStore.read { state -> [RefusalNote] in
+            guard let key = state.updateKeys[job.keyName] else { return [] }
+            var (reason, remedy) = ("the message is malformed", "correct the client")
+            if let (update, why) = refused {
+                (reason, remedy) = ("\(why)", update.remedy(for: why, with: key, in: state))
+            }
+            return [
+                .init(reason, remedy: remedy, key: key, from: job.client, in: refused?.update.zone)
+            ]
+        }
+        await notices.add(notes)
     }
 
     private func isServed(_ update: ZoneUpdate) async -> Bool {
@@ -76,17 +92,16 @@ package struct UpdateService: Service {
 
     // MARK: Keys
 
-    /// The keys with the zones of each, and the cluster's latest secret.
+    /// The keys with the zones of each, and the cluster's secrets.
     private struct View: Equatable, Sendable {
         let keys: [String: UpdateKey]
         let apexes: [String: Set<DomainName>]
-        let secretID: UInt64?
+        let secrets: [KeptSecret]
 
         init(_ state: borrowing ReplicatedState) {
-            let (keys, zones, secrets) = (state.updateKeys, state.zones, state.secrets)
-            self.keys = keys
+            let zones = state.zones
+            (keys, secrets) = (state.updateKeys, state.secrets)
             apexes = keys.mapValues { $0.apexes(in: zones) }
-            secretID = secrets.last?.id
         }
     }
 
@@ -94,40 +109,31 @@ package struct UpdateService: Service {
     /// it before the name server listens: clients give up when their key is unknown.
     package func grantKeys() async {
         let granted = Mutex<View?>(nil)
-        await stateStore.prepare { [queue, secrets] state in
+        await stateStore.prepare { state in
             let view = View(state)
             let isNew = granted.withLock { $0 != view }
             granted.withLock { $0 = view }
-            if isNew { _ = Self.grant(view, to: queue, secrets) }
+            guard isNew else { return }
+            // A key can arrive right behind the secret that it is encrypted with.
+            cluster.openSecrets(of: state)
+            queue.use(
+                view.keys.values.compactMap { key in
+                    key.opened(with: secrets).map {
+                        .init(name: key.name, key: $0, zones: view.apexes[key.name] ?? [])
+                    }
+                })
         }
-    }
-
-    /// Returns whether this host could decrypt every key.
-    private static func grant(_ view: View, to queue: UpdateQueue, _ secrets: SecretStore) -> Bool {
-        let grants = view.keys.values.compactMap { key in
-            key.opened(with: secrets).map {
-                UpdateQueue.Grant(name: key.name, key: $0, zones: view.apexes[key.name] ?? [])
-            }
-        }
-        queue.use(grants)
-        return grants.count == view.keys.count
     }
 
     private func followKeys() async {
         while !Task.isCancelled {
-            // Within the read, so that these keys never replace those of a later state.
-            let (view, isComplete) = await stateStore.read { state -> (View, Bool) in
-                let view = View(state)
-                return (view, Self.grant(view, to: queue, secrets))
-            }
-            notices.keep(for: view.keys)
+            let view = await stateStore.read { View($0) }
+            await notices.review()
             let old = view.keys.values.filter {
-                SealedForm.secretID(of: $0.sealedSecret) != view.secretID
+                SealedForm.secretID(of: $0.sealedSecret) != view.secrets.last?.id
             }
             if await stateStore.lead.isOurs { await reseal(old) }
-            // This host may not have opened its copy of the cluster's secret yet.
-            let timeout: Duration = isComplete ? .seconds(60) : .milliseconds(200)
-            let hasChanged = await stateStore.wait(within: timeout) { View($0) != view }
+            let hasChanged = await stateStore.wait(within: .seconds(60)) { View($0) != view }
             if !hasChanged { await Task.pause(for: .milliseconds(10)) }
         }
     }

@@ -69,10 +69,7 @@ final class TransferHandler {
             case .verified(let verified): session = verified
             case .malformed: return .message(frame.empty(.formatError))
             case .refused(let refusal):
-                admission.count(.badSignature, zone: nil, client: client)
-                var answer = frame.empty(.notAuthorized)
-                refusal.sign(&answer, atSeconds: WallClock.nowSeconds())
-                return .message(answer)
+                return store.updates.reply(to: refusal, frame, from: client, admission)
             }
         }
         if query.isTransfer {

@@ -3,7 +3,7 @@ import Inventory
 import Threads
 
 extension UpdateQueue {
-    /// The reply to a signed update. One with a wrong signature is only counted.
+    /// The reply to a signed update.
     func reply(
         to message: Span<UInt8>, signatureOffset: Int, _ frame: ReplyFrame, from client: IPAddress?,
         _ admission: TransferAdmission
@@ -13,11 +13,7 @@ extension UpdateQueue {
         ) { grant($0)?.key ?? admission.key($0) }
         switch verdict {
         case .malformed: return .message(frame.empty(.formatError))
-        case .refused(let refusal):
-            admission.count(.badSignature)
-            var answer = frame.empty(.notAuthorized)
-            refusal.sign(&answer, atSeconds: WallClock.nowSeconds())
-            return .message(answer)
+        case .refused(let refusal): return reply(to: refusal, frame, from: client, admission)
         case .verified(let session):
             let bare = frame.empty(.refused, reservedOctets: session.key.answerRecordOctets)
             let answer: @Sendable (UpdateResult) -> [UInt8] = { result in

@@ -50,11 +50,15 @@ package final class UpdateQueue: Sendable {
     /// How many updates of one key may wait for their answers. The cluster accepts 256 commands of
     /// a host at a time, and guests' reports need some of them.
     private static let waitingLimit = 128
+    /// How many removed keys are told apart from invented ones.
+    private static let removedLimit = 64
 
     /// The updates in the order in which they came. For one reader.
     package let jobs: AsyncStream<Job>
+    package let failures = SignatureFailures()
     private let continuation: AsyncStream<Job>.Continuation
     private let grants = Mutex<[[UInt8]: Grant]>([:])
+    private let removed = Mutex<[[UInt8]]>([])
     private let accounts = Mutex<[String: Account]>([:])
 
     init() { (jobs, continuation) = AsyncStream.makeStream(of: Job.self) }
@@ -62,7 +66,11 @@ package final class UpdateQueue: Sendable {
     /// Replaces the TSIG keys that may send updates.
     package func use(_ list: [Grant]) {
         let byName = Dictionary(list.map { ($0.key.name, $0) }) { first, _ in first }
-        grants.withLock { $0 = byName }
+        grants.withLock { grants in
+            let gone = grants.keys.filter { byName[$0] == nil }
+            removed.withLock { $0 = ($0 + gone).suffix(Self.removedLimit) }
+            grants = byName
+        }
         let names = Set(list.map(\.name))
         accounts.withLock { $0 = $0.filter { names.contains($0.key) || $0.value.waiting > 0 } }
     }
@@ -73,7 +81,10 @@ package final class UpdateQueue: Sendable {
         (try? RecordCompiler.compile(set, apex: apex)) != nil
     }
 
-    var hasKeys: Bool { grants.withLock { !$0.isEmpty } }
+    func wasRemoved(_ name: [UInt8]) -> Bool { removed.withLock { $0.contains(name) } }
+
+    /// Removed keys count too, so that their clients' updates are read and reported.
+    var hasKeys: Bool { grants.withLock { !$0.isEmpty } || removed.withLock { !$0.isEmpty } }
 
     /// The key of a name in wire form.
     func grant(_ name: [UInt8]) -> Grant? { grants.withLock { $0[name] } }

@@ -134,8 +134,8 @@ def a_secondary_is_started(lab):
         f'dig +short @{HUB} notified.{DOMAIN}'))
 
 
-@case('update_refused')
-def a_key_gets_the_rights_that_its_client_needs(lab):
+@case('update_refused', 'signature_refused')
+def a_key_gets_the_rights_and_secret_that_its_client_needs(lab):
     settings = lab.leader.run(f'pipamctl key add script --for nsupdate --zone apps.{DOMAIN}')
 
     def update(host):
@@ -143,13 +143,18 @@ def a_key_gets_the_rights_that_its_client_needs(lab):
         return host.attempt(
             f"printf '%s\\n' 'server {host.address}' 'update add nas.{DOMAIN} 60 TXT here' send"
             ' | nsupdate -k /run/script.key')
-    for host in lab.both:
-        wait(f'{host} refuses', lambda host=host: 'failed: REFUSED' in update(host).stderr)
+    assert 'failed: REFUSED' in update(lab.follower).stderr
     problem = lab.see('update_refused')
     problem.says(f'nas.{DOMAIN}')
-    problem.type('pipamctl key set script', lab.follower, script=f'script --zone {DOMAIN}')
+    problem.type(f'pipamctl key set script --add --zone nas.{DOMAIN}', lab.follower)
     problem.ends()
     assert update(lab.follower).returncode == 0
+    lab.leader.run('pipamctl key set script --new-secret')
+    assert update(lab.follower).returncode != 0
+    problem = lab.see('signature_refused', words='secret')
+    settings = problem.type('pipamctl key set script', lab.leader)
+    assert update(lab.follower).returncode == 0
+    problem.ends()
     lab.leader.run('pipamctl key remove script')
 
 

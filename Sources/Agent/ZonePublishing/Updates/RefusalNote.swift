@@ -1,0 +1,118 @@
+import ClusterState
+import Inventory
+import Nameserver
+import Problems
+import Records
+import TerminalText
+
+/// A refused signature or update in words. Hosts send these to each other as JSON.
+struct RefusalNote: Codable, Sendable {
+    /// What the notes of one notice have in common.
+    struct Topic: Codable, Hashable, Sendable {
+        /// `nil` for all unknown keys.
+        let key: String?
+        /// What is wrong with the signature; `nil` if the update itself was refused.
+        let cause: String?
+    }
+
+    let topic: Topic
+    let key: String
+    let sender: String
+    let text: String
+    let remedy: String
+    var zone: String?
+    /// For an update, the digest of the key's rights; for a signature, empty. `nil` without a key.
+    let rights: String?
+    /// When it last happened.
+    var seconds: Int64 = 0
+    /// The versions with which it first happened, and last changed.
+    var first: UInt64 = 0
+    var version: UInt64 = 0
+    /// The sender has since used the key with success.
+    var isMended = false
+
+    /// Of a key's refused updates only the last one is kept, whoever sent it.
+    func repeats(_ other: Self) -> Bool {
+        topic.cause == nil || (key, sender) == (other.key, other.sender)
+    }
+
+    func precedes(_ other: Self) -> Bool { (version, text) < (other.version, other.text) }
+
+    /// Whether the key is still as it was at the refusal.
+    func applies(to key: UpdateKey?) -> Bool {
+        rights == key.map { topic.cause == nil ? $0.rightsDigest : "" }
+    }
+
+    /// The notice for notes of one topic.
+    static func problem(_ notes: [Self]) -> Problem? {
+        guard let note = notes.first else { return nil }
+        return Problem(
+            note.topic.cause == nil ? .updateRefused : .signatureRefused,
+            note.zone.map { .zone($0) } ?? .agent, notes.map(\.text).joined(separator: "; "),
+            remedy: note.remedy, items: [note.topic.key ?? "unknown-keys"])
+    }
+}
+
+extension RefusalNote {
+    init(_ reason: String, remedy: String, key: UpdateKey, from: IPAddress?, in zone: DomainName?) {
+        let sender = Self.word(from)
+        self.init(
+            topic: Topic(key: key.name, cause: nil), key: key.name, sender: sender,
+            text: "an update from \(sender) with the key \(key.name) was refused: \(reason)",
+            remedy: remedy, zone: zone?.description, rights: key.rightsDigest)
+    }
+
+    /// Words a refused signature. No remedy has a name that the sender could choose.
+    init(_ failure: SignatureFailure, host: String) {
+        let (key, sender) = (Self.word(failure.key), Self.word(failure.sender))
+        let source =
+            failure.isConfigured
+            ? "[nameserver.keys.\(key)]" : "the output of pipamctl key set \(key)"
+        let reason: String
+        var remedy = "if the sender is yours, "
+        switch failure.cause {
+        case .unknownKey:
+            reason = "the key is unknown"
+            remedy += "give it one of the keys in pipamctl key list"
+        case .removedKey:
+            reason = "the key is unknown, since it was removed"
+            remedy += "switch its updates off, or give it a new key in place of \(key)"
+        case .algorithm:
+            reason = "the algorithm \(Self.word(failure.algorithm)) is wrong"
+            let right = failure.isConfigured ? "" : " to \(UpdateKey.algorithm),"
+            remedy += "set its algorithm\(right) as in \(source)"
+        case .secret:
+            reason = "the secret is wrong or old"
+            remedy += "give it the secret in \(source)"
+        case .clock:
+            let span = Wording.span(seconds: failure.aheadSeconds.magnitude)
+            reason = "its clock is \(span) \(failure.aheadSeconds < 0 ? "behind" : "ahead")"
+            remedy += "set the time by NTP on the client of \(key), and on the host"
+        case .truncation:
+            reason = "it is truncated"
+            remedy += "let it send whole signatures with \(key)"
+        }
+        let isGranted =
+            !failure.isConfigured && ![.unknownKey, .removedKey].contains(failure.cause)
+        self.init(
+            topic: Topic(
+                key: failure.cause == .unknownKey ? nil : key, cause: failure.cause.rawValue),
+            key: key, sender: sender,
+            text: "\(host) refused a signature from \(sender) with the key \"\(key)\": \(reason)",
+            remedy: remedy, rights: isGranted ? "" : nil)
+    }
+
+    static func word(_ sender: IPAddress?) -> String { sender?.description ?? "a client" }
+
+    /// A name in printable ASCII without spaces, cut to the length of a key's name.
+    private static func word(_ name: DomainName) -> String {
+        let text = name.description.dropLast()
+        return text.count > 63 ? "\(text.prefix(63))..." : String(text)
+    }
+}
+
+extension UpdateKey {
+    fileprivate var rightsDigest: String {
+        "\(Digest128(hashing: Array("\(client) \(subtrees) \(networks) \(types)".utf8)))"
+    }
+}

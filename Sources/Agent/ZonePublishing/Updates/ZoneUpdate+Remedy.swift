@@ -1,0 +1,79 @@
+import ClusterState
+import Inventory
+import Records
+import Zones
+
+extension ZoneUpdate {
+    /// A remedy names the zone in place of more names than this.
+    private static let namedInRemedy = 8
+
+    /// What to do about the update's refusal: a command that adds the missing rights, if the update
+    /// would pass with them.
+    func remedy(for refusal: Refusal, with key: UpdateKey, in state: ReplicatedState) -> String {
+        switch refusal {
+        case .noSuchZone, .outsideZone:
+            return "correct the client's zones; pipamctl zone list shows those that exist"
+        case .beyondRights(.setQuota), .beyondRights(.dataQuota):
+            return "remove the key's records that are not needed; pipamctl record list shows them"
+        default: break
+        }
+        let wider = widening(key, in: state)
+        guard wider != key, state.objection(to: self, with: wider) == nil else {
+            return "correct the client; no further zone, network or type would let this update pass"
+        }
+        let options =
+            wider.subtrees.dropFirst(key.subtrees.count).map { " --zone \("\($0)".dropLast())" }
+            + wider.networks.dropFirst(key.networks.count).map { " --network \($0)" }
+            + wider.types.dropFirst(key.types.count).map { " --type \($0)" }
+        return "correct the client, or allow this with: pipamctl key set \(key.name) --add"
+            + options.joined()
+    }
+
+    /// The key with the rights that the update lacks at the end of its lists.
+    private func widening(_ key: UpdateKey, in state: ReplicatedState) -> UpdateKey {
+        var wider = key
+        // A key that is kept to a part of the zone is offered single names.
+        let isInZone = key.apexes(in: state.zones).contains(zone)
+        for step in steps where step.isChange {
+            let (name, type) = (step.key.owner, step.kind == .deleteName ? nil : step.key.type)
+            if let type, !wider.types.contains(type) {
+                guard UpdateKey.possibleTypes.contains(type) else { return key }
+                wider.types.append(type)
+            }
+            if wider.mayWrite(type, at: name, in: zone) { continue }
+            if let network = Self.network(of: name, in: state) {
+                wider.networks.append(network)
+            } else {
+                let place = (isInZone ? name : zone).selfAndAncestors.first(where: \.isShellWord)
+                guard let place, place.isAtOrBelow(zone) else { return key }
+                wider.subtrees.append(place)
+                if wider.subtrees.count > key.subtrees.count + Self.namedInRemedy {
+                    wider.subtrees = key.subtrees + [zone]
+                }
+            }
+            guard wider.mayWrite(type, at: name, in: zone) else { return key }
+        }
+        // An update can consist of prerequisites alone.
+        if !wider.apexes(in: state.zones).contains(zone) { wider.subtrees.append(zone) }
+        return wider
+    }
+
+    /// The smallest known network that has the address of a reverse name.
+    private static func network(of name: DomainName, in state: ReplicatedState) -> CIDR? {
+        let served = state.zones.reverseNetworks.map(\.network)
+        guard let address = name.selfAndAncestors.compactMap({ IPAddress(reverseName: $0) }).first,
+            served.contains(where: { $0.contains(address) })
+        else { return nil }
+        let mapped = state.settings.naming.mappings.flatMap(\.networks)
+        return (state.settings.networks.map(\.prefix) + mapped + served)
+            .filter { $0.contains(address) }.max { $0.prefixLength < $1.prefixLength }
+    }
+}
+
+extension DomainName {
+    /// Whether a shell leaves the name as it is, and `pipamctl` does not take it for an option.
+    fileprivate var isShellWord: Bool {
+        !description.hasPrefix("-")
+            && description.allSatisfy { $0.isLetter || $0.isNumber || "-_./".contains($0) }
+    }
+}

@@ -1,0 +1,87 @@
+import DNSWire
+package import Inventory
+import Synchronization
+package import Threads
+
+/// A request whose TSIG signature was refused. Anybody can make up all of it.
+package struct SignatureFailure: Sendable {
+    /// Why the signature was refused.
+    package enum Cause: String, Sendable {
+        case unknownKey, removedKey, algorithm, secret, clock, truncation
+    }
+
+    package let cause: Cause
+    package let key: DomainName
+    /// Whether the key is one of the settings, for transfers.
+    package let isConfigured: Bool
+    package let sender: IPAddress?
+    package let algorithm: DomainName
+    /// How far the sender's clock is ahead of this host's.
+    package let aheadSeconds: Int64
+}
+
+/// Keeps a few refused signatures until the agent fetches them. Each real key has its own room for
+/// each cause, so invented names displace only each other.
+package final class SignatureFailures: Sendable {
+    private struct Room: Hashable {
+        let cause: SignatureFailure.Cause
+        let key: DomainName?
+    }
+
+    private static let roomLimit = 8
+
+    private let rooms = Mutex<[Room: [SignatureFailure]]>([:])
+    /// Sent when there is something to fetch.
+    package let arrived = Signal()
+
+    func add(_ failure: SignatureFailure) {
+        let room = Room(cause: failure.cause, key: failure.cause == .unknownKey ? nil : failure.key)
+        let isFirst = rooms.withLock { rooms in
+            let (isFirst, kept) = (rooms.isEmpty, rooms[room] ?? [])
+            if kept.count < Self.roomLimit,
+                !kept.contains(where: { $0.key == failure.key && $0.sender == failure.sender })
+            {
+                rooms[room] = kept + [failure]
+            }
+            return isFirst
+        }
+        if isFirst { arrived.send() }
+    }
+
+    /// The failures since the last call.
+    package func drain() -> [SignatureFailure] {
+        rooms.withLock { rooms in
+            defer { rooms = [:] }
+            return Array(rooms.values.joined())
+        }
+    }
+}
+
+extension UpdateQueue {
+    /// Records why the signature of an update, query or transfer is refused, and makes the reply.
+    func reply(
+        to refusal: TSIGRefusal, _ frame: ReplyFrame, from client: IPAddress?,
+        _ admission: TransferAdmission
+    ) -> TransferHandler.Reply {
+        let (record, now) = (refusal.record, WallClock.nowSeconds())
+        let isConfigured = admission.key(record.keyName) != nil
+        let cause: SignatureFailure.Cause =
+            switch refusal.error {
+            case .badKey where isConfigured || grant(record.keyName) != nil: .algorithm
+            case .badKey: wasRemoved(record.keyName) ? .removedKey : .unknownKey
+            case .badSignature: .secret
+            case .badTime: .clock
+            case .badTruncation: .truncation
+            }
+        admission.count(.badSignature)
+        failures.add(
+            SignatureFailure(
+                cause: cause, key: DomainName(wire: record.keyName) ?? .root,
+                isConfigured: isConfigured, sender: client,
+                algorithm: DomainName(wire: record.algorithmName) ?? .root,
+                aheadSeconds: Int64(record.timeSeconds) - Int64(clamping: now)))
+        var answer = frame.empty(.notAuthorized)
+        refusal.sign(&answer, atSeconds: now)
+        return .message(answer)
+    }
+}
