@@ -128,9 +128,14 @@ class KeaDHCP(KeaServer):
             'ddns-override-client-update': True,
             'ddns-update-on-renew': True}}), 'DHCP4_STARTED')
 
+    def reset(self) -> None:
+        """Starts it again, without its leases."""
+        self.stop()
+        self.start((self.directory / 'kea.conf').read_text(), 'DHCP4_STARTED')
+
 
 class Laptop(Server):
-    """A computer in Kea's network that asks for a lease under its name."""
+    """A computer in Kea's network that asks for a lease under its name, up to any "-"."""
 
     def __init__(self, directory: pathlib.Path, name: str, address: str) -> None:
         self.name = name
@@ -142,7 +147,8 @@ class Laptop(Server):
         script = pathlib.Path(self.write('script', LEASE_SCRIPT))
         script.chmod(0o755)
         self.launch('nsenter', f'--net={NAMESPACES}/{name}', 'busybox', 'udhcpc', '-f', '-i',
-                    'eth0', '-s', str(script), '-r', address, '-x', 'hostname:' + name, '-A', '1')
+                    'eth0', '-s', str(script), '-r', address, '-A', '1',
+                    '-x', 'hostname:' + name.split('-')[0])
 
     def renew(self) -> None:
         """Renews the lease now."""

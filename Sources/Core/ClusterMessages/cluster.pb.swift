@@ -1324,6 +1324,37 @@ package nonisolated struct MessageRevision: Sendable {
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
+  package nonisolated struct Keyed: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var former: MessageKeyedSet {
+      get {_former ?? MessageKeyedSet()}
+      set {_former = newValue}
+    }
+    /// Returns true if `former` has been explicitly set.
+    package var hasFormer: Bool {self._former != nil}
+    /// Clears the value of `former`. Subsequent reads from it will return its default value.
+    package mutating func clearFormer() {self._former = nil}
+
+    package var new: MessageKeyedSet {
+      get {_new ?? MessageKeyedSet()}
+      set {_new = newValue}
+    }
+    /// Returns true if `new` has been explicitly set.
+    package var hasNew: Bool {self._new != nil}
+    /// Clears the value of `new`. Subsequent reads from it will return its default value.
+    package mutating func clearNew() {self._new = nil}
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _former: MessageKeyedSet? = nil
+    fileprivate var _new: MessageKeyedSet? = nil
+  }
+
   /// The keys have no secrets.
   package nonisolated struct Rights: @unchecked Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
@@ -1552,12 +1583,12 @@ package nonisolated struct MessageRevision: Sendable {
       set {step = .rights(newValue)}
     }
 
-    package var lostSet: MessageKeyedSet {
+    package var keyed: MessageRevision.Keyed {
       get {
-        if case .lostSet(let v)? = step {return v}
-        return MessageKeyedSet()
+        if case .keyed(let v)? = step {return v}
+        return MessageRevision.Keyed()
       }
-      set {step = .lostSet(newValue)}
+      set {step = .keyed(newValue)}
     }
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -1572,7 +1603,7 @@ package nonisolated struct MessageRevision: Sendable {
       case zone(String)
       /// From level 5 on.
       case rights(MessageRevision.Rights)
-      case lostSet(MessageKeyedSet)
+      case keyed(MessageRevision.Keyed)
 
     }
 
@@ -2086,11 +2117,24 @@ package nonisolated struct MessageKeyedSet: Sendable {
 
   package var sinceSeconds: UInt64 = 0
 
+  /// From level 5 on, as is the next field.
+  package var writtenSeconds: UInt64 {
+    get {_writtenSeconds ?? 0}
+    set {_writtenSeconds = newValue}
+  }
+  /// Returns true if `writtenSeconds` has been explicitly set.
+  package var hasWrittenSeconds: Bool {self._writtenSeconds != nil}
+  /// Clears the value of `writtenSeconds`. Subsequent reads from it will return its default value.
+  package mutating func clearWrittenSeconds() {self._writtenSeconds = nil}
+
+  package var isImported: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _set: MessageStaticSet? = nil
+  fileprivate var _writtenSeconds: UInt64? = nil
 }
 
 /// An update whose repeats succeed as it did.
@@ -2489,11 +2533,44 @@ package nonisolated struct MessageEditRecords: Sendable {
   /// The changes are from a zone file.
   package var isImport: Bool = false
 
+  /// From level 5 on.
+  package var keyed: [MessageKeyedRemoval] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _zone: String? = nil
+}
+
+/// Records of a key to remove: the names and records, or without both all names in the zone.
+package nonisolated struct MessageKeyedRemoval: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var keyName: String = String()
+
+  package var names: [String] = []
+
+  package var zone: String = String()
+
+  package var records: [MessageStaticSet] = []
+
+  package var untilSeconds: UInt64 {
+    get {_untilSeconds ?? 0}
+    set {_untilSeconds = newValue}
+  }
+  /// Returns true if `untilSeconds` has been explicitly set.
+  package var hasUntilSeconds: Bool {self._untilSeconds != nil}
+  /// Clears the value of `untilSeconds`. Subsequent reads from it will return its default value.
+  package mutating func clearUntilSeconds() {self._untilSeconds = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _untilSeconds: UInt64? = nil
 }
 
 /// A part of an import, which has no effect before the ImportZone that names its stage.
@@ -2644,6 +2721,16 @@ package nonisolated struct MessageImportZone: Sendable {
 
   package var takesNames: Bool = false
 
+  /// The key that gets the DHCP leases among the sets. From level 5 on.
+  package var leaseKey: String {
+    get {_leaseKey ?? String()}
+    set {_leaseKey = newValue}
+  }
+  /// Returns true if `leaseKey` has been explicitly set.
+  package var hasLeaseKey: Bool {self._leaseKey != nil}
+  /// Clears the value of `leaseKey`. Subsequent reads from it will return its default value.
+  package mutating func clearLeaseKey() {self._leaseKey = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2652,6 +2739,7 @@ package nonisolated struct MessageImportZone: Sendable {
   fileprivate var _zone: MessageStaticZone? = nil
   fileprivate var _serial: UInt32? = nil
   fileprivate var _base: UInt64? = nil
+  fileprivate var _leaseKey: String? = nil
 }
 
 package nonisolated struct MessageRemoveZone: Sendable {
@@ -2755,6 +2843,12 @@ package nonisolated struct MessageZoneChangeRecord: @unchecked Sendable {
   package var isUndo: Bool {
     get {_storage._isUndo}
     set {_uniqueStorage()._isUndo = newValue}
+  }
+
+  /// The steps that gave leases to a key. From level 5 on.
+  package var leases: [MessageRevision.Step] {
+    get {_storage._leases}
+    set {_uniqueStorage()._leases = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -8980,6 +9074,45 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
   }
 }
 
+nonisolated extension MessageRevision.Keyed: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageRevision.protoMessageName + ".Keyed"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}former\0\u{1}new\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._former) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._new) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._former {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._new {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageRevision.Keyed, rhs: MessageRevision.Keyed) -> Bool {
+    if lhs._former != rhs._former {return false}
+    if lhs._new != rhs._new {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension MessageRevision.Rights: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageRevision.protoMessageName + ".Rights"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}former\0\u{1}new\0")
@@ -9236,7 +9369,7 @@ nonisolated extension MessageRevision.Hiding: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageRevision.protoMessageName + ".Step"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}entry\0\u{1}overrides\0\u{1}hiding\0\u{1}network\0\u{1}zone\0\u{1}rights\0\u{3}lost_set\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}entry\0\u{1}overrides\0\u{1}hiding\0\u{1}network\0\u{1}zone\0\u{1}rights\0\u{1}keyed\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -9331,16 +9464,16 @@ nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf
         }
       }()
       case 8: try {
-        var v: MessageKeyedSet?
+        var v: MessageRevision.Keyed?
         var hadOneofValue = false
         if let current = self.step {
           hadOneofValue = true
-          if case .lostSet(let m) = current {v = m}
+          if case .keyed(let m) = current {v = m}
         }
         try decoder.decodeSingularMessageField(value: &v)
         if let v = v {
           if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.step = .lostSet(v)
+          self.step = .keyed(v)
         }
       }()
       default: break
@@ -9382,8 +9515,8 @@ nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf
       guard case .rights(let v)? = self.step else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
     }()
-    case .lostSet?: try {
-      guard case .lostSet(let v)? = self.step else { preconditionFailure() }
+    case .keyed?: try {
+      guard case .keyed(let v)? = self.step else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
     }()
     case nil: break
@@ -10172,7 +10305,7 @@ nonisolated extension MessageUpdateKey: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension MessageKeyedSet: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".KeyedSet"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}key_name\0\u{1}set\0\u{3}since_seconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}key_name\0\u{1}set\0\u{3}since_seconds\0\u{3}written_seconds\0\u{3}is_imported\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10183,6 +10316,8 @@ nonisolated extension MessageKeyedSet: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 1: try { try decoder.decodeSingularStringField(value: &self.keyName) }()
       case 2: try { try decoder.decodeSingularMessageField(value: &self._set) }()
       case 3: try { try decoder.decodeSingularUInt64Field(value: &self.sinceSeconds) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self._writtenSeconds) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.isImported) }()
       default: break
       }
     }
@@ -10202,6 +10337,12 @@ nonisolated extension MessageKeyedSet: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if self.sinceSeconds != 0 {
       try visitor.visitSingularUInt64Field(value: self.sinceSeconds, fieldNumber: 3)
     }
+    try { if let v = self._writtenSeconds {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 4)
+    } }()
+    if self.isImported != false {
+      try visitor.visitSingularBoolField(value: self.isImported, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -10209,6 +10350,8 @@ nonisolated extension MessageKeyedSet: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs.keyName != rhs.keyName {return false}
     if lhs._set != rhs._set {return false}
     if lhs.sinceSeconds != rhs.sinceSeconds {return false}
+    if lhs._writtenSeconds != rhs._writtenSeconds {return false}
+    if lhs.isImported != rhs.isImported {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -10943,7 +11086,7 @@ nonisolated extension MessageRecordChange: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension MessageEditRecords: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".EditRecords"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}changes\0\u{3}takes_names\0\u{2}b\u{1}zone\0\u{3}is_import\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}changes\0\u{3}takes_names\0\u{1}keyed\0\u{2}a\u{1}zone\0\u{3}is_import\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10953,6 +11096,7 @@ nonisolated extension MessageEditRecords: SwiftProtobuf.Message, SwiftProtobuf._
       switch fieldNumber {
       case 1: try { try decoder.decodeRepeatedMessageField(value: &self.changes) }()
       case 2: try { try decoder.decodeSingularBoolField(value: &self.takesNames) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.keyed) }()
       case 100: try { try decoder.decodeSingularStringField(value: &self._zone) }()
       case 101: try { try decoder.decodeSingularBoolField(value: &self.isImport) }()
       default: break
@@ -10971,6 +11115,9 @@ nonisolated extension MessageEditRecords: SwiftProtobuf.Message, SwiftProtobuf._
     if self.takesNames != false {
       try visitor.visitSingularBoolField(value: self.takesNames, fieldNumber: 2)
     }
+    if !self.keyed.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.keyed, fieldNumber: 3)
+    }
     try { if let v = self._zone {
       try visitor.visitSingularStringField(value: v, fieldNumber: 100)
     } }()
@@ -10985,6 +11132,61 @@ nonisolated extension MessageEditRecords: SwiftProtobuf.Message, SwiftProtobuf._
     if lhs.takesNames != rhs.takesNames {return false}
     if lhs._zone != rhs._zone {return false}
     if lhs.isImport != rhs.isImport {return false}
+    if lhs.keyed != rhs.keyed {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageKeyedRemoval: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".KeyedRemoval"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}key_name\0\u{1}names\0\u{1}zone\0\u{1}records\0\u{3}until_seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.keyName) }()
+      case 2: try { try decoder.decodeRepeatedStringField(value: &self.names) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.zone) }()
+      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.records) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self._untilSeconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.keyName.isEmpty {
+      try visitor.visitSingularStringField(value: self.keyName, fieldNumber: 1)
+    }
+    if !self.names.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.names, fieldNumber: 2)
+    }
+    if !self.zone.isEmpty {
+      try visitor.visitSingularStringField(value: self.zone, fieldNumber: 3)
+    }
+    if !self.records.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.records, fieldNumber: 4)
+    }
+    try { if let v = self._untilSeconds {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 5)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageKeyedRemoval, rhs: MessageKeyedRemoval) -> Bool {
+    if lhs.keyName != rhs.keyName {return false}
+    if lhs.names != rhs.names {return false}
+    if lhs.zone != rhs.zone {return false}
+    if lhs.records != rhs.records {return false}
+    if lhs._untilSeconds != rhs._untilSeconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -11135,7 +11337,7 @@ nonisolated extension MessageStaticZone.Times: SwiftProtobuf.Message, SwiftProto
 
 nonisolated extension MessageImportZone: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ImportZone"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}sets\0\u{1}stage\0\u{1}zone\0\u{1}serial\0\u{1}base\0\u{3}takes_names\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}sets\0\u{1}stage\0\u{1}zone\0\u{1}serial\0\u{1}base\0\u{3}takes_names\0\u{3}lease_key\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -11150,6 +11352,7 @@ nonisolated extension MessageImportZone: SwiftProtobuf.Message, SwiftProtobuf._M
       case 5: try { try decoder.decodeSingularUInt32Field(value: &self._serial) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self._base) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.takesNames) }()
+      case 8: try { try decoder.decodeSingularStringField(value: &self._leaseKey) }()
       default: break
       }
     }
@@ -11181,6 +11384,9 @@ nonisolated extension MessageImportZone: SwiftProtobuf.Message, SwiftProtobuf._M
     if self.takesNames != false {
       try visitor.visitSingularBoolField(value: self.takesNames, fieldNumber: 7)
     }
+    try { if let v = self._leaseKey {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 8)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -11192,6 +11398,7 @@ nonisolated extension MessageImportZone: SwiftProtobuf.Message, SwiftProtobuf._M
     if lhs._serial != rhs._serial {return false}
     if lhs._base != rhs._base {return false}
     if lhs.takesNames != rhs.takesNames {return false}
+    if lhs._leaseKey != rhs._leaseKey {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -11287,7 +11494,7 @@ nonisolated extension MessageReverseZone: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ZoneChangeRecord"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}version\0\u{1}seconds\0\u{3}former_zone\0\u{3}present_zone\0\u{1}formers\0\u{3}is_undo\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}version\0\u{1}seconds\0\u{3}former_zone\0\u{3}present_zone\0\u{1}formers\0\u{3}is_undo\0\u{1}leases\0")
 
   fileprivate class _StorageClass {
     var _apex: String = String()
@@ -11297,6 +11504,7 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
     var _presentZone: MessageStaticZone? = nil
     var _formers: [MessageZoneChangeRecord.Former] = []
     var _isUndo: Bool = false
+    var _leases: [MessageRevision.Step] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -11314,6 +11522,7 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
       _presentZone = source._presentZone
       _formers = source._formers
       _isUndo = source._isUndo
+      _leases = source._leases
     }
   }
 
@@ -11339,6 +11548,7 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
         case 5: try { try decoder.decodeSingularMessageField(value: &_storage._presentZone) }()
         case 6: try { try decoder.decodeRepeatedMessageField(value: &_storage._formers) }()
         case 7: try { try decoder.decodeSingularBoolField(value: &_storage._isUndo) }()
+        case 8: try { try decoder.decodeRepeatedMessageField(value: &_storage._leases) }()
         default: break
         }
       }
@@ -11372,6 +11582,9 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
       if _storage._isUndo != false {
         try visitor.visitSingularBoolField(value: _storage._isUndo, fieldNumber: 7)
       }
+      if !_storage._leases.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._leases, fieldNumber: 8)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -11388,6 +11601,7 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
         if _storage._presentZone != rhs_storage._presentZone {return false}
         if _storage._formers != rhs_storage._formers {return false}
         if _storage._isUndo != rhs_storage._isUndo {return false}
+        if _storage._leases != rhs_storage._leases {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -27,7 +27,7 @@ extension ReplicatedState {
         lastSteps = []
         var steps = steps(of: command.body)
         let result = perform(command, by: node)
-        if case .record? = steps.first { steps += lastSteps }
+        if case .editRecords(let edit) = command.body, !edit.isImport { steps += lastSteps }
         if rules.acceptsEdits, result.outcome.refusal == nil { keepRevision(of: steps, command) }
         return result
     }
@@ -141,6 +141,7 @@ extension ReplicatedState {
         self.level = level
         settleHostDomain(under: settings)
         keepAllPointers()
+        if rules.managesLeases { zones.dateKeyedSets(atSeconds: clockSeconds) }
         let changes = rederive(believing: former.believesSightings ? nil : heldMoves)
         if rules.derivesNames, !former.derivesNames { awaitAddedNames() }
         return changes

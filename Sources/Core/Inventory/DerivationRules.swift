@@ -181,6 +181,10 @@ package struct DerivationRules: Hashable, Sendable {
     /// changes can be undone, and so can several changes of one thing in a row.
     package var unifiesEdits: Bool { level >= 5 }
 
+    /// A key's records have the time of their last write. The operator can remove them, and give a
+    /// key the leases of a zone file.
+    package var managesLeases: Bool { level >= 5 }
+
     /// Entries have aliases, follow edits of their records and their network's domain, and share
     /// their name with the guest that they were made for.
     package var keepsEntriesWhole: Bool { level >= 5 }

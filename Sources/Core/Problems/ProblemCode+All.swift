@@ -16,7 +16,7 @@ extension ProblemCode {
         observerDown, pageUnusable, unitDown, nameServersUnreachable, sdnGatewayTaken,
         tlsCertificateUnusable,
         tlsCertificateDates, metricsDown, smartProxyDown, smartProxyFiles, secondaryBehind,
-        updateRefused, signatureRefused,
+        updateRefused, signatureRefused, updateCovered,
         controlSocketDown, providerFailing, providerZoneBlocked, providerZoneUnapproved,
         providerBrake, providerZoneWarning, providerConflict, providerDrift, providerZoneLeft,
         providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent,
@@ -269,6 +269,10 @@ extension ProblemCode {
         "signature_refused", .notice, .nameServer, title: "Signature refused",
         "Within the last hour, a request had a wrong TSIG key, secret, algorithm or time.",
         remedy: "if the sender is yours, give it the settings from pipamctl key set NAME")
+    package static let updateCovered = Self(
+        "update_covered", .notice, .zones, title: "Update not published",
+        "A key wrote an address for a name, but your record there has another.",
+        remedy: "remove one of the two with pipamctl record remove")
     package static let controlSocketDown = Self(
         "control_socket_down", .error, .controlSocket, title: "Control socket down",
         "The control socket cannot be opened.",

@@ -37,6 +37,8 @@ package struct RecordType: RawRepresentable, Hashable, Sendable {
     package static let nsec = RecordType(rawValue: 47)
     /// A zone's public key, RFC 4034 section 2.
     package static let dnskey = RecordType(rawValue: 48)
+    /// The DHCP client that has a name, RFC 4701.
+    package static let dhcid = RecordType(rawValue: 49)
     /// The next hashed name and the types of this one, RFC 5155 section 3.
     package static let nsec3 = RecordType(rawValue: 50)
     /// How the names of a zone are hashed, RFC 5155 section 4.

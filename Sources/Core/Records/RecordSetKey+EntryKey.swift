@@ -8,7 +8,7 @@ extension RecordSetKey: EntryKey {
     package var place: DomainName { owner }
 
     /// Whether the key is that of a DHCID record (RFC 4701), which marks a DHCP server's name.
-    package var marksLease: Bool { type.rawValue == 49 }
+    package var marksLease: Bool { type == .dhcid }
 
     /// Whether two sets clash at one name: one is a CNAME, or an ALIAS or LUA beside addresses.
     package func excludes(_ other: RecordSetKey) -> Bool {

@@ -30,6 +30,9 @@ package enum Wording {
         Date(timeIntervalSince1970: Double(seconds)).formatted(.iso8601)
     }
 
+    /// Seconds since 1970 as a day in UTC: `2026-11-22`.
+    package static func day(_ seconds: UInt64) -> String { String(time(seconds).prefix(10)) }
+
     /// A count with its noun: "1 zone", "2 zones". `many` is the plural if not `one` plus "s".
     package static func count(_ number: Int, _ one: String, _ many: String? = nil) -> String {
         "\(number) \(number == 1 ? one : many ?? one + "s")"

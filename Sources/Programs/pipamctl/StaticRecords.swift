@@ -173,19 +173,24 @@ extension Record {
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "remove",
-            abstract: "Remove records of your own.",
+            abstract: "Remove records of your own, or of a key.",
             discussion: """
                 Without data, all records of the type are removed; without a type, all of the \
-                name.
+                name. A key's name takes its PTR records along. On a terminal, a removal by age \
+                shows what would change and asks.
+
+                pipamctl record remove tablet.example.com --key router
+                pipamctl record remove --key router --older-than 30d
                 """)
 
         @OptionGroup var common: CommonOptions
+        @OptionGroup var question: ChangeQuestion
 
         @Argument(
             help: """
                 The record's name, such as www.example.com. For a PTR record it may be the address.
                 """)
-        var name: String
+        var name: String?
 
         @Argument(help: "The type, such as MX (default: all types).")
         var type: String?
@@ -194,6 +199,22 @@ extension Record {
             parsing: .allUnrecognized,
             help: "The data of the one record to remove (default: all records of the type).")
         var data: [String] = []
+
+        @Option(help: "Remove records of this key, and none of yours.")
+        var key: String?
+
+        @Option(
+            help: ArgumentHelp(
+                "Remove the names that the key has not written for this long, such as 30d or 12h.",
+                valueName: "age"),
+            transform: { text in
+                // A bare 30 would be seconds, and remove nearly everything.
+                guard text.last?.isLetter == true, let span = TimeSpan(argument: text) else {
+                    throw ValidationError("Give a number with d, h, m or s, such as 30d")
+                }
+                return span.seconds
+            })
+        var olderThan: UInt64?
 
         @Option(
             help:
@@ -214,21 +235,37 @@ extension Record {
 
         /// Reads the same words as `record add`, so that they remove what they added.
         private var typed: TypedRecord? {
-            type.map { TypedRecord(name: name, type: $0, data: data) }
+            type.map { TypedRecord(name: name ?? "", type: $0, data: data) }
         }
 
         func validate() throws {
             try checkOptions(in: data)
+            guard name != nil || olderThan != nil else {
+                throw ValidationError(
+                    "Missing expected argument '<name>', or --key with --older-than")
+            }
+            // An unset variable in a script must not select all names.
+            if name == "", olderThan != nil { throw ValidationError("The name is empty") }
             guard let type = typed?.type, type.contains(".") else { return }
             throw ValidationError("'\(type)' is not a record type. Remove one name at a time")
         }
 
         func run() async throws {
             let typed = typed
-            let request = RecordRemoveRequest(
-                name: typed?.name ?? name, type: typed?.type,
+            var request = RecordRemoveRequest(
+                name: typed?.name ?? name ?? "", type: typed?.type,
                 data: RecordAddRequest.textWords(typed?.data ?? [], type: typed?.type ?? ""),
                 zone: zone, version: version, dryRun: dryRun)
+            (request.key, request.olderThan) = (key, olderThan)
+            if name == nil, question.isAsked(common, isDryRun: dryRun) {
+                var trial = request
+                trial.dryRun = true
+                let shown = try await common.withClient { [trial] in
+                    try await common.print(RecordAPI.remove(trial), of: $0, text: \.text)
+                }
+                guard shown.outcome == .shown, try question.confirm() else { return }
+                request.seen = shown.edit?.fingerprint
+            }
             try await common.show(RecordAPI.remove(request), text: \.text)
         }
     }

@@ -58,6 +58,10 @@ extension Zone {
         @Flag(help: "Add the file's records to yours, and remove none.")
         var merge = false
 
+        @Option(
+            help: "Give the file's DHCP leases to this key, so that its server can update them.")
+        var key: String?
+
         @Flag(help: "Replace guests' records of the same name and type.")
         var replace = false
 
@@ -75,6 +79,7 @@ extension Zone {
                         text: text, zone: zone, version: shown ?? version, replace: replace,
                         dryRun: isDryRun)
                     (request.merge, request.columns) = (merge, columns.choices)
+                    request.key = key
                     return ZoneAPI.importFile(request)
                 }
                 return try await change.run()

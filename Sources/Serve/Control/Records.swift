@@ -23,23 +23,24 @@ package enum RecordAPI {
         .post("/v1/records/set", remote: .changing), defaults: .init(name: "", type: "", data: []),
         fields: record + [Field("old", \.old, words).checked(by: checkLists)])
 
-    /// Remove static records.
+    /// Remove static records, or those of a key.
     package static let remove = ControlOperation<RecordRemoveRequest, RecordChangeAnswer>(
         .post("/v1/records/remove", remote: .changing), defaults: .init(name: ""),
         fields: [
-            Field(
-                "records", \.records, .texts(RecordRemoveRequest.maximumRecords, length: 1 << 19)),
-            Field("name", \.name, .name).checked { request throws(ControlError) in
-                guard request.name.isEmpty, request.records.isEmpty else { return }
-                throw .invalid("name is missing", remedy: "give it")
-            },
+            Field("records", \.records, listed),
+            Field("key_records", \.keyRecords, listed),
+            Field("name", \.name, .name),
+            Field("key", \.key, .text(63)),
+            Field("older_than", \.olderThan, .number),
             Field("type", \.type, .recordType),
             Field("data", \.data, words),
             Field("zone", \.zone, .domainName),
-            Field("version", \.version, .number),
+            Field("version", \.version, .number).checked(by: checkSelection),
             Field("dry_run", \.dryRun, .flag),
         ])
 
+    private static let listed = FieldFormat<[String]>.texts(
+        RecordRemoveRequest.maximumRecords, length: 1 << 19)
     private static let words = FieldFormat.texts(
         RecordAddRequest.maximumWords, length: RecordAddRequest.maximumWordLength)
     private static let record: [Field<RecordAddRequest>] = [
@@ -54,6 +55,20 @@ package enum RecordAPI {
         Field("replace", \.replace, .flag),
         Field("dry_run", \.dryRun, .flag),
     ]
+
+    private static func checkSelection(_ request: RecordRemoveRequest) throws(ControlError) {
+        if request.name.isEmpty, !request.isList,
+            request.olderThan == nil || request.type != nil || !request.data.isEmpty
+        {
+            throw .invalid("name is missing", remedy: "give it")
+        }
+        if request.key == nil, request.olderThan != nil {
+            throw .invalid("only a key's records have an age", remedy: "name the key with --key")
+        }
+        if request.key != nil, request.version != nil {
+            throw .invalid("a key's records have no version", remedy: "leave it out")
+        }
+    }
 
     private static func checkLists(_ request: RecordAddRequest) throws(ControlError) {
         if request.data.isEmpty { throw .invalid("data is missing", remedy: "give it") }
@@ -145,10 +160,14 @@ package struct RecordAddRequest: ConditionalRequest, Hashable {
     }
 }
 
-/// The body of `POST /v1/records/remove`: selects static records.
+/// The body of `POST /v1/records/remove`: selects static records, or those of a key.
 package struct RecordRemoveRequest: EditRequest, Hashable {
     /// The owner; relative to `zone` if that is given and the name does not end in it.
     package var name: String
+    /// The key whose records are meant; missing for static records.
+    package var key: String?
+    /// Only names that the key has not written for this many seconds. `name` may then be empty.
+    package var olderThan: UInt64?
     /// The type's mnemonic; missing for all types.
     package var type: String?
     /// The data of one record; empty for all records of the type.
@@ -160,6 +179,10 @@ package struct RecordRemoveRequest: EditRequest, Hashable {
     package var dryRun: Bool
     /// Instead of the other fields: several records, such as "www.example.com. A 192.0.2.1".
     package var records: [String] = []
+    /// The same of keys, such as "router tv.example.com. A 192.0.2.2".
+    package var keyRecords: [String] = []
+
+    package var isList: Bool { !records.isEmpty || !keyRecords.isEmpty }
 
     /// The most items in `records`, so that an answer lists all of them.
     package static let maximumRecords = 1_000

@@ -27,6 +27,7 @@ package enum ZoneAPI {
             Field("replace", \.replace, .flag),
             Field("dry_run", \.dryRun, .flag),
             Field("merge", \.merge, .flag),
+            Field("key", \.key, .text(63)),
             Field("columns", \.columns, .phrase(ImportedTable.maximumChoiceOctets)),
         ],
         upload: .init(
@@ -79,6 +80,8 @@ package struct ZoneImportRequest: EditRequest, Hashable {
     package var dryRun: Bool
     /// Add the file's records to the present ones, and remove none.
     package var merge = false
+    /// The key that gets the DHCP leases in the file.
+    package var key: String?
     /// Roles for the columns of tables, such as "Service=name,3=unused".
     package var columns: String?
     /// The content of the file.

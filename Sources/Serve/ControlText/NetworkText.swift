@@ -160,7 +160,8 @@ extension AddressHolder {
         let kind =
             isRange ? "the \(kind == .dhcp ? "DHCP" : "reserved") range" : Wording.words(kind)
         let article = kind == "entry" ? "an" : "a"
-        return name.isEmpty && note == nil ? "\(article) \(kind)" : "\(kind) \(label)"
+        let origin = key == nil ? "" : " (\(evidence))"
+        return name.isEmpty && note == nil ? "\(article) \(kind)" : "\(kind) \(label)\(origin)"
     }
 }
 

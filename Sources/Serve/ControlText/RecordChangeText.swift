@@ -19,7 +19,8 @@ extension RecordChangeAnswer {
             let numbers = guests.map(String.init).joined(separator: ", ")
             text += "guests that lose names: \(numbers)\n"
         }
-        text += "\(zone == "." ? "in no zone" : zone): \(summary)".printable + "\n"
+        let place = key.map { "key \($0)" } ?? (zone == "." ? "in no zone" : zone)
+        text += "\(place): \(summary)".printable + "\n"
         if canUndo ?? false, edit?.undo == nil {
             text += "To undo this: pipamctl zone undo \(zone)".printable + "\n"
         }

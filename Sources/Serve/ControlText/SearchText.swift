@@ -61,5 +61,6 @@ extension SearchAnswer.Record {
     fileprivate var remark: String? {
         guard let key else { return comment }
         return "of key \(key)" + (coveredBy.map { ", covered by \($0)" } ?? "")
+            + (lastWritten.map { ", written \(Wording.day($0))" } ?? "")
     }
 }

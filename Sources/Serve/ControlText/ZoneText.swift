@@ -37,11 +37,13 @@ extension RecordItem {
     /// Whose it is.
     var owner: String { guest.map { "\($0)" } ?? key.map { "key \($0)" } ?? origin.rawValue }
 
-    /// The operator's comment, the host that it was made for, or what covers it.
+    /// The operator's comment, the host that it was made for, or its cover and last write.
     var remark: String? {
-        if let coveredBy { return "covered by \(coveredBy)" }
-        let host = [requester.map { "for \($0)" }, mac].compactMap(\.self)
-        return comment ?? (host.isEmpty ? nil : host.joined(separator: ", "))
+        let parts = [
+            coveredBy.map { "covered by \($0)" }, lastWritten.map { "written \(Wording.day($0))" },
+            requester.map { "for \($0)" }, mac,
+        ].compactMap(\.self)
+        return comment ?? (parts.isEmpty ? nil : parts.joined(separator: ", "))
     }
 
     fileprivate static func headings(withZone: Bool, withComments: Bool = true) -> [String] {
@@ -54,8 +56,8 @@ extension RecordItem {
         let hasComments = isCommentChosen || records.contains { $0.remark != nil }
         var table = TextTable(
             headings(withZone: withZone, withComments: hasComments),
-            // Without its comment, a covered record would look published.
-            minor: records.contains { $0.coveredBy != nil }
+            // Without its comment, a covered record would look published, and a stale one fresh.
+            minor: records.contains { $0.key != nil }
                 ? ["PROVIDERS", "ZONE", "TTL"] : ["PROVIDERS", "ZONE", "COMMENT", "OF", "TTL"],
             whole: ["NAME", "TYPE", "DATA"])
         for record in records {

@@ -210,6 +210,51 @@ import Zones
         #expect(try publishedTypes(at: name) == [.cname])
     }
 
+    /// Adds a name with a mark, and the PTR record of its address.
+    private mutating func lease(_ label: String, _ number: UInt8) throws {
+        let (name, pointer) = ("\(label).example.com", "\(number).0.0.10.in-addr.arpa")
+        try send(step(.add, name, .a, [10, 0, 0, number]), step(.add, name, .txt, [1, 65]))
+        try send(
+            step(.deleteName, pointer), step(.add, pointer, .ptr, StateUnderTest.name(name).wire))
+    }
+
+    private var keyedLabels: [String] {
+        lab.state.zones.provisioned.keyed.all.map { "\("\($0.records.key)".prefix { $0 != "." })" }
+            .sorted()
+    }
+
+    @Test mutating func ageSparesWhatIsRenewedAndUndoWhatIsRewritten() throws {
+        for (label, number) in [("tv", 1), ("radio", 2), ("phone", 3)] {
+            try lease(label, UInt8(number))
+        }
+        var edit = RecordEdit([])
+        edit.keyed = [KeyedRemoval(keyName: "kea")]
+        edit.keyed[0].untilSeconds = lab.state.clockSeconds + 86_400
+        try lab.apply(.advance, after: 30 * 86_400)
+        let serials = lab.state.zones.zones.mapValues(\.serial)
+        try send(step(.add, "tv.example.com", .a, [10, 0, 0, 1]))
+        #expect(lab.state.zones.zones.mapValues(\.serial) == serials)
+        try lab.restart()
+        try lab.apply(.editRecords(edit))
+        #expect(keyedLabels == ["1", "tv", "tv"])
+        try lease("phone", 4)
+        try lab.restart()
+        try lab.apply(.edit(.undo(order: try #require(lab.state.revisions.last).order)))
+        #expect(keyedLabels == ["1", "2", "4", "phone", "phone", "radio", "radio", "tv", "tv"])
+        #expect(try lab.lookUp("phone.example.com") == ["10.0.0.4"])
+    }
+
+    @Test mutating func aNameTakesOnlyItsOwnPointersAlong() throws {
+        for (label, number) in [("tv", 1), ("tv", 2), ("radio", 1)] {
+            try lease(label, UInt8(number))
+        }
+        var edit = RecordEdit([])
+        edit.keyed = [KeyedRemoval(keyName: "kea")]
+        edit.keyed[0].names = [try StateUnderTest.name("tv.example.com")]
+        try lab.apply(.editRecords(edit))
+        #expect(keyedLabels == ["1", "radio", "radio"])
+    }
+
     @Test mutating func itsAddressesAreUses() throws {
         let address = ScopedAddress(try #require(IPAddress("10.9.9.1")))
         try send(step(.add, "laptop.example.com", .a, [10, 9, 9, 1]))

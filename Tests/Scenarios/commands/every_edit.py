@@ -34,6 +34,7 @@ FILES = {
     "first.zone": APEX + "one A 192.0.2.1\nboth TXT first\n",
     "second.zone": APEX + "two A 192.0.2.2\nboth TXT second\n",
     "soa.zone": APEX.replace("7200", "3600") + "two A 192.0.2.2\nboth TXT second\n",
+    "leases.zone": f"pad 60 IN A 10.0.5.21\npad 60 IN TXT 31{'ab' * 16}\n",
     "plan.csv": "address,name,note\n10.0.5.40,tv,hall\n10.0.5.12,,shop\n",
 }
 
@@ -67,6 +68,8 @@ UNDOABLE = [
     Example("addNetwork", "network add spare 10.0.7.0/24 --domain lab.example"),
     Example("setNetwork", "network set spare --gateway 10.0.7.1"),
     Example("removeNetwork", "network remove spare", 1),
+    Example("importZone", "zone import leases.zone --merge --zone lab.example --key script"),
+    Example("removeRecords", "record remove pad.lab.example --key script", 1),
     Example("setUpdateKey", "key set script --type TXT"),
 ]
 FINAL = [

@@ -81,8 +81,35 @@ def kea_names_a_lease(lab: Lab) -> None:
     wait('all leases have expired', lambda: not [
         record for record in lab.json('record', 'list')['records'] if record.get('key') == 'kea'])
     is_named('app103', '10.0.50.151')
+    the_router_is_reset(lab, dhcp, ddns)
     for server in (dhcp, ddns):
         server.stop()
+
+
+def the_router_is_reset(lab: Lab, dhcp: clients.KeaDHCP, ddns: clients.KeaDDNS) -> None:
+    """Its old names block new leases until the operator removes them, by name or by age."""
+    old = {'tablet': '10.0.50.160', 'radio': '10.0.50.161'}
+    computers = [clients.Laptop(lab.directory, *lease) for lease in old.items()]
+    for name, address in old.items():
+        lab.see(pointer(address), 'PTR', f'{name}.{ZONE}')
+    for computer in computers:
+        computer.stop()
+    dhcp.reset()
+    tablet = clients.Laptop(lab.directory, 'tablet-new', '10.0.50.162')
+    wait('Kea tries the name', lambda: '10.0.50.162' in ddns.log())
+    lab.see('tablet', 'A', old['tablet'])
+    expect(lab.json('record', 'remove', 'tablet.' + ZONE, '--key', 'kea')['removed'], 4)
+    tablet.renew()
+    lab.see('tablet', 'A', '10.0.50.162')
+    tablet.stop()
+    by_age = 'record', 'remove', '--key', 'kea', '--older-than'
+    expect(lab.json(*by_age, '1d')['outcome'], 'unchanged')
+    wait('the rest goes', lambda: 'radio' in lab.control(*by_age, '1s'))
+    for address in old.values():
+        lab.see(pointer(address), 'PTR')
+    lab.control('undo')
+    lab.see('radio', 'A', old['radio'])
+    lab.control('key', 'remove', 'kea')
 
 
 def certificates_are_issued(lab: Lab) -> None:

@@ -52,6 +52,39 @@ def nsupdate_writes_at_any_host(lab: Lab) -> None:
     assert 'script' in lab.control('search', 'nas')
 
 
+def imported_leases_go_to_a_key(lab: Lab) -> None:
+    """Those of Kea and ISC dhcpd, whichever zone comes first; what the router wrote stays."""
+    key, reverse = lab.key('dhcpd', 'kea'), pointer('10.0.70.2')
+    files = {ZONE: f'pad A 10.0.70.1\npad DHCID {DHCID}\npod A 10.0.70.2\npod TXT 31{"ab" * 16}\n',
+             REVERSE: f'2.70 PTR pod.{ZONE}\n'}
+
+    def load(zone: str, *options: str) -> dict:
+        file = lab.directory / 'leases.zone'
+        file.write_text(f'$ORIGIN {zone}\n$TTL 60\n' + files[zone])
+        return lab.json('zone', 'import', str(file), '--merge', '--zone', zone, *options)
+
+    def owners() -> list[str | None]:
+        return [one.get('key') for one in lab.records('pod', 'A') + lab.records(reverse, 'PTR')]
+    for order in ([ZONE, REVERSE], [REVERSE, ZONE]):
+        numbers = [load(zone, '--key', 'dhcpd')['edit']['undo'] for zone in order]
+        expect(owners(), ['dhcpd'] * 2)
+        expect([load(zone)['outcome'] for zone in order], ['unchanged'] * 2)
+        for number in reversed(numbers):
+            lab.control('undo', str(number))
+        expect(owners(), [])
+    for zone in files:
+        assert '--key KEY' in str(load(zone)['findings'])
+    expect(key.at[0].add('pad', 'A', '10.0.70.9'), 'NOERROR')
+    load(ZONE, '--key', 'dhcpd')
+    lab.control('zone', 'undo', ZONE)
+    expect(owners(), [None] * 2)
+    lab.control('zone', 'undo', ZONE, '--redo')
+    expect(owners(), ['dhcpd'] * 2)
+    lab.see('pad', 'A', '10.0.70.9')
+    expect(lab.covers('pad', 'DHCID', 'dhcpd'), [None])
+    lab.control('key', 'remove', 'dhcpd')
+
+
 def one_of_three_hosts_succeeds(lab: Lab) -> None:
     """Updates that each demand an unused name arrive at all hosts at once."""
     key = lab.key('race', 'nsupdate')
@@ -273,6 +306,7 @@ CHECKS = [
     nsupdate_writes_at_any_host, one_of_three_hosts_succeeds, a_repeat_gets_the_first_answer,
     history_leaves_renewals_out,
     guests_keep_their_names, later_owners_win, addresses_are_in_use, rights_are_kept,
+    imported_leases_go_to_a_key,
     a_name_of_the_settings_is_refused, a_batch_is_written_and_transferred,
     a_long_text_is_read_back, a_secret_is_replaced, forgeries_never_reach_the_log]
 

@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import Inventory
+import Records
 
 extension ControlError {
     /// The error for a refused edit of guests, entries, records, zones, networks or keys.
@@ -44,6 +45,8 @@ extension Refusal {
         case .keyExists(let name):
             "pipamctl key set \(name) changes it, and prints its settings again"
         case .unknownKey: "pipamctl key list shows the keys"
+        case .beyondRights(.setQuota), .beyondRights(.dataQuota):
+            "import fewer leases, or make room: pipamctl record remove --key KEY --older-than 30d"
         case .recordsFull: "remove some with pipamctl record remove"
         case .tooMany(.entries): "remove some with pipamctl address remove"
         case .tooMany(.aliases): "use a wildcard, or add CNAME records with pipamctl record add"
@@ -81,6 +84,8 @@ extension AddressUse {
         case .entry: "pipamctl address set changes an entry that is there"
         case .claim, .reservation: "pipamctl address release frees this one"
         case .record(_, isProvisioned: false): "pipamctl record remove frees this one"
+        case .keyRecord(let key, let name):
+            "pipamctl record remove \(key.owner.shellWord) --key \(name) frees this one"
         case .guest(let id, _, _, _), .behind(let id, _):
             "pipamctl guest show \(id) shows that guest's addresses"
         default: "pipamctl network show shows the free ones"

@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import ControlServing
+import Inventory
 import StateStorage
 
 /// Undoes recent edits.
@@ -37,9 +38,24 @@ struct UndoOperations: Sendable {
         let undone = EditAnswer.Undone(
             index: revision.index, time: revision.seconds, user: revision.person,
             request: revision.request)
+        let warnings = state.namesKept(undoing: revision).keptWarnings
         return try PlannedEdit(.undo(order: revision.order), in: state) { answer, _ in
             answer.undoes = undone
+            answer.warnings += warnings
         }
+    }
+}
+
+extension [DomainName] {
+    /// The first few names, and the number of the others.
+    var sample: String {
+        prefix(3).map(\.description).joined(separator: ", ")
+            + (count > 3 ? " and \(count - 3) more" : "")
+    }
+
+    /// Says that an undo leaves these names to their key; empty if there are none.
+    var keptWarnings: [String] {
+        isEmpty ? [] : ["not undone, since the key or its records changed later: \(sample)"]
     }
 }
 
@@ -50,11 +66,11 @@ extension Revision {
     /// Throws unless the caller may use the operation that made the change.
     fileprivate func requireAccess() throws(ControlError) {
         switch steps.first {
-        case .rights?, .lostSet?: try CallerAccess.requireForUndo(KeyAPI.set.endpoint)
+        case .rights?: try CallerAccess.requireForUndo(KeyAPI.set.endpoint)
         case .zone? where addsEmptyZone: try CallerAccess.requireForUndo(ZoneAPI.add.endpoint)
         case .zone?: try CallerAccess.requireForUndo(ZoneAPI.undo.endpoint)
         // These changes need no more rights than undo itself.
-        case .record?, .entry?, .overrides?, .hiding?, .network?, nil: break
+        case .record?, .entry?, .overrides?, .hiding?, .network?, .keyed?, nil: break
         }
     }
 }

@@ -50,9 +50,8 @@ extension UpdateKey {
     }
 
     private mutating func adapt(to client: UpdateClient, in zones: ZoneSet) {
-        let dhcid = RecordType(rawValue: 49)
         switch client {
-        case .kea: types = [.a, .ptr, .txt, .aaaa, dhcid]
+        case .kea: types = [.a, .ptr, .txt, .aaaa, .dhcid]
         case .traefik, .certbot: types = [.txt]
         case .externalDNS: types = [.a, .cname, .txt, .aaaa]
         case .dnsweaver: types = [.a, .cname, .txt, .aaaa, .srv]

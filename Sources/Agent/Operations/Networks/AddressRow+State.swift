@@ -3,6 +3,7 @@ package import Control
 import ControlServing
 import Inventory
 import Records
+import TerminalText
 import Zones
 
 // The address table as the API shows it.
@@ -78,8 +79,7 @@ extension AddressHolder {
             self.init(
                 .record, name: (key.type == .ptr ? target : nil) ?? "\(key.owner)",
                 evidence: "\(isProvisioned ? "Foreman's" : "your own") \(key.type) record")
-        case .keyRecord(let key, let name):
-            self.init(.record, name: "\(key.owner)", evidence: "\(key.type) record of key \(name)")
+        case .keyRecord(let key, let name): self.init(key, of: name, in: state)
         case .nameServer: self.init(.nameServer, name: "", evidence: "named in the settings")
         case .device(let device):
             self.init(.device, name: "\(device.mac)", evidence: "last seen on \(device.lastDay)")
@@ -97,6 +97,15 @@ extension AddressHolder {
             return
         }
         if kind == .entry || name == entry.name?.description { fingerprint = entry.fingerprint }
+    }
+
+    private init(_ set: RecordSetKey, of keyName: String, in state: ReplicatedState) {
+        let written = state.zones.provisioned.keyed[set].first { $0.keyName == keyName }?
+            .writtenSeconds
+        let day = written.map { ", written \(Wording.day($0))" } ?? ""
+        self.init(
+            .record, name: "\(set.owner)", evidence: "\(set.type) record of key \(keyName)\(day)")
+        (key, lastWritten) = (keyName, written)
     }
 }
 

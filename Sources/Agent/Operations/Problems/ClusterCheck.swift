@@ -82,7 +82,7 @@ struct ClusterCheck: Sendable {
                     + (cluster.removals.reportedBy.map { ", as \($0) says" } ?? "")
                     + ": it changes nothing, and answers DNS with old records",
                 remedy: ProblemCode.hostRemoved.remedy.replacing(
-                    "DATA_DIR", with: Self.shellWord(cluster.configuration.dataDirectory)))
+                    "DATA_DIR", with: cluster.configuration.dataDirectory.shellWord))
         }
         if let reason = cluster.diskProblem {
             return Problem(
@@ -100,12 +100,6 @@ struct ClusterCheck: Sendable {
         let others = facts.list.filter { $0.isVoter && $0.node != cluster.identity.node }
         guard !others.isEmpty else { return Problem(.noQuorum, .agent, message) }
         return Problem(.noQuorum, .agent, message, remedy: await quorumRemedy(others))
-    }
-
-    /// Quotes a path for the shell, if needed.
-    private static func shellWord(_ path: String) -> String {
-        let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
-        return isPlain ? path : "'\(path.replacing("'", with: "'\\''"))'"
     }
 
     private func certificateProblem(_ nowSeconds: UInt64) -> Problem? {

@@ -99,7 +99,8 @@ struct EntryProblems {
         return Problem(
             .recordOutsideZones, .agent,
             "your record \(name) \(types) is in none of the zones, so DNS does not answer with it",
-            remedy: "\(other ?? "add its zone again"), or run pipamctl record remove \(word(name))")
+            remedy: "\(other ?? "add its zone again"), or run pipamctl record remove "
+                + name.shellWord)
     }
 
     /// The first label of an entry's name if that is free in its network's domain, else "NAME".
@@ -108,9 +109,6 @@ struct EntryProblems {
         let name = state.domain(of: entry.address).flatMap { HostLabel(label)?.name(in: $0) }
         return name.map(zones.leadsNowhere) == true ? label : "NAME"
     }
-
-    /// A name as a word for the shell.
-    private func word(_ name: DomainName) -> String { name.isWildcard ? "'\(name)'" : "\(name)" }
 
     private func isBroken(_ key: RecordSetKey, target: DomainName) -> Bool {
         guard key.type == .cname else { return zones.addresses(behind: target) == [] }
@@ -125,6 +123,6 @@ struct EntryProblems {
             "your record \(link.key) leads to \(link.target), which has no address",
             remedy:
                 "give it another target with pipamctl record set, or run pipamctl record remove "
-                + "\(word(link.key.owner)) \(link.key.type) \(link.text)")
+                + "\(link.key.owner.shellWord) \(link.key.type) \(link.text)")
     }
 }

@@ -195,6 +195,7 @@ package struct ProblemSurvey: Sendable {
         let heard =
             HearingProblems(state: state, asks: diagnosis.asksGuests).notices
             + EndingProblems(state: state).notices + EntryProblems(state: state).notices
+            + LeaseProblems(state: state).notices
         let network = state.networkProblems(hasAPI: hasAPI, settledSeconds: settled)
         let survey = PartStatus.GuestSurvey(
             count: nameless.count, index: state.index, time: began..<ContinuousClock.now,

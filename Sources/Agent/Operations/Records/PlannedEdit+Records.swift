@@ -10,13 +10,15 @@ extension PlannedEdit<RecordChangeAnswer> {
     /// - `remarks`: remarks besides the findings of the review.
     /// - `lines`: the line of a file at which each record set begins.
     /// - `zone`: set if the change is one that `zone undo` knows.
+    /// - `leases`: what it does to records of a key.
     init(
         _ command: Command.Body?, _ review: StaticReview, remarks: [RecordRemark] = [],
-        lines: [RecordSetKey: Int] = [:], zone: DomainName? = nil
+        lines: [RecordSetKey: Int] = [:], zone: DomainName? = nil, leases: [KeyedStep] = []
     ) {
         self.init(command: command) { result, state in
             let outcome = RecordChangeAnswer.Outcome(rawValue: result.outcome.rawValue) ?? .done
             var answer = review.answer(outcome, index: result.index, remarks: remarks) { lines[$0] }
+            if command != nil { answer.add(leases) }
             if let zone, outcome == .done {
                 answer.canUndo = state.reversibleVersion(of: zone).map {
                     $0 == result.index && !state.isUndone(zone)

@@ -14,7 +14,7 @@ struct RecordName {
 
     /// Resolves the record name of a request. Throws if it is invalid or in none of the zones.
     /// - `text`: absolute or relative to `zone`; "@" is the zone, an address its PTR name.
-    /// - `isRemoval`: own records whose zone is gone count too, as if they were in the root zone.
+    /// - `isRemoval`: records whose zone is gone count too, as if they were in the root zone.
     init(
         _ text: String, type: String?, in zone: String?, isRemoval: Bool = false,
         _ state: ReplicatedState
@@ -30,7 +30,10 @@ struct RecordName {
             throw .invalid(
                 "\"\(text)\" is not a domain name", remedy: "give one such as www.example.com")
         }
-        let isLeft = isRemoval && state.zones.statics.holds(name)
+        let isLeft =
+            isRemoval
+            && (state.zones.statics.holds(name)
+                || state.zones.provisioned.keyed.byName[name] != nil)
         guard let apex = state.zones.apex(of: name) ?? (isLeft ? base ?? .root : nil) else {
             throw .notFound(
                 "\(name) is in none of the zones", remedy: Self.remedy(for: name, state))

@@ -32,14 +32,21 @@ struct RecordOperations: Sendable {
     }
 
     func remove(_ request: RecordRemoveRequest) async throws(ControlError) -> RecordChangeAnswer {
-        if request.records.isEmpty { return try await editor.run(request, plan: Self.plan) }
+        if let key = request.key, !request.isList {
+            let now = editor.store.clock()
+            return try await editor.run(request) { request, state throws(ControlError) in
+                try PlannedEdit(request, of: key, nowSeconds: now, state)
+            }
+        }
+        if !request.isList { return try await editor.run(request, plan: Self.plan) }
         var bare = RecordRemoveRequest(name: "", dryRun: request.dryRun)
-        bare.records = request.records
+        (bare.records, bare.keyRecords) = (request.records, request.keyRecords)
         guard request == bare else {
             throw .invalid("records goes only with dry_run", remedy: "leave the other fields out")
         }
         return try await editor.run(request) { request, state throws(ControlError) in
             try PlannedEdit(removing: request.records, isDryRun: request.dryRun, state)
+                .removing(try KeyedRemoval.listed(request.keyRecords, in: state))
         }
     }
 
@@ -101,6 +108,7 @@ struct RecordOperations: Sendable {
         }
         let changes = try removals(request, sets, in: name, state)
         guard !changes.isEmpty else {
+            try request.refuseKeyRecords(at: name, in: state)
             throw .notFound(
                 "there is no such record of your own at \(name.name)",
                 remedy: "pipamctl record list --name \(name.name) shows what there is; "
@@ -151,7 +159,7 @@ struct RecordOperations: Sendable {
 extension RecordOperations {
     /// The record of this set that the request names; `nil` if there is none. Without a type in the
     /// request, data that do not parse belong to a set of another type.
-    private static func record(
+    static func record(
         of request: RecordRemoveRequest, in set: RecordSet, of apex: DomainName
     ) throws(ControlError) -> [UInt8]? {
         let words = RecordWords(request.data, of: set.key)

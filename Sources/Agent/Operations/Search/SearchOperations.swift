@@ -124,6 +124,7 @@ private struct Search {
                 name: "\(key.owner)", type: "\(key.type)", data: set.records.presentations)
             record.isProvisioned = true
             (record.key, record.coveredBy) = (set.keyName, cover?.description)
+            record.lastWritten = set.writtenSeconds
             return record
         }
     }

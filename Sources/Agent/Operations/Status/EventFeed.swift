@@ -252,6 +252,8 @@ extension Command.Body {
     /// Describes commands about static records, zones and signing.
     fileprivate var zoneText: String {
         switch self {
+        case .editRecords(let edit) where edit.changes.isEmpty && !edit.keyed.isEmpty:
+            "records of keys removed"
         case .editRecords(let edit):
             "static records: \(Wording.count(edit.changes.count, "set")) changed"
         case .stageRecords(_, let sets):

@@ -17,6 +17,8 @@ struct ImportPlan: Sendable {
 
     private let apex: DomainName
     private let sets: [RecordSetKey: RecordSet]
+    /// The changes of the key that gets the file's leases.
+    private let keyed: [KeyedStep]
     private let version: UInt64
     /// The new properties of the zone; `nil` if they do not change.
     private let zone: StaticZone?
@@ -42,12 +44,14 @@ struct ImportPlan: Sendable {
         let isConfigured = !isNew && !state.zones.isStaticZone(apex)
         var selection = ImportSelection(file, state)
         if request.merge { selection.keepPresentRecords(file, state) }
-        sets = selection.sets
+        let leases = try selection.settleLeases(file, key: request.key, state)
+        (sets, keyed) = (selection.sets, leases?.steps.keyed ?? [])
+        let own = leases?.rest ?? Array(sets.values)
         remarks =
             Self.remarks(file, isNew: isNew, isConfigured: isConfigured) + selection.remarks
         // A file with errors may lack records, so none is removed because of it.
         let isBroken = remarks.contains { $0.severity == .error }
-        let changes = isBroken ? [:] : state.difference(of: Array(sets.values), in: apex)
+        let changes = isBroken ? [:] : state.difference(of: own, in: apex)
         let scope = ZoneAudit.Scope(
             zone: state.rules.separatesZones ? apex : nil, newApex: isNew ? apex : nil)
         review = StaticReview(changes, in: apex, scope: scope, state)
@@ -55,15 +59,11 @@ struct ImportPlan: Sendable {
         let keepsZone = isConfigured || request.merge && !isNew
         let zone = keepsZone ? nil : (file.zone ?? made)?.kept(by: state.rules)
         self.zone = zone == state.zones.statics.zones[apex] ? nil : zone
-        edit = self.zone == nil ? Self.edit(review.changes, in: apex, request, state) : nil
+        let isPlain = self.zone == nil && leases?.steps.isEmpty ?? true
+        edit = isPlain ? Self.edit(review.changes, in: apex, request, state) : nil
         laterSerial = state.rules.keepsHistory ? file.serial(laterThanIn: state.zones) : nil
-        if isBroken || !review.errors.isEmpty {
-            outcome = .refused
-        } else if review.isEmpty, self.zone == nil {
-            outcome = .unchanged
-        } else {
-            outcome = nil
-        }
+        let isRefused = isBroken || !review.errors.isEmpty
+        outcome = isRefused ? .refused : review.isEmpty && isPlain ? .unchanged : nil
     }
 
     private static func remarks(
@@ -98,10 +98,11 @@ struct ImportPlan: Sendable {
         if outcome == nil {
             let takesNames = try review.takesNames(
                 replace: request.replace, isDryRun: request.dryRun)
-            commands = self.commands(for: file, takesNames: takesNames)
+            commands = self.commands(for: file, key: request.key, takesNames: takesNames)
         }
         var planned = PlannedEdit(
-            commands.popLast(), review, remarks: remarks, lines: file.lines, zone: apex)
+            commands.popLast(), review, remarks: remarks, lines: file.lines, zone: apex,
+            leases: keyed)
         if let laterSerial, outcome != .refused {
             commands.insert(.restoreState(Restoration(serials: [apex: laterSerial])), at: 0)
         }
@@ -111,14 +112,17 @@ struct ImportPlan: Sendable {
 
     /// The commands, in order: one edit if the changes are few, and otherwise the whole zone in
     /// parts, which take effect with the last command.
-    private func commands(for file: ZoneFileContent, takesNames: Bool) -> [Command.Body] {
+    private func commands(for file: ZoneFileContent, key: String?, takesNames: Bool) -> [Command
+        .Body]
+    {
         if let edit { return [.editRecords(edit)] }
         let portions = Self.portions(Array(self.sets.values))
         let last = { (sets: [RecordSet], stage: UInt64?) in
-            Command.Body.importZone(
-                ZoneImport(
-                    apex, sets: sets, stage: stage, zone: zone, serial: file.serial,
-                    base: version, takesNames: takesNames))
+            var whole = ZoneImport(
+                apex, sets: sets, stage: stage, zone: zone, serial: file.serial,
+                base: version, takesNames: takesNames)
+            whole.leaseKey = key
+            return Command.Body.importZone(whole)
         }
         guard portions.count > 1 else { return [last(portions.first ?? [], nil)] }
         let number = UInt64.random(in: 1...UInt64.max)

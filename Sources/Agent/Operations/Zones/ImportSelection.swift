@@ -53,6 +53,56 @@ struct ImportSelection {
         }
     }
 
+    /// Finds the DHCP leases, and says what becomes of them. Returns `nil` without a key for them.
+    mutating func settleLeases(_ file: ZoneFileContent, key: String?, _ state: ReplicatedState)
+        throws(ControlError) -> ImportedLeases.Handover?
+    {
+        let leases = ImportedLeases(Array(sets.values), in: file.apex, state)
+        guard let key else {
+            leaveOutLeasesOfKeys(leases, file, state)
+            return nil
+        }
+        try state.rules.requireLeases()
+        let handover: ImportedLeases.Handover
+        do { handover = try leases.handover(to: key) } catch { throw ControlError(error) }
+        if leases.byName.isEmpty {
+            remarks.append(RecordRemark(.warning, "found no DHCP leases to give to key \(key)"))
+        }
+        warn(of: handover.given, "go to key \(key); what it has written itself stays")
+        let zone = handover.forbidden.first { !$0.isAtOrBelow(file.apex) }.flatMap(state.zones.apex)
+        warn(
+            of: handover.forbidden,
+            "stay yours, since key \(key) may not write them; if it lacks their zone, run "
+                + "pipamctl key set \(key) --add --zone \(zone ?? file.apex), and import again")
+        return handover
+    }
+
+    /// Leaves out the leases that a key has already, which own records would freeze.
+    private mutating func leaveOutLeasesOfKeys(
+        _ leases: ImportedLeases, _ file: ZoneFileContent, _ state: ReplicatedState
+    ) {
+        var keys: [DomainName: String] = [:]
+        for name in leases.byName.keys
+        where !state.zones.statics.sets(at: name).contains(where: \.isLeasePart) {
+            keys[name] =
+                state.zones.provisioned.keyed.byName[name]?.first(where: \.records.isLeasePart)?
+                .keyName
+        }
+        skipWithWarning(keys.keys.flatMap { leases.byName[$0] ?? [] }.map(\.key), file) {
+            "\($0): left to key \(keys[$0.owner] ?? ""), which has this lease already"
+        }
+        warn(
+            of: leases.byName.keys.filter { keys[$0] == nil }.sorted(),
+            "become your records, which no DHCP server can update; to give them to its key, "
+                + "import with --key KEY")
+    }
+
+    private mutating func warn(of leases: [DomainName], _ fate: String) {
+        guard !leases.isEmpty else { return }
+        let count = Wording.count(leases.count, "name")
+        remarks.append(RecordRemark(.warning, "DHCP leases at \(count) (\(leases.sample)) \(fate)"))
+    }
+
     /// Leaves out records of zones inside this one, except delegations and glue.
     private mutating func leaveOutInnerZones(_ file: ZoneFileContent, _ state: ReplicatedState) {
         let servers = file.sets.values.filter { $0.key.type == .ns }.flatMap(\.data)

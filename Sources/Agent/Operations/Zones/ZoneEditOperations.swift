@@ -121,15 +121,18 @@ struct ZoneEditOperations: Sendable {
             let review = StaticReview([:], in: apex, scope: .init(), state)
             return PlannedEdit(nil, review, remarks: [RecordRemark(.warning, reason)])
         }
-        let remarks = plan.kept.map { RecordRemark(.warning, $0.description) }
+        let remarks = (plan.kept.map(\.description) + plan.keptLeases.keptWarnings).map {
+            RecordRemark(.warning, $0)
+        }
         let review = StaticReview(plan.changes, in: apex, scope: plan.scope, state)
-        if plan.changes.isEmpty, !plan.changesZone {
+        if plan.isEmpty {
             return PlannedEdit(nil, review, remarks: remarks)
         }
         // Refuses if a guest would lose a name without `replace`.
         _ = try review.takesNames(replace: request.replace, isDryRun: request.dryRun)
         let reversal = ZoneReversal(apex, version: plan.version, takesNames: request.replace)
-        return PlannedEdit(.reverseZone(reversal), review, remarks: remarks, zone: apex)
+        return PlannedEdit(
+            .reverseZone(reversal), review, remarks: remarks, zone: apex, leases: plan.keyedSteps)
     }
 
     // MARK: Helpers

@@ -122,6 +122,7 @@ private struct RecordLister {
                 origin: .provisioned, since: keyed.sinceSeconds,
                 providers: cover == nil ? view.states(of: set.key) : [])
             (item.key, item.coveredBy) = (keyed.keyName, cover?.description)
+            item.lastWritten = keyed.writtenSeconds
             return item
         }
     }

@@ -74,7 +74,7 @@ package struct AppliedStep: Sendable {
             }
         default: break
         }
-        if context.unpublished != nil { unpublished = UnpublishedState(state) }
+        unpublished = context.unpublished.map { UnpublishedState(state, since: $0) }
         covered = update?.coveredSets(in: state) ?? [:]
         if case .reportGuests(let reports) = command.body {
             for id in reports.map(\.guest.id) + context.guests.keys {

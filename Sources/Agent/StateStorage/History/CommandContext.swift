@@ -40,6 +40,8 @@ struct CommandContext: Sendable {
         switch command.body {
         case .changeNetwork, .edit(.undo), .keyed(.add), .keyed(.setRights), .keyed(.remove):
             unpublished = UnpublishedState(state)
+        case .editRecords(let edit) where !edit.keyed.isEmpty: unpublished = UnpublishedState(state)
+        case .importZone, .reverseZone: unpublished = UnpublishedState(state)
         default: break
         }
         switch command.body {

@@ -33,7 +33,7 @@ extension EditStep {
                 origin, .record, "\(place.key.owner) \(place.key.type)",
                 from: words(from.comment), to: words(to.comment),
                 name: "\(place.key.owner)")
-        case .record, .network, .zone, .rights, .lostSet: return nil
+        case .record, .network, .zone, .rights, .keyed: return nil
         }
     }
 }

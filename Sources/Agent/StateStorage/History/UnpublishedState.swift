@@ -9,11 +9,25 @@ import Zones
 struct UnpublishedState: Sendable {
     /// The rights and the waiting settings in words, keyed by the subject of their history item.
     private var settings: [String: [String]] = [:]
-    /// The sets of all keys.
-    private let sets: [KeyedSet]
+    /// The sets of all keys, keyed by name.
+    private let sets: [DomainName: [KeyedSet]]
+    /// The sets that went and came. One may be in DNS throughout, from another owner.
+    private var changes: [(set: KeyedSet, isNew: Bool, isPublished: Bool)] = []
+
+    /// The state after a command.
+    init(_ state: ReplicatedState, since former: Self) {
+        self.init(state)
+        for (one, other, isNew) in [(former.sets, sets, false), (sets, former.sets, true)] {
+            for name in one.filter({ other[$0.key] != $0.value }).keys.sorted() {
+                for set in one[name] ?? [] where other[name]?.contains(set) != true {
+                    changes.append((set, isNew, state.zones.set(set.records.key) == set.records))
+                }
+            }
+        }
+    }
 
     init(_ state: ReplicatedState) {
-        sets = state.zones.provisioned.keyed.all
+        sets = state.zones.provisioned.keyed.byName
         for key in state.updateKeys.values {
             let places = key.subtrees.map(\.description) + key.networks.map(\.description)
             let rights = (key.types.map(\.description) + ["in"] + places).joined(separator: " ")
@@ -38,16 +52,15 @@ struct UnpublishedState: Sendable {
             HistoryItem(
                 origin, .setting, $0, from: former.settings[$0] ?? [], to: settings[$0] ?? [])
         }
-        let (before, after) = (Set(former.sets), Set(sets))
-        for set in former.sets + sets
-        where before.contains(set) != after.contains(set) && !listed.contains(set.records.key) {
+        for (set, isNew, isPublished) in changes where !listed.contains(set.records.key) {
+            let remark = isPublished ? "of key \(set.keyName)" : "not published"
             let (key, data) = (
-                set.records.key, set.records.presentations.map { "\($0), not published" }
+                set.records.key, set.records.presentations.map { "\($0), \(remark)" }
             )
             items.append(
                 HistoryItem(
                     origin, .record, "\(key.owner) \(key.type)",
-                    from: before.contains(set) ? data : [], to: after.contains(set) ? data : [],
+                    from: isNew ? [] : data, to: isNew ? data : [],
                     name: "\(key.owner)"))
         }
         return items

@@ -106,9 +106,7 @@ package enum EditStep: Hashable, Sendable {
     case zone(DomainName)
     /// What a key for dynamic updates may write. The keys have no secrets.
     case rights(from: UpdateKey, to: UpdateKey)
-    /// A record set that its key lost with the right to write it. Only an undo carries this step
-    /// out, by putting the set back.
-    case lostSet(KeyedSet)
+    case keyed(KeyedStep)
 
     var reversed: EditStep {
         switch self {
@@ -118,13 +116,14 @@ package enum EditStep: Hashable, Sendable {
         case .hiding(let id, let from, let to): .hiding(id, from: to, to: from)
         case .network(let change): .network(NetworkChange(from: change.new, to: change.former))
         case .rights(let from, let to): .rights(from: to, to: from)
-        case .zone, .lostSet: self
+        case .keyed(let step): .keyed(step.reversed)
+        case .zone: self
         }
     }
 
     var changesNothing: Bool {
         switch self {
-        case .zone, .lostSet: false
+        case .zone: false
         default: self == reversed
         }
     }
@@ -137,7 +136,7 @@ package enum EditStep: Hashable, Sendable {
         case .overrides(let id, _, _), .hiding(let id, _, _): .guest(vmid: id.vmid)
         case .network(let change): .network(change.name)
         case .rights(let key, _): .updateKey(key.name)
-        case .lostSet(let set): .updateKey(set.keyName)
+        case .keyed(let step): .updateKey(step.keyName)
         case .zone(let apex): .zone(apex)
         }
     }

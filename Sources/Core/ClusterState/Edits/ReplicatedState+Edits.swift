@@ -66,7 +66,10 @@ extension ReplicatedState {
             case .hiding(let id, _, let comment):
                 _ = apply(GuestHiding(id, isHidden: comment != nil, comment: comment ?? ""))
             case .rights(_, let new): setRights(new)
-            case .lostSet(let set): putBack(set)
+            case .keyed(let step):
+                // The same update is no repeat once its records are gone.
+                recentUpdates = []
+                zones.setKeyed(step.new, at: step.key, of: step.keyName)
             case .network, .zone: preconditionFailure("\(step.subject) has a command of its own")
             }
         }

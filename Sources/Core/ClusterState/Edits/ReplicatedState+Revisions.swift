@@ -1,4 +1,4 @@
-import Inventory
+package import Inventory
 import Records
 import Zones
 
@@ -28,7 +28,7 @@ extension ReplicatedState {
         case .keyed(.setRights(let key, _)) where rules.unifiesEdits:
             guard let former = updateKeys[key.name] else { return [] }
             return [.rights(from: former.rights, to: key.rights)]
-                + key.forbiddenSets(in: zones).map(EditStep.lostSet)
+                + key.forbiddenSets(in: zones).map { .keyed(KeyedStep($0)) }
         default: return []
         }
     }
@@ -96,6 +96,15 @@ extension ReplicatedState {
 // MARK: - Undoing
 
 extension ReplicatedState {
+    /// The names of a key that undoing a revision would leave as they are, sorted.
+    package func namesKept(undoing revision: Revision) -> [DomainName] {
+        switch revision.isUndone ? nil : try? UndoPlan(revision, in: self) {
+        case .steps(let undo)?: undo.kept.sorted()
+        case .zone(let plan)?: plan.keptLeases
+        default: []
+        }
+    }
+
     /// Takes a revision back, unless it was already.
     mutating func undo(
         _ order: UInt64, by node: NodeID?
@@ -107,7 +116,7 @@ extension ReplicatedState {
         guard !revision.isUndone else { return (.done, []) }
         let result: (outcome: Outcome, changes: [ZoneChange]) =
             switch try UndoPlan(revision, in: self) {
-            case .steps(let steps): (.done, carryOut(steps, by: node))
+            case .steps(let undo): (.done, carryOut(undo.steps, by: node))
             case .network(let change): undo(revision, by: change)
             case .withdrawal(let change): withdrawWaiting(by: change)
             case .zone(let plan): apply(plan, takesNames: false, by: node)

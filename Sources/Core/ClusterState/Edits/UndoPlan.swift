@@ -5,7 +5,7 @@ import Zones
 /// How a revision is undone. That is possible if the objects that it changed are unchanged since,
 /// and nobody has taken their former names or addresses.
 enum UndoPlan {
-    case steps([EditStep])
+    case steps(KeyedUndo)
     case network(NetworkChange)
     /// The change of a network that never came into force; this one leads back from it.
     case withdrawal(NetworkChange)
@@ -54,8 +54,15 @@ struct UndoCheck {
             return .zone(plan)
         }
         if let step = steps.first(where: { !isAsLeft($0) }) { throw .changedSince(step.subject) }
-        try checkHolders(of: steps)
-        return .steps(steps)
+        let undo = KeyedUndo(steps, in: state)
+        if undo.steps.isEmpty, let step = undo.obstacle {
+            let isGone = state.updateKeys[step.keyName] == nil
+            throw isGone
+                ? .unknownKey(name: step.keyName) : .changedSince(.record(StaticKey(step.key)))
+        }
+        if let refusal = state.excess(of: undo.steps) { throw refusal }
+        try checkHolders(of: undo.steps)
+        return .steps(undo)
     }
 
     private func plan(_ change: NetworkChange) throws(Refusal) -> UndoPlan {
@@ -91,7 +98,7 @@ struct UndoCheck {
         case .hiding(let id, let present, _):
             state.guests[id].map { $0.hiding?.comment == present } ?? false
         case .rights(let present, _): state.updateKeys[present.name]?.rights == present
-        case .lostSet, .network, .zone: true
+        case .keyed, .network, .zone: true
         }
     }
 
@@ -146,6 +153,10 @@ struct UndoCheck {
             let addresses = new.set.data.compactMap { isAddress ? IPAddress(octets: $0) : nil }
             let isGuests = RecordType.published.contains(place.key.type)
             return (isGuests ? [place.key.owner] : [], Set(addresses.map { ScopedAddress($0) }))
+        case .keyed(let step) where [.a, .aaaa].contains(step.key.type):
+            let data = Set(step.new?.records.data ?? []).subtracting(
+                step.former?.records.data ?? [])
+            return ([], Set(data.compactMap { IPAddress(octets: $0) }.map { ScopedAddress($0) }))
         case .entry(let address, nil, let new?)
         where !new.isNote || state.guests(using: address).isEmpty:
             return ([], [address])

@@ -137,8 +137,9 @@ extension EditStep.Record {
 }
 
 extension EditStep {
-    fileprivate init(_ message: MessageRevision.Step, cluster: ClusterID) throws(ClusterStateError)
-    {
+    /// - `cluster`: `nil` where there are no guests.
+    init(_ message: MessageRevision.Step, cluster: ClusterID?) throws(ClusterStateError) {
+        let cluster = cluster ?? ClusterID(high: 0, low: 0)
         switch message.step {
         case .record(let step):
             let outer = step.hasOuter ? try FieldReading.name(step.outer, "revision.outer") : nil
@@ -163,12 +164,15 @@ extension EditStep {
         case .zone(let apex): self = .zone(try FieldReading.name(apex, "revision.zone"))
         case .rights(let step):
             self = .rights(from: try UpdateKey(step.former), to: try UpdateKey(step.new))
-        case .lostSet(let set): self = .lostSet(try KeyedSet(set))
+        case .keyed(let step) where step.hasFormer:
+            let new = step.hasNew ? try KeyedSet(step.new) : nil
+            self = .keyed(KeyedStep(try KeyedSet(step.former), to: new))
+        case .keyed(let step): self = .keyed(KeyedStep(try KeyedSet(step.new)).reversed)
         case nil: throw .unknownField(what: "a revision")
         }
     }
 
-    fileprivate var message: MessageRevision.Step {
+    var message: MessageRevision.Step {
         var message = MessageRevision.Step()
         switch self {
         case .record(let place, let former, let new):
@@ -193,7 +197,9 @@ extension EditStep {
         case .rights(let former, let new):
             message.rights.former = former.message
             message.rights.new = new.message
-        case .lostSet(let set): message.lostSet = set.message
+        case .keyed(let step):
+            if let former = step.former { message.keyed.former = former.message }
+            if let new = step.new { message.keyed.new = new.message }
         }
         return message
     }
@@ -221,8 +227,6 @@ extension ReplicatedState {
 
     mutating func restore(_ message: MessageRevision) throws(ClusterStateError) {
         var steps: [EditStep] = []
-        // Without a cluster there are no guests.
-        let cluster = cluster ?? ClusterID(high: 0, low: 0)
         for step in message.steps { steps.append(try EditStep(step, cluster: cluster)) }
         revisions.append(
             Revision(
@@ -247,7 +251,7 @@ extension Revision {
         if let hostDomain { message.hostDomain = hostDomain.description }
         if let undoneOrder { message.undoneOrder = undoneOrder }
         if let zoneChange, case .zone(let apex)? = steps.first {
-            message.zoneChange = zoneChange.message(of: zoneChange.formers, for: apex)
+            message.zoneChange = zoneChange.message(of: zoneChange.formers[...], for: apex)
         }
         var record = MessageSnapshotRecord()
         record.revision = message

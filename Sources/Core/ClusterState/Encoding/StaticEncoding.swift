@@ -50,6 +50,7 @@ extension RecordEdit {
             changes, takesNames: message.takesNames,
             in: message.hasZone ? try FieldReading.name(message.zone, "edit_records.zone") : nil,
             isImport: message.isImport)
+        for removal in message.keyed { keyed.append(try KeyedRemoval(removal)) }
     }
 
     var message: MessageEditRecords {
@@ -58,6 +59,7 @@ extension RecordEdit {
         message.takesNames = takesNames
         if let zone { message.zone = zone.description }
         message.isImport = isImport
+        message.keyed = keyed.map(\.message)
         return message
     }
 }
@@ -134,6 +136,7 @@ extension ZoneImport {
             zone: message.hasZone ? try StaticZone(message.zone) : nil,
             serial: message.hasSerial ? SerialNumber(message.serial) : nil,
             base: message.hasBase ? message.base : nil, takesNames: message.takesNames)
+        leaseKey = message.hasLeaseKey ? message.leaseKey : nil
     }
 
     var message: MessageImportZone {
@@ -141,6 +144,7 @@ extension ZoneImport {
         message.apex = apex.description
         message.sets = sets.map(\.message)
         if let stage { message.stage = stage }
+        if let leaseKey { message.leaseKey = leaseKey }
         if let zone { message.zone = zone.message(for: apex) }
         if let serial { message.serial = serial.number }
         if let base { message.base = base }

@@ -103,6 +103,25 @@ extension KeyedChange {
     }
 }
 
+extension KeyedRemoval {
+    init(_ message: MessageKeyedRemoval) throws(ClusterStateError) {
+        self.init(keyName: message.keyName)
+        for text in message.names { names.insert(try FieldReading.name(text, "keyed.names")) }
+        zone = try FieldReading.name(message.zone, "keyed.zone")
+        records = try RecordSet.sets(message.records, "keyed.records")
+        untilSeconds = message.hasUntilSeconds ? message.untilSeconds : nil
+    }
+
+    var message: MessageKeyedRemoval {
+        var message = MessageKeyedRemoval()
+        (message.keyName, message.zone) = (keyName, zone.description)
+        message.names = names.sorted().map(\.description)
+        message.records = records.map(\.message)
+        if let untilSeconds { message.untilSeconds = untilSeconds }
+        return message
+    }
+}
+
 // MARK: - Snapshots
 
 extension ReplicatedState {
@@ -155,12 +174,15 @@ extension KeyedSet {
         self.init(
             keyName: message.keyName, records: try RecordSet(message.set, "keyed_set.set"),
             sinceSeconds: message.sinceSeconds)
+        writtenSeconds = message.hasWrittenSeconds ? message.writtenSeconds : nil
+        isImported = message.isImported
     }
 
     var message: MessageKeyedSet {
         var message = MessageKeyedSet()
         (message.keyName, message.set) = (keyName, records.message)
-        message.sinceSeconds = sinceSeconds
+        (message.sinceSeconds, message.isImported) = (sinceSeconds, isImported)
+        if let writtenSeconds { message.writtenSeconds = writtenSeconds }
         return message
     }
 }

@@ -14,10 +14,12 @@ extension ZoneChangeRecord {
             formers: earlier?.formers ?? [], version: message.version, seconds: message.seconds,
             isUndo: message.isUndo)
         for message in message.formers { formers.append(try Former(message)) }
+        leases = earlier?.leases ?? []
+        for step in message.leases { leases.append(try EditStep(step, cluster: nil)) }
     }
 
     func message(
-        of formers: some Sequence<Former>, for apex: DomainName
+        of formers: ArraySlice<Former>, for apex: DomainName
     ) -> MessageZoneChangeRecord {
         var message = MessageZoneChangeRecord()
         message.apex = apex.description
@@ -27,6 +29,7 @@ extension ZoneChangeRecord {
         if let formerZone { message.formerZone = formerZone.message(for: apex) }
         if let presentZone { message.presentZone = presentZone.message(for: apex) }
         message.formers = formers.map(\.message)
+        if formers.startIndex == 0 { message.leases = leases.map(\.message) }
         return message
     }
 }

@@ -50,6 +50,7 @@ extension ReplicatedState {
         backupStage = nil
         devices.turnClockBack(to: now)
         zones.turnClockBack(to: now)
+        if rules.managesLeases { zones.dateKeyedSets(atSeconds: clockSeconds) }
     }
 
     private mutating func turnGuestsBack() {

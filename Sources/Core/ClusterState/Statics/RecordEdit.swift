@@ -43,6 +43,8 @@ package struct RecordEdit: Hashable, Sendable {
     package let zone: DomainName?
     /// The changes are from a zone file, and can be undone together. From level 2 on.
     package let isImport: Bool
+    /// Records of keys that are removed too, no key twice. From level 5 on.
+    package var keyed: [KeyedRemoval] = []
 
     /// Creates an edit. `isImport` requires a `zone`.
     package init(
@@ -72,6 +74,8 @@ package struct ZoneImport: Hashable, Sendable {
     package let base: UInt64?
     /// Guests that have these names lose them; otherwise the import is refused.
     package let takesNames: Bool
+    /// The key that gets the DHCP leases among the sets. From level 5 on.
+    package var leaseKey: String?
 
     package init(
         _ apex: DomainName, sets: [RecordSet] = [], stage: UInt64? = nil, zone: StaticZone? = nil,

@@ -51,8 +51,23 @@ extension ReplicatedState {
         }
         if !takesNames { leaveNamesToGuests(&plan) }
         dropWhatCannotStand(&plan)
+        settleLeases(record, &plan)
         plan.kept.sort { $0.key < $1.key }
         return plan
+    }
+
+    /// Takes leases back from their key. Own records of reverse zones return where there is room.
+    private func settleLeases(_ record: ZoneChangeRecord, _ plan: inout ZoneReversalPlan) {
+        let steps = record.leases.map(\.reversed).filter { step in
+            guard case .record(let place, let left, _) = step else { return true }
+            let alias = zones.statics.sets[RecordSetKey(owner: place.key.owner, type: .cname)]
+            if self.record(at: place) == left, alias == nil, zones.holds(place.key.owner) {
+                return true
+            }
+            plan.kept.append(.init(key: place.key, reason: .edited))
+            return false
+        }
+        plan.leases = KeyedUndo(steps, in: self)
     }
 
     /// Decides what becomes of the zone itself.
@@ -122,13 +137,15 @@ extension ReplicatedState {
     ///
     /// - `zone`: the static zone after the change; `nil` for none.
     mutating func remember(
-        _ changes: ZoneAudit.Changes, in apex: DomainName, leaving zone: StaticZone?
+        _ changes: ZoneAudit.Changes, in apex: DomainName, leaving zone: StaticZone?,
+        leases: [EditStep] = []
     ) {
         guard rules.keepsZoneChanges else { return }
         let former = zones.statics.zones[apex]
-        guard !changes.isEmpty || zone != former else { return }
+        guard !changes.isEmpty || zone != former || !leases.isEmpty else { return }
         var record = ZoneChangeRecord(
-            formerZone: former, presentZone: zone, version: index, seconds: clockSeconds)
+            formerZone: former, presentZone: zone, leases: leases, version: index,
+            seconds: clockSeconds)
         let comes = zone != nil && zones.zones[apex] == nil
         let copied = comes ? delegation(of: apex, as: zone) : []
         record.formers = copied.union(changes.keys).sorted().map { key in
@@ -162,6 +179,7 @@ extension ReplicatedState {
         if let refusal = objection(to: plan.changes, plan.scope, takesNames: takesNames) {
             return (.refused(refusal), [])
         }
+        if let refusal = excess(of: plan.leases.steps) { return (.refused(refusal), []) }
         return (.done, carryOut(plan, by: node))
     }
 
@@ -170,8 +188,9 @@ extension ReplicatedState {
         let comments = Dictionary(
             plan.formers.map { ($0.key, $0.comment) }, uniquingKeysWith: { first, _ in first })
         let isOther = plan.zone != zones.statics.zones[apex]
-        remember(plan.changes, in: apex, leaving: plan.zone)
-        follow(EditPlan(following: plan.changes, in: apex, self).steps, by: node)
+        remember(plan.changes, in: apex, leaving: plan.zone, leases: plan.leases.steps)
+        follow(
+            EditPlan(following: plan.changes, in: apex, self).steps + plan.leases.steps, by: node)
         if rules.marksUndoing, reversibleVersion(of: apex) == index {
             staticIndex.zoneChanges[apex]?.isUndo = !plan.isRedo
         }

@@ -102,6 +102,14 @@ extension ReplicatedState {
         if let refusal = objection(to: changes, scope, takesNames: edit.takesNames) {
             return .refused(refusal)
         }
+        var lost: [KeyedStep] = []
+        for removal in edit.keyed {
+            guard rules.managesLeases else { return .refused(.levelUnsupported(.someMember)) }
+            let steps = removal.steps(in: self)
+            if steps.isEmpty { return .refused(.changedSince(.updateKey(removal.keyName))) }
+            lost += steps
+        }
+        follow(lost.map(EditStep.keyed), by: node)
         if edit.isImport, let apex = edit.zone {
             remember(changes, in: apex, leaving: zones.statics.zones[apex])
         }
@@ -216,25 +224,40 @@ extension ReplicatedState {
         else {
             return (.refused(.unusableRecord(.setsOutside(apex))), [])
         }
-        let changes = difference(of: sets, in: apex)
+        return apply(zoneImport, sets, by: node)
+    }
+
+    private mutating func apply(
+        _ zoneImport: ZoneImport, _ sets: [RecordSet], by node: NodeID?
+    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+        let (apex, isNew) = (zoneImport.apex, zones.zones[zoneImport.apex] == nil)
+        var handover: ImportedLeases.Handover?
+        do throws(Refusal) {
+            if let key = zoneImport.leaseKey {
+                handover = try ImportedLeases(sets, in: apex, self).handover(to: key)
+            }
+        } catch {
+            return (.refused(error), [])
+        }
+        let changes = difference(of: handover?.rest ?? sets, in: apex)
         let scope = ZoneAudit.Scope(
             zone: rules.separatesZones ? apex : nil, newApex: isNew ? apex : nil)
         if let refusal = objection(to: changes, scope, takesNames: zoneImport.takesNames) {
             return (.refused(refusal), [])
         }
-        return (.done, carryOut(zoneImport, changes, by: node))
+        return (.done, carryOut(zoneImport, changes, leases: handover?.steps ?? [], by: node))
     }
 
     private mutating func carryOut(
-        _ zoneImport: ZoneImport, _ changes: ZoneAudit.Changes, by node: NodeID?
+        _ zoneImport: ZoneImport, _ changes: ZoneAudit.Changes, leases: [EditStep], by node: NodeID?
     ) -> [ZoneChange] {
         let apex = zoneImport.apex
         let former = zones.statics.zones[apex]
         var zone = zoneImport.zone ?? former
         // A zone file does not say when the zone ends.
         if zone?.endsAtSeconds == nil { zone?.endsAtSeconds = former?.endsAtSeconds }
-        remember(changes, in: apex, leaving: zone)
-        follow(EditPlan(following: changes, in: apex, self).steps, by: node)
+        remember(changes, in: apex, leaving: zone, leases: leases)
+        follow(EditPlan(following: changes, in: apex, self).steps + leases, by: node)
         if zone != former {
             staticIndex.version = index
             zones.setStaticZone(zone, at: apex, serial: zoneImport.serial)

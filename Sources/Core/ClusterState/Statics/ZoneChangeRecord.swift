@@ -21,6 +21,8 @@ struct ZoneChangeRecord: Hashable, Sendable {
     let presentZone: StaticZone?
     /// The sets that were changed.
     var formers: [Former] = []
+    /// The steps that gave leases to a key. From level 5 on.
+    var leases: [EditStep] = []
     /// The index of the command that made the change.
     var version: UInt64
     /// When it was made, in seconds since 1970.
@@ -32,10 +34,12 @@ struct ZoneChangeRecord: Hashable, Sendable {
     static let countLimit = 16
     /// The most octets of all these changes together.
     static let octetsLimit = 64 << 20
+    /// The usual size of a step in `leases`.
+    private static let leaseStepOctets = 200
 
     /// About how many octets it takes.
     var octets: Int {
-        formers.reduce(0) { sum, former in
+        formers.reduce(leases.count * Self.leaseStepOctets) { sum, former in
             let data = former.set?.data.reduce(0) { $0 + $1.count + 8 } ?? 0
             return sum + 2 * former.key.owner.wire.count + former.comment.utf8.count + data
         }
@@ -45,7 +49,7 @@ struct ZoneChangeRecord: Hashable, Sendable {
 extension Revision {
     /// Whether the change added a zone, and changed no records.
     package var addsEmptyZone: Bool {
-        zoneChange.map { $0.formerZone == nil && $0.formers.isEmpty } ?? false
+        zoneChange.map { $0.formerZone == nil && $0.formers.isEmpty && $0.leases.isEmpty } ?? false
     }
 }
 
@@ -70,6 +74,13 @@ package struct ZoneReversalPlan: Sendable {
     package internal(set) var changesZone = false
     /// The zones that the changes are made in.
     package internal(set) var scope = ZoneAudit.Scope()
+    var leases = KeyedUndo()
+
+    /// Whether the undo would change nothing.
+    package var isEmpty: Bool { changes.isEmpty && !changesZone && leases.steps.isEmpty }
+    package var keyedSteps: [KeyedStep] { leases.steps.keyed }
+    /// The names of leases that stay as their key has them, sorted.
+    package var keptLeases: [DomainName] { leases.kept.sorted() }
 
     /// A record set that stays as it is.
     package struct Kept: Hashable, Sendable {

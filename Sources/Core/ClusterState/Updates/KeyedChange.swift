@@ -64,6 +64,13 @@ package struct ZoneUpdate: Hashable, Sendable {
     package init(keyName: String, zone: DomainName, steps: [Step]) {
         (self.keyName, self.zone, self.steps) = (keyName, zone, steps)
     }
+
+    /// The sets that it adds to, and those that it requires at their names, such as a DHCID.
+    var renewedSets: Set<RecordSetKey> {
+        let names = Set(steps.filter { $0.kind == .add }.map(\.key.owner))
+        let keys = steps.filter { [.add, .setHas, .setExists].contains($0.kind) }.map(\.key)
+        return Set(keys.filter { names.contains($0.owner) })
+    }
 }
 
 /// An update with prerequisites that succeeded a moment ago. Its client may repeat it before the

@@ -49,16 +49,6 @@ extension ReplicatedState {
         removeSets(key.forbiddenSets(in: zones))
     }
 
-    /// Restores a set that `setRights` removed, unless its zone is gone or it was written again.
-    mutating func putBack(_ set: KeyedSet) {
-        let key = set.records.key
-        let present = zones.provisioned.keyed.byName[key.owner] ?? []
-        guard zones.apex(of: key.owner) != nil,
-            !present.contains(where: { $0.keyName == set.keyName && $0.records.key == key })
-        else { return }
-        zones.setKeyed(set, at: key, of: set.keyName)
-    }
-
     private mutating func removeSets(_ sets: [KeyedSet]) {
         recentUpdates = []
         for set in sets { zones.setKeyed(nil, at: set.records.key, of: set.keyName) }

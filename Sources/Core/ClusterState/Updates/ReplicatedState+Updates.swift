@@ -33,8 +33,13 @@ extension ReplicatedState {
             }
         }
         if let refusal = excess(of: changes, for: key) { return refusal }
-        guard !changes.isEmpty else { return nil }
         store(changes, for: key)
+        for written in rules.managesLeases
+            ? update.renewedSets.union(changes.map(\.key)).sorted() : []
+        {
+            zones.renew(written, of: key.name, atSeconds: now)
+        }
+        guard !changes.isEmpty else { return nil }
         if names.count <= RecentUpdate.nameLimit, update.steps.contains(where: { !$0.isChange }) {
             recentUpdates.append(RecentUpdate(digest: digest, seconds: now, names: names))
             recentUpdates.removeFirst(max(0, recentUpdates.count - RecentUpdate.limit))
@@ -80,16 +85,18 @@ extension ReplicatedState {
                 return .beyondRights(.nameNotGranted(name, type: type))
             }
             guard step.kind == .add else { continue }
-            let isProxys = name.labels.first?.elementsEqual("wpad".utf8) ?? false
-            if isProxys || settings.naming.reservedNames.contains(name) {
-                return .beyondRights(.reservedName(name))
-            }
+            if isBarredToKeys(name) { return .beyondRights(.reservedName(name)) }
             // Only what does not fit its type is written in the generic form.
             if step.record.presentations.contains(where: { $0.hasPrefix("\\#") }) {
                 return .unusableRecord(.malformedData(step.key))
             }
         }
         return nil
+    }
+
+    func isBarredToKeys(_ name: DomainName) -> Bool {
+        name.labels.first?.elementsEqual("wpad".utf8) == true
+            || settings.naming.reservedNames.contains(name)
     }
 
     /// Prerequisites see what is published, and the key's own sets even if they are covered.
@@ -136,6 +143,17 @@ extension ReplicatedState {
                 ? nil : RecordSet(owner: owner, type: type, ttlSeconds: set.ttlSeconds, data: rest)
         case .nameInUse, .nameNotInUse, .setExists, .setMissing, .setHas: break
         }
+    }
+
+    /// The bound that an edit of keys' sets would exceed.
+    func excess(of steps: [EditStep]) -> Refusal? {
+        Dictionary(grouping: steps.keyed, by: \.keyName).sorted { $0.key < $1.key }
+            .compactMap { name, steps in
+                let changes = steps.map {
+                    SetChange(key: $0.key, old: $0.former?.records, new: $0.new?.records)
+                }
+                return updateKeys[name].flatMap { excess(of: changes, for: $0) }
+            }.first
     }
 
     /// The bound that the changes would exceed.

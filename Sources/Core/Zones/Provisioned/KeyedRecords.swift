@@ -4,9 +4,13 @@ package import Records
 /// A record set that a dynamic update (RFC 2136) made, and the key that it belongs to.
 package struct KeyedSet: Hashable, Sendable {
     package let keyName: String
-    package let records: RecordSet
+    package var records: RecordSet
     /// When the set was made, in seconds since 1970.
     package let sinceSeconds: UInt64
+    /// When it was last written, even unchanged, in seconds since 1970; `nil` below level 5.
+    package var writtenSeconds: UInt64?
+    /// The set is from a zone file, and the key's client has not written it since.
+    package var isImported = false
 
     package init(keyName: String, records: RecordSet, sinceSeconds: UInt64) {
         self.keyName = keyName
@@ -52,6 +56,11 @@ package struct KeyedRecords: Sendable {
     /// The sets of one name and type, of whichever key.
     package subscript(key: RecordSetKey) -> [KeyedSet] {
         byName[key.owner]?.filter { $0.records.key == key } ?? []
+    }
+
+    /// The sets that one key has at a name.
+    package func sets(at name: DomainName, of keyName: String) -> [KeyedSet] {
+        byName[name]?.filter { $0.keyName == keyName } ?? []
     }
 
     /// Adds or replaces a key's set; `nil` removes it.

@@ -18,6 +18,23 @@ extension ZoneSet {
         if let address = address(ofPointer: key.owner) { touched.addresses.insert(address) }
     }
 
+    /// Records that a key's client has written a set, if the key has it. No zone changes.
+    package mutating func renew(_ key: RecordSetKey, of keyName: String, atSeconds now: UInt64) {
+        guard var set = provisioned.keyed[key].first(where: { $0.keyName == keyName }) else {
+            return
+        }
+        (set.writtenSeconds, set.isImported) = (now, false)
+        provisioned.keyed.replace(key, of: keyName, with: set)
+    }
+
+    /// Makes `now` the last write of the keys' sets that have none, or a later one.
+    package mutating func dateKeyedSets(atSeconds now: UInt64) {
+        for var set in provisioned.keyed.all where set.writtenSeconds ?? .max > now {
+            set.writtenSeconds = now
+            provisioned.keyed.replace(set.records.key, of: set.keyName, with: set)
+        }
+    }
+
     /// Sets the provisioned records from a snapshot, before `restore`.
     package mutating func adopt(_ provisioned: ProvisionedRecords) {
         self.provisioned = provisioned

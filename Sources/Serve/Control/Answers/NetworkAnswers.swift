@@ -27,6 +27,10 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     package var since: UInt64?
     /// Of a device: a time on the day on which it was last seen, in seconds since 1970.
     package var lastSeen: UInt64?
+    /// Of a record: the key whose dynamic update made it.
+    package var key: String?
+    /// When its key last wrote the record, even unchanged, in seconds since 1970.
+    package var lastWritten: UInt64?
     package var vmid: UInt32?
     /// Of a guest: "running", "stopped", "destroyed" and the like.
     package var status: String?
@@ -185,6 +189,8 @@ package struct SearchAnswer: Codable, Hashable, Sendable {
         package var key: String?
         /// Whose records hide this one from a dynamic update, such as "guest 101".
         package var coveredBy: String?
+        /// When its key last wrote the record, even unchanged, in seconds since 1970.
+        package var lastWritten: UInt64?
         /// The version of static records, which a request can give as its precondition.
         package var version: UInt64?
         /// The operator's comment; missing if there is none.

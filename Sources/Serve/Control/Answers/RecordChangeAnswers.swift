@@ -7,13 +7,13 @@ package struct RecordChangeAnswer: EditResponse, Codable, Hashable {
     /// The version of the static records that the differences are based on.
     package let version: UInt64
     /// How many record sets were added.
-    package let added: Int
+    package var added: Int
     /// How many record sets have other data or another TTL.
-    package let changed: Int
+    package var changed: Int
     /// How many record sets were removed.
-    package let removed: Int
+    package var removed: Int
     /// The first `listed` differences, in the order of their names.
-    package let differences: [RecordDifference]
+    package var differences: [RecordDifference]
     /// Errors and warnings, errors first.
     package var findings: [RecordRemark]
     /// The guests that lose names, or would lose them, sorted.
@@ -24,6 +24,8 @@ package struct RecordChangeAnswer: EditResponse, Codable, Hashable {
     package var canUndo: Bool?
     /// The tables of an imported list; missing for other edits.
     package var tables: [ImportedTable]?
+    /// The key whose records were removed, in any zone; missing for static records.
+    package var key: String?
     package var edit: EditReport?
 
     /// The most differences that are listed.

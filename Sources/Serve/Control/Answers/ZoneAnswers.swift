@@ -107,6 +107,8 @@ package struct RecordItem: Codable, Hashable, Sendable {
     package var key: String?
     /// Whose records hide this one from a dynamic update, such as "guest 101".
     package var coveredBy: String?
+    /// When its key last wrote the record, even unchanged, in seconds since 1970.
+    package var lastWritten: UInt64?
     /// The record's state at the providers; empty if none of them gets it.
     package let providers: [EntryState]
 

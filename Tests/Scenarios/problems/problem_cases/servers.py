@@ -158,6 +158,20 @@ def a_key_gets_the_rights_and_secret_that_its_client_needs(lab):
     lab.leader.run('pipamctl key remove script')
 
 
+@case('update_covered')
+def a_record_gives_way_to_a_lease(lab):
+    name, host = f'pad.{DOMAIN}', lab.leader
+    write(host.path('/run/lease.key'), host.run('pipamctl key add lease --for nsupdate'), 0o600)
+    host.run(f'pipamctl record add {name} A 192.0.2.1')
+    host.run(f"printf '%s\\n' 'server {host.address}' 'update add {name} 60 A 192.0.2.2' send"
+             ' | nsupdate -k /run/lease.key')
+    problem = lab.see('update_covered')
+    problem.says('192.0.2.2')
+    problem.type(f'pipamctl record remove {name}. A', lab.follower)
+    problem.ends()
+    host.run('pipamctl key remove lease')
+
+
 @case('firewall_blocks', 'firewall_limits')
 def the_firewall_gets_its_rules(lab):
     vpn = '[RULES]\nIN ACCEPT -source 10.66.0.0/24\nIN ACCEPT -p tcp -dport 8553\n'

@@ -1,0 +1,46 @@
+import ClusterState
+import Inventory
+import Problems
+import Records
+import Zones
+
+/// Notices about addresses from dynamic updates that the operator's records contradict.
+struct LeaseProblems {
+    let state: ReplicatedState
+
+    var notices: [Problem] {
+        let zones = state.zones
+        let covered = zones.provisioned.keyed.byName.values.joined().filter { keyed in
+            let key = keyed.records.key
+            guard key.type == .a || key.type == .aaaa, let own = zones.statics.sets[key] else {
+                return false
+            }
+            return zones.holds(key.owner) && !Set(own.data).isSuperset(of: keyed.records.data)
+        }
+        return DeviceProblems.bounded(
+            covered.sorted { ($0.records.key, $0.keyName) < ($1.records.key, $1.keyName) }, notice)
+    }
+
+    private func notice(_ keyed: KeyedSet) -> Problem {
+        let (key, option) = (keyed.records.key, "--key \(keyed.keyName)")
+        let own = state.zones.statics.sets(at: key.owner)
+        let answered = state.zones.statics.sets[key]?.presentations ?? []
+        let written = keyed.records.presentations.first { !answered.contains($0) }
+        let remove = "pipamctl record remove \(key.owner.shellWord)"
+        // An address of either family covers both.
+        let commands = own.map(\.key.type).filter { $0 == .a || $0 == .aaaa }.map {
+            "\(remove) \($0)"
+        }
+        let other =
+            own.contains(where: \.isLeaseMark)
+            ? "to give the key all imported leases, run pipamctl zone import FILE --merge \(option)"
+            : "to keep yours, correct the client, and run \(remove) \(key.type) \(option)"
+        return Problem(
+            .updateCovered, .zone("\(state.zones.apex(of: key.owner) ?? .root)"),
+            "key \(keyed.keyName) wrote \(key) \(written ?? ""), but DNS answers with your "
+                + "record, \(answered.first ?? "")",
+            remedy: "to publish the key's address, run \(commands.joined(separator: " && ")); "
+                + other,
+            items: ["\(key)"])
+    }
+}

@@ -1,0 +1,126 @@
+package import Inventory
+package import Records
+import Zones
+
+/// The DHCP leases among the record sets of a zone file: names with a DHCP server's mark, and the
+/// PTR records of their addresses.
+package struct ImportedLeases {
+    /// The result of giving the leases to a key. From level 5 on.
+    package struct Handover {
+        /// The file's sets that stay the operator's.
+        package fileprivate(set) var rest: [RecordSet] = []
+        /// The changes of the key's sets, and of the operator's in reverse zones.
+        package fileprivate(set) var steps: [EditStep] = []
+        /// The names that are the key's afterwards, sorted.
+        package fileprivate(set) var given: [DomainName] = []
+        /// The names that the key may not write, sorted.
+        package fileprivate(set) var forbidden: [DomainName] = []
+    }
+
+    /// The sets of each lease in the file, keyed by name.
+    package private(set) var byName: [DomainName: [RecordSet]] = [:]
+    private let file: [RecordSet]
+    private let apex: DomainName
+    private let state: ReplicatedState
+
+    private var zones: ZoneSet { state.zones }
+
+    package init(_ sets: [RecordSet], in apex: DomainName, _ state: ReplicatedState) {
+        (file, self.apex, self.state) = (sets, apex, state)
+        let names = Set(sets.filter { $0.isLeaseMark || $0.key.type == .ptr }.map(\.key.owner))
+        let parts = sets.filter { $0.isLeasePart && names.contains($0.key.owner) }
+        byName = Dictionary(grouping: parts, by: \.key.owner).filter { name, sets in
+            name != apex && !name.isWildcard && !isOperators(name, sets)
+                && sets.contains { $0.isLeaseMark || pointsToLease($0) }
+        }
+    }
+
+    /// Whether the name is an entry's, or a merge has joined the operator's address to the lease's.
+    private func isOperators(_ name: DomainName, _ sets: [RecordSet]) -> Bool {
+        let own = zones.statics.sets(at: name)
+        return sets.contains { set in
+            !state.entries.named(set.pointee ?? name).isEmpty
+                || set.data.count > 1 && own.contains { $0.key == set.key }
+                    && !own.contains(where: \.isLeaseMark)
+        }
+    }
+
+    /// ISC dhcpd marks no PTR records, so they are known by the name that they lead to.
+    private func pointsToLease(_ set: RecordSet) -> Bool {
+        guard let name = set.pointee, let address = IPAddress(reverseName: set.key.owner) else {
+            return false
+        }
+        let keyed = zones.provisioned.keyed.byName[name] ?? []
+        let sets = (byName[name] ?? []) + zones.statics.sets(at: name) + keyed.map(\.records)
+        return sets.contains(where: \.isLeaseMark)
+            && (sets.contains { $0.gives(address) } || isOutdated(set))
+    }
+
+    /// Whether a client has given the name in a PTR record another address.
+    private func isOutdated(_ set: RecordSet) -> Bool {
+        guard let name = set.pointee, let address = IPAddress(reverseName: set.key.owner) else {
+            return false
+        }
+        let keyed = zones.provisioned.keyed[RecordSetKey(owner: name, type: address.recordType)]
+        return !keyed.isEmpty && keyed.allSatisfy { !$0.isImported && !$0.records.gives(address) }
+    }
+
+    /// Gives the leases to a key, with their PTR records from earlier imports. Throws if there is
+    /// no such key, or it has no room.
+    package func handover(to keyName: String) throws(Refusal) -> Handover {
+        guard state.rules.managesLeases else { throw .levelUnsupported(.someMember) }
+        guard let key = state.updateKeys[keyName] else { throw .unknownKey(name: keyName) }
+        let apexes = key.apexes(in: zones)
+        let mayHave = { (sets: [RecordSet], zone: DomainName) in
+            (apexes.contains(zone) || key.subtrees.contains(where: zone.isAtOrBelow))
+                && sets.map(\.key).allSatisfy {
+                    key.mayWrite($0.type, at: $0.owner, in: zone) && !state.isBarredToKeys($0.owner)
+                }
+        }
+        var given = byName.filter { mayHave($0.value, apex) }
+        var result = Handover(
+            rest: file.filter { given[$0.key.owner] == nil || !$0.isLeasePart },
+            forbidden: byName.keys.filter { given[$0] == nil })
+        let pointers = zones.statics.sets.values.filter {
+            $0.pointee.flatMap { given[$0] } != nil && pointsToLease($0)
+        }
+        for name in pointers.map(\.key.owner).sorted() where !name.isAtOrBelow(apex) {
+            guard let zone = zones.apex(of: name) else { continue }
+            let sets = zones.statics.sets(at: name).filter(\.isLeasePart)
+            guard mayHave(sets, zone) else {
+                result.forbidden.append(name)
+                continue
+            }
+            given[name] = sets
+            result.steps += sets.map(\.key).sorted().map {
+                .record(StaticKey($0), from: state.record(at: StaticKey($0)), to: nil)
+            }
+        }
+        result.given = given.keys.sorted()
+        result.forbidden.sort()
+        result.steps += given.flatMap { steps(giving: $1, at: $0, to: keyName) }
+            .sorted { $0.key < $1.key }.map(EditStep.keyed)
+        if let refusal = state.excess(of: result.steps) { throw refusal }
+        return result
+    }
+
+    /// The file replaces what an earlier import gave, but nothing that the client wrote. A lease
+    /// that the client renewed beneath the operator's records gets the sets that it lacks.
+    private func steps(giving sets: [RecordSet], at name: DomainName, to keyName: String)
+        -> [KeyedStep]
+    {
+        let present = zones.provisioned.keyed.sets(at: name, of: keyName)
+        let written = present.filter { !$0.isImported }.map(\.records)
+        guard !written.contains(where: { $0.isLeaseMark || [.ptr, .cname].contains($0.key.type) }),
+            !sets.contains(where: isOutdated)
+        else { return [] }
+        return sets.compactMap { set in
+            var new = KeyedSet(keyName: keyName, records: set, sinceSeconds: state.clockSeconds)
+            (new.writtenSeconds, new.isImported) = (state.clockSeconds, true)
+            guard let former = present.first(where: { $0.records.key == set.key }) else {
+                return KeyedStep(new).reversed
+            }
+            return former.isImported && former.records != set ? KeyedStep(former, to: new) : nil
+        }
+    }
+}

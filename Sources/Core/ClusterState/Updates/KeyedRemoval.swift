@@ -1,0 +1,84 @@
+package import Inventory
+package import Records
+import Zones
+
+/// Selects records of a key for removal. They are chosen when the command is applied, so a lease
+/// that was renewed just before is not old. From level 5 on.
+package struct KeyedRemoval: Hashable, Sendable {
+    package let keyName: String
+    /// The names that lose all their records.
+    package var names: Set<DomainName> = []
+    /// Single records; their TTLs are ignored.
+    package var records: [RecordSet] = []
+    /// Without `names` and `records`, all names at and below this one are selected.
+    package var zone = DomainName.root
+    /// Spares the names that were written after this time, in seconds since 1970.
+    package var untilSeconds: UInt64?
+
+    package init(keyName: String) { self.keyName = keyName }
+
+    /// What it removes, sorted: the selected records, and the PTR records that lead to them.
+    package func steps(in state: ReplicatedState) -> [KeyedStep] {
+        let all = state.zones.provisioned.keyed.byName.values.joined().filter {
+            $0.keyName == keyName
+        }
+        let sets = Dictionary(uniqueKeysWithValues: all.map { ($0.records.key, $0) })
+        let living = livingNames(among: sets)
+        let isWhole = { (name: DomainName) in
+            !living.contains(name)
+                && (names.isEmpty && records.isEmpty
+                    ? name.isAtOrBelow(zone) : names.contains(name))
+        }
+        var lost = sets.filter { isWhole($0.key.owner) }.mapValues(\.records.data)
+        for set in records where !living.contains(set.key.owner) {
+            lost[set.key, default: []] += set.data
+        }
+        for (key, set) in sets where key.type == .ptr && !living.contains(key.owner) {
+            guard let address = IPAddress(reverseName: key.owner) else { continue }
+            let data = set.records.data.filter { data in
+                guard let name = DomainName(wire: data) else { return false }
+                let forward = RecordSetKey(owner: name, type: address.recordType)
+                return isWhole(name) || lost[forward]?.contains(address.octets) == true
+            }
+            lost[key, default: []] += data
+            let mark = RecordSetKey(owner: key.owner, type: .dhcid)
+            if data == set.records.data { lost[mark] = sets[mark]?.records.data }
+        }
+        return lost.compactMap { key, data in sets[key]?.step(removing: data) }
+            .sorted { $0.key < $1.key }
+    }
+
+    /// Clients renew only part of a lease, so a name and the reverse names of its addresses are as
+    /// young as the youngest of their sets.
+    private func livingNames(among sets: [RecordSetKey: KeyedSet]) -> Set<DomainName> {
+        guard let untilSeconds else { return [] }
+        var names = Set(
+            sets.values.filter { $0.writtenSeconds ?? .max > untilSeconds }.map(\.records.key.owner)
+        )
+        let pairs = sets.flatMap { key, set -> [(name: DomainName, pointer: DomainName)] in
+            guard key.type == .ptr, let address = IPAddress(reverseName: key.owner) else {
+                return []
+            }
+            return set.records.data.compactMap { DomainName(wire: $0) }.filter {
+                sets[RecordSetKey(owner: $0, type: address.recordType)]?.records.gives(address)
+                    ?? false
+            }.map { ($0, key.owner) }
+        }
+        names.formUnion(pairs.filter { names.contains($0.pointer) }.map(\.name))
+        return names.union(pairs.filter { names.contains($0.name) }.map(\.pointer))
+    }
+}
+
+extension KeyedSet {
+    /// `nil` if the set has none of these data.
+    fileprivate func step(removing data: [[UInt8]]) -> KeyedStep? {
+        let rest = Set(records.data).subtracting(data)
+        guard rest.count < records.data.count else { return nil }
+        guard !rest.isEmpty else { return KeyedStep(self) }
+        var new = self
+        new.records = RecordSet(
+            owner: records.key.owner, type: records.key.type, ttlSeconds: records.ttlSeconds,
+            data: records.data.filter(rest.contains))
+        return KeyedStep(self, to: new)
+    }
+}
