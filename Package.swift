@@ -243,7 +243,7 @@ let agent: [Target] = [
         "Inventory", "Planning", "Records", "Zones", "ClusterState", "Consensus",
         "PeerConnections", "Nameserver", "Signing", "Webhook", "Control", "ControlServing",
         "InternationalNames", "OpenSSL", "TerminalText", "Threads", "DNSWire", "Imports",
-        "SmartProxy", log),
+        "SmartProxy", "HTTPClient", log),
     part(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
@@ -348,7 +348,8 @@ let tests: [Target] = [
         "Agent/OperationsTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
         "Operations", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Signing",
         "Control", "ControlText", "ControlServing", "OpenSSL", "Threads", "AgentTestSupport",
-        "TestServers", "Consensus", "Nameserver", "Proxmox", "TerminalText", "TestSupport", log),
+        "TestServers", "Consensus", "Nameserver", "Proxmox", "TerminalText", "TestSupport",
+        "HTTPClient", log),
     suite(
         "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationKeys", "ConfigurationFiles",
         "StateStorage", "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent",

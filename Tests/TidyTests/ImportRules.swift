@@ -215,7 +215,7 @@ enum ImportRules {
                 "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState",
                 "Consensus", "PeerConnections", "Nameserver", "Signing", "Webhook", "Control",
                 "ControlServing", "InternationalNames", "OpenSSL", "TerminalText", "Threads",
-                "DNSWire", "Imports", "SmartProxy", "Logging",
+                "DNSWire", "Imports", "SmartProxy", "HTTPClient", "Logging",
             ]),
         Target(
             .agent, "PipamAgent",

@@ -61,6 +61,8 @@ package struct Configuration: Equatable, Sendable {
     package var hearsDevices = false
     /// Whether devices are heard on the uplinks of VLAN-aware bridges too.
     package var hearsAllVLANs = false
+    /// Whether problems are sent as mail to root.
+    package var sendsMail = false
     /// The declared networks, sorted.
     package var networks: [Network] = []
     /// The declared networks in which claimed addresses are not probed.

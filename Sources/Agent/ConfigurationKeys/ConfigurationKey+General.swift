@@ -56,6 +56,9 @@ extension ConfigurationKey {
             "history_days", .integer(1...3_650), default: "365",
             "Days of history that this host keeps."),
         ConfigurationKey(
+            "notify.enabled", .boolean, default: "false",
+            "Send problems as mail to root, which Proxmox passes to its notification targets."),
+        ConfigurationKey(
             "log.level",
             .choice(["trace", "debug", "info", "notice", "warning", "error", "critical"]),
             default: "\"info\"",

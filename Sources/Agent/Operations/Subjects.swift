@@ -54,7 +54,7 @@ package struct Subjects: Sendable {
             provisioning.routes, dnssec.routes, plans.routes, providers.routes, collection.routes,
             settings.routes, history.routes, undo.routes, backups.routes, clusterStatus.routes,
             memberList.routes, members.routes, joins.routes, status.routes, health.routes,
-            links.routes,
+            links.routes, notify.routes,
         ]
         return Router(Array(routes.joined()), events: events, host: peers)
     }
@@ -117,6 +117,7 @@ package struct Subjects: Sendable {
         .init(peers: peers, files: files, counters: counters, survey: survey)
     }
     var links: LinkOperations { .init(webLinks: webLinks) }
+    var notify: NotifyOperations { .init(host: peers.nodeName, files: files, webLinks: webLinks) }
     package var metrics: AgentMetrics {
         .init(
             store: store, cluster: cluster, counters: counters, signing: signing,

@@ -39,6 +39,7 @@ extension Agent {
             await ControlForwarding.answer(to: $0, by: router)
         }
         handlers.refusals = { await updateNotices.receive($0) }
+        handlers.answerMail = { await mail.answer($0) }
         handlers.handsOverVote = { files.loaded.configuration.handsOverVote }
         handlers.providers = { files.loaded.providers }
         handlers.installation = {

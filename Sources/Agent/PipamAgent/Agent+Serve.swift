@@ -11,7 +11,7 @@ import Threads
 
 /// The agent's ways in for people and their programs.
 extension Agent {
-    /// The control sockets, the metrics, and the watches that keep their problems up to date.
+    /// The control sockets, the metrics, the watches that keep their problems up to date, and mail.
     var controlServices: [any Service] {
         let (subjects, configuration) = (subjects, loaded.configuration)
         let listeners = ControlServices(
@@ -19,6 +19,8 @@ extension Agent {
         return listeners.services(configuration) + [
             ProblemWatch(survey: subjects.survey, changed: problemsChanged),
             UnitWatch(servesPage: configuration.web != nil, parts: parts),
+            NotifierService(
+                notifier: Notifier(survey: subjects.survey, members: mail, logger: logger)),
         ]
     }
 

@@ -47,6 +47,7 @@ package struct Agent: Sendable {
     /// Sent when claims of addresses may have ended.
     let claimsEnded = Signal()
     let files: SettingsProposer
+    let mail: MailExchange
     /// The activities for configurations that were read again; only the latest counts.
     let replacements = AsyncStream.makeStream(
         of: Activity.self, bufferingPolicy: .bufferingNewest(1))
@@ -92,6 +93,7 @@ package struct Agent: Sendable {
         updateNotices = UpdateNotices(
             failures: store.updates.failures, cluster: cluster, parts: parts, logger: logger)
         devices = DeviceWatch(view: host, stateStore: cluster.stateStore, logger: logger)
+        mail = MailExchange(cluster: cluster, logger: logger) { configuration.web?.url }
         files = SettingsProposer(loaded, stateStore: cluster.stateStore, logger: logger) {
             try ConfigurationFile.load(path: path, environment: environment)
         }

@@ -1,5 +1,5 @@
 /// One thing that is wrong, whatever its message says: what is muted, and what counts as new.
-package struct ProblemKey: Hashable, Comparable, Sendable, CustomStringConvertible {
+package struct ProblemKey: Codable, Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The name of a `ProblemCode`.
     package let code: String
     /// Words as the operator types them: "pve2", "101", "101 10.0.0.5". A guest or a host comes

@@ -26,7 +26,7 @@ struct Pipamctl: AsyncParsableCommand {
             Adopt.self,
             Conflicts.self, Collect.self, Publish.self, Events.self, Cluster.self, Config.self,
             Address.self, Provisioned.self, Keys.self, Resolver.self, History.self, Undo.self,
-            Backup.self, Restore.self,
+            Backup.self, Restore.self, Notify.self,
         ])
 
     /// First reports a misspelt command, with a suggestion.

@@ -53,7 +53,7 @@ import Testing
         "control.socket = \"/tmp/pipam.sock\"", "control.group = \"adm\"",
         "hand_over_vote = true", "metrics.enabled = false", "metrics.listen = \"[::1]:9553\"",
         "listening.enabled = true", "listening.ask = true", "web.enabled = true",
-        "listening.devices = true", "listening.all_vlans = true",
+        "listening.devices = true", "listening.all_vlans = true", "notify.enabled = true",
     ]
 
     @Test(arguments: samples) func theKeyMakesADifference(line: String) throws {

@@ -187,7 +187,8 @@ class Checks:
     def a_person_answers_and_a_name_resolves(self):
         status, text = on_terminal(self.setup, [
             ("names [lab-1.internal]: ", ''), ('networks [1 2]: ', '1'), ('[10.0.5.2]: ', ''),
-            ('Listen to them [yes]: ', ''), ('Serve it [yes]: ', ''), ('certificate [no]: ', ''),
+            ('Listen to them [yes]: ', ''), ('Send notifications [yes]: ', ''),
+            ('Serve it [yes]: ', ''), ('certificate [no]: ', ''),
             ('Do this? [Y/n] ', 'yse'), ('Do this? [Y/n] ', '')])
         assert status == 0, text
         assert 'at 10.0.5.2:53 answers: web1.lab-1.internal is 10.0.5.11.' in text, text
@@ -195,6 +196,7 @@ class Checks:
         assert answer == '10.0.5.11\n', answer
         listening = '[listening]\nenabled = true\nask = true\ndevices = true'
         assert listening in pathlib.Path('/etc/pve/pipam/cluster.toml').read_text()
+        assert '[notify]\nenabled = true' in pathlib.Path('/etc/pve/pipam/cluster.toml').read_text()
         assert '[web]\nenabled = true' in pathlib.Path('/etc/pipam/config.toml').read_text()
 
     def nobody_sees_the_secret(self):

@@ -66,6 +66,7 @@ import control_fixture
             ("/v1/backup", nil), ("/v1/backup", #"{"recipient": "MCowBQYDK2VuAyEA"}"#),
             ("/v1/restore?dry_run=true", "pipam backup 1\n"),
             ("/v1/guests/101/hide", #"{"comment": "a test"}"#), ("/v1/guests/101/unhide", nil),
+            ("/v1/notify/test", nil),
             ("/v1/web/link", nil), ("/v1/undo", nil), ("/v1/missing-guests/forget", nil),
             ("/v1/guests/101/set", #"{"name": "series", "aliases": ["*.küche"]}"#),
             ("/v1/guests/101/unset", #"{"only_aliases": ["*.apps"]}"#),

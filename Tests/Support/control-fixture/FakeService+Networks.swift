@@ -116,6 +116,10 @@ extension FakeService {
         LinkAnswer(url: "https://pve1:8053/#link=0123", expiresAt: time + 600)
     }
 
+    package func sendTestMail() async throws(ControlError) -> TestMailAnswer {
+        TestMailAnswer(recipient: "root@localhost", isEnabled: false)
+    }
+
     package func redeemLink(_ code: String) async throws(ControlError) -> LinkOwner {
         guard code == "0123" else { throw .notFound("the link was used", remedy: "pipamctl web") }
         return LinkOwner(user: "root")

@@ -93,6 +93,7 @@ extension FakeService {
             Route(SettingsAPI.withdraw, withdrawConfig),
             Route(LinkAPI.make, makeLink),
             Route(LinkAPI.redeem, redeemLink),
+            Route(NotifyAPI.test, sendTestMail),
         ]
     }
 }

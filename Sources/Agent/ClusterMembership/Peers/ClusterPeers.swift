@@ -31,6 +31,8 @@ final class ClusterPeers: PeerHandler {
         /// What this host's configuration says of providers.
         let providers: @Sendable () -> ProviderDigests
         let refusals: @Sendable ([UInt8]) async -> Void
+        /// Answers a member that exchanges what was sent by mail.
+        let mail: @Sendable ([UInt8]) async -> [UInt8]
         /// Answers a node that asks whether it is still a member; `nil` if that is not known yet.
         let membership: @Sendable (MembershipReport, NodeID) async -> MembershipReport?
     }
@@ -103,6 +105,7 @@ final class ClusterPeers: PeerHandler {
             return PeerJSON.encode(await answer(candidate, mayAskLeader: isItself))
         case (.control(let octets), .member):
             return await parts.withLock { $0 }?.control(octets) ?? []
+        case (.mail(let octets), .member): return await parts.withLock { $0 }?.mail(octets) ?? []
         case (.stateDigest, .member):
             return PeerJSON.encode(await stateStore.read { StateReply($0) })
         case (.digests(let requests), .member):

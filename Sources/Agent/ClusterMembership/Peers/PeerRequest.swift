@@ -31,6 +31,8 @@ package enum PeerRequest: Hashable, Sendable {
     case membership(MembershipReport)
     /// Sends recent refusals, which `UpdateNotices` decodes. A node before 0.5.0 ignores them.
     case refusals([UInt8])
+    /// Exchanges what was sent by mail. A node before 0.5.0 answers with no octets.
+    case mail([UInt8])
 
     package var octets: [UInt8] {
         switch self {
@@ -45,6 +47,7 @@ package enum PeerRequest: Hashable, Sendable {
         case .providers: [9]
         case .membership(let report): [10] + PeerJSON.encode(report)
         case .refusals(let octets): [11] + octets
+        case .mail(let octets): [12] + octets
         }
     }
 
@@ -78,6 +81,7 @@ package enum PeerRequest: Hashable, Sendable {
             guard let report = PeerJSON.decode(MembershipReport.self, rest) else { return nil }
             self = .membership(report)
         case 11: self = .refusals(rest)
+        case 12: self = .mail(rest)
         default: return nil
         }
     }

@@ -13,6 +13,8 @@ package struct ClusterHandlers: Sendable {
     package var answerForwarded: @Sendable ([UInt8]) async -> [UInt8] = { _ in [] }
     /// Called with the refused signatures and updates that another member knows of.
     package var refusals: @Sendable ([UInt8]) async -> Void = { _ in }
+    /// Answers a member that exchanges what was sent by mail.
+    package var answerMail: @Sendable ([UInt8]) async -> [UInt8] = { _ in [] }
     /// The setting `hand_over_vote`, as it is now.
     package var handsOverVote: @Sendable () -> Bool? = { nil }
     /// Returns the digests of this host's current provider settings.

@@ -40,6 +40,7 @@ extension ClusterRuntime {
                 moved: { [self] in await reach($0, at: $1) },
                 listed: handlers.listRead, presence: { [self] in await follow($0, of: $1) },
                 providers: handlers.providers, refusals: handlers.refusals,
+                mail: handlers.answerMail,
                 membership: { [self] request, node in
                     guard await restoration.wait(within: .seconds(3)) else { return nil }
                     return await removals.answer(request, of: node)

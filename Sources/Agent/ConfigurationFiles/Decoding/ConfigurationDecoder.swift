@@ -52,6 +52,7 @@ struct ConfigurationDecoder {
         configuration.control = decodeControl(root.section("control"))
         configuration.metrics = decodeMetrics(root.section("metrics"))
         configuration.web = decodeWeb(root.section("web"))
+        configuration.sendsMail = root.section("notify").boolean("enabled") ?? false
         configuration.smartProxy = decodeSmartProxy(root.section("smart_proxy"))
         decodeWaiting()
         checkAcrossSections()

@@ -16,7 +16,7 @@ package final class WebLinks: Sendable {
     /// How many links are kept; one more evicts the oldest.
     private static let limit = 32
 
-    private let page: @Sendable () -> String
+    let page: @Sendable () -> String
     private let links = Mutex<[Link]>([])
 
     /// Creates an empty set of login links.

@@ -77,6 +77,11 @@ struct Setup: AsyncParsableCommand {
         help: "Bar those addresses from the web page that /etc/default/pveproxy bars.")
     var proxmoxAccessList: Bool?
 
+    @Flag(
+        inversion: .prefixedNo,
+        help: "Send problems through Proxmox's notifications, as mail to root.")
+    var notify: Bool?
+
     @Option(
         help: "On a host without Proxmox VE: the URL of the Proxmox API, such as https://pve1:8006."
     )
@@ -218,7 +223,7 @@ struct Setup: AsyncParsableCommand {
         given.readsAgents = guestAgents
         (given.listensToGuests, given.servesPage) = (listenToGuests, web)
         given.showsProxmoxCertificate = proxmoxCertificate
-        given.resolver = resolver
+        (given.resolver, given.sendsMail) = (resolver, notify)
         return given
     }
 
@@ -268,6 +273,7 @@ struct Setup: AsyncParsableCommand {
         }
         let listens = host.isProxmox ? try questions.listensToGuests(settings) : nil
         let more = host.isProxmox ? try questions.extendsListening(settings, listens: listens) : nil
+        if let sends = try questions.sendsMail(settings) { try settings.sendMail(sends) }
         let servesPage = try questions.servesPage(settings)
         if let listens { try settings.listenToGuests(listens) }
         if let more { try settings.extendListening(more) }

@@ -34,6 +34,7 @@ struct SetupQuestions {
         var readsAgents: Bool?
         var listensToGuests: Bool?
         var servesPage: Bool?
+        var sendsMail: Bool?
         var showsProxmoxCertificate: Bool?
         /// The URL of Proxmox's API on another host.
         var url: String?
@@ -367,7 +368,7 @@ struct SetupQuestions {
         return places
     }
 
-    private static func isYes(_ answer: String) throws(ControlError) -> Bool {
+    static func isYes(_ answer: String) throws(ControlError) -> Bool {
         switch answer.lowercased() {
         case "y", "yes": return true
         case "n", "no": return false

@@ -183,6 +183,16 @@ struct SetupSettings {
         try shared?.text.set("enabled", in: ["listening"], to: "\(isWanted)")
     }
 
+    /// `nil` if nobody has decided. On Proxmox, only the file of all hosts counts as a decision.
+    var sendsMail: Bool? { (shared ?? own).text.flag(["notify", "enabled"]) }
+
+    mutating func sendMail(_ isWanted: Bool) throws(ControlError) {
+        guard isWanted != sendsMail else { return }
+        var text = (shared ?? own).text
+        try text.set("enabled", in: ["notify"], to: "\(isWanted)")
+        if shared == nil { try changeOwn(text) } else { shared?.text = text }
+    }
+
     /// `nil` if nobody has decided.
     var servesPage: Bool? { own.text.flag(["web", "enabled"]) }
 
@@ -235,7 +245,7 @@ struct SetupSettings {
         if let foreign {
             throw .conflict(
                 "this host uses \(foreign), which setup cannot change",
-                remedy: "set mapping, nameserver.listen and web there, see pipam.toml(5)")
+                remedy: "set mapping, nameserver.listen, web and notify there, see pipam.toml(5)")
         }
         own.text = text
     }

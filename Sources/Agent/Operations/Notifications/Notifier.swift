@@ -1,0 +1,109 @@
+import AgentStatus
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import Consensus
+import HTTPClient
+package import Logging
+import Problems
+import StateStorage
+import Threads
+
+/// Sends problems by mail as `MailPolicy` decides, while `notify.enabled` is on.
+package struct Notifier: Sendable {
+    private static let interval = Duration.seconds(10)
+    /// A leader needs this long to find a silent member, however the wall clock moves meanwhile.
+    private static let settling = Duration.seconds(45)
+    /// The pause after a failure doubles within these bounds.
+    private static let retrySeconds: ClosedRange<UInt64> = 30...300
+
+    private let survey: ProblemSurvey
+    private let members: MailExchange
+    private let logger: Logger
+    private var policy = MailPolicy()
+    /// The seconds in which nothing is sent, since the last attempt failed.
+    private var pause: Range<UInt64>?
+
+    package init(survey: ProblemSurvey, members: MailExchange, logger: Logger) {
+        (self.survey, self.members, self.logger) = (survey, members, logger)
+    }
+
+    /// Runs until the task is cancelled. While nothing is due, it asks nobody and writes nothing.
+    package mutating func run() async {
+        var leader: ReplicaID?
+        while true {
+            await Task.pause(untilBeat: Self.interval)
+            guard !Task.isCancelled else { return }
+            guard survey.files?.loaded.configuration.sendsMail == true else {
+                policy = MailPolicy()
+                continue
+            }
+            let present = await survey.store.lead.leader
+            if present != leader { await members.exchange() }
+            leader = present
+            await members.save()
+            guard await !decide().isEmpty, pause?.contains(survey.store.clock()) != true else {
+                continue
+            }
+            let others = await members.exchange(isSending: true)
+            let isContested = others.contains(where: \.isSending)
+            if !isContested { await act(page: members.page() ?? others.compactMap(\.page).min()) }
+            await members.exchange()
+            // Hosts whose beats coincide would give way to each other for ever.
+            if isContested { await Task.pause(for: Self.interval * Int.random(in: 0...1)) }
+        }
+    }
+
+    /// Decides again, with what the other members have sent, and carries that out.
+    private mutating func act(page: String?) async {
+        await survey.reviewProblems()
+        if await members.ledger[.host].contains(where: { $0.code == "\(ProblemCode.statesDiffer)" })
+        {
+            // After a restart, nothing else would find it again.
+            _ = await survey.compareDigests(await survey.store.read { ClusterFacts($0) })
+        }
+        let action = await decide()
+        if action.hasMessage {
+            let host = survey.peers.nodeName
+            let text = MailText(action, host: host, page: page)
+            do {
+                try await LocalMail(host: host, subject: text.subject, lines: text.lines).send()
+                logger.notice("mail sent to root", metadata: ["subject": "\(text.subject)"])
+                pause = nil
+            } catch {
+                if pause == nil, !Task.isCancelled { logger.warning("\(error), retrying") }
+                let seconds = pause.map { UInt64($0.count) * 2 } ?? Self.retrySeconds.lowerBound
+                let now = survey.store.clock()
+                pause = now..<now + min(seconds, Self.retrySeconds.upperBound)
+                return
+            }
+        }
+        await members.record(action)
+    }
+
+    private mutating func decide() async -> MailPolicy.Action {
+        let (lead, ledger) = (await survey.store.lead, await members.ledger)
+        let parts = survey.parts.current
+        policy.observe(
+            parts.problems.all,
+            as: lead.isOurs ? .leader : lead.leader == nil ? .leaderless : .follower,
+            atSeconds: survey.store.clock())
+        let isSettled = .now > lead.since + Self.settling
+        return policy.action(
+            after: ledger, isMuted: { _ in false }, isChecked: { isSettled && parts.checks($0) })
+    }
+}
+
+extension PartStatus.Values {
+    /// False if the problem may be out of sight, since Proxmox or its provider was not read.
+    fileprivate func checks(_ key: ProblemKey) -> Bool {
+        switch ProblemCode(named: key.code)?.part {
+        case .proxmox: source.isOff || source.lastSuccessSeconds != nil && source.failure == nil
+        case .provider:
+            providers[String(key.subject.prefix { $0 != " " })].map {
+                $0.lastSuccessSeconds != nil && $0.failure == nil
+            } ?? true
+        default: true
+        }
+    }
+}

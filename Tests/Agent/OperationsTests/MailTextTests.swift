@@ -1,0 +1,30 @@
+import Foundation
+import Testing
+
+@testable import HTTPClient
+@testable import Operations
+@testable import Problems
+
+@Suite struct MailTextTests {
+    private let name = "küche\r\nBcc: x@example.com\r\n\r\n.\r\nQUIT\0"
+
+    @Test func aMessageIsBoundedAndHasErrorsFirst() {
+        let notice = Problem(
+            .guestLocked, .guests, name + String(repeating: "\u{301}", count: 3000))
+        let problems = Array(repeating: notice, count: 999) + [Problem(.noQuorum, .agent, name)]
+        let text = MailText(.init(new: problems.map { ($0, $0.keys) }), host: "pve1", page: nil)
+        #expect(text.subject == "pipam on pve1: Error: \(ProblemCode.noQuorum.title), and 999 more")
+        #expect(text.lines[1] == #"  cluster: küche\r\nBcc: x@example.com\r\n\r\n.\r\nQUIT\0"#)
+        #expect(text.lines.contains("950 more are new."))
+        #expect(text.lines.joined().utf8.count < 220_000)
+    }
+
+    @Test func noTextAddsAHeaderOrEndsTheMessage() {
+        let body = String(repeating: name, count: 50)
+        let lines = LocalMail(host: name, subject: body, lines: [body]).text
+            .components(separatedBy: "\r\n")
+        #expect(lines.allSatisfy { $0.count < 998 && $0.utf8.allSatisfy { 32...126 ~= $0 } })
+        #expect(lines.firstIndex(of: "") == 9)
+        #expect(Data(base64Encoded: lines.dropFirst(9).joined()) == Data(body.utf8))
+    }
+}
