@@ -8,6 +8,7 @@ import { listenToKeys } from './keys.js';
 import { clearOutcome, report } from './outcome.js';
 import { patch } from './patch.js';
 import { currentPlace, linkTo } from './place.js';
+import { keepingPosition } from './position.js';
 import { activityView } from './views/activity.js';
 import { clusterView } from './views/cluster.js';
 import { guestView } from './views/guest.js';
@@ -57,16 +58,18 @@ function put(parts) {
   document.title = heading ? `${heading.textContent} · pipam` : 'pipam';
   const focused = main.contains(document.activeElement) && document.activeElement;
   const { path } = currentPlace();
-  if (path === shownPath && main.firstChild) {
-    patch(main.firstChild, content);
-  } else {
-    main.replaceChildren(content);
-    window.scrollTo(0, 0);
-    clearOutcome();
-  }
+  keepingPosition(() => {
+    if (path === shownPath && main.firstChild) {
+      patch(main.firstChild, content);
+    } else {
+      main.replaceChildren(content);
+      window.scrollTo(0, 0);
+      clearOutcome();
+    }
+  });
   [shownHash, shownPath] = [location.hash, path];
   // A row that has moved has lost the focus.
-  if (focused instanceof HTMLElement && focused !== document.activeElement) {
+  if (focused instanceof HTMLElement && !main.contains(document.activeElement)) {
     (focused.isConnected ? focused : main).focus({ preventScroll: true });
   }
   if (enteredHash && enteredHash === shownHash) openFirstResult();
@@ -182,7 +185,7 @@ async function start() {
 
 search.addEventListener('input', () => {
   const hash = search.value ? linkTo('search', { q: search.value }) : '#/';
-  if (currentPlace().view === 'search') history.replaceState(null, '', hash);
+  if (currentPlace().view === 'search') history.replaceState(history.state, '', hash);
   else history.pushState(null, '', hash);
   show();
 });
