@@ -27,15 +27,22 @@
  *   aliases?: string[], pool?: string, reason?: string, code?: string}} GuestSummary
  * @typedef {{vmid: number, type: string, node: string, status: string, name?: string,
  *   host_name?: string, pool?: string, tags: string[], is_gone: boolean, is_hidden?: boolean,
+ *   is_template: boolean, virtual_cpus: number, memory_bytes: number, disk_bytes: number,
  *   interfaces: GuestInterface[], names: GuestItem[], addresses: GuestItem[],
  *   duplicates?: TopologyDuplicate[], problem?: ReportedProblem,
  *   overrides?: GuestOverrides, note?: string}} GuestAnswer
  * @typedef {{name?: string, aliases: string[], addresses: string[]}} GuestOverrides
  * @typedef {{value: string, origin: string, interface?: string, since?: number,
- *   is_published: boolean, reason?: string}} GuestItem
+ *   is_published: boolean, reason?: string, zone?: string, records: GuestRecord[],
+ *   providers: EntryState[]}} GuestItem
+ * @typedef {{name: string, type: string, ttl: number, data: string}} GuestRecord
+ * @typedef {{provider: string, state: string, reason?: string}} EntryState
  * @typedef {{key: string, mac?: string, bridge?: string, vlan?: number, path?: string[],
- *   uplinks?: string[], drift?: string, heard?: HeardAddress[]}} GuestInterface
- * @typedef {{address: string, evidence: string, since: number, reason?: string}} HeardAddress
+ *   uplinks?: string[], drift?: string, heard?: HeardAddress[], name?: string, trunks?: string[],
+ *   routing_domain: string, question?: AskedAddresses}} GuestInterface
+ * @typedef {{addresses: string[], answer: string, time: number}} AskedAddresses
+ * @typedef {{address: string, evidence: string, since: number, reason?: string,
+ *   vlan?: number}} HeardAddress
  * @typedef {{names: string[], edit?: EditReport}} GuestHideAnswer
  */
 
@@ -88,7 +95,7 @@
  *   undoable?: number[]}} HistoryAnswer
  * @typedef {{index: number, time: number, host: string, user?: string, login?: string,
  *   cause: string, comment?: string, subject: string, from: string[], to: string[],
- *   guest?: number}} HistoryItem
+ *   kind: string, name?: string, address?: string, guest?: number}} HistoryItem
  * @typedef {{time: number}} HistoryGap
  */
 
@@ -99,7 +106,9 @@
  *   warnings: string[]}} ZonePlan
  * @typedef {{steps: Step[]}} StepGroup
  * @typedef {{action: string, name: string, type: string, from: string[], to: string[]}} Step
- * @typedef {{name: string, type: string, reason: string}} Conflict
+ * @typedef {{name: string, type: string, reason: string, provider: string, zone: string,
+ *   standing: string[]}} Conflict
+ * @typedef {{conflicts: Conflict[]}} ConflictListAnswer
  * @typedef {{names: number, first: HeldName[], addresses?: HeldAddress[]}} HeldSettings
  * @typedef {{name: string, address: string}} HeldAddress
  * @typedef {{name: string, becomes?: string}} HeldName

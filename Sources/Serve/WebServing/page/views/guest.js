@@ -3,6 +3,7 @@
 import { get } from '../api.js';
 import {
   ago,
+  andMore,
   aside,
   badge,
   button,
@@ -11,6 +12,7 @@ import {
   element,
   facts,
   link,
+  muted,
   note,
   nothing,
   section,
@@ -30,12 +32,15 @@ import { warningNotes } from '../outcome.js';
 import { guestLinks, guestState, tagLink } from '../parts/guests.js';
 import { historyTable } from '../parts/history.js';
 import { problemNote } from '../parts/problems.js';
+import { conflictNote, conflictsOf, providerLines } from '../parts/providers.js';
 import { linkTo } from '../place.js';
-import { guestName, sentence, undotted, withoutCommands } from '../words.js';
+import { amount, guestName, sentence, undotted, withoutCommands } from '../words.js';
 
 /** @typedef {import('../types.js').GuestAnswer} Guest */
 /** @typedef {import('../types.js').GuestItem} Item */
 /** @typedef {import('../place.js').Session} Session */
+
+const ROWS = 100;
 
 /** @param {import('../place.js').Place} place */
 export async function guestView({ name, session }) {
@@ -50,17 +55,20 @@ export async function guestView({ name, session }) {
     (item) => !names.includes(item) && !(guest.problem && item.value === 'guest'),
   );
   const addresses = guest.addresses.filter((item) => !item.value.startsWith('fe80:'));
+  const conflicts = await conflictsOf([...names, ...addresses]);
   const notes = [
+    ...conflicts.map(conflictNote),
     ...(guest.problem ? [problemNote(guest.problem, session.may_change, guest)] : []),
     ...(guest.duplicates || []).map((duplicate) => duplicateNote(duplicate, guest)),
     ...warningNotes(findings.map((item) => item.reason || '')),
   ];
   const undoable = session.may_change ? history.undoable : [];
+  const template = guest.is_template ? ', a template' : '';
   const older = link(linkTo('activity', { about: name }), 'Earlier changes', '');
   return [
     title(
       guestName(guest),
-      `${guest.type === 'lxc' ? 'Container' : 'Virtual machine'} ${guest.vmid}`,
+      `${guest.type === 'lxc' ? 'Container' : 'Virtual machine'} ${guest.vmid}${template}`,
       guestButtons(guest, session),
     ),
     facts([
@@ -68,16 +76,18 @@ export async function guestView({ name, session }) {
       ['Host', link(linkTo('guests', { host: guest.node }), guest.node, '')],
       ['Note', guest.note],
       ['Pool', guest.pool],
+      ['Size', sizeText(guest)],
       ['Calls itself', guest.host_name],
       ['Tags', guest.tags.length > 0 && guest.tags.map(tagLink)],
     ]),
     notes.length > 0 && element('section', { class: 'close' }, notes),
-    section('Names', names.length ? itemTable('Name', names) : nothing('It has no name in DNS.')),
+    section('Names', itemTable('Name', names, conflicts) || nothing('It has no name in DNS.')),
     section(
       'Addresses',
-      addresses.length ? itemTable('Address', addresses) : nothing('No address is known.'),
+      itemTable('Address', addresses, conflicts) || nothing('No address is known.'),
     ),
     overrideSection(guest, session.may_change),
+    recordSection(guest),
     heardSection(guest),
     guest.interfaces.length > 0 &&
       section(
@@ -147,11 +157,30 @@ function duplicateNote({ address, holders, is_in_use_twice: isInUse }, guest) {
   return note([[`${address} is also the address of`], ...others], '', isInUse);
 }
 
+/** @param {Guest} guest Its configuration may not say: then a figure is 0. */
+function sizeText({ virtual_cpus: cpus, memory_bytes: memory, disk_bytes: disk }) {
+  /** @type {(bytes: number, what: string) => string | 0} */
+  const size = (bytes, what) => bytes && `${Number((bytes / 2 ** 30).toFixed(2))} GiB ${what}`;
+  const parts = [cpus && amount(cpus, 'processor'), size(memory, 'memory'), size(disk, 'disk')];
+  return parts.filter(Boolean).join(', ');
+}
+
+/** @param {Guest} guest */
+function recordSection({ names, addresses }) {
+  const all = [...names, ...addresses].flatMap((item) => item.records);
+  const records = [...new Map(all.map((one) => [`${one.name} ${one.data}`, one])).values()];
+  const rows = records
+    .slice(0, ROWS)
+    .map(({ name, ttl, type, data }) => [undotted(name), ttl, badge(type), data]);
+  const made = table(['Record|mono', 'TTL|whole minor', 'Type|whole', 'Data|mono'], rows);
+  return rows.length > 0 && section('Records', made, andMore(records.length - ROWS));
+}
+
 /** @param {Guest} guest */
 function heardSection(guest) {
   const rows = guest.interfaces.flatMap(({ key, heard = [] }) =>
     heard.map((item) => [
-      [copyable(item.address), aside(key)],
+      [copyable(item.address), aside(key, item.vlan && `, VLAN ${item.vlan}`)],
       sentence(item.evidence),
       ago(item.since),
       verdict(!item.reason, item.reason),
@@ -175,30 +204,35 @@ function verdict(isSo, reason) {
 /**
  * @param {string} heading
  * @param {Item[]} items
+ * @param {import('../types.js').Conflict[]} conflicts
  */
-function itemTable(heading, items) {
-  return table(
-    [`${heading}|name`, 'Known from|minor', 'Since|minor whole', 'Published'],
-    items
-      .slice(0, 100)
-      .map((item) => [
-        [copyable(undotted(item.value)), item.interface && aside(item.interface)],
-        sentence(withoutCommands(item.origin) || 'set by you'),
-        ago(item.since),
-        verdict(item.is_published, item.reason),
-      ]),
-    items.map((item) => item.value),
-  );
+function itemTable(heading, items, conflicts) {
+  const shown = items.slice(0, ROWS);
+  const rows = shown.map((item) => [
+    [copyable(undotted(item.value)), item.interface && aside(item.interface)],
+    sentence(withoutCommands(item.origin) || 'set by you'),
+    ago(item.since),
+    undotted(item.zone || ''),
+    [verdict(item.is_published, item.reason), providerLines(item, conflicts)],
+  ]);
+  const columns = ['Known from|minor', 'Since|minor whole', 'Zone|extra', 'Published'];
+  const keys = shown.map((item) => item.value);
+  const made = table([`${heading}|name`, ...columns], rows, keys);
+  return rows.length > 0 && [made, andMore(items.length - ROWS)];
 }
 
 /** @param {import('../types.js').GuestInterface} card */
 function wayRow(card) {
+  const { name, trunks, question, routing_domain: domain } = card;
   const steps = (card.path || [card.bridge || 'no bridge']).flatMap((step) => [
     badge(step, (card.uplinks || []).includes(step) ? 'host' : ''),
     ...(step === card.bridge && card.vlan ? [badge(`VLAN ${card.vlan}`, 'record')] : []),
   ]);
   return [
-    [element('div', { class: 'strong' }, card.key), card.mac && aside(copyable(card.mac))],
+    [
+      element('div', { class: 'strong' }, card.key, name && muted(` ${name}`)),
+      card.mac && aside(copyable(card.mac)),
+    ],
     [
       element(
         'ul',
@@ -206,6 +240,13 @@ function wayRow(card) {
         [badge(card.key, 'guest'), ...steps].map((step) => element('li', {}, step)),
       ),
       card.path && !card.uplinks && aside('It does not leave the host.'),
+      trunks && aside(`Tagged VLANs: ${trunks.join(', ')}`),
+      domain !== 'global' && aside(`Routing domain: ${domain}`),
+      question &&
+        aside(
+          [`ARP probe for ${question.addresses.join(' and ')}, `, ago(question.time)],
+          `: ${question.answer}`,
+        ),
       card.drift && element('div', { class: 'bad' }, sentence(card.drift)),
     ],
   ];
