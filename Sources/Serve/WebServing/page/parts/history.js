@@ -1,29 +1,12 @@
-// Changes as rows: one for each command, with all that it changed.
+// Changes as rows: one for each command, with all that it changed folded below.
 
 import { element, line, link, muted, table } from '../dom.js';
 import { undoButton } from '../forms/change.js';
-import { amount, sentence } from '../words.js';
+import { amount } from '../words.js';
 import { fromTo, subjectText } from './steps.js';
+import { storyOf } from './story.js';
 
 /** @typedef {import('../types.js').HistoryItem} Item */
-
-const UNFOLDED = 4;
-
-/** The history names a person's change after its route: "records add". */
-const VERBS = new Map([
-  ...Object.entries({ add: 'added', set: 'changed', remove: 'removed', claim: 'claimed' }),
-  ...Object.entries({ release: 'released', confirm: 'confirmed', import: 'imported' }),
-  ...Object.entries({ hide: 'hidden', unhide: 'published again', apply: 'applied' }),
-  ...Object.entries({ unset: 'set back' }),
-]);
-
-/** @param {string} cause */
-function causeText(cause) {
-  const words = cause.split(' ');
-  const verb = VERBS.get(words[words.length - 1]);
-  const noun = words[0].replace(/ies$/, 'y').replace(/(ss)(es)?$|s$/, '$1');
-  return sentence(verb && words.length > 1 ? `${noun} ${verb}` : cause);
-}
 
 /** @param {Item} item */
 export const authorOf = ({ user, login }) => (user ? login || user : 'pipam');
@@ -63,21 +46,14 @@ export function historyTable(items, undoable = []) {
   for (const item of items) (byIndex.get(item.index) || []).push(item);
   const commands = [...byIndex.values()].reverse();
   const rows = commands.map((all) => {
-    const [{ index, subject, time, host, cause, comment }] = all;
-    const rest = all.slice(UNFOLDED);
+    const [{ index, subject, time, host, user, cause, comment }] = all;
+    const summary = element('summary', {}, amount(all.length, 'change'), !user && ` · ${cause}`);
     return [
       timeOf(time),
       line(authorOf(all[0]), host && muted(` on ${host}`)),
       [
-        line(element('span', { class: 'strong' }, causeText(cause)), comment && `: ${comment}`),
-        ...all.slice(0, UNFOLDED).map(itemLine),
-        rest.length > 0 &&
-          element(
-            'details',
-            {},
-            element('summary', {}, `${amount(rest.length)} more`),
-            rest.map(itemLine),
-          ),
+        element('p', {}, storyOf(all), comment && muted(` “${comment}”`)),
+        element('details', {}, summary, all.map(itemLine)),
       ],
       undoable.includes(index) && undoButton(index, `Undo ${subjectText(subject)}`),
     ];
