@@ -19,7 +19,7 @@ import page_lab  # noqa: E402
 from axe_playwright_python.sync_playwright import Axe  # noqa: E402
 from children import stop  # noqa: E402
 from page_lab import check, container, wait_for  # noqa: E402
-from page_visit import CHANGING, LOOKING, MARKUP, Visit, press  # noqa: E402
+from page_visit import CHANGING, LOOKING, MARKUP, Visit, expect_outcome, press, submit  # noqa: E402
 from playwright.sync_api import Page, expect  # noqa: E402
 
 SETTINGS = """\
@@ -73,7 +73,7 @@ VIEWS = {
     "networks/10.0.5.0/24": "db1-clone",
     "networks/2001:db8:5::/64": "web1",
     "records": "note.lab.example",
-    "activity": "Record added",
+    "activity": "The record note.lab.example TXT was added.",
     "cluster": "Leader",
     "plans": "Waits for approval",
     "topology": "vmbr0",
@@ -83,6 +83,8 @@ RECORD = {"name": "forged.lab.example", "type": "A", "data": ["10.0.5.99"]}
 
 def views(visit: Visit, page: Page) -> None:
     expect(page.locator("#search")).to_be_focused()
+    fetched = page.evaluate("performance.getEntriesByType('resource').map((one) => one.name)")
+    check("the first view waits for one script", sum(url.endswith(".js") for url in fetched), 1)
     serious = []
     for path, text in VIEWS.items():
         visit.go(page, path, text)
@@ -162,6 +164,85 @@ def changes(visit: Visit, page: Page) -> None:
     wait_for(lambda: "10.0.5.11" in visit.records(), "the name again")
 
 
+def expect_rows(page: Page, *texts: str) -> None:
+    rows = page.locator("main table.sorts tbody tr")
+    expect(rows).to_have_count(len(texts))
+    expect(rows).to_contain_text(list(texts))
+
+
+def removing_several(visit: Visit, page: Page) -> None:
+    def own() -> set[str]:
+        return {one["data"] for one in visit.node.ask("record", "list")["records"]} & set(values)
+
+    visit.go(page, "records", "note.lab.example")
+    for is_undone in (True, False):
+        press(page, "Add a zone")
+        submit(page, "Add", {"Name": "own.example"})
+        expect_outcome(page, "own.example is added")
+        if is_undone:
+            press(page, "Undo", "#outcome")
+            submit(page, "Undo", {})
+            expect_outcome(page, "undone")
+    values = ["192.0.2.9", "192.0.2.10", "192.0.2.100", "192.0.2.200"]
+    for name, value in zip(("b.own", "b.own", "a.own", "c.lab"), values, strict=True):
+        visit.node.ctl("record", "add", f"{name}.example", "A", value)
+    page.get_by_label("Zone").select_option("own.example")
+    expect_rows(page, "a.own", "b.own", "b.own")
+    page.get_by_role("link", name="Data").click()
+    expect_rows(page, *values[:3])
+    page.get_by_role("link", name="Clear").click()
+    for what in ("c.lab.example A", "b.own.example A 192.0.2.9", "a.own.example A"):
+        page.get_by_label(f"Select {what}").check()
+    page.keyboard.press("Delete")
+    expect(page.locator("dialog")).to_contain_text("Remove 3 records?")
+    visit.node.ctl("record", "set", "a.own.example", "A", "192.0.2.77")
+    submit(page, "Remove", {})
+    expect(page.get_by_role("alert")).to_contain_text("nothing was removed")
+    check("if one record has changed, all stay", len(own()), 3)
+    press(page, "Cancel", "dialog")
+    expect(page.locator("main")).to_contain_text("192.0.2.77")
+    press(page, "Remove selected")
+    submit(page, "Remove", {})
+    expect_outcome(page, "2 records are removed")
+    check("just the ticked records go", own(), {"192.0.2.10"})
+    press(page, "Undo", "#outcome")
+    submit(page, "Undo", {})
+    expect_outcome(page, "undone")
+    check("one undo brings them back", len(own()), 3)
+
+
+def stories(visit: Visit, page: Page) -> None:
+    visit.go(page, "activity", "Guest 101 was published again.")
+    for line, story in (
+        ("address add 10.0.5.50 --name fax", "The device fax.lab.example at 10.0.5.50 was added."),
+        ("guest set 102 --alias sql", "Guest 102 got the alias sql."),
+        ("undo --yes", "A change was undone: guest 102 lost the alias sql."),
+        ("network add far 10.8.0.0/16 --vlan 8", "The network far was added."),
+    ):
+        visit.node.ctl(*line.split())
+        expect(page.locator("main tbody p").first).to_have_text(story)
+    check("Activity has sentences, and folds the rest", page.locator(".change:visible").count(), 0)
+
+
+def long_lists(visit: Visit, page: Page) -> None:
+    sheet = visit.node.directory / "hosts"
+    lines = (f"10.8.{n // 100}.{n % 100 + 1} d{n}.own.example\n" for n in range(300))
+    sheet.write_text("".join(lines))
+    visit.node.ctl("address", "import", "--yes", str(sheet))
+    visit.go(page, "networks/10.8.0.0/16?holder=Device&sort=-holder&limit=2", "300 of")
+    expect_rows(page, "d299.", "d298.")
+    visit.go(page, "guests?vlan=8", "No guest matches")
+    page.get_by_label("Kind").select_option("Devices")
+    page.get_by_role("link", name="Show more").click()
+    link = page.get_by_role("link", name="d250", exact=True)
+    link.click()
+    expect(page.locator("h1")).to_contain_text("10.8.2.51")
+    page.go_back()
+    expect(link).to_be_in_viewport()
+    expect(link).to_be_focused()
+    print("long lists are sorted whole, devices are listed, and Back keeps the place")
+
+
 def zones_at(powerdns: dict, path: str, body: dict | None = None) -> str:
     request = urllib.request.Request(
         f"{powerdns['direct']}/api/v1/servers/localhost/zones{path}",
@@ -185,7 +266,8 @@ def approval(visit: Visit, page: Page, powerdns: dict) -> None:
     expect(page.locator("dialog")).to_contain_text("Nothing is removed")
     press(page, "Approve", "dialog")
     wait_for(lambda: "10.0.5.11" in theirs(), "the approved plan")
-    print("a plan is approved")
+    visit.go(page, "guests/102", "Conflict at powerdns: db1.lab.example A")
+    print("a plan is approved, and a guest shows its conflict")
 
 
 def restart(visit: Visit, page: Page) -> None:
@@ -296,6 +378,8 @@ def main() -> None:
     expect.set_options(timeout=page_lab.DEADLINE * 1000)
     powerdns = page_lab.Server(page_lab.HERE / "powerdns.py")
     zone = {"name": "lab.example.", "kind": "Native", "nameservers": ["ns1.lab.example."]}
+    by_hand = {"name": "db1.lab.example.", "type": "A", "ttl": 60}
+    zone["rrsets"] = [{**by_hand, "records": [{"content": "10.0.5.98"}]}]
     zones_at(powerdns.facts, "", zone)
     settings = SETTINGS.format(**powerdns.facts)
     with page_lab.Lab(GUESTS, settings) as lab, page_lab.chromium() as browser:
@@ -307,7 +391,8 @@ def main() -> None:
         for step in (views, search, changes):
             step(visit, page)
         approval(visit, page, powerdns.facts)
-        restart(visit, page)
+        for step in (removing_several, stories, long_lists, restart):
+            step(visit, page)
         refusals(visit, ticket)
         form_of_a_guest(visit, ticket)
         guessing(visit)

@@ -158,7 +158,7 @@ export function moreLink(limit) {
     { class: 'more' },
     limit < MOST_ROWS
       ? link(linkHere({ limit: limit * 4 }), 'Show more', '')
-      : 'There are more. Search to find them.',
+      : 'There are more. Filter or search to find them.',
   );
 }
 

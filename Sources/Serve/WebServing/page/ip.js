@@ -26,3 +26,6 @@ export function prefixBits(prefix) {
   const [address, length] = prefix.split('/');
   return bitsOf(address).slice(0, 1 + Number(length));
 }
+
+/** @param {string} address Becomes letters, since lists compare digits as one number. */
+export const sortKeyOf = (address) => bitsOf(address).replace(/0/g, 'a').replace(/1/g, 'b');

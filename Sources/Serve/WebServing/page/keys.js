@@ -11,7 +11,7 @@ function moveInRows(event, box) {
   const target = /** @type {HTMLElement} */ (event.target);
   const row = target.closest('main tbody tr');
   if (!step || event.altKey || !(row || (target === box && step > 0))) return;
-  const controls = 'a, button, summary';
+  const controls = 'a, button, input, summary';
   const rows = [...document.querySelectorAll('main tbody tr')].filter((one) =>
     one.querySelector(controls),
   );

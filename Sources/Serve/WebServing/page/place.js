@@ -42,8 +42,8 @@ export function linkHere(values) {
 }
 
 /** @param {{prefix: string, routing_domain: string}} network */
-export const networkLink = ({ prefix, routing_domain: domain }, from = '') =>
-  linkTo(`networks/${prefix}`, { routing_domain: domain !== 'global' && domain, from });
+export const networkLink = ({ prefix, routing_domain: domain }) =>
+  linkTo(`networks/${prefix}`, { routing_domain: domain !== 'global' && domain });
 
 /** The most rows that a list shows. */
 export const MOST_ROWS = 10000;

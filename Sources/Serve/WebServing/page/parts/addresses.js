@@ -20,6 +20,7 @@ import {
   askToReleaseClaim,
   askToReleaseEntry,
 } from '../forms/address.js';
+import { sortKeyOf } from '../ip.js';
 import { amount, sentence, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').AddressRow} Row */
@@ -140,6 +141,33 @@ export function addressTable(rows, mayChange, use) {
     rows.map((row) => `${row.address} ${row.routing_domain}`),
   );
 }
+
+/** @param {Row} row */
+const statesOf = (row) => [
+  row.last || !usesOf(row).length ? 'unused' : 'used',
+  ...(row.is_conflict ? ['conflict'] : []),
+];
+
+/** @param {Row} row Without the range that a gap lies in. */
+const firstUse = (row) => (row.last ? undefined : usesOf(row)[0]);
+
+/** @type {Pick<import('./listing.js').Listing<Row>, 'filters' | 'orders' | 'order'>} */
+export const ADDRESS_LIST = {
+  filters: {
+    holder: {
+      ...{ label: 'Holder', all: 'All holders' },
+      of: (row) => usesOf(row).map((use) => wordsOf(use)[0]),
+    },
+    state: { label: 'State', all: 'All states', of: statesOf, text: sentence },
+  },
+  orders: {
+    address: (row) => sortKeyOf(row.address),
+    holder: (row) => firstUse(row)?.name ?? '',
+    source: (row) => firstUse(row)?.evidence ?? '',
+    since: (row) => String(firstUse(row)?.since ?? ''),
+  },
+  order: 'address',
+};
 
 /** @param {KeyboardEvent & {currentTarget: HTMLElement}} event */
 function moveInGrid(event) {

@@ -1,6 +1,7 @@
 // Guests as rows, with their links to elsewhere.
 
 import { badge, copyable, element, link, muted, state, table } from '../dom.js';
+import { bitsOf, prefixBits } from '../ip.js';
 import { linkTo } from '../place.js';
 import { guestName, sentence, undotted, withoutCommands } from '../words.js';
 
@@ -56,7 +57,7 @@ export function guestLinks(guest, session, style) {
   const hosts = [...namesOf(guest), ...guest.addresses, ...(guest.unpublished_addresses || [])];
   const host = hosts.find((one) => /^[\da-z:][\w.:-]*$/i.test(one));
   const { proxmox_port: port, proxmox_url: url } = session;
-  const proxmox = port ? `https://${location.hostname}:${port}` : url;
+  const proxmox = guest.vmid > 0 && (port ? `https://${location.hostname}:${port}` : url);
   const query = new URLSearchParams({
     ...(guest.type === 'lxc' ? { console: 'lxc', xtermjs: '1' } : { console: 'kvm', novnc: '1' }),
     vmid: String(guest.vmid),
@@ -68,6 +69,31 @@ export function guestLinks(guest, session, style) {
     host && away('Open', `http://${host.includes(':') ? `[${host}]` : host}/`, `Open ${host}`),
     proxmox && away('Console', `${proxmox}/?${query}`, `Console of ${guestName(guest)}`),
   ];
+}
+
+/**
+ * A named device stands in the list as a guest with the VMID 0, in the VLAN of its network.
+ *
+ * @param {import('../types.js').NetworkSummary[]} networks
+ * @returns {(row: import('../types.js').AddressRow) => GuestSummary}
+ */
+export function deviceAsGuest(networks) {
+  const tagged = networks
+    .flatMap(({ vlan, prefix, routing_domain: domain }) =>
+      vlan ? [{ vlan, start: `${domain} ${prefixBits(prefix)}` }] : [],
+    )
+    .sort((one, other) => other.start.length - one.start.length);
+  return ({ address, routing_domain: domain, holder, others }) => {
+    const entry = [holder, ...others].find((use) => use?.kind === 'entry');
+    const [name, place] = [entry?.name ?? '', `${domain} ${bitsOf(address)}`];
+    const network = tagged.find(({ start }) => place.startsWith(start));
+    return {
+      ...entry,
+      ...{ vmid: 0, type: 'device', node: '', status: '', is_gone: false },
+      ...{ name: name.split('.')[0] || address, names: [name], addresses: [address] },
+      ...{ macs: entry?.mac ? [entry.mac] : [], vlans: network ? [network.vlan] : [] },
+    };
+  };
 }
 
 /**
@@ -95,9 +121,10 @@ export function guestTable(guests, session, isSought = () => false) {
     const told = sentence(withoutCommands(guest.reason || '') || 'none');
     const reason = guest.code === 'network_unmapped' ? 'Its network has no domain' : told;
     const tags = guest.tags || [];
+    const view = guest.vmid ? `#/guests/${guest.vmid}` : linkTo('search', { q: addresses[0] });
     return [
-      link(`#/guests/${guest.vmid}`, guestName(guest), 'strong fit'),
-      muted(`${guest.type === 'lxc' ? 'CT' : 'VM'} ${guest.vmid}`),
+      link(view, guestName(guest), 'strong fit'),
+      muted(guest.vmid ? `${guest.type === 'lxc' ? 'CT' : 'VM'} ${guest.vmid}` : 'Device'),
       names.length
         ? [copyable(names[0]), further(names, 1)]
         : element('span', { class: guest.code ? 'reason warn' : 'reason', title: reason }, reason),
@@ -105,15 +132,16 @@ export function guestTable(guests, session, isSought = () => false) {
       (guest.vlans || []).join(', '),
       guest.node,
       [...tags.slice(0, 2).map(tagLink), further(tags, 2)],
-      guestState(guest),
+      guest.vmid > 0 && guestState(guest),
       guestLinks(guest, session, 'away'),
     ];
   });
+  const first = guests.every(({ vmid }) => vmid) ? 'Guest' : 'Name';
   const columns = [
-    ...['Guest', 'ID|whole minor', 'Name in DNS|minor', 'Address|address', 'VLAN|extra'],
+    ...[first, 'ID|whole minor', 'Name in DNS|minor', 'Address|address', 'VLAN|extra'],
     ...['Host|whole extra', 'Tags|whole extra', 'State', '|whole end minor'],
   ];
-  const keys = guests.map((guest) => guest.vmid);
+  const keys = guests.map((guest) => guest.vmid || `${guest.addresses} ${guest.names}`);
   const made = table(columns, rows, keys);
   made.className = 'dense';
   return made;

@@ -5,7 +5,7 @@ import { sentence, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').RecordDifference & {action?: string}} Step */
 
-const LISTED = 500;
+const LISTED = 1000;
 
 /** @param {string} subject Such as "www.example.org. A". */
 export const subjectText = (subject) => subject.replace(/\.( |$)/, '$1');

@@ -1,41 +1,39 @@
-// The first screen: all guests, what needs a person, and the hosts.
+// The first screen: all guests and named devices, what needs a person, and the hosts.
 
 import { get } from '../api.js';
 import { csvText, saveFile } from '../csv.js';
-import { button, element, filter, link, moreLink, muted, nothing, title } from '../dom.js';
-import { bitsOf, prefixBits } from '../ip.js';
-import { addressesOf, guestTable, namesOf } from '../parts/guests.js';
+import { button, element, filter, link, title } from '../dom.js';
+import { bitsOf, prefixBits, sortKeyOf } from '../ip.js';
+import { addressesOf, deviceAsGuest, guestTable, namesOf } from '../parts/guests.js';
 import { hostState } from '../parts/hosts.js';
+import { FETCHED_AT_ONCE, listing, needsAll } from '../parts/listing.js';
 import { problemStrip } from '../parts/problems.js';
-import { limitOf, linkHere, linkTo } from '../place.js';
-import { amount, guestName, naturally, sentence } from '../words.js';
+import { limitOf, linkTo } from '../place.js';
+import { amount, guestName, sentence } from '../words.js';
 
 /** @typedef {import('../types.js').GuestSummary} Guest */
 /** @typedef {import('../types.js').NetworkSummary} Network */
 /** @typedef {import('../types.js').StatusAnswer} Status */
 
 const ROWS = 200;
-/** Of more guests, all are fetched only to filter, sort or export them. */
-const FETCHED_AT_ONCE = 5000;
+const KINDS = [
+  ['', 'Guests'],
+  ['devices', 'Devices'],
+  ['all', 'Guests and devices'],
+];
 
 /** @param {Guest} guest */
 const statesOf = (guest) => [
-  guest.is_gone ? 'destroyed' : guest.status,
+  ...(guest.vmid ? [guest.is_gone ? 'destroyed' : guest.status] : []),
   ...(guest.code && !guest.names.length ? ['unnamed'] : []),
   ...(guest.is_hidden ? ['hidden'] : []),
 ];
 
-/**
- * What a guest has, for each filter but that of the network.
- *
- * @type {Record<string, (guest: Guest) => string[]>}
- */
-const TRAITS = {
-  host: (guest) => [guest.node],
-  vlan: (guest) => (guest.vlans || []).map(String),
-  tag: (guest) => guest.tags || [],
-  state: statesOf,
-};
+/** @param {Guest} guest */
+const vlansOf = (guest) => (guest.vlans || []).map(String);
+
+/** @param {Guest} guest */
+const tagsOf = (guest) => guest.tags || [];
 
 /**
  * What each column is sorted by, in the order of the table.
@@ -44,96 +42,45 @@ const TRAITS = {
  */
 const ORDERS = {
   name: guestName,
-  vmid: (guest) => String(guest.vmid),
+  vmid: (guest) => String(guest.vmid || ''),
   dns: (guest) => namesOf(guest)[0] || '',
-  // As letters, since the comparison takes digits for a number.
-  address: (guest) => bitsOf(addressesOf(guest)[0] || '').replace(/0/g, 'a').replace(/1/g, 'b'),
-  vlan: (guest) => TRAITS.vlan(guest).join(' '),
+  address: (guest) => sortKeyOf(addressesOf(guest)[0] || ''),
+  vlan: (guest) => vlansOf(guest).join(' '),
   host: (guest) => guest.node,
-  tag: (guest) => TRAITS.tag(guest).join(' '),
+  tag: (guest) => tagsOf(guest).join(' '),
   state: (guest) => statesOf(guest).join(' '),
 };
 
-/** @param {URLSearchParams} query */
-function orderOf(query) {
-  const given = query.get('sort') || '';
-  const name = Object.keys(ORDERS).find((one) => one === given.replace(/^-/, '')) || 'name';
-  return { name, sign: given.startsWith('-') ? -1 : 1 };
-}
-
 /**
- * @param {Guest[]} guests
+ * @param {import('../types.js').HostSummary[]} hosts
  * @param {Network[]} networks
- * @param {URLSearchParams} query
+ * @param {string} network The name or prefix that is asked for.
+ * @returns {Record<string, import('../parts/listing.js').Filter<Guest>>}
  */
-function chosenOf(guests, networks, query) {
-  let chosen = guests;
-  for (const [name, traitsOf] of Object.entries(TRAITS)) {
-    const value = query.get(name);
-    if (value) chosen = chosen.filter((guest) => traitsOf(guest).includes(value));
-  }
-  const network = query.get('network');
-  if (network) {
-    const named = networks.find(({ name }) => name === network);
-    const bits = prefixBits(named ? named.prefix : network);
-    const isInside = (/** @type {string} */ address) => bits && bitsOf(address).startsWith(bits);
-    chosen = chosen.filter((guest) => addressesOf(guest).some(isInside));
-  }
-  const { name, sign } = orderOf(query);
-  return chosen
-    .map((guest) => ({ guest, key: ORDERS[name](guest) }))
-    .sort((a, b) => Number(!a.key) - Number(!b.key) || sign * naturally(a.key, b.key))
-    .map(({ guest }) => guest);
-}
-
-/**
- * Makes links of the table's headings.
- *
- * @param {HTMLTableElement} table
- * @param {URLSearchParams} query
- */
-function sortable(table, query) {
-  const order = orderOf(query);
-  const heads = table.querySelectorAll('th');
-  Object.keys(ORDERS).forEach((name, place) => {
-    const head = heads[place];
-    const isChosen = name === order.name;
-    const sort = isChosen && order.sign > 0 ? `-${name}` : name;
-    head.replaceChildren(link(linkHere({ sort }), head.textContent, ''));
-    if (isChosen) head.setAttribute('aria-sort', order.sign > 0 ? 'ascending' : 'descending');
-  });
-  return table;
-}
-
-/**
- * @param {Guest[]} guests
- * @param {Network[]} networks
- * @param {URLSearchParams} query
- */
-function filters(guests, networks, query) {
-  /** @type {(label: string, name: string, all: string, text?: (one: string) => string) => Node} */
-  const byTrait = (label, name, all, text = (value) => value) => {
-    const values = [...new Set(guests.flatMap(TRAITS[name]))].sort(naturally);
-    return filter(label, name, [['', all], ...values.map((one) => [one, text(one)])], query);
-  };
+function filtersOf(hosts, networks, network) {
+  const bits = prefixBits(networks.find(({ name }) => name === network)?.prefix ?? network);
+  /** @param {Guest} guest */
+  const ifInside = (guest) =>
+    bits && addressesOf(guest).some((one) => bitsOf(one).startsWith(bits)) ? [network] : [];
   const prefixes = new Map(networks.map(({ name, prefix }) => [prefix, name]));
   const named = [...prefixes].map(([prefix, name]) => [prefix, `${name || ''} ${prefix}`.trim()]);
-  return [
-    byTrait('Host', 'host', 'All hosts'),
-    filter('Network', 'network', [['', 'All networks'], ...named], query),
-    byTrait('VLAN', 'vlan', 'All VLANs', (tag) => `VLAN ${tag}`),
-    byTrait('Tag', 'tag', 'All tags'),
-    byTrait('State', 'state', 'All states', sentence),
-  ];
+  const nodes = hosts.map(({ name }) => [name]);
+  return {
+    host: { label: 'Host', all: 'All hosts', of: (guest) => [guest.node], options: nodes },
+    network: { label: 'Network', all: 'All networks', of: ifInside, options: named },
+    vlan: { label: 'VLAN', all: 'All VLANs', of: vlansOf, text: (tag) => `VLAN ${tag}` },
+    tag: { label: 'Tag', all: 'All tags', of: tagsOf },
+    state: { label: 'State', all: 'All states', of: statesOf, text: sentence },
+  };
 }
 
 /** @param {Guest[]} guests */
 function exportGuests(guests) {
   const head = ['vmid', 'name', 'type', 'host', 'state', 'dns_names', 'addresses', 'macs'];
   const rows = guests.map((guest) => [
-    ...[guest.vmid, guest.name || '', guest.type, guest.node, statesOf(guest)[0]],
+    ...[guest.vmid || '', guest.name || '', guest.type, guest.node, statesOf(guest)[0] || ''],
     ...[namesOf(guest), addressesOf(guest), guest.macs || []].map((all) => all.join(' ')),
-    ...[TRAITS.vlan(guest).join(' '), TRAITS.tag(guest).join(' '), guest.pool || ''],
+    ...[vlansOf(guest).join(' '), tagsOf(guest).join(' '), guest.pool || ''],
   ]);
   saveFile('guests.csv', csvText([[...head, 'vlans', 'tags', 'pool'], ...rows]));
 }
@@ -166,56 +113,53 @@ const allGuests = async () => (await get('/v1/guests')).guests;
 
 /**
  * @param {number} limit
- * @param {boolean} needsAll
+ * @param {boolean} wantsAll
  */
-async function hostsAndGuests(limit, needsAll) {
-  /** @type {import('../types.js').HostListAnswer} */
-  const { hosts } = await get('/v1/hosts');
-  if (needsAll || hosts.reduce((sum, host) => sum + host.guests, 0) <= FETCHED_AT_ONCE) {
-    const guests = await allGuests();
-    return { hosts, guests, count: guests.length };
+async function guestsAndCount(limit, wantsAll) {
+  if (!wantsAll) {
+    /** @type {import('../types.js').SearchAnswer} */
+    const { guests, guest_count: count } = await get('/v1/search', { limit });
+    if (count <= limit || count > FETCHED_AT_ONCE) return { guests, count };
   }
-  /** @type {import('../types.js').SearchAnswer} */
-  const { guests, guest_count: count } = await get('/v1/search', { limit });
-  return { hosts, guests, count };
+  const guests = await allGuests();
+  return { guests, count: guests.length };
 }
+
+/** @returns {Promise<import('../types.js').AddressRow[]>} */
+const allDevices = async () => (await get('/v1/search', { devices: true, all: true })).addresses;
 
 /** @param {import('../place.js').Place} place */
 export async function guestListView(place) {
   const { query, session } = place;
-  const isFiltered = [...Object.keys(TRAITS), 'network'].some((name) => query.get(name));
-  const limit = limitOf(place, ROWS);
-  const [{ hosts, guests, count }, status, { networks }] = await Promise.all([
-    hostsAndGuests(limit, isFiltered || query.has('sort')),
+  const [kind, heading] = KINDS.find(([value]) => value === query.get('kind')) || KINDS[0];
+  const [limit, hasGuests] = [limitOf(place, ROWS), kind !== 'devices'];
+  const [{ guests, count }, devices, status, { hosts }, { networks }] = await Promise.all([
+    guestsAndCount(limit, hasGuests && needsAll(query)),
+    kind ? allDevices() : [],
     /** @type {Promise<Status>} */ (get('/v1/status')),
+    /** @type {Promise<import('../types.js').HostListAnswer>} */ (get('/v1/hosts')),
     /** @type {Promise<import('../types.js').NetworkListAnswer>} */ (get('/v1/networks')),
   ]);
   const isPart = guests.length < count;
-  const clear = link(linkTo(place.path, { sort: query.get('sort') || '' }), 'Clear', 'away');
-  if (isPart) query.set('sort', 'vmid');
+  const isCut = isPart && hasGuests;
   const problems = [...status.problems, ...(status.notices || [])];
-  const chosen = chosenOf(guests, networks, query);
-  const save = async () => exportGuests(isPart ? await allGuests() : chosen);
-  const tools = element(
-    'div',
-    { class: 'tools' },
-    filters(guests, networks, query),
-    isFiltered && clear,
-    muted(isFiltered && `${amount(chosen.length)} of `, amount(count, 'guest')),
-    button('Export CSV', save, 'small'),
-  );
+  /** @type {import('../parts/listing.js').Listing<Guest>} */
+  const list = {
+    items: [...(hasGuests ? guests : []), ...devices.map(deviceAsGuest(networks))],
+    ...{ isPart: isCut, count: isCut ? count : undefined, limit },
+    noun: hasGuests ? (kind ? 'row' : 'guest') : 'device',
+    empty: hasGuests ? 'No guest is known yet.' : 'No device has a name. Add one under Networks.',
+    ...{ orders: ORDERS, order: isCut ? 'vmid' : 'name' },
+    lead: filter('Kind', 'kind', KINDS, query),
+    filters: filtersOf(hosts, networks, query.get('network') || ''),
+    table: (rows) => guestTable(rows, session),
+    actions: (rows) =>
+      button('Export CSV', async () => exportGuests(isCut ? await allGuests() : rows), 'small'),
+  };
   return [
-    title('Guests', headline(status)),
+    title(heading, headline(status)),
     problems.length > 0 && problemStrip(problems, isPart ? [] : guests, session.may_change),
-    element(
-      'section',
-      { class: 'close', 'data-key': 'guests' },
-      tools,
-      chosen.length
-        ? sortable(guestTable(chosen.slice(0, limit), session), query)
-        : nothing(count ? 'No guest matches these filters.' : 'No guest is known yet.'),
-      (isPart || chosen.length > limit) && moreLink(limit),
-    ),
+    element('section', { class: 'close', 'data-key': 'guests' }, listing(list, query)),
     hostList(hosts, status),
   ];
 }

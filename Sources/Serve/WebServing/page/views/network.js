@@ -11,9 +11,10 @@ import {
   rangesText,
 } from '../forms/network.js';
 import { askToScan } from '../forms/scan.js';
-import { actionsOf, addressGrid, addressTable } from '../parts/addresses.js';
+import { actionsOf, ADDRESS_LIST, addressGrid, addressTable } from '../parts/addresses.js';
+import { listing, needsAll } from '../parts/listing.js';
 import { nested, networkTable, portsOf } from '../parts/networks.js';
-import { linkTo, networkLink } from '../place.js';
+import { limitOf, linkTo, networkLink } from '../place.js';
 import { amount, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').NetworkSummary} Network */
@@ -22,6 +23,8 @@ import { amount, undotted } from '../words.js';
 /** The shortest prefix of IPv4 that gets a map, and as many rows as it can have. */
 const MAP = { prefixLength: 22, rows: 1024 };
 const LIST_ROWS = 256;
+/** As `NetworkQuery.maximumLimit`. */
+const ANSWER_ROWS = 65536;
 
 /** @param {string} prefix */
 const fitsMap = (prefix) =>
@@ -60,19 +63,34 @@ function networkFacts(network, outer) {
   ]);
 }
 
-/** @param {import('../place.js').Place} place */
-export async function networkView({ name, query, session }) {
-  const from = query.get('from');
-  const hasMap = !from && fitsMap(name);
-  /** @type {[import('../types.js').NetworkAnswer, import('../types.js').NetworkListAnswer]} */
-  const [{ network, conflicts, rows, next, unheard = [] }, { networks }] = await Promise.all([
+/**
+ * @param {import('../place.js').Place} place
+ * @param {number} limit Counts unless the list is sorted or filtered.
+ */
+async function addressesOf({ name, query }, limit) {
+  const wantsAll = needsAll(query);
+  /** @type {(from?: string) => Promise<import('../types.js').NetworkAnswer>} */
+  const part = (from) =>
     get('/v1/networks/addresses', {
-      network: name,
-      routing_domain: query.get('routing_domain'),
-      from,
-      limit: hasMap ? MAP.rows : LIST_ROWS,
-    }),
-    get('/v1/networks'),
+      ...{ network: name, routing_domain: query.get('routing_domain'), from },
+      limit: wantsAll ? ANSWER_ROWS : limit,
+    });
+  const answer = await part();
+  while (wantsAll && answer.next) {
+    const { rows, next } = await part(answer.next);
+    Object.assign(answer, { rows: answer.rows.concat(rows), next });
+  }
+  return answer;
+}
+
+/** @param {import('../place.js').Place} place */
+export async function networkView(place) {
+  const { name, query, session } = place;
+  const hasMap = fitsMap(name);
+  const limit = limitOf(place, hasMap ? MAP.rows : LIST_ROWS);
+  const [{ network, conflicts, rows, next, unheard }, { networks }] = await Promise.all([
+    addressesOf(place, hasMap ? MAP.rows : limit),
+    /** @type {Promise<import('../types.js').NetworkListAnswer>} */ (get('/v1/networks')),
   ]);
   const others = networks.filter((one) => networkLink(one) !== networkLink(network));
   const tree = nested([network, ...others]);
@@ -89,6 +107,12 @@ export async function networkView({ name, query, session }) {
     if (action) return action.act();
     return location.assign(vmid ? `#/guests/${vmid}` : linkTo('search', { q: address }));
   };
+  /** @type {import('../parts/listing.js').Listing<Row>} */
+  const list = {
+    ...{ ...ADDRESS_LIST, items: rows, isPart: Boolean(next), limit },
+    ...{ noun: 'row', empty: 'It has no addresses.' },
+    table: (chosen) => addressTable(chosen, mayChange, use),
+  };
   return [
     title(
       network.name || network.prefix,
@@ -96,14 +120,12 @@ export async function networkView({ name, query, session }) {
       mayChange && networkButtons(network),
     ),
     networkFacts(network, outer),
-    ...unheard.map((gap) => element('p', { class: 'more' }, `pipam cannot hear devices ${gap}`)),
+    ...(unheard || []).map((gap) =>
+      element('p', { class: 'more' }, `pipam cannot hear devices ${gap}`),
+    ),
     conflicts.length > 0 && section('Conflicts', addressTable(conflicts, mayChange)),
     hasMap && section('Map', addressGrid(rows, choose)),
     inner.length > 0 && section('Networks in it', networkTable(inner)),
-    section(
-      'Addresses',
-      addressTable(rows, mayChange, use),
-      next && element('p', { class: 'more' }, link(networkLink(network, next), `Go on at ${next}`)),
-    ),
+    section('Addresses', listing(list, query)),
   ];
 }

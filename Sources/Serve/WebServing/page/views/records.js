@@ -1,32 +1,74 @@
-// The operator's own records.
+// The records of the operator, Foreman and keys.
 
 import { get } from '../api.js';
-import { button, element, moreLink, nothing, title } from '../dom.js';
+import { button, buttons, element, title } from '../dom.js';
 import { askToAddRecord } from '../forms/record.js';
-import { recordTable } from '../parts/records.js';
+import { selectionButtons, tickBox } from '../forms/selection.js';
+import { askToAddZone } from '../forms/zone.js';
+import { sortKeyOf } from '../ip.js';
+import { FETCHED_AT_ONCE, listing, needsAll } from '../parts/listing.js';
+import { recordsOf, recordTable, sourceOf } from '../parts/records.js';
 import { limitOf } from '../place.js';
+import { naturally, undotted } from '../words.js';
+
+/** @typedef {import('../parts/records.js').Row} Row */
 
 const ROWS = 200;
+
+/** @type {Record<string, (row: Row) => string>} */
+const ORDERS = {
+  name: ({ set }) => set.name,
+  type: ({ set }) => set.type,
+  data: ({ data }) => sortKeyOf(data) || data,
+};
+
+/**
+ * @param {string[]} zones
+ * @returns {Record<string, import('../parts/listing.js').Filter<Row>>}
+ */
+function filtersOf(zones) {
+  const known = new Set(zones);
+  /** @param {Row} row */
+  const innermostZone = ({ set }) =>
+    undotted(set.name)
+      .split('.')
+      .map((_, place, labels) => labels.slice(place).join('.'))
+      .filter((name) => known.has(name))
+      .slice(0, 1);
+  const options = zones.sort(naturally).map((zone) => [zone]);
+  return {
+    zone: { label: 'Zone', all: 'All zones', of: innermostZone, options },
+    type: { label: 'Type', all: 'All types', of: ({ set }) => [set.type] },
+    source: { label: 'Source', all: 'All sources', of: ({ set }) => [sourceOf(set)] },
+  };
+}
 
 /** @param {import('../place.js').Place} place */
 export async function recordView(place) {
   const mayChange = place.session.may_change;
   const limit = limitOf(place, ROWS);
-  /** @type {import('../types.js').SearchAnswer} */
-  const { records, is_cut: isCut } = await get('/v1/search', { records: true, limit });
+  const extent = { all: needsAll(place.query) || null, limit: Math.max(limit, FETCHED_AT_ONCE) };
+  /** @type {[import('../types.js').SearchAnswer, import('../types.js').ZoneListAnswer]} */
+  const [{ records, is_cut: isPart }, { zones }] = await Promise.all([
+    get('/v1/search', { records: true, ...extent }),
+    get('/v1/zones'),
+  ]);
   const isReverse = (/** @type {{type: string}} */ { type }) => Number(type === 'PTR');
   records.sort((one, other) => isReverse(one) - isReverse(other));
+  /** @type {import('../parts/listing.js').Listing<Row>} */
+  const list = {
+    ...{ items: recordsOf(records), isPart, limit, orders: ORDERS },
+    ...{ noun: 'record', empty: 'You have added no records.' },
+    filters: filtersOf(zones.map(({ name }) => undotted(name))),
+    table: (rows) => recordTable(rows, mayChange, mayChange ? tickBox : undefined),
+    actions: (rows) => mayChange && rows.length > 0 && selectionButtons(),
+  };
+  const adding = mayChange && [
+    button('Add a record', askToAddRecord, 'primary'),
+    button('Add a zone', askToAddZone),
+  ];
   return [
-    title(
-      'Records',
-      'Your own records, in addition to those of guests.',
-      mayChange && button('Add a record', askToAddRecord, 'primary'),
-    ),
-    element(
-      'section',
-      {},
-      records.length ? recordTable(records, mayChange) : nothing('You have added no records.'),
-    ),
-    isCut && moreLink(limit),
+    title('Records', 'Your own records, in addition to those of guests.', buttons(adding)),
+    element('section', { class: 'close' }, listing(list, place.query)),
   ];
 }

@@ -5,7 +5,7 @@ import { copyable, element, line, link, moreLink, section, table, title } from '
 import { addressTable } from '../parts/addresses.js';
 import { guestTable } from '../parts/guests.js';
 import { networkTable } from '../parts/networks.js';
-import { recordTable } from '../parts/records.js';
+import { recordsOf, recordTable } from '../parts/records.js';
 import { limitOf, linkTo } from '../place.js';
 import { amount, sentence, undotted } from '../words.js';
 
@@ -30,7 +30,7 @@ export async function searchView(place) {
     guests: guests.length > 0 && guestTable(guests, session, (one) => one.includes(sought)),
     addresses: addresses.length > 0 && addressTable(addresses, session.may_change),
     hosts: hosts.length > 0 && table(['Host', 'Addresses', 'Guests|end'], hostRows),
-    records: records.length > 0 && recordTable(records, session.may_change),
+    records: records.length > 0 && recordTable(recordsOf(records), session.may_change),
     networks: networks.length > 0 && networkTable(networks),
   };
   const kinds = (found.order || Object.keys(tables)).filter((kind) => tables[kind]);
