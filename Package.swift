@@ -64,7 +64,9 @@ let core: [Target] = [
         exclude: ["cluster.proto"], swiftSettings: [compact]),
     .target(
         name: "ClusterState",
-        dependencies: ["Inventory", "Planning", "Records", "Zones", "ClusterMessages", protobuf],
+        dependencies: [
+            "Problems", "Inventory", "Planning", "Records", "Zones", "ClusterMessages", protobuf,
+        ],
         path: "Sources/Core/ClusterState", swiftSettings: pure),
 ]
 

@@ -79,6 +79,7 @@ class Site:
                 else:
                     found.add(("record", f"{name} {data.rdtype.name} {data}", ttl))
         found |= {("entry", row) for row in self.read("addresses/export").splitlines()}
+        found |= {("mute", str(one)) for one in json.loads(self.read("problems"))["mutes"]}
         for kind in ("network", "key", "guest"):
             items = json.loads(self.read(f"{kind}s"))[f"{kind}s"]
             found |= {(kind, json.dumps(item, sort_keys=True)) for item in items}

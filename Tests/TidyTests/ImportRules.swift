@@ -40,7 +40,10 @@ enum ImportRules {
         Target(.core, "ClusterMessages", ["SwiftProtobuf"]),
         Target(
             .core, "ClusterState",
-            ["Inventory", "Planning", "Records", "Zones", "ClusterMessages", "SwiftProtobuf"]),
+            [
+                "Problems", "Inventory", "Planning", "Records", "Zones", "ClusterMessages",
+                "SwiftProtobuf",
+            ]),
         Target(.observe, "ProxmoxGuests", ["Inventory"]),
         Target(.observe, "Proxmox", ["Problems", "ProxmoxGuests", "Inventory", "HTTPClient"]),
         Target(

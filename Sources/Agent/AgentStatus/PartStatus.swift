@@ -136,6 +136,11 @@ package final class PartStatus: Sendable {
         set(current.source.allProblems, of: .api)
     }
 
+    /// Sets what is muted, see `ProblemRegistry.mute`.
+    package func mute(_ mutes: Mutes, on host: String) {
+        values.withLock { $0.problems.mute(mutes, on: host) }
+    }
+
     /// Replaces an owner's problems. Returns whether they differ from its former ones, so that a
     /// part that tries again and again logs a problem once.
     @discardableResult

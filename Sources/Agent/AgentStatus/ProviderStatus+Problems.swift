@@ -19,13 +19,18 @@ extension ProviderStatus {
         return Problem(
             .providerLacksPermission, .provider(name),
             "the token lacks \(missingPermissions.joined(separator: ", ")), so pipam cannot read "
-                + "those objects: it may leave fields empty and skip deletions"
-        )
+                + "those objects: it may leave fields empty and skip deletions",
+            items: missingPermissions.map { "\(name) \($0)" })
     }
 
     private func problems(of zone: Zone, _ subject: Problem.Subject, held: [OpenEntry]) -> [Problem]
     {
-        var problems = zone.warnings.map { Problem(.providerZoneWarning, subject, error: $0) }
+        var problems = zone.warnings.map { warning in
+            // Only their words tell the warnings of a zone apart.
+            let words = warning.reason.split { !$0.isLetter }.joined(separator: "-")
+            return Problem(.providerZoneWarning, subject, error: warning)
+                .listing(["\(subject) \(words)"])
+        }
         if let obstacle = zone.obstacle {
             problems.append(Problem(.providerZoneBlocked, subject, error: obstacle))
         } else if !zone.isApproved {
@@ -48,7 +53,8 @@ extension ProviderStatus {
         let others = conflicts.count > 1 ? " (and \(conflicts.count - 1) more)" : ""
         return Problem(
             .providerConflict, .provider(name),
-            "\(first.description)\(others) cannot be written: \(first.open.reason)")
+            "\(first.description)\(others) cannot be written: \(first.open.reason)",
+            items: conflicts.map { "\(name) \($0.description)" })
     }
 
     private var driftProblem: Problem? {
@@ -57,6 +63,7 @@ extension ProviderStatus {
         let others = drifted.count > 1 ? " and \(drifted.count - 1) more" : ""
         return Problem(
             .providerDrift, .provider(name),
-            "pipam's entries were changed there by somebody else: \(first)\(others)")
+            "pipam's entries were changed there by somebody else: \(first)\(others)",
+            items: drifted.map { "\(name) \($0.description)" })
     }
 }

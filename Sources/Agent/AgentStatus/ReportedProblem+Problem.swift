@@ -11,6 +11,11 @@ extension ReportedProblem {
             code: problem.code.name, severity: problem.code.severity.rawValue,
             subject: Subject(problem.subject), since: problem.sinceSeconds)
         action = problem.action.map { Action($0) }
+        (title, isMuted) = (problem.code.title, problem.isMuted ? true : nil)
+        // Only what a registry has can be muted.
+        if problem.sinceSeconds != nil, problem.items.count <= MuteRequest.maximumSubjects {
+            subjects = problem.keys.map(\.subject)
+        }
     }
 }
 
@@ -62,6 +67,9 @@ extension Problem {
             ?? reportedSubject.host.map(Subject.host)
         self.init(code, subject ?? .agent, reported.message, remedy: reported.remedy)
         sinceSeconds = reported.since
+        items = reported.subjects ?? []
+        // Without its subjects, only the leader can tell.
+        isMuted = items.isEmpty && reported.isMuted == true
     }
 
     /// The label before the message in `pipamctl status`, which scripts may match.

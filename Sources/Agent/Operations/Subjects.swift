@@ -54,7 +54,7 @@ package struct Subjects: Sendable {
             provisioning.routes, dnssec.routes, plans.routes, providers.routes, collection.routes,
             settings.routes, history.routes, undo.routes, backups.routes, clusterStatus.routes,
             memberList.routes, members.routes, joins.routes, status.routes, health.routes,
-            links.routes, notify.routes,
+            links.routes, muting.routes, notify.routes,
         ]
         return Router(Array(routes.joined()), events: events, host: peers)
     }
@@ -102,6 +102,7 @@ package struct Subjects: Sendable {
     }
     var settings: SettingsOperations { .init(store: store, files: files) }
     var history: HistoryOperations { .init(store: store, peers: peers, cluster: cluster) }
+    var muting: MuteOperations { .init(editor: editor, survey: survey) }
     var undo: UndoOperations { .init(editor: editor) }
     var backups: BackupOperations {
         .init(store: store, peers: peers, files: files, signing: signing)

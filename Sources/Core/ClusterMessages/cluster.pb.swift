@@ -1176,6 +1176,15 @@ package nonisolated struct MessageEdit: Sendable {
     set {edit = .forget(newValue)}
   }
 
+  /// From level 5 on.
+  package var mute: MessageMutings {
+    get {
+      if case .mute(let v)? = edit {return v}
+      return MessageMutings()
+    }
+    set {edit = .mute(newValue)}
+  }
+
   /// Others that have the names or addresses lose them.
   package var replaces: Bool = false
 
@@ -1188,6 +1197,8 @@ package nonisolated struct MessageEdit: Sendable {
     case undo(UInt64)
     /// Guests of a restored backup that will not come back.
     case forget(MessageReportGone)
+    /// From level 5 on.
+    case mute(MessageMutings)
 
   }
 
@@ -1261,6 +1272,67 @@ package nonisolated struct MessageEdit: Sendable {
     fileprivate var _claim: MessageClaimKey? = nil
     fileprivate var _expected: UInt32? = nil
   }
+
+  package init() {}
+}
+
+package nonisolated struct MessageProblemKey: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var code: String = String()
+
+  package var subject: String = String()
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// Mutes or unmutes a problem.
+package nonisolated struct MessageMuting: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var key: MessageProblemKey {
+    get {_key ?? MessageProblemKey()}
+    set {_key = newValue}
+  }
+  /// Returns true if `key` has been explicitly set.
+  package var hasKey: Bool {self._key != nil}
+  /// Clears the value of `key`. Subsequent reads from it will return its default value.
+  package mutating func clearKey() {self._key = nil}
+
+  /// The guest that the subject names, if any.
+  package var guest: MessageGuestKey {
+    get {_guest ?? MessageGuestKey()}
+    set {_guest = newValue}
+  }
+  /// Returns true if `guest` has been explicitly set.
+  package var hasGuest: Bool {self._guest != nil}
+  /// Clears the value of `guest`. Subsequent reads from it will return its default value.
+  package mutating func clearGuest() {self._guest = nil}
+
+  package var isMuted: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _key: MessageProblemKey? = nil
+  fileprivate var _guest: MessageGuestKey? = nil
+}
+
+package nonisolated struct MessageMutings: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var mutings: [MessageMuting] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 }
@@ -1591,6 +1663,14 @@ package nonisolated struct MessageRevision: Sendable {
       set {step = .keyed(newValue)}
     }
 
+    package var muting: MessageMuting {
+      get {
+        if case .muting(let v)? = step {return v}
+        return MessageMuting()
+      }
+      set {step = .muting(newValue)}
+    }
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package nonisolated enum OneOf_Step: Equatable, Sendable {
@@ -1604,6 +1684,7 @@ package nonisolated struct MessageRevision: Sendable {
       /// From level 5 on.
       case rights(MessageRevision.Rights)
       case keyed(MessageRevision.Keyed)
+      case muting(MessageMuting)
 
     }
 
@@ -6417,6 +6498,12 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
   /// Clears the value of `hostDomain`. Subsequent reads from it will return its default value.
   package mutating func clearHostDomain() {_uniqueStorage()._hostDomain = nil}
 
+  /// From level 5 on.
+  package var mutes: [MessageProblemKey] {
+    get {_storage._mutes}
+    set {_uniqueStorage()._mutes = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -8808,7 +8895,7 @@ nonisolated extension MessageOwnEntries: SwiftProtobuf.Message, SwiftProtobuf._M
 
 nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Edit"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}entries\0\u{1}undo\0\u{1}forget\0\u{1}replaces\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}entries\0\u{1}undo\0\u{1}forget\0\u{1}replaces\0\u{2}\u{f}mute\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8864,6 +8951,19 @@ nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._Message
         }
       }()
       case 5: try { try decoder.decodeSingularBoolField(value: &self.replaces) }()
+      case 20: try {
+        var v: MessageMutings?
+        var hadOneofValue = false
+        if let current = self.edit {
+          hadOneofValue = true
+          if case .mute(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.edit = .mute(v)
+        }
+      }()
       default: break
       }
     }
@@ -8891,11 +8991,14 @@ nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._Message
       guard case .forget(let v)? = self.edit else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
     }()
-    case nil: break
+    default: break
     }
     if self.replaces != false {
       try visitor.visitSingularBoolField(value: self.replaces, fieldNumber: 5)
     }
+    try { if case .mute(let v)? = self.edit {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 20)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8990,6 +9093,115 @@ nonisolated extension MessageEdit.Entries.Change: SwiftProtobuf.Message, SwiftPr
   package static func ==(lhs: MessageEdit.Entries.Change, rhs: MessageEdit.Entries.Change) -> Bool {
     if lhs._former != rhs._former {return false}
     if lhs._new != rhs._new {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageProblemKey: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ProblemKey"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}code\0\u{1}subject\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.code) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.subject) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.code.isEmpty {
+      try visitor.visitSingularStringField(value: self.code, fieldNumber: 1)
+    }
+    if !self.subject.isEmpty {
+      try visitor.visitSingularStringField(value: self.subject, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageProblemKey, rhs: MessageProblemKey) -> Bool {
+    if lhs.code != rhs.code {return false}
+    if lhs.subject != rhs.subject {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageMuting: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Muting"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}guest\0\u{3}is_muted\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._key) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._guest) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isMuted) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._key {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._guest {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    if self.isMuted != false {
+      try visitor.visitSingularBoolField(value: self.isMuted, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageMuting, rhs: MessageMuting) -> Bool {
+    if lhs._key != rhs._key {return false}
+    if lhs._guest != rhs._guest {return false}
+    if lhs.isMuted != rhs.isMuted {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageMutings: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Mutings"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}mutings\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.mutings) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.mutings.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.mutings, fieldNumber: 1)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageMutings, rhs: MessageMutings) -> Bool {
+    if lhs.mutings != rhs.mutings {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -9369,7 +9581,7 @@ nonisolated extension MessageRevision.Hiding: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageRevision.protoMessageName + ".Step"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}entry\0\u{1}overrides\0\u{1}hiding\0\u{1}network\0\u{1}zone\0\u{1}rights\0\u{1}keyed\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}entry\0\u{1}overrides\0\u{1}hiding\0\u{1}network\0\u{1}zone\0\u{1}rights\0\u{1}keyed\0\u{2}\u{c}muting\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -9476,6 +9688,19 @@ nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf
           self.step = .keyed(v)
         }
       }()
+      case 20: try {
+        var v: MessageMuting?
+        var hadOneofValue = false
+        if let current = self.step {
+          hadOneofValue = true
+          if case .muting(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.step = .muting(v)
+        }
+      }()
       default: break
       }
     }
@@ -9518,6 +9743,10 @@ nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf
     case .keyed?: try {
       guard case .keyed(let v)? = self.step else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+    }()
+    case .muting?: try {
+      guard case .muting(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 20)
     }()
     case nil: break
     }
@@ -17294,7 +17523,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -17320,6 +17549,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _orderOffset: UInt64 = 0
     var _beforeLeapSeconds: UInt64 = 0
     var _hostDomain: String? = nil
+    var _mutes: [MessageProblemKey] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -17353,6 +17583,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _orderOffset = source._orderOffset
       _beforeLeapSeconds = source._beforeLeapSeconds
       _hostDomain = source._hostDomain
+      _mutes = source._mutes
     }
   }
 
@@ -17394,6 +17625,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 241: try { try decoder.decodeSingularUInt64Field(value: &_storage._orderOffset) }()
         case 400: try { try decoder.decodeSingularMessageField(value: &_storage._sdnNetworks) }()
         case 520: try { try decoder.decodeSingularStringField(value: &_storage._hostDomain) }()
+        case 540: try { try decoder.decodeRepeatedMessageField(value: &_storage._mutes) }()
         default: break
         }
       }
@@ -17475,6 +17707,9 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       try { if let v = _storage._hostDomain {
         try visitor.visitSingularStringField(value: v, fieldNumber: 520)
       } }()
+      if !_storage._mutes.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._mutes, fieldNumber: 540)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -17507,6 +17742,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._orderOffset != rhs_storage._orderOffset {return false}
         if _storage._beforeLeapSeconds != rhs_storage._beforeLeapSeconds {return false}
         if _storage._hostDomain != rhs_storage._hostDomain {return false}
+        if _storage._mutes != rhs_storage._mutes {return false}
         return true
       }
       if !storagesAreEqual {return false}

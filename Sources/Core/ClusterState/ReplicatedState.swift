@@ -1,4 +1,5 @@
 package import Inventory
+package import Problems
 import Records
 package import Zones
 
@@ -89,6 +90,8 @@ package struct ReplicatedState: Sendable {
     package internal(set) var devices = DeviceTable()
     /// The operator's entries for addresses.
     var entries = EntryTable()
+    /// The problems that the operator accepts. From level 5 on.
+    package internal(set) var mutes = Mutes()
     /// The operator's recent changes, the latest last.
     package internal(set) var revisions: [Revision] = []
     /// The addresses that are reserved for hosts.

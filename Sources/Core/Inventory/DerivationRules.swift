@@ -192,6 +192,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// Guests and entries can have a link for the page.
     package var storesWebLinks: Bool { level >= 5 }
 
+    /// The operator can mute problems.
+    package var mutesProblems: Bool { level >= 5 }
+
     /// Hosts whose network has no domain keep theirs when another one is added.
     package var keepsHostDomain: Bool { level >= 5 }
 

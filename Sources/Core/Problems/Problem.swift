@@ -32,6 +32,10 @@ package struct Problem: Hashable, Sendable {
     package var others = 0
     /// The subjects of its `keys`, where `subject` does not tell them: all guests of a list.
     package var items: [String]
+    /// The hosts whose absence causes the problem.
+    package var absentHosts: [String]
+    /// The host that has the problem, if each can have its own. A `ProblemRegistry` sets this.
+    var host: String?
     /// Whether the operator accepts all of it. A `ProblemRegistry` sets this.
     package var isMuted = false
     /// When the problem was raised, in seconds since 1970; `nil` outside a `ProblemRegistry`.
@@ -41,7 +45,7 @@ package struct Problem: Hashable, Sendable {
     /// declares.
     package init(
         _ code: ProblemCode, _ subject: Subject = .agent, _ message: String, remedy: String = "",
-        action: Action? = nil, items: [String] = []
+        action: Action? = nil, items: [String] = [], absentHosts: [String] = []
     ) {
         self.code = code
         self.subject = subject
@@ -49,6 +53,14 @@ package struct Problem: Hashable, Sendable {
         self.remedy = remedy.isEmpty ? code.remedy : remedy
         self.action = action ?? code.action
         self.items = items
+        self.absentHosts = absentHosts
+    }
+
+    /// The problem with these `items`.
+    package func listing(_ items: [String]) -> Problem {
+        var problem = self
+        problem.items = items
+        return problem
     }
 
     /// Whether the problem fails `pipam health` and `pipamctl status --exit-code`.
@@ -96,9 +108,10 @@ extension [Problem] {
             let alike = Problem(problem.code, .guests, problem.message, remedy: problem.remedy)
             if let place = places[alike] {
                 joined[place].others += 1
+                joined[place].items += problem.allItems
             } else {
                 places[alike] = joined.count
-                joined.append(problem)
+                joined.append(problem.listing(problem.allItems))
             }
         }
         return joined

@@ -2,14 +2,26 @@
 package struct ProblemKey: Codable, Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The name of a `ProblemCode`.
     package let code: String
-    /// Words as the operator types them: "pve2", "101", "101 10.0.0.5". A guest or a host comes
+    /// Words with commas between them: "pve2", "101", "101,10.0.0.5". A guest or a host comes
     /// first. Empty for a problem that the cluster can have only once.
     package let subject: String
+
+    /// The most characters in the subject of a problem's key.
+    private static let subjectLimit = 255
 
     package init(code: String, subject: String) {
         self.code = code
         self.subject = subject
     }
+
+    /// The key of one of a problem's `items`.
+    package init(_ code: ProblemCode, _ item: String) {
+        let words = item.prefix(Self.subjectLimit).split(separator: " ")
+        self.init(code: code.name, subject: words.joined(separator: ","))
+    }
+
+    /// The first word of the subject.
+    package var head: String { String(subject.prefix { $0 != "," }) }
 
     package var description: String { subject.isEmpty ? code : "\(code) \(subject)" }
 
@@ -20,8 +32,13 @@ package struct ProblemKey: Codable, Hashable, Comparable, Sendable, CustomString
 
 extension Problem {
     /// A key for each guest or other thing that the problem is about; never empty.
-    package var keys: [ProblemKey] {
-        (items.isEmpty ? [subject.words] : items).map { ProblemKey(code: code.name, subject: $0) }
+    package var keys: [ProblemKey] { allItems.map(key) }
+
+    /// `items`, or else the subject as the only one.
+    package var allItems: [String] { items.isEmpty ? [subject.words] : items }
+
+    func key(of item: String) -> ProblemKey {
+        ProblemKey(code, host.map { "\($0) \(item)" } ?? item)
     }
 }
 
@@ -32,6 +49,45 @@ extension Problem.Subject {
         case .guest(let vmid): "\(vmid)"
         case .host(let name), .zone(let name), .secondary(let name), .file(let name): name
         case .provider: description
+        }
+    }
+}
+
+extension ProblemCode {
+    /// What the first word in the keys of a code names.
+    package enum KeyHead: Sendable {
+        /// Nothing: the cluster has the problem only once.
+        case cluster
+        /// The host whose agent has the problem.
+        case ownHost
+        case host, guest, zone, provider, secondary, key
+        /// Something that only the problem itself tells, such as a device's address.
+        case other
+    }
+
+    package var keyHead: KeyHead {
+        switch self {
+        case .noQuorum, .proxmoxNoQuorum, .statesDiffer, .settingsWaiting, .noDomain,
+            .publishingPaused, .versionsDiffer, .twoHosts:
+            .cluster
+        case .voterDead, .memberSilent, .leaderSilent, .leaderProblem, .proxmoxHostOffline,
+            .removedHostBack, .providersDiffer, .joinWaiting, .networkNotApplied, .apiCallFailed:
+            .host
+        case .firewallBlocks, .firewallLimits, .zoneWithheld, .keysNotReadable, .apiFailing,
+            .apiNotReadYet, .listeningFailed:
+            .ownHost
+        case .networkDrift, .addressInUseTwice, .tokenMissing, .guestNotListed, .guestTooLarge:
+            .guest
+        case .updateRefused, .signatureRefused, .updateCovered: .key
+        default:
+            switch part {
+            case .guests: .guest
+            case .zones, .signing, .brake: .zone
+            case .provider: .provider
+            case .secondaries: .secondary
+            case .network, .proxmox: .other
+            default: .ownHost
+            }
         }
     }
 }

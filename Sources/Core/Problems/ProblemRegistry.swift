@@ -47,6 +47,8 @@ package struct ProblemRegistry: Sendable {
     }
 
     private var owned: [Owner: [Problem]] = [:]
+    package private(set) var mutes = Mutes()
+    private var host: String?
     /// All current problems, most urgent first. One that several owners raise appears once.
     package private(set) var all: [Problem] = []
 
@@ -61,6 +63,18 @@ package struct ProblemRegistry: Sendable {
     ) -> Changes {
         guard problems != self.problems(of: owner) else { return Changes(raised: [], cleared: []) }
         owned[owner] = problems
+        return gather(atSeconds: seconds)
+    }
+
+    /// Sets what is muted, and the name of this host in the keys of its own problems.
+    package mutating func mute(_ mutes: Mutes, on host: String) {
+        guard mutes != self.mutes || host != self.host else { return }
+        (self.mutes, self.host) = (mutes, host)
+        // No problem begins, so none needs the time.
+        _ = gather(atSeconds: 0)
+    }
+
+    private mutating func gather(atSeconds seconds: UInt64) -> Changes {
         let former = all
         let times = Dictionary(former.map { (Identity($0), $0.sinceSeconds) }) { first, _ in first }
         var present: Set<Identity> = []
@@ -73,6 +87,15 @@ package struct ProblemRegistry: Sendable {
             present.formUnion(problems.map(Identity.init))
         }
         all.sort { $0.code.rank < $1.code.rank }
+        // Reports fail for want of a quorum, and are tried again only some time after it is back.
+        let cause =
+            all.first { $0.code == .noQuorum } ?? former.first { $0.code == .guestsNotRecorded }
+        for place in all.indices {
+            let code = all[place].code
+            if code.keyHead == .ownHost { all[place].host = host }
+            if code == .guestsNotRecorded { all[place].absentHosts = cause?.absentHosts ?? [] }
+            if mutes.covers(all[place]) { all[place].isMuted = true }
+        }
         return Changes(
             raised: all.filter { times[Identity($0)] == nil },
             cleared: former.filter { !present.contains(Identity($0)) })

@@ -54,7 +54,8 @@ package struct PrivilegeCheck: Hashable, Sendable {
             gap.objection == nil ? .tokenLacksPrivilege : .apiCaution, .api,
             "the token lacks \(wanted) on \(gap.path): \(gap.unseen)",
             remedy: (isTokenOfSetup ? "run pipamctl setup, or " : "") + grant
-                + (gap.objection.map { "; \($0)" } ?? ""))
+                + (gap.objection.map { "; \($0)" } ?? ""),
+            items: ["\(gap.privileges[0]) \(gap.path)"])
     }
 }
 

@@ -46,6 +46,15 @@ enum AgentCompletion {
         }
     }
 
+    /// The codes of the problems that stand or are muted.
+    static var problems: CompletionKind {
+        .custom { words, _, beginning in
+            await offer(words, beginning, ProblemAPI.list()) { answer in
+                answer.problems.compactMap(\.code) + answer.mutes.map(\.code)
+            }
+        }
+    }
+
     private static func offer<Answer: Decodable>(
         _ words: [String], _ beginning: String, _ call: ControlCall<Answer>,
         _ names: (Answer) -> [String]

@@ -20,8 +20,8 @@ struct Pipamctl: AsyncParsableCommand {
             """,
         version: PipamVersion.text,
         subcommands: [
-            Setup.self, Status.self, Web.self, Search.self, Guest.self, Networks.self,
-            Topology.self,
+            Setup.self, Status.self, Problem.self, Web.self, Search.self, Guest.self,
+            Networks.self, Topology.self,
             Zone.self, Record.self, Plan.self,
             Adopt.self,
             Conflicts.self, Collect.self, Publish.self, Events.self, Cluster.self, Config.self,

@@ -4,7 +4,8 @@ import TerminalText
 extension StatusAnswer {
     /// The whole state. How many guests have a name and the most urgent problem come first.
     package var text: String {
-        let lines = [guests?.line, problems.first.map { "To do first: \($0.line)".printable }]
+        let errors = problems.filter { $0.isMuted != true }
+        let lines = [guests?.line, errors.first.map { "To do first: \($0.line)".printable }]
         let head = lines.compactMap(\.self).map { $0 + "\n" }.joined()
         let first = head.isEmpty ? "" : head + "\n"
         let cluster = cluster.map { "cluster \($0)" } ?? "no cluster yet"
@@ -13,10 +14,23 @@ extension StatusAnswer {
             isPublishingPaused
             ? "Publishing is paused; pipamctl publish resume continues it.\n" : ""
         let title = "pipam \(version) on \(host), up \(age), \(cluster), ".printable
-        let all = section("To do", problems.map(\.line)) + noticeSection(notices)
+        let all = section("To do", errors.map(\.line)) + noticeSection(notices)
         let end = all.isEmpty ? "\nNothing needs to be done.\n" : all
         return "\(first)\(title)state \(stateIndex)\n\(publishing)\n\(sourceTable)\n"
-            + nameServerLine + providerTables + end
+            + nameServerLine + providerTables + end + mutingLines
+    }
+
+    /// Counts what is muted, or else tells how to mute.
+    private var mutingLines: String {
+        guard let mutes, let muted else { return "" }
+        guard mutes > 0 else {
+            return (problems + (notices ?? [])).isEmpty
+                ? "" : "To mute what you accept, see pipamctl problem list.\n"
+        }
+        let errors = problems.filter { $0.isMuted == true }.map(\.line)
+        return section("Muted errors, which still fail pipam health", errors)
+            + "\nMuted: \(Wording.count(mutes, "subject")), with "
+            + "\(Wording.count(muted.count, "problem")) now; see pipamctl problem list.\n"
     }
 
     /// Whether a person has to do something.
@@ -71,6 +85,27 @@ extension StatusAnswer {
         }
         return "\n" + table.text + (zones.isEmpty ? "" : "\n" + zones.text)
             + section("Warnings", warnings)
+    }
+}
+
+extension ProblemListAnswer {
+    /// Each problem with the command that mutes it, and then the mutes.
+    package var text: String {
+        let standing = problems.map { problem in
+            let command = Self.words(problem.code ?? "", problem.subjects ?? [])
+            return "\(problem.title ?? problem.about): \(problem.message)".printable + "\n    "
+                + (problem.isMuted == true ? "is muted: " : "pipamctl problem mute ")
+                + command.printable + "\n"
+        }
+        return (standing.isEmpty ? "No problem stands.\n" : standing.joined())
+            + section(
+                "Muted until pipamctl problem unmute",
+                mutes.map { Self.words($0.code, $0.subjects) })
+    }
+
+    /// A code and subjects as words for the shell.
+    private static func words(_ code: String, _ subjects: [String]) -> String {
+        ([code] + subjects.filter { !$0.isEmpty }).map(\.shellWord).joined(separator: " ")
     }
 }
 

@@ -51,6 +51,8 @@ UNDOABLE = [
     Example("hideGuest", "guest hide 101"),
     Example("unhideGuest", "guest unhide 101"),
     Example("setGuest", "guest set 101 --name web --alias shop --replace"),
+    Example("muteProblem", "problem mute guest_no_agent 101 web"),
+    Example("unmuteProblem", "problem unmute guest_no_agent 101"),
     Example("unsetGuest", "guest unset 101"),
     Example("addEntry", "address add lan --name printer --mac 00:00:5e:00:53:07"),
     Example("setEntry", "address set 10.0.5.50 --name plotter"),

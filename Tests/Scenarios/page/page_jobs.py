@@ -287,6 +287,21 @@ def staying_true(visit: Visit, page: Page) -> None:
     )
 
 
+def muting(visit: Visit, page: Page) -> None:
+    visit.go(page, "", "Needs you")
+    heading = page.locator(".cause").first.inner_text()
+    cause = page.locator(".cause", has_text=heading)
+    cause.click()
+    page.locator("dialog").get_by_role("button", name="Mute: ").first.click()
+    page.get_by_role("button", name="Mute", exact=True).click()
+    expect(cause).to_have_count(0)
+    visit.go(page, "cluster", "Muted")
+    page.get_by_role("button", name="Unmute").first.click()
+    expect_outcome(page, "is unmuted")
+    visit.go(page, "", heading.split(":")[0])
+    print("a problem is muted and unmuted")
+
+
 def tabs(visit: Visit, ticket: str) -> None:
     first = visit.open(ticket)
     expect(first.locator("main")).to_contain_text("web")
@@ -328,7 +343,7 @@ def main() -> None:
         page = visit.open(ticket)
         for job in (guest_list, finding, networks, records, staying_true):
             job(visit, page)
-        for job in (guests, devices, importing, updates):
+        for job in (guests, devices, importing, updates, muting):
             job(visit, page)
         page.context.close()
         tabs(visit, ticket)

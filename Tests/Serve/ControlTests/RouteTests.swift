@@ -17,7 +17,7 @@ import control_fixture
             "/v1/cluster", "/v1/cluster?stale=false", "/v1/cluster/members",
             "/v1/cluster/members?stale=true", "/v1/config/difference", "/v1/addresses",
             "/v1/addresses?subnet=10.0.0.0/24&routing_domain=global&stale=true",
-            "/v1/addresses/export", "/v1/keys",
+            "/v1/addresses/export", "/v1/keys", "/v1/problems",
             "/v1/provisioned", "/v1/networks", "/v1/networks/addresses?network=10.0.0.0/24",
             "/v1/search?text=web", "/v1/hosts", "/v1/inventory", "/v1/targets?port=9100",
             "/v1/plan?", "/v1/zones/example.com/file", "/v1/openapi.yaml", "/v1/events",
@@ -68,6 +68,8 @@ import control_fixture
             ("/v1/guests/101/hide", #"{"comment": "a test"}"#), ("/v1/guests/101/unhide", nil),
             ("/v1/notify/test", nil),
             ("/v1/web/link", nil), ("/v1/undo", nil), ("/v1/missing-guests/forget", nil),
+            ("/v1/problems/mute", #"{"code": "guest_locked", "subjects": ["101"]}"#),
+            ("/v1/problems/unmute", #"{"code": "two_hosts", "subjects": [""]}"#),
             ("/v1/guests/101/set", #"{"name": "series", "aliases": ["*.küche"]}"#),
             ("/v1/guests/101/unset", #"{"only_aliases": ["*.apps"]}"#),
             ("/v1/addresses/add", #"{"address": "lan", "note": "second floor"}"#),
@@ -91,8 +93,8 @@ import control_fixture
     }
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
-        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .read }.count == 29)
-        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 51)
+        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .read }.count == 30)
+        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 54)
     }
 
     @Test func badRequestsAreRefused() async throws {

@@ -46,6 +46,16 @@ extension FakeService {
         "address,name,mac,note,status\n10.0.0.30,printer.example.com,,second floor,used\n"
     }
 
+    package func problemList() async throws(ControlError) -> ProblemListAnswer {
+        .init(
+            index: 42, problems: [],
+            mutes: [.init(code: "guest_locked", title: "Locked", subjects: ["101"])])
+    }
+
+    package func mute(_ request: MuteRequest) async throws(ControlError) -> EditAnswer {
+        edit("problem \(request.code)", to: ["muted"], request.dryRun)
+    }
+
     package func undo(_ request: UndoRequest) async throws(ControlError) -> EditAnswer {
         var answer = edit("entry 10.0.0.30", to: [], request.dryRun)
         answer.undoes = .init(

@@ -60,7 +60,8 @@ package struct FirewallCheck {
                     ? "Proxmox's firewall is on, and blocks \(names)"
                     : "Proxmox's firewall lets others reach \(names), but neither this host's "
                         + "network nor its resolver",
-                remedy: "run " + gaps.flatMap(\.commands).joined(separator: " && "))
+                remedy: "run " + gaps.flatMap(\.commands).joined(separator: " && "),
+                items: gaps.map { String($0.name.prefix { $0 != " " }) })
         }.sorted()
     }
 

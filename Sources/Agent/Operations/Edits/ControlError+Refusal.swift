@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import Inventory
 import Records
+import TerminalText
 
 extension ControlError {
     /// The error for a refused edit of guests, entries, records, zones, networks or keys.
@@ -52,6 +53,7 @@ extension Refusal {
         case .tooMany(.aliases): "use a wildcard, or add CNAME records with pipamctl record add"
         case .tooMany(.overrides): "give fewer, or remove some with pipamctl guest unset"
         case .tooMany(.networks): "remove one with pipamctl network remove"
+        case .tooMany(.mutes): "name fewer, or end some with pipamctl problem unmute"
         case .tooMany(.keys): "remove one with pipamctl key remove"
         case .levelUnsupported: "pipamctl cluster members shows each host's version"
         case .unusableEdit(let flaw), .unusableRecord(let flaw): flaw.remedy

@@ -8,8 +8,8 @@ import StateStorage
 extension AgentMetrics {
     /// Metrics of the known problems and the checks of `pipam health`. No provider is contacted.
     func healthMetrics(_ overview: Overview) async -> [MetricFamily] {
-        let counts = Dictionary(grouping: overview.parts.problems.all, by: \.code).mapValues(
-            \.count)
+        let listed = overview.parts.problems.all.filter { $0.isError || !$0.isMuted }
+        let counts = Dictionary(grouping: listed, by: \.code).mapValues(\.count)
         let problems = ProblemCode.all.compactMap { code in
             counts[code].map { count in
                 MetricFamily.Sample(

@@ -90,7 +90,8 @@ package struct Notifier: Sendable {
             atSeconds: survey.store.clock())
         let isSettled = .now > lead.since + Self.settling
         return policy.action(
-            after: ledger, isMuted: { _ in false }, isChecked: { isSettled && parts.checks($0) })
+            after: ledger, isMuted: parts.problems.mutes.covers,
+            isChecked: { isSettled && parts.checks($0) })
     }
 }
 
@@ -100,7 +101,7 @@ extension PartStatus.Values {
         switch ProblemCode(named: key.code)?.part {
         case .proxmox: source.isOff || source.lastSuccessSeconds != nil && source.failure == nil
         case .provider:
-            providers[String(key.subject.prefix { $0 != " " })].map {
+            providers[key.head].map {
                 $0.lastSuccessSeconds != nil && $0.failure == nil
             } ?? true
         default: true

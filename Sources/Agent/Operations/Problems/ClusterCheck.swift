@@ -99,7 +99,9 @@ struct ClusterCheck: Sendable {
         let message = "no quorum: changes are not possible, DNS still answers"
         let others = facts.list.filter { $0.isVoter && $0.node != cluster.identity.node }
         guard !others.isEmpty else { return Problem(.noQuorum, .agent, message) }
-        return Problem(.noQuorum, .agent, message, remedy: await quorumRemedy(others))
+        return Problem(
+            .noQuorum, .agent, message, remedy: await quorumRemedy(others),
+            absentHosts: others.map(\.name))
     }
 
     private func certificateProblem(_ nowSeconds: UInt64) -> Problem? {

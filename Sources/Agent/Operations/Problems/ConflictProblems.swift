@@ -17,13 +17,18 @@ extension ReplicatedState {
     private func problems(
         of conflicts: [UseConflict], _ code: ProblemCode, as problem: (UseConflict) -> Problem
     ) -> [Problem] {
-        let reported = conflicts.prefix(Self.reportedConflicts).map(problem)
-        guard conflicts.count > reported.count else { return reported }
-        let rest = Problem(
-            code, .guests,
-            "the same problem affects \(conflicts.count - reported.count) more addresses",
-            remedy: "pipamctl network show NETWORK lists them")
-        return reported + [rest]
+        let items = { (conflict: UseConflict) in
+            Set(conflict.guests.compactMap(\.guest)).sorted().map {
+                "\($0) \(conflict.address.address)"
+            }
+        }
+        return mutes.problems(
+            conflicts, code, shown: Self.reportedConflicts, items: items, each: problem
+        ) { count in
+            Problem(
+                code, .guests, "the same problem affects \(count) more addresses",
+                remedy: "pipamctl network show NETWORK lists them")
+        }
     }
 
     private func running(in conflict: UseConflict) -> [GuestID] {

@@ -4,9 +4,6 @@ import Problems
 
 /// Notices about devices that are no guests.
 struct DeviceProblems {
-    /// How many duplicate addresses, and how many networks, get a notice of their own.
-    private static let shown = 10
-
     let state: ReplicatedState
     /// Whether `listening.devices` is on.
     let isListening: Bool
@@ -16,19 +13,19 @@ struct DeviceProblems {
         var pairs: Set<[String]> = []
         let conflicts = state.deviceConflicts(isListening: isListening, atSeconds: nowSeconds)
             .filter { pairs.insert(["\($0.address)", "\($0.deviceMAC)"]).inserted }
-        return Self.bounded(conflicts, notice)
-            + Self.bounded(state.devices.overflows(atSeconds: nowSeconds), notice)
+        let overflows = state.devices.overflows(atSeconds: nowSeconds)
+        return state.mutes.bounded(conflicts, .addressUsedByDevice, notice, item: item)
+            + state.mutes.bounded(overflows, .tooManyDevices, notice) { "\($0.pool)" }
     }
 
-    /// The notices of the first items, and one that counts the rest.
-    static func bounded<Item>(_ items: [Item], _ notice: (Item) -> Problem) -> [Problem] {
-        let some = items.prefix(shown).map(notice)
-        guard items.count > shown, let code = some.first?.code else { return some }
-        return some + [
-            Problem(
-                code, .agent, "there are \(items.count - shown) more problems of this kind",
-                remedy: "fix the listed ones first; pipamctl status then lists the next")
-        ]
+    private func item(_ conflict: DeviceConflict) -> String {
+        switch conflict.holder {
+        case .guest(let id, _, _, _): "\(id) \(conflict.address) \(conflict.deviceMAC)"
+        case .host(let name): "\(name) \(conflict.address) \(conflict.deviceMAC)"
+        case .claim: "\(conflict.address) \(conflict.deviceMAC)"
+        // Either of two devices may be taken for the holder.
+        case nil: "\(conflict.address)"
+        }
     }
 
     private func notice(_ conflict: DeviceConflict) -> Problem {
@@ -74,5 +71,21 @@ struct DeviceProblems {
             own.contains(where: { pool.subnet.contains($0.address) })
         else { return "" }
         return ", or run pipamctl network scan \(pool.subnet)"
+    }
+}
+
+extension Mutes {
+    /// The notices of the first ten things, and one that counts the rest.
+    func bounded<Thing>(
+        _ things: [Thing], _ code: ProblemCode, _ notice: (Thing) -> Problem,
+        item: (Thing) -> String
+    ) -> [Problem] {
+        problems(
+            things, code, shown: 10, items: { [item($0)] }, each: notice,
+            rest: { count in
+                Problem(
+                    code, .agent, "there are \(count) more problems of this kind",
+                    remedy: "fix the listed ones first; pipamctl status then lists the next")
+            })
     }
 }

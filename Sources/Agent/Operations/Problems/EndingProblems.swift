@@ -14,7 +14,7 @@ struct EndingProblems {
         return state.guests.values.filter {
             $0.goneAtSeconds == nil && (hasEndedPrefix || $0.guest.stoppedAtSeconds != nil)
         }
-        .compactMap { notice(about: $0.guest) }.sorted().limitedByCode
+        .compactMap { notice(about: $0.guest) }.sorted().limitedByCode(state.mutes)
     }
 
     /// The notice about one guest; `nil` if nothing speaks against its addresses.

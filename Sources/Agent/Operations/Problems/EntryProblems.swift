@@ -2,6 +2,7 @@ import ClusterState
 import Inventory
 import Problems
 import Records
+import TerminalText
 import Zones
 
 /// Notices about entries and own records that have come apart from what they belong to.
@@ -12,10 +13,14 @@ struct EntryProblems {
 
     var notices: [Problem] {
         let outside = zones.statics.owners.filter { !zones.holds($0) }.sorted()
-        return DeviceProblems.bounded(MovedDevice.all(in: state), notice)
-            + DeviceProblems.bounded(splits) { $0 }
-            + DeviceProblems.bounded(outside, notice(outside:))
-            + DeviceProblems.bounded(zones.links(where: isBroken), notice)
+        let (mutes, moved) = (state.mutes, MovedDevice.all(in: state))
+        var notices = mutes.bounded(moved, .entryMoved, notice) { "\($0.entry.address)" }
+        notices += mutes.bounded(splits, .entrySplit, \.value) { "\($0.key)" }
+        notices += mutes.bounded(outside, .recordOutsideZones, notice(outside:)) { "\($0)" }
+        notices += mutes.bounded(zones.links(where: isBroken), .recordTargetMissing, notice) {
+            "\(zones.apex(of: $0.key.owner) ?? .root) \($0.key.owner) \($0.target)"
+        }
+        return notices
     }
 
     /// The beginning of a command that changes the entry at an address.
@@ -53,7 +58,7 @@ struct EntryProblems {
     // MARK: Entries and PTR records without their names
 
     /// One notice for each address, sorted.
-    private var splits: [Problem] {
+    private var splits: [(key: ScopedAddress, value: Problem)] {
         var notices: [ScopedAddress: Problem] = [:]
         for (key, set) in zones.statics.sets where key.type == .ptr && zones.holds(key.owner) {
             guard let address = IPAddress(reverseName: key.owner),
@@ -69,7 +74,7 @@ struct EntryProblems {
         for entry in state.entriesWithoutRecord {
             if let notice = notice(leftBehind: entry) { notices[entry.address] = notice }
         }
-        return notices.sorted { $0.key < $1.key }.map(\.value)
+        return notices.sorted { $0.key < $1.key }
     }
 
     /// `nil` unless the entry's former name has one address, to which the entry could move.

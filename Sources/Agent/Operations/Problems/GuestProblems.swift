@@ -36,13 +36,14 @@ struct NamelessGuests: Sendable {
         // `HearingProblems` has one notice for each guest that is refused or gets no lease.
         for cause in Namelessness.Cause.allCases where cause != .refused && cause != .noDHCPAnswer {
             guard let code = cause.code, let ids = groups[cause]?.sorted() else { continue }
-            notices.append(
+            notices += state.mutes.split(ids, code).map { ids in
                 Problem(
                     code, .guests,
                     "\(ids.count) without a name, \(cause.words): \(state.label(of: ids))",
                     remedy: listening.advice(for: cause, count: ids.count) + cause.remedy
                         + "; if it needs no name, run pipamctl guest hide VMID",
-                    items: ids.map(\.description)))
+                    items: ids.map(\.description))
+            }
         }
     }
 }

@@ -23,7 +23,7 @@ struct HearingProblems {
         return heard.map(\.guest).sorted { $0.id < $1.id }.compactMap {
             notice(about: $0, &judge)
         }
-        .limitedByCode
+        .limitedByCode(state.mutes)
     }
 
     /// The notice about one guest; `nil` if its traffic does not contradict what is published.
@@ -205,17 +205,14 @@ extension ReplicatedState {
 
 extension [Problem] {
     /// The first ten notices about guests of each code, and one that counts the rest.
-    var limitedByCode: [Problem] {
-        let shown = 10
-        return Dictionary(grouping: self, by: \.code.name).sorted { $0.key < $1.key }.flatMap {
-            _, some in
-            guard some.count > shown else { return some }
-            let rest = Wording.count(some.count - shown, "more guest")
-            return some.prefix(shown) + [
+    func limitedByCode(_ mutes: Mutes) -> [Problem] {
+        Dictionary(grouping: self, by: \.code).sorted { $0.key.name < $1.key.name }.flatMap {
+            code, some in
+            mutes.problems(some, code, shown: 10, items: \.allItems, each: \.self) { count in
                 Problem(
-                    some[0].code, .guests, "the same problem affects \(rest)",
+                    code, .guests, "the same problem affects \(Wording.count(count, "more guest"))",
                     remedy: "fix the listed ones first; pipamctl status then lists the next")
-            ]
+            }
         }
     }
 }

@@ -2,6 +2,7 @@ import ClusterState
 import Inventory
 import Problems
 import Records
+import TerminalText
 import Zones
 
 /// Notices about addresses from dynamic updates that the operator's records contradict.
@@ -17,8 +18,10 @@ struct LeaseProblems {
             }
             return zones.holds(key.owner) && !Set(own.data).isSuperset(of: keyed.records.data)
         }
-        return DeviceProblems.bounded(
-            covered.sorted { ($0.records.key, $0.keyName) < ($1.records.key, $1.keyName) }, notice)
+        .sorted { ($0.records.key, $0.keyName) < ($1.records.key, $1.keyName) }
+        return state.mutes.bounded(covered, .updateCovered, notice) {
+            "\($0.keyName) \($0.records.key)"
+        }
     }
 
     private func notice(_ keyed: KeyedSet) -> Problem {
@@ -40,7 +43,6 @@ struct LeaseProblems {
             "key \(keyed.keyName) wrote \(key) \(written ?? ""), but DNS answers with your "
                 + "record, \(answered.first ?? "")",
             remedy: "to publish the key's address, run \(commands.joined(separator: " && ")); "
-                + other,
-            items: ["\(key)"])
+                + other)
     }
 }

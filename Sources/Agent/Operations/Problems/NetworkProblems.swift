@@ -17,37 +17,43 @@ extension ReplicatedState {
             entry.guest.networkDrift(on: links[entry.guest.node]).map { (entry, $0) }
         }
         let settled = drifts.filter { $0.0.derivedAtSeconds <= settledSeconds }
-        let drift = Self.problem(of: settled.map { ($0.0.guest.id, $0.1) })
-        let problems = [pendingProblem, drift, missingProblem, hasAPI ? nil : tokenAdvice]
-        return (
-            problems.compactMap(\.self) + conflictProblems + contradictions,
-            settled.count < drifts.count
-        )
+        let drift = mutes.split(settled.map { ($0.0.guest.id, $0.1) }, .networkDrift) {
+            ["\($0.0)"]
+        }
+        .compactMap(Self.problem)
+        let problems = [
+            pendingProblems, drift, missingProblems, hasAPI ? [] : tokenAdvice, conflictProblems,
+            contradictions,
+        ]
+        return (Array(problems.joined()), settled.count < drifts.count)
     }
 
     /// Advises to make a token for Proxmox's API where the addresses of virtual machines are
-    /// unknown: only their guest agents know them. `nil` if a token would not help.
-    private var tokenAdvice: Problem? {
+    /// unknown: only their guest agents know them. Empty if a token would not help.
+    private var tokenAdvice: [Problem] {
         let silent = guests.values.filter { entry in
             entry.goneAtSeconds == nil && entry.guest.kind == .qemu
                 && entry.guest.runState == .running && !entry.guest.interfaces.isEmpty
                 && entry.guest.interfaces.allSatisfy(\.addresses.isEmpty)
                 && entry.guest.addressProblem != .agentDisabled
         }
-        guard let first = silent.map(\.guest.id).min() else { return nil }
-        return Problem(
-            .tokenMissing, .guests,
-            "no address is known for VM \(first)\(Self.others(silent.count - 1)), since pipam has "
-                + "no Proxmox API token to query guest agents"
-        )
+        return mutes.split(silent.map(\.guest.id).sorted(), .tokenMissing).map { ids in
+            Problem(
+                .tokenMissing, .guests,
+                "no address is known for VM \(ids[0])\(Self.others(ids.count - 1)), since pipam "
+                    + "has no Proxmox API token to query guest agents",
+                items: ids.map(\.description))
+        }
     }
 
-    private var pendingProblem: Problem? {
+    private var pendingProblems: [Problem] {
         let names = links.values.filter(\.hasPendingChanges).map(\.node).sorted()
-        guard let first = names.first else { return nil }
-        return Problem(
-            .networkNotApplied, .host(first),
-            "network changes made in Proxmox are not applied on \(names.joined(separator: ", "))")
+        return mutes.split(names, .networkNotApplied).map { names in
+            Problem(
+                .networkNotApplied, .host(names[0]),
+                "network changes made in Proxmox are not applied on "
+                    + names.joined(separator: ", "), items: names)
+        }
     }
 
     private static func problem(
@@ -57,17 +63,20 @@ extension ReplicatedState {
         else { return nil }
         return Problem(
             .networkDrift, .guest(id.vmid),
-            "guest \(id) \(first.interface): \(first.drift)\(Self.others(drifts.count - 1))")
+            "guest \(id) \(first.interface): \(first.drift)\(Self.others(drifts.count - 1))",
+            items: Set(drifts.map(\.0)).sorted().map(\.description))
     }
 
-    private var missingProblem: Problem? {
+    private var missingProblems: [Problem] {
         let missing = guests.values.filter(\.isMissing)
-        guard let end = missing.compactMap(\.awaitedUntilSeconds).min() else { return nil }
-        return Problem(
-            .guestsNotBack, .guests,
-            "\(Wording.count(missing.count, "guest")) of the restored backup not back yet: "
-                + "\(label(of: missing.map(\.guest.id).sorted())); names, addresses and claims are "
-                + "kept until \(Wording.time(end))")
+        guard let end = missing.compactMap(\.awaitedUntilSeconds).min() else { return [] }
+        return mutes.split(missing.map(\.guest.id).sorted(), .guestsNotBack).map { ids in
+            Problem(
+                .guestsNotBack, .guests,
+                "\(Wording.count(ids.count, "guest")) of the restored backup not back yet: "
+                    + "\(label(of: ids)); names, addresses and claims are kept until "
+                    + Wording.time(end), items: ids.map(\.description))
+        }
     }
 
     private static func others(_ count: Int) -> String {

@@ -33,7 +33,10 @@ struct Overview: Sendable {
     }
     var reportedErrors: [ReportedProblem] { errors.map { ReportedProblem($0) } }
     var reportedNotices: [ReportedProblem] {
-        parts.problems.all.filter { !$0.isError }.map { ReportedProblem($0) }
+        parts.problems.all.filter { !$0.isError && !$0.isMuted }.map { ReportedProblem($0) }
+    }
+    var reportedMuted: [ReportedProblem] {
+        parts.problems.all.filter(\.isMuted).map { ReportedProblem($0) }
     }
 }
 
@@ -75,6 +78,7 @@ package struct ProblemSurvey: Sendable {
         let (facts, signing) = await store.read {
             (ClusterFacts($0), SigningHealth($0, nowSeconds: now))
         }
+        parts.mute(await store.read(\.mutes), on: cluster?.nodeName ?? peers.host)
         async let providers = setLeadersProblems(view, facts, nowSeconds: now)
         parts.set(
             await clusterCheck.clusterProblems(facts, nowSeconds: now)
@@ -259,7 +263,8 @@ package struct ProblemSurvey: Sendable {
             let known = parts.current.problems.problems(of: .relayed)
             let silence = Problem(
                 .leaderSilent, .host(leader.name),
-                "the leader \(leader.name) did not answer in time, so its problems may be missing")
+                "the leader \(leader.name) did not answer in time, so its problems may be missing",
+                absentHosts: [leader.name])
             parts.set(known.filter { $0.code != .leaderSilent } + [silence], of: .relayed)
             return []
         }
@@ -298,9 +303,9 @@ extension StatusAnswer {
         let unknown = problems.filter { Problem($0) == nil }.map { problem in
             Problem(
                 .leaderProblem, .host(leader), "\(leader): \(problem.about): \(problem.message)",
-                remedy: problem.remedy)
+                remedy: problem.remedy, items: ["\(leader) \(problem.code ?? "") \(problem.about)"])
         }
-        return (problems + notices).compactMap(Problem.init).filter(\.code.isKnownToLeader)
-            + unknown
+        let all = problems.filter { $0.isMuted != true } + notices + (muted ?? [])
+        return all.compactMap(Problem.init).filter(\.code.isKnownToLeader) + unknown
     }
 }

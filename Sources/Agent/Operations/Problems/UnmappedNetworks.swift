@@ -8,15 +8,22 @@ struct UnmappedNetworks {
     /// How many networks get a notice of their own, those with the most guests first.
     private static let shownNetworks = 10
 
-    private var groups: [ClaimPool: [(guest: GuestID, network: Network)]] = [:]
+    private typealias Member = (guest: GuestID, network: Network)
 
-    mutating func add(_ guest: GuestID, in network: Network) {
-        groups[network.pool, default: []].append((guest, network))
-    }
+    private var all: [Member] = []
+
+    mutating func add(_ guest: GuestID, in network: Network) { all.append((guest, network)) }
 
     /// The notices about unmapped networks, those with the most guests first.
     /// - `path`: the settings file.
     func notices(in state: ReplicatedState, path: String) -> [Problem] {
+        state.mutes.split(all, .networkUnmapped) { ["\($0.guest)"] }
+            .flatMap { notices(about: $0, in: state, path: path) }
+    }
+
+    private func notices(about some: [Member], in state: ReplicatedState, path: String) -> [Problem]
+    {
+        let groups = Dictionary(grouping: some, by: \.network.pool)
         let pools = groups.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
         var names = Set(state.settings.networks.compactMap(\.name))
         var notices: [Problem] = []
@@ -38,7 +45,9 @@ struct UnmappedNetworks {
         }
         guard pools.count > Self.shownNetworks else { return notices }
         let rest = Wording.count(pools.count - Self.shownNetworks, "more network")
-        return notices + [Problem(.networkUnmapped, .guests, "guests in \(rest) have no name")]
+        let items = pools.dropFirst(Self.shownNetworks).flatMap(\.value).map(\.guest.description)
+        let message = "guests in \(rest) have no name"
+        return notices + [Problem(.networkUnmapped, .guests, message, items: items.sorted())]
     }
 }
 

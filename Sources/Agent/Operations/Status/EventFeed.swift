@@ -156,6 +156,8 @@ package struct EventFeed: Sendable {
         case .guest(let edit): [("guest changed by the operator", edit.guest.vmid)]
         case .entries(let edit):
             [("\(Wording.count(edit.changes.count, "entry", "entries")) changed", nil)]
+        case .mute(let all):
+            [(all.contains(where: \.isMuted) ? "problem muted" : "problem unmuted", nil)]
         case .undo: [("a change undone", nil)]
         case .forget(let ids): each(ids.map(\.vmid), "guest forgotten", "guests forgotten")
         }

@@ -22,7 +22,8 @@ package struct StatusOperations: Sendable {
             isPublishingPaused: view.isPaused, sources: peers.isWitness ? [] : Self.sources(parts),
             nameServer: Self.nameServer(parts, zones: view.zones), providers: overview.providers,
             problems: overview.reportedErrors, notices: overview.reportedNotices,
-            guests: parts.guests?.count)
+            guests: parts.guests?.count, muted: overview.reportedMuted,
+            mutes: parts.problems.mutes.count)
     }
 
     /// The agent's status in one line for systemd. Asks no other host or provider.

@@ -73,7 +73,8 @@ struct CommandContext: Sendable {
             .restoreState,
             .reportDevices,
             .reportLinks, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
-            .freeAddress, .allocate, .stageBackup, .edit(.entries), .turnClockBack, .keyed:
+            .freeAddress, .allocate, .stageBackup, .edit(.entries), .edit(.mute), .turnClockBack,
+            .keyed:
             break
         }
     }

@@ -27,6 +27,10 @@ extension EditStep {
             return HistoryItem(
                 origin, .guest, "guest \(id.vmid)", from: [from == nil ? "shown" : "hidden"],
                 to: [to == nil ? "shown" : "hidden"], guest: id.vmid)
+        case .muting(let muting):
+            return HistoryItem(
+                origin, .cluster, muting.subject, from: muting.isMuted ? [] : ["muted"],
+                to: muting.isMuted ? ["muted"] : [], guest: muting.guest?.vmid)
         case .record(let place, let from?, let to?) where from.comment != to.comment:
             let words = { (comment: String) in comment.isEmpty ? [] : ["comment \"\(comment)\""] }
             return HistoryItem(

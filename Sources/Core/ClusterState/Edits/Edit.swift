@@ -1,4 +1,5 @@
 package import Inventory
+import Problems
 package import Records
 package import Zones
 
@@ -10,6 +11,7 @@ package enum Edit: Hashable, Sendable {
     case undo(order: UInt64)
     /// These guests of a restored backup will not come back.
     case forget([GuestID])
+    case mute([Muting])
 
     /// Whether applying the edit to `state` would change anything. Throws if it would be refused;
     /// an undo is only checked when it is applied.
@@ -19,6 +21,7 @@ package enum Edit: Hashable, Sendable {
         case .entries(let edit): try !EditPlan(edit, in: state).steps.isEmpty
         case .undo(let order): state.revision(order: order)?.isUndone != true
         case .forget(let ids): !ids.isEmpty
+        case .mute(let mutings): try !Muting.steps(mutings, in: state).isEmpty
         }
     }
 }
@@ -101,6 +104,7 @@ package enum EditStep: Hashable, Sendable {
     case overrides(GuestID, from: GuestOverrides, to: GuestOverrides)
     /// The texts are the comments of the hiding; `nil` for a guest that is shown.
     case hiding(GuestID, from: String?, to: String?)
+    case muting(Muting)
     case network(NetworkChange)
     /// An import, addition or removal of a zone, which `ZoneChangeRecord` has.
     case zone(DomainName)
@@ -114,6 +118,7 @@ package enum EditStep: Hashable, Sendable {
         case .entry(let address, let from, let to): .entry(address, from: to, to: from)
         case .overrides(let id, let from, let to): .overrides(id, from: to, to: from)
         case .hiding(let id, let from, let to): .hiding(id, from: to, to: from)
+        case .muting(let muting): .muting(muting.reversed)
         case .network(let change): .network(NetworkChange(from: change.new, to: change.former))
         case .rights(let from, let to): .rights(from: to, to: from)
         case .keyed(let step): .keyed(step.reversed)
@@ -134,6 +139,7 @@ package enum EditStep: Hashable, Sendable {
         case .record(let place, _, _): .record(place)
         case .entry(let address, _, _): .entry(address)
         case .overrides(let id, _, _), .hiding(let id, _, _): .guest(vmid: id.vmid)
+        case .muting(let muting): .problem("\(muting.key)")
         case .network(let change): .network(change.name)
         case .rights(let key, _): .updateKey(key.name)
         case .keyed(let step): .updateKey(step.keyName)

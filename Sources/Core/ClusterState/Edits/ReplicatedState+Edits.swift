@@ -1,4 +1,5 @@
 import Inventory
+import Problems
 import Records
 import Zones
 
@@ -15,6 +16,7 @@ extension ReplicatedState {
             case .entries(let edit):
                 lastSteps = try EditPlan(edit, in: self).steps
                 endClaim(of: edit)
+            case .mute(let mutings): lastSteps = try Muting.steps(mutings, in: self)
             case .undo(let order): return try undo(order, by: node)
             case .forget(let ids):
                 for id in ids where guests[id]?.isMissing ?? false { remove(id) }
@@ -65,6 +67,7 @@ extension ReplicatedState {
                 markPendingForIPAM([id])
             case .hiding(let id, _, let comment):
                 _ = apply(GuestHiding(id, isHidden: comment != nil, comment: comment ?? ""))
+            case .muting(let muting): mutes[muting.key] = muting.isMuted
             case .rights(_, let new): setRights(new)
             case .keyed(let step):
                 // The same update is no repeat once its records are gone.

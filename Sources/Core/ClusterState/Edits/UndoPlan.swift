@@ -54,6 +54,8 @@ struct UndoCheck {
             return .zone(plan)
         }
         if let step = steps.first(where: { !isAsLeft($0) }) { throw .changedSince(step.subject) }
+        let mutings = steps.compactMap { if case .muting(let muting) = $0 { muting } else { nil } }
+        if !mutings.isEmpty { _ = try Muting.steps(mutings, in: state) }
         let undo = KeyedUndo(steps, in: state)
         if undo.steps.isEmpty, let step = undo.obstacle {
             let isGone = state.updateKeys[step.keyName] == nil
@@ -97,6 +99,8 @@ struct UndoCheck {
         case .overrides(let id, let present, _): state.guests[id]?.guest.overrides == present
         case .hiding(let id, let present, _):
             state.guests[id].map { $0.hiding?.comment == present } ?? false
+        // A mute that has ended with its guest does not keep the others from being undone.
+        case .muting: !changedLater.contains(step.subject)
         case .rights(let present, _): state.updateKeys[present.name]?.rights == present
         case .keyed, .network, .zone: true
         }

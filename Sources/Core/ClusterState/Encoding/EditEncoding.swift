@@ -1,5 +1,6 @@
 import ClusterMessages
 import Inventory
+import Problems
 import Records
 import Zones
 
@@ -70,6 +71,30 @@ extension OwnEntry {
     }
 }
 
+extension ProblemKey {
+    init(_ message: MessageProblemKey) { self.init(code: message.code, subject: message.subject) }
+
+    var message: MessageProblemKey {
+        var message = MessageProblemKey()
+        (message.code, message.subject) = (code, subject)
+        return message
+    }
+}
+
+extension Muting {
+    fileprivate init(_ message: MessageMuting, cluster: ClusterID) {
+        let guest = message.hasGuest ? GuestID(message.guest, cluster: cluster) : nil
+        self.init(key: ProblemKey(message.key), guest: guest, isMuted: message.isMuted)
+    }
+
+    fileprivate var message: MessageMuting {
+        var message = MessageMuting()
+        (message.key, message.isMuted) = (key.message, isMuted)
+        if let guest { message.guest = guest.message }
+        return message
+    }
+}
+
 extension Edit {
     init(_ message: MessageEdit, cluster: ClusterID) throws(ClusterStateError) {
         switch message.edit {
@@ -92,6 +117,7 @@ extension Edit {
             edit.expected = list.hasExpected ? list.expected : nil
             for set in list.records { edit.records.append(try RecordSet(set, "records")) }
             self = .entries(edit)
+        case .mute(let list): self = .mute(list.mutings.map { Muting($0, cluster: cluster) })
         case .undo(let order): self = .undo(order: order)
         case .forget(let list): self = .forget(list.guests.map { GuestID($0, cluster: cluster) })
         case nil: throw .unknownCommand
@@ -117,6 +143,7 @@ extension Edit {
             if let expected = edit.expected { message.entries.expected = expected }
             message.entries.records = edit.records.map(\.message)
             message.replaces = edit.replaces
+        case .mute(let mutings): message.mute.mutings = mutings.map(\.message)
         case .undo(let order): message.undo = order
         case .forget(let ids): message.forget.guests = ids.map(\.message)
         }
@@ -160,6 +187,7 @@ extension EditStep {
             self = .hiding(
                 GuestID(step.guest, cluster: cluster), from: step.hasFormer ? step.former : nil,
                 to: step.hasNew ? step.new : nil)
+        case .muting(let muting): self = .muting(Muting(muting, cluster: cluster))
         case .network(let change): self = .network(try NetworkChange(change))
         case .zone(let apex): self = .zone(try FieldReading.name(apex, "revision.zone"))
         case .rights(let step):
@@ -192,6 +220,7 @@ extension EditStep {
             message.hiding.guest = id.message
             if let former { message.hiding.former = former }
             if let new { message.hiding.new = new }
+        case .muting(let muting): message.muting = muting.message
         case .network(let change): message.network = change.message
         case .zone(let apex): message.zone = apex.description
         case .rights(let former, let new):

@@ -1,4 +1,5 @@
 import Inventory
+import Problems
 import Zones
 
 // MARK: - Guests
@@ -54,6 +55,7 @@ extension ReplicatedState {
         // A VMID has one guest at a time: another guest with it proves that the former one was
         // destroyed.
         let before = guest(numbered: id.vmid)
+        let muted = mutes.end(of: id.vmid)
         if let former = before?.guest.id, former != id {
             remove(former)
         }
@@ -64,6 +66,7 @@ extension ReplicatedState {
         let goesOn = isRestored || before?.guest.id == id && entry.goneAtSeconds == nil
         let overrides = (goesOn ? before?.guest.overrides : nil) ?? GuestOverrides()
         if isRestored { entry.hiding = before?.hiding }
+        for key in muted where goesOn || before == nil { mutes[key] = true }
         let (former, used) = (entry.guest, awaitsAddresses ? entry.usedAddresses : [])
         entry.set(entry.reported.updated(by: report, under: rules), overrides)
         (entry.goneAtSeconds, entry.awaitedUntilSeconds) = (nil, nil)
@@ -110,6 +113,7 @@ extension ReplicatedState {
         dueSeconds[id] = nil
         if idsByNumber[id.vmid] == id {
             idsByNumber[id.vmid] = nil
+            mutes.end(of: id.vmid)
         }
         setClaims([], of: id)
     }

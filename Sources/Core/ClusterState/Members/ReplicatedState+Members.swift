@@ -1,4 +1,5 @@
 package import Inventory
+import Problems
 package import Records
 import Zones
 
@@ -99,6 +100,7 @@ extension ReplicatedState {
 
     private mutating func remove(_ member: Member) {
         members[member.node] = nil
+        if members.values.allSatisfy({ $0.name != member.name }) { mutes.end(of: member.name) }
         ledgers[member.node] = nil
         forgetSecrets(of: [member.node])
         formerMembers.append(member.node)

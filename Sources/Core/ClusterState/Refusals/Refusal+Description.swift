@@ -1,4 +1,5 @@
 import Inventory
+import Problems
 import Records
 import Zones
 
@@ -113,6 +114,7 @@ extension Refusal.Subject: CustomStringConvertible {
         case .recordSet(let key): "\(key)"
         case .recordSets(let count, let zone): "\(count) in \(zone)"
         case .record(let key): "the record \(key)"
+        case .problem(let key): "the muting of \(key)"
         case .someRecord: "a record of yours"
         case .entry(let address): "the entry for \(address)"
         case .updateKey(let name): "key \(name)"
@@ -130,6 +132,7 @@ extension Refusal.Limit: CustomStringConvertible {
         case .backupBytes: "bytes in the backup"
         case .secrets: "secrets that something is sealed with"
         case .networks: "networks"
+        case .mutes: "mutes: there can be \(Mutes.limit)"
         case .keys: "keys: there can be \(UpdateKey.limit)"
         case .aliases: "aliases: an entry can have \(OwnEntry.aliasLimit)"
         case .entries: "entries: there can be \(OwnEntry.limit)"

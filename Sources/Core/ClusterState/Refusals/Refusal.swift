@@ -95,13 +95,14 @@ extension Refusal {
         case record(StaticKey)
         case entry(ScopedAddress)
         case network(String)
+        case problem(String)
         case updateKey(String)
         case zone(DomainName)
     }
 
     /// The limit that a refused command would exceed.
     package enum Limit: Hashable, Sendable {
-        case pendingJoins, backupBytes, secrets, networks, keys, entries, aliases, overrides
+        case pendingJoins, backupBytes, secrets, networks, keys, entries, aliases, overrides, mutes
     }
 
     /// An address or a name that an edit needs, and who or what has it.

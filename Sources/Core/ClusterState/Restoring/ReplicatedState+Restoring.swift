@@ -1,4 +1,5 @@
 package import Inventory
+import Problems
 import Records
 package import Zones
 
@@ -68,6 +69,7 @@ extension ReplicatedState {
         keepNetworks(of: present)
         devices.merge(present.devices)
         keepGuests(of: present)
+        for key in present.mutes.sorted where mutes.count < Mutes.limit { mutes[key] = true }
         keepAddresses(of: present)
         keepKeys(of: present)
         keepAllPointers()

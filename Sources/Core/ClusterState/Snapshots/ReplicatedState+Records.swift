@@ -1,5 +1,6 @@
 import ClusterMessages
 import Inventory
+import Problems
 import Records
 import Zones
 
@@ -55,6 +56,7 @@ extension ReplicatedState {
         message.formerMembers = formerMembers.map(\.message)
         message.staticVersion = staticIndex.version
         if let formerCluster { message.marks = formerCluster.message }
+        message.mutes = mutes.sorted.map(\.message)
         message.orderOffset = orderOffset
         message.beforeLeapSeconds = beforeLeapSeconds
         if let hostDomain { message.hostDomain = hostDomain.description }
@@ -161,6 +163,7 @@ extension ReplicatedState {
         formerMembers = header.formerMembers.map(NodeID.init)
         staticIndex.version = header.staticVersion
         formerCluster = header.hasMarks ? ClusterID(header.marks) : nil
+        for key in header.mutes { mutes[ProblemKey(key)] = true }
         orderOffset = header.orderOffset
         beforeLeapSeconds = header.beforeLeapSeconds
         if header.hasHostDomain {

@@ -79,7 +79,8 @@ final class ProxmoxAPI: Sendable {
         hosts.urls.indices.compactMap { index in
             hosts.multicastHint(for: index).map { hint in
                 Problem(
-                    .apiCaution, .api, "\(hosts.urls[index]) has a name in .local", remedy: hint)
+                    .apiCaution, .api, "\(hosts.urls[index]) has a name in .local", remedy: hint,
+                    items: ["\(hosts.urls[index])"])
             }
         }
     }

@@ -46,6 +46,6 @@ struct TagAccess {
             .apiCaution, .api,
             "everybody who may edit a guest can give it these trusted tags: \(names)",
             remedy: "register them under Datacenter, Options, Registered Tags; setting them then "
-                + "needs Sys.Modify on /")
+                + "needs Sys.Modify on /", items: open.map { "tag \($0)" })
     }
 }

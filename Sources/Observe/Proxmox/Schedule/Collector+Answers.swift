@@ -133,7 +133,8 @@ extension Collector {
             cycle.problems.insert(
                 Problem(
                     .proxmoxNoQuorum, .api,
-                    "Proxmox's cluster has no quorum, so no guest is removed"))
+                    "Proxmox's cluster has no quorum, so no guest is removed",
+                    absentHosts: new.nodes.filter { !$0.value.isOnline }.keys.sorted()))
         }
         for (name, node) in new.nodes {
             guard cycle.scope.includesHosts || cycle.scope.contains(name) else { continue }

@@ -69,7 +69,8 @@ struct MissingGuests {
         return Problem(
             .guestNotListed, .guest(id.vmid),
             "Proxmox does not list it, and its last node \(place.node) \(state): it is kept",
-            remedy: "bring the node back, or remove the guest by hand if it is gone for good")
+            remedy: "bring the node back, or remove the guest by hand if it is gone for good",
+            absentHosts: isMember ? [place.node] : [])
     }
 
     /// The guests that are gone if nothing is at this place.

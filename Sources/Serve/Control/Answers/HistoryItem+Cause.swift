@@ -3,7 +3,7 @@ extension HistoryItem {
     private static let commands = [
         "addresses": "address", "guests": "guest", "keys": "key", "missing-guests": "guest",
         "networks": "network", "publishing": "publish", "records": "record",
-        "signing": "zone dnssec", "static-zones": "zone",
+        "signing": "zone dnssec", "static-zones": "zone", "problems": "problem",
     ]
 
     /// The cause of a change as people type it. The history keeps a request in the words of its

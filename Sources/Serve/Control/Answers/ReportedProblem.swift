@@ -48,6 +48,12 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
     package let since: UInt64?
     /// The operation that fixes the problem; missing if there is none.
     package var action: Action?
+    /// A heading of a few words.
+    package var title: String?
+    /// The subjects by which it is muted; missing if there are more than one request takes.
+    package var subjects: [String]?
+    /// `true` if the operator accepts it; otherwise missing.
+    package var isMuted: Bool?
 
     package init(
         about: String, message: String, remedy: String, code: String? = nil,
@@ -60,5 +66,29 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
         self.severity = severity
         self.subject = subject
         self.since = since
+    }
+}
+
+/// The answer of `GET /v1/problems`.
+package struct ProblemListAnswer: Codable, Hashable, Sendable {
+    /// The muted subjects of one code.
+    package struct MutedCode: Codable, Hashable, Sendable {
+        package let code: String
+        package let title: String
+        package let subjects: [String]
+
+        package init(code: String, title: String, subjects: [String]) {
+            (self.code, self.title, self.subjects) = (code, title, subjects)
+        }
+    }
+
+    /// The log index up to which the state was applied.
+    package let index: UInt64
+    /// The errors and notices that stand on this host, muted or not.
+    package let problems: [ReportedProblem]
+    package let mutes: [MutedCode]
+
+    package init(index: UInt64, problems: [ReportedProblem], mutes: [MutedCode]) {
+        (self.index, self.problems, self.mutes) = (index, problems, mutes)
     }
 }

@@ -26,12 +26,17 @@ package struct StatusAnswer: Codable, Hashable, Sendable {
     package let notices: [ReportedProblem]?
     /// How many running guests have a name; missing before 0.3.0.
     package let guests: GuestCount?
+    /// The muted problems that stand now. The errors among them are in `problems` too.
+    package let muted: [ReportedProblem]?
+    /// How many subjects are muted, whether their problems stand or not.
+    package let mutes: Int?
 
     package init(
         version: String, host: String, cluster: String? = nil, stateIndex: UInt64, time: UInt64,
         uptimeSeconds: UInt64, isPublishingPaused: Bool, sources: [Source] = [],
         nameServer: NameServer? = nil, providers: [Provider] = [], problems: [ReportedProblem] = [],
-        notices: [ReportedProblem]? = nil, guests: GuestCount? = nil
+        notices: [ReportedProblem]? = nil, guests: GuestCount? = nil,
+        muted: [ReportedProblem]? = nil, mutes: Int? = nil
     ) {
         self.version = version
         self.host = host
@@ -46,6 +51,7 @@ package struct StatusAnswer: Codable, Hashable, Sendable {
         self.problems = problems
         self.notices = notices
         self.guests = guests
+        (self.muted, self.mutes) = (muted, mutes)
     }
 }
 

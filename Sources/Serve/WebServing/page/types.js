@@ -3,13 +3,17 @@
 
 /**
  * @typedef {{about: string, message: string, remedy: string, code?: string, severity?: string,
- *   subject?: ProblemSubject, action?: ProblemAction}} ReportedProblem
+ *   subject?: ProblemSubject, action?: ProblemAction, title?: string, subjects?: string[],
+ *   is_muted?: boolean}} ReportedProblem
+ * @typedef {{mutes: MutedCode[]}} ProblemListAnswer
+ * @typedef {{code: string, title: string, subjects: string[]}} MutedCode
  * @typedef {{guest?: number, host?: string, zone?: string, provider?: string,
  *   secondary?: string}} ProblemSubject
  * @typedef {{kind: string, network?: string, prefix?: string, routing_domain?: string,
  *   domain?: string, address?: string, new_address?: string}} ProblemAction
  * @typedef {{host: string, version: string, problems: ReportedProblem[],
- *   notices?: ReportedProblem[], guests?: GuestCount, providers: Provider[]}} StatusAnswer
+ *   notices?: ReportedProblem[], guests?: GuestCount, providers: Provider[],
+ *   muted?: ReportedProblem[], mutes?: number}} StatusAnswer
  * @typedef {{running: number, named: number}} GuestCount
  * @typedef {{name: string, server: string, state: string}} Provider
  * @typedef {{hosts: HostSummary[]}} HostListAnswer

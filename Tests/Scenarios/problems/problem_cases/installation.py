@@ -64,6 +64,35 @@ def hosts_outside_proxmox_are_set_up_and_joined(lab):
     wait('it is in force', lambda: '\t120\t' in first.run(f'dig @{first.address} web1.{DOMAIN}'))
 
 
+@case(hosts=2, bare=True, slow=True)
+def a_muted_host_is_off_at_night(lab):
+    def is_quiet(*codes):
+        status = first.ask('/v1/status')
+        assert all(one.get('is_muted') for one in status['problems'] + status['notices']), status
+        return {one['code'] for one in status['muted']} >= set(codes)
+
+    lab.start()
+    lab.set_up()
+    first, second = lab.hosts
+    second.run('pipamctl problem mute two_hosts')
+    first.run('pipamctl problem mute proxmox_host_offline pve2')
+    assert 'Nothing needs to be done' in first.run('pipamctl status --exit-code')
+    second.run('systemctl crash pipam')
+    lab.proxmox.set_offline(second)
+    lab.proxmox.set_quorum(False)
+    wait('the night begins', lambda: is_quiet('no_quorum'))
+    lab.proxmox.add_container(first, 120, 'late', '10.0.5.120')
+    wait('all of it is muted', lambda: is_quiet('proxmox_no_quorum', 'guests_not_recorded'))
+    for command in ('pipam health', 'pipamctl status --exit-code'):
+        assert first.attempt(command).returncode == 2, command
+    lab.proxmox.set_quorum(True)
+    lab.proxmox.set_offline()
+    second.run('systemctl start pipam')
+    wait('the night ends', lambda: is_quiet() and not first.problems())
+    first.run('systemctl crash pipam')
+    assert 'is_muted' not in lab.see('no_quorum', on=[second]).problems[second]
+
+
 @case('two_hosts', hosts=2, bare=True)
 def two_hosts_get_a_witness(lab):
     lab.start()

@@ -1,12 +1,14 @@
-// What needs a person, with the buttons that mend it. They follow from a problem's `action`.
+// What needs a person, with the buttons that mend or mute it, and what is muted.
 
+import { get } from '../api.js';
 import { ask } from '../dialog.js';
-import { andMore, button, buttons, element, link, muted, note, table } from '../dom.js';
+import { andMore, button, buttons, element, link, muted, note, section, table } from '../dom.js';
 import { askToMoveEntry } from '../forms/address.js';
+import { askToConfirm, change } from '../forms/change.js';
 import { askToForgetMissing, askToHide, askToRename, askToSetAddress } from '../forms/guest.js';
 import { askToNameNetwork } from '../forms/network.js';
 import { askToApprove } from '../forms/plan.js';
-import { amount, guestName, sentence, withoutCommands } from '../words.js';
+import { amount, guestName, sentence, undotted, withoutCommands } from '../words.js';
 
 /** @typedef {import('../types.js').ReportedProblem} Problem */
 /** @typedef {import('../types.js').GuestSummary} GuestSummary */
@@ -14,19 +16,27 @@ import { amount, guestName, sentence, withoutCommands } from '../words.js';
 
 const LISTED_GUESTS = 100;
 
-/** Causes in a few words, by code. Others are told by their message. */
-const CAUSES = new Map([
-  ['guest_no_agent', 'No guest agent'],
-  ['guest_agent_not_running', 'Guest agent not running'],
-  ['guest_locked', 'Locked by Proxmox'],
-  ['guest_no_address', 'No address known'],
-  ['guest_no_usable_name', 'No usable name'],
-  ['guest_name_taken', 'Name or address taken'],
-  ['guest_name_withheld', 'Name withheld'],
-  ['guest_address_doubted', 'Heard with another address'],
-  ['guest_address_contradicted', 'Has another address than you set'],
-  ['guest_address_refused', 'Address does not count'],
-]);
+/** @param {Problem} problem */
+const listsGuests = ({ code = '', action }) => code.startsWith('guest_') && Boolean(action);
+
+/** @param {Problem} problem */
+const titleOf = ({ title, about }) => title || sentence(about);
+
+/** @param {import('../types.js').StatusAnswer} status */
+export const openProblems = ({ problems, notices = [] }) =>
+  [...problems, ...notices].filter((problem) => !problem.is_muted);
+
+/**
+ * @param {Problem} problem
+ * @param {Guest} [guest] The one of its list to mute it for.
+ */
+function muteButton(problem, guest) {
+  const request = { code: problem.code, subjects: guest ? [`${guest.vmid}`] : problem.subjects };
+  const what = titleOf(problem) + (guest ? `: ${guestName(guest)}` : '');
+  const words = { question: `Mute "${what}"?`, verb: 'Mute', done: `"${what}" is muted.` };
+  const act = () => askToConfirm('/v1/problems/mute', request, words);
+  return button('Mute', act, 'small', `Mute: ${what}`);
+}
 
 /**
  * @param {Problem} problem
@@ -72,10 +82,12 @@ const mendButtons = (problem, guest) =>
  * @param {GuestSummary[]} all
  * @returns {Guest[]}
  */
-function guestsOf({ code, subject = {} }, all) {
-  const vmid = subject.guest;
+function guestsOf(problem, all) {
+  const vmid = problem.subject?.guest;
   if (vmid) return [all.find((guest) => guest.vmid === vmid) || { vmid }];
-  return CAUSES.has(code || '') ? all.filter((guest) => guest.code === code) : [];
+  if (!listsGuests(problem)) return [];
+  const listed = problem.subjects && new Set(problem.subjects.map(Number));
+  return all.filter((guest) => (listed ? listed.has(guest.vmid) : guest.code === problem.code));
 }
 
 /** @param {Problem} problem */
@@ -99,7 +111,7 @@ export function problemNote(problem, mayChange, guest) {
     messageOf(problem),
     advice,
     severity === 'error',
-    mayChange && buttons(mendButtons(problem, guest)),
+    mayChange && buttons(mendButtons(problem, guest), !guest && muteButton(problem)),
     !action &&
       advice !== remedy &&
       element('details', {}, element('summary', {}, 'What to do on a host'), command),
@@ -116,13 +128,14 @@ export function problemWithGuests(problem, all, mayChange) {
   const shown = guests.slice(0, LISTED_GUESTS);
   const rows = shown.map((guest) => [
     [link(`#/guests/${guest.vmid}`, guestName(guest)), muted(` ${guest.vmid}`)],
-    mayChange && buttons(mendButtons(problem, guest)),
+    mayChange &&
+      buttons(mendButtons(problem, guest), guests.length > 1 && muteButton(problem, guest)),
   ]);
   const keys = shown.map(({ vmid }) => vmid);
   return [
     problemNote(problem, mayChange),
     !guests.length &&
-      CAUSES.has(problem.code || '') &&
+      listsGuests(problem) &&
       element('p', { class: 'more' }, link('#/guests?state=unnamed', 'Guests without a name', '')),
     rows.length > 0 && table(['Guest', '|end'], rows, keys),
     andMore(guests.length - shown.length),
@@ -134,17 +147,18 @@ export function problemWithGuests(problem, all, mayChange) {
  * @param {Guest[]} guests
  */
 function headingOf(group, guests) {
-  const [{ code = '', action, subject = {} }] = group;
-  const more = (/** @type {number} */ count) => (count > 0 ? ` and ${amount(count)} more` : '');
-  if (CAUSES.has(code) && guests.length) {
-    const names = guests.slice(0, 2).map(guestName).join(', ');
-    return `${CAUSES.get(code)}: ${names}${more(guests.length - 2)}`;
+  const [first] = group;
+  if (first.action?.kind === 'approve') {
+    return `${amount(group.length, 'zone')} at ${first.subject?.provider} to approve`;
   }
-  if (action && action.prefix) return `No domain: ${action.prefix}${more(group.length - 1)}`;
-  if (action && action.kind === 'approve') {
-    return `${amount(group.length, 'zone')} at ${subject.provider} to approve`;
-  }
-  return messageOf(group[0]) + more(group.length - 1);
+  const places = group.map(
+    ({ action, subject: { host, provider, zone, secondary } = {} }) =>
+      action?.prefix || action?.address || host || provider || secondary || undotted(zone || ''),
+  );
+  const names = guests.length ? guests.map(guestName) : [...new Set(places)].filter(Boolean);
+  if (!names.length) return titleOf(first);
+  const more = names.length > 2 ? ` and ${amount(names.length - 2)} more` : '';
+  return `${titleOf(first)}: ${names.slice(0, 2).join(', ')}${more}`;
 }
 
 /**
@@ -158,7 +172,7 @@ function stripItem(group, all, mayChange) {
   const heading = headingOf(group, guests);
   const explain = () => {
     const parts = group.map((problem) => problemWithGuests(problem, all, mayChange));
-    ask(CAUSES.get(first.code || '') || 'Needs you', parts, []);
+    ask(titleOf(first), parts, []);
   };
   const [mend] = mayChange ? mendsOf(first, guests[0]) : [];
   // With several guests or networks, the dialog has a button for each.
@@ -166,8 +180,9 @@ function stripItem(group, all, mayChange) {
   return element(
     'li',
     { 'data-key': causeOf(first), class: first.severity === 'error' ? 'is-bad' : '' },
-    element('button', { type: 'button', class: 'cause', title: heading, click: explain }, heading),
+    element('button', { type: 'button', class: 'cause', click: explain }, heading),
     mend && button(mend.text, isSingle ? mend.act : explain, 'small'),
+    mayChange && !mend && group.length < 2 && muteButton(first),
   );
 }
 
@@ -191,5 +206,33 @@ export function problemStrip(problems, guests, mayChange) {
     { class: 'strip', 'aria-label': 'Needs you', 'data-key': 'strip' },
     element('h2', {}, 'Needs you'),
     element('ul', {}, items),
+  );
+}
+
+/**
+ * What is muted, whether it stands or not.
+ *
+ * @param {import('../types.js').StatusAnswer} status
+ * @param {boolean} mayChange
+ */
+export async function mutedSection(status, mayChange) {
+  if (!status.mutes) return undefined;
+  /** @type {import('../types.js').ProblemListAnswer} */
+  const { mutes } = await get('/v1/problems');
+  const shown = mutes.flatMap(({ code, title, subjects }) =>
+    subjects.slice(0, LISTED_GUESTS).map((subject) => ({ code, title, subject })),
+  );
+  const rows = shown.map(({ code, title, subject }) => {
+    const what = subject ? `${title}: ${subject}` : title;
+    const request = { code, subjects: [subject] };
+    const act = () => change('/v1/problems/unmute', request, `"${what}" is unmuted.`);
+    return [title, subject, mayChange && button('Unmute', act, 'small', `Unmute: ${what}`)];
+  });
+  const keys = shown.map(({ code, subject }) => `${code} ${subject}`);
+  return section(
+    'Muted',
+    (status.muted || []).map((problem) => element('p', { class: 'muted' }, messageOf(problem))),
+    table(['Problem', 'Subject', '|end'], rows, keys),
+    andMore(status.mutes - rows.length),
   );
 }

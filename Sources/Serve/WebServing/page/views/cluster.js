@@ -14,7 +14,7 @@ import {
   title,
 } from '../dom.js';
 import { hostState } from '../parts/hosts.js';
-import { problemWithGuests } from '../parts/problems.js';
+import { mutedSection, openProblems, problemWithGuests } from '../parts/problems.js';
 import { linkTo } from '../place.js';
 import { amount, sentence, undotted } from '../words.js';
 
@@ -58,7 +58,7 @@ export async function clusterView({ session }) {
     get('/v1/hosts'),
     get('/v1/zones'),
   ]);
-  const problems = [...status.problems, ...(status.notices || [])];
+  const problems = openProblems(status);
   const hostRows = hosts.map((host) => [
     [
       link(linkTo('guests', { host: host.name }), host.name),
@@ -92,5 +92,6 @@ export async function clusterView({ session }) {
     providerRows.length > 0 &&
       section('Providers', table(['Provider', 'Server|minor', 'State'], providerRows)),
     problems.length > 0 && section('Needs you', notes),
+    await mutedSection(status, session.may_change),
   ];
 }

@@ -7,7 +7,7 @@ import { bitsOf, prefixBits, sortKeyOf } from '../ip.js';
 import { addressesOf, deviceAsGuest, guestTable, namesOf } from '../parts/guests.js';
 import { hostState } from '../parts/hosts.js';
 import { FETCHED_AT_ONCE, listing, needsAll } from '../parts/listing.js';
-import { problemStrip } from '../parts/problems.js';
+import { openProblems, problemStrip } from '../parts/problems.js';
 import { limitOf, linkTo } from '../place.js';
 import { amount, guestName, sentence } from '../words.js';
 
@@ -142,7 +142,7 @@ export async function guestListView(place) {
   ]);
   const isPart = guests.length < count;
   const isCut = isPart && hasGuests;
-  const problems = [...status.problems, ...(status.notices || [])];
+  const problems = openProblems(status);
   /** @type {import('../parts/listing.js').Listing<Guest>} */
   const list = {
     items: [...(hasGuests ? guests : []), ...devices.map(deviceAsGuest(networks))],

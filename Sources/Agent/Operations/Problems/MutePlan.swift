@@ -1,0 +1,123 @@
+import ClusterState
+import Control
+import Inventory
+import Problems
+import Zones
+
+/// Finds the keys that the operator means by a code and subjects, and mutes or unmutes them.
+struct MutePlan: Sendable {
+    /// How many subjects an error proposes.
+    private static let proposed = 8
+
+    let code: ProblemCode
+    let isMuting: Bool
+    /// This host's problems with that code.
+    let standing: [Problem]
+    let secondaries: [String]
+
+    func edit(_ request: MuteRequest, _ state: ReplicatedState) throws(ControlError)
+        -> PlannedEdit<EditAnswer>
+    {
+        guard state.rules.mutesProblems else {
+            throw .unavailable(
+                "muting needs version 0.5.0 on every host",
+                remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+        }
+        let keys = try keys(for: request.subjects, in: state)
+        guard keys.count <= Mutes.limit else { throw ControlError(Refusal.tooMany(.mutes)) }
+        let mutings = keys.sorted().map { Muting($0, isMuted: isMuting, in: state) }
+        return try PlannedEdit(.mute(mutings), in: state) { answer, state in
+            answer.warnings = warnings(about: keys, state.mutes)
+        }
+    }
+
+    /// Looks for each subject among the mutes that could end, then among the problems that stand,
+    /// then among the things that may get the problem.
+    private func keys(for subjects: [String], in state: ReplicatedState) throws(ControlError)
+        -> Set<ProblemKey>
+    {
+        let codes = (Mutes.absences.contains(code) ? Mutes.absences : [code]).map(\.name)
+        let muted = isMuting ? [] : state.mutes.sorted.filter { codes.contains($0.code) }
+        let present = standing.flatMap(\.keys)
+        var wanted = Set(subjects.map(Self.plain))
+        if wanted.isEmpty, code.keyHead != .cluster {
+            guard isMuting else { return Set(muted) }
+            guard present.isEmpty else { return Set(present) }
+        }
+        if wanted.isEmpty { wanted = [""] }
+        let possible = heads(in: state).sorted().map { ProblemKey(code, $0) }
+        var found: Set<ProblemKey> = []
+        for keys in [muted, present, possible] where !wanted.isEmpty {
+            let matches = keys.filter { !wanted.isDisjoint(with: spellings(of: $0, in: state)) }
+            wanted.subtract(matches.flatMap { spellings(of: $0, in: state) })
+            found.formUnion(matches)
+        }
+        // A conflict is one problem of all its guests, whichever of them is named.
+        if [.addressInUseTwice, .addressContested].contains(code) {
+            let address = { (key: ProblemKey) in key.subject.dropFirst(key.head.count) }
+            let addresses = Set(found.map(address)).subtracting([""])
+            found.formUnion((muted + present).filter { addresses.contains(address($0)) })
+        }
+        guard let unknown = wanted.min() else { return found }
+        throw error(unknown, choices: [muted, present, possible].first { !$0.isEmpty } ?? [])
+    }
+
+    /// The subjects that can be muted while the problem does not stand.
+    private func heads(in state: ReplicatedState) -> [String] {
+        switch code.keyHead {
+        case .cluster: [""]
+        case .host, .ownHost: Array(Set(state.hosts.map(\.name) + state.members.values.map(\.name)))
+        case .guest: state.guests.keys.map(\.description)
+        case .zone: state.zones.zones.keys.map(\.description)
+        case .provider: Array(state.providers.keys) + state.guestLedgers.keys
+        case .secondary: secondaries
+        case .key: Array(state.updateKeys.keys)
+        case .other: []
+        }
+    }
+
+    /// What people may type for a key: its subject, one of its words, or its guest's name.
+    private func spellings(of key: ProblemKey, in state: ReplicatedState) -> [String] {
+        var words = [key.subject] + key.subject.split(separator: ",").map { String($0) }
+        if let name = UInt32(key.head).flatMap(state.guest(numbered:))?.guest.name,
+            UInt32(name) == nil
+        {
+            words.append(name)
+        }
+        return words.map(Self.plain)
+    }
+
+    /// A subject without capitals, and without the dots at the ends of names.
+    private static func plain(_ subject: String) -> String {
+        subject.lowercased().split { $0 == "," || $0 == " " }
+            .map { $0.last == "." ? $0.dropLast() : $0 }.joined(separator: ",")
+    }
+
+    private func error(_ subject: String, choices: [ProblemKey]) -> ControlError {
+        guard code.keyHead != .cluster else {
+            return .invalid("\(code) takes no subject", remedy: "give the code alone")
+        }
+        guard !choices.isEmpty else {
+            return .notFound(
+                "\(code) does not stand on this host",
+                remedy: "pipamctl problem list shows what stands, and what is muted")
+        }
+        let list = choices.prefix(Self.proposed).map(\.subject).joined(separator: " ")
+        return .notFound(
+            subject.isEmpty
+                ? "\(code) does not stand on this host, so it needs a subject"
+                : "\(code) has no subject \(subject)",
+            remedy: "give one of these: \(list)" + (choices.count > Self.proposed ? " ..." : ""))
+    }
+
+    private func warnings(about keys: Set<ProblemKey>, _ mutes: Mutes) -> [String] {
+        guard isMuting else {
+            let left = standing.filter { mutes.covers($0) && !keys.isDisjoint(with: $0.keys) }
+            return left.isEmpty ? [] : ["another mute still covers it; see pipamctl problem list"]
+        }
+        let isAbsence = Mutes.absences.contains(code)
+        let health = "a muted error still fails pipam health"
+        return (isAbsence ? ["all that follows when the host is off is muted too"] : [])
+            + (isAbsence || code.severity == .error ? [health] : [])
+    }
+}

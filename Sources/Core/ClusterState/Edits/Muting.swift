@@ -1,0 +1,35 @@
+package import Inventory
+package import Problems
+
+/// Mutes or unmutes one problem. From level 5 on.
+package struct Muting: Hashable, Sendable {
+    let key: ProblemKey
+    /// The guest that had the key's VMID when this was planned.
+    package let guest: GuestID?
+    package let isMuted: Bool
+}
+
+extension Muting {
+    package init(_ key: ProblemKey, isMuted: Bool, in state: ReplicatedState) {
+        let guest = UInt32(key.head).flatMap { state.idsByNumber[$0] }
+        self.init(key: key, guest: guest, isMuted: isMuted)
+    }
+
+    /// What it changes, as the history names it.
+    package var subject: String { "problem \(key)" }
+
+    var reversed: Muting { Muting(key: key, guest: guest, isMuted: !isMuted) }
+
+    /// The steps of those that change something. Throws if there is no room, or a mute would go to
+    /// another guest than was meant.
+    static func steps(_ all: [Muting], in state: ReplicatedState) throws(Refusal) -> [EditStep] {
+        guard state.rules.mutesProblems else { throw .levelUnsupported(.someMember) }
+        let changes = all.filter { state.mutes[$0.key] != $0.isMuted }
+        let added = changes.filter(\.isMuted)
+        guard state.mutes.count + added.count <= Mutes.limit else { throw .tooMany(.mutes) }
+        if let gone = added.compactMap(\.guest).first(where: { state.guests[$0] == nil }) {
+            throw .changedSince(.guest(vmid: gone.vmid))
+        }
+        return changes.map(EditStep.muting)
+    }
+}
