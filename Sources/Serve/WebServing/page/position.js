@@ -28,6 +28,8 @@ const controlsOf = (row) => [row, ...row.querySelectorAll('a, button, input, sum
 /** @param {Element} row */
 const topOf = (row) => row.getBoundingClientRect().top;
 
+const showAllRows = () => document.querySelector('main')?.classList.remove('is-opening');
+
 function save() {
   if (!shown) return;
   const rows = [...document.querySelectorAll(ROWS)];
@@ -46,6 +48,7 @@ function save() {
 
 /** @param {Position} position */
 function restore({ y, unfolded, row }) {
+  if (y) showAllRows();
   const rows = new Map([...document.querySelectorAll(ROWS)].map((one) => [pathOf(one), one]));
   for (const path of unfolded) rows.get(path)?.querySelector('details')?.setAttribute('open', '');
   const found = row && rows.get(row.path);
@@ -60,6 +63,8 @@ export function keepingPosition(replaceView) {
   if (history.state === shown) return replaceView();
   save();
   replaceView();
+  // The first frame has only the rows that fill a screen.
+  if (!shown) requestAnimationFrame(() => setTimeout(showAllRows));
   shown = history.state;
   const position = stored().find(({ entry }) => entry === shown);
   return position && restore(position);
