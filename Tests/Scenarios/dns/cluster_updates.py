@@ -248,6 +248,19 @@ def a_long_text_is_read_back(lab: Lab) -> None:
     lab.see('_dnsweaver-catalog-0', 'TXT', catalog)
 
 
+def names_in_data_may_have_capitals(lab: Lab) -> None:
+    """In an addition, a prerequisite and a deletion. Other capitals stay."""
+    host = lab.key('capitals', 'nsupdate').at[0]
+    for kind, data in (('HTTPS', '1 {}.org. alpn="H2"'), ('SVCB', '0 {}.org.'), ('MX', '1 {}.org.'),
+                       ('SRV', '0 0 65 {}.org.'), ('CNAME', '{}.org.'), ('PTR', '{}.org.')):
+        expect(host.add('mixed', kind, data.format('Web')), 'NOERROR')
+        expect(host.data('mixed', kind), [data.format('web')])
+        message = host.message()
+        message.present('mixed', kind, data.format('wEb'))
+        message.delete('mixed', kind, data.format('weB'))
+        expect((host.send(message), host.data('mixed', kind)), ('NOERROR', []))
+
+
 def rejection(host: Sender) -> str:
     """The response code, or the TSIG error, for an update that the host must not take."""
     message = host.message()
@@ -306,9 +319,10 @@ CHECKS = [
     nsupdate_writes_at_any_host, one_of_three_hosts_succeeds, a_repeat_gets_the_first_answer,
     history_leaves_renewals_out,
     guests_keep_their_names, later_owners_win, addresses_are_in_use, rights_are_kept,
-    imported_leases_go_to_a_key,
+    imported_leases_go_to_a_key, a_secret_is_replaced,
     a_name_of_the_settings_is_refused, a_batch_is_written_and_transferred,
-    a_long_text_is_read_back, a_secret_is_replaced, forgeries_never_reach_the_log]
+    a_long_text_is_read_back, names_in_data_may_have_capitals,
+    forgeries_never_reach_the_log]
 
 if __name__ == '__main__':
     update_lab.main(__doc__, CHECKS, start)

@@ -14,7 +14,8 @@ extension ZoneUpdate {
             let key = RecordSetKey(owner: owner, type: RecordType(rawValue: record.type))
             // With its highest bit set, a TTL counts as 0 (RFC 2181 section 8).
             let seconds = record.ttlSeconds < 1 << 31 ? record.ttlSeconds : 0
-            let step = Step(Kind(wire.meaning), key, ttlSeconds: seconds, data: record.data)
+            let data = key.type.lowercasingNames(in: record.data)
+            let step = Step(Kind(wire.meaning), key, ttlSeconds: seconds, data: data)
             // Other names and types are refused when the update is applied.
             if step.kind == .add, owner.isAtOrBelow(zone),
                 UpdateKey.possibleTypes.contains(key.type),

@@ -5,29 +5,45 @@ extension RecordSet {
     /// type's form is known here, else in the generic form of RFC 3597 section 5. Reading the text
     /// of valid data gives the same octets again.
     package var presentations: [String] {
-        let parts = RecordForm.byType[key.type]?.parts
-        return data.map { octets in
-            parts.flatMap { RecordText.text(of: octets, parts: $0) } ?? RecordText.opaque(octets)
+        data.map { octets in
+            // Capital letters in a name would be read as small ones.
+            guard let read = RecordText.read(octets, of: key.type), read.data == octets else {
+                return RecordText.opaque(octets)
+            }
+            return read.text
         }
+    }
+}
+
+extension RecordType {
+    /// Returns record data with its names in lower case, as zones hold them. Data that does not fit
+    /// the type stays as it is.
+    package func lowercasingNames(in data: [UInt8]) -> [UInt8] {
+        RecordText.read(data, of: self)?.data ?? data
     }
 }
 
 /// Writes the data of one record, part by part.
 package struct RecordText {
-    private let data: [UInt8]
-    /// What is still to be written, a slice of `data`.
+    /// The whole data. The names that were written so far are in lower case.
+    private var data: [UInt8]
+    /// What is still to be written, with the indices of `data`.
     private var rest: ArraySlice<UInt8>
 
-    /// `nil` if the octets do not consist of these parts, some are left over, or reading the text
-    /// would refuse or change them.
-    fileprivate static func text(of data: [UInt8], parts: [RecordForm.Part]) -> String? {
+    /// The text, and the data that reading it would give. `nil` if the octets do not consist of the
+    /// type's parts, some are left over, or reading the text would refuse them.
+    fileprivate static func read(
+        _ data: [UInt8], of type: RecordType
+    ) -> (text: String, data: [UInt8])? {
+        guard let parts = RecordForm.byType[type]?.parts else { return nil }
         var writer = RecordText(data: data, rest: data[...])
         var words: [String] = []
         for part in parts {
             guard let word = writer.text(of: part) else { return nil }
             if !word.isEmpty { words.append(word) }
         }
-        return writer.rest.isEmpty && !words.isEmpty ? words.joined(separator: " ") : nil
+        guard writer.rest.isEmpty, !words.isEmpty else { return nil }
+        return (words.joined(separator: " "), writer.data)
     }
 
     private mutating func text(of part: RecordForm.Part) -> String? {
@@ -80,10 +96,8 @@ package struct RecordText {
     private mutating func name() -> String? {
         var end = rest.startIndex
         while end < rest.endIndex, rest[end] != 0 { end += 1 + Int(rest[end]) }
-        // Capital letters would be read as small ones.
-        guard end < rest.endIndex, let name = DomainName(wire: rest[...end]),
-            name.wire.elementsEqual(rest[...end])
-        else { return nil }
+        guard end < rest.endIndex, let name = DomainName(wire: rest[...end]) else { return nil }
+        data.replaceSubrange(rest.startIndex...end, with: name.wire)
         rest = rest[(end + 1)...]
         return name.description
     }
