@@ -16,6 +16,7 @@ import unittest.mock
 
 import dns.query
 import dns.rcode
+import dns.rdata
 import dns.tsig
 import update_lab
 from cluster_agents import Agent
@@ -187,6 +188,11 @@ def rights_are_kept(lab: Lab) -> None:
     host = lab.key('narrow', 'external-dns', '--zone', 'k8s.' + ZONE).at[0]
     expect(host.add('shop.k8s', 'A', '10.0.60.50'), 'NOERROR')
     expect(host.add('shop.k8s', 'MX', '10 mail.example.org.'), 'REFUSED')
+    # Rights are checked before the data is.
+    for name, code in (('cut', 'REFUSED'), ('wpad.k8s', 'REFUSED'), ('cut.k8s', 'FORMERR')):
+        message = host.message()
+        message.add(name, 60, dns.rdata.GenericRdata(1, 16, b'\x09cut'))
+        expect(host.send(message), code)
     expect(host.add('sub.k8s', 'NS', 'ns.example.org.'), 'REFUSED')
     expect(host.add(pointer('10.0.60.50'), 'PTR', 'shop.k8s.' + ZONE, REVERSE), 'REFUSED')
     message = host.message()

@@ -51,10 +51,9 @@ package struct UpdateService: Service {
             await report(job, refused: nil)
             return error
         }
-        let receipt = try? await stateStore.submit(
-            [.keyed(.update(update))], atSeconds: WallClock.nowSeconds())
-        guard let outcome = receipt?.outcomes.first else { return .serverFailure }
-        guard let refusal = outcome.refusal else {
+        let refusal: Refusal?
+        do { refusal = try await update.submit(to: stateStore) } catch { return .serverFailure }
+        guard let refusal else {
             return await isServed(update) ? .noError : .serverFailure
         }
         let result = UpdateResult(refusal.reason)

@@ -3,6 +3,8 @@ import DNSWire
 import Inventory
 import Nameserver
 import Records
+import StateStorage
+import Threads
 
 extension ZoneUpdate {
     init(_ message: UpdateMessage, keyName: String) throws(UpdateResult) {
@@ -15,18 +17,35 @@ extension ZoneUpdate {
             // With its highest bit set, a TTL counts as 0 (RFC 2181 section 8).
             let seconds = record.ttlSeconds < 1 << 31 ? record.ttlSeconds : 0
             let data = key.type.lowercasingNames(in: record.data)
-            let step = Step(Kind(wire.meaning), key, ttlSeconds: seconds, data: data)
-            // Other names and types are refused when the update is applied.
-            if step.kind == .add, owner.isAtOrBelow(zone),
-                UpdateKey.possibleTypes.contains(key.type),
-                record.data.count <= UpdateKey.setLimitOctets,
-                !UpdateQueue.canServe(step.record, in: zone)
-            {
-                throw .formatError
-            }
-            steps.append(step)
+            steps.append(Step(Kind(wire.meaning), key, ttlSeconds: seconds, data: data))
         }
         self.init(keyName: keyName, zone: zone, steps: steps)
+    }
+
+    /// Checks and submits the update, and returns why it was refused. Its data reaches ldns only if
+    /// the key may write all of it, and our own reader has found it well formed.
+    func submit(to store: StateStore) async throws(StateStoreError) -> Refusal? {
+        if let objection = await store.read({ self.objection(in: $0) }) {
+            guard objection.reason != .unusableRecord else { return objection }
+            // This host may not have heard of a new right or zone yet.
+            try await store.catchUp()
+            if let objection = await store.read({ self.objection(in: $0) }) { return objection }
+        }
+        // Larger data is never stored.
+        for step in steps where step.kind == .add && step.data.count <= UpdateKey.setLimitOctets {
+            guard UpdateQueue.canServe(step.record, in: zone) else {
+                return .unusableRecord(.malformedData(step.key))
+            }
+        }
+        let now = WallClock.nowSeconds()
+        let receipt = try await store.submit([.keyed(.update(self))], atSeconds: now)
+        guard let outcome = receipt.outcomes.first else { throw .unknown }
+        return outcome.refusal
+    }
+
+    private func objection(in state: ReplicatedState) -> Refusal? {
+        guard let key = state.updateKeys[keyName] else { return .unknownKey(name: keyName) }
+        return state.objection(to: self, with: key)
     }
 }
 

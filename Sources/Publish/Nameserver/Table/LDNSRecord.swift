@@ -3,8 +3,8 @@ import Glibc
 import Inventory
 import Records
 
-/// One resource record inside ldns, freed with its owner. Only data of our own comes here: ldns is
-/// known to leak and to abort on some messages that unauthenticated clients can send.
+/// One resource record inside ldns, freed with its owner. Only data from those who may write
+/// records comes here, and never a message: ldns is known to leak and to abort on some.
 struct LDNSRecord: ~Copyable {
     /// The error message of ldns for a record that it cannot parse or convert.
     struct Refusal: Error {
