@@ -29,12 +29,6 @@ fuzz-tsig: fuzz-hmac
 	$(FUZZ) -o .build/fuzz/tsig Tests/Fuzz/TSIGFuzz.swift $(FUZZ_WIRE)
 	.build/fuzz/tsig $(FUZZ_RUN) -max_len=1000 .build/fuzz/signatures Tests/Fuzz/Seeds/tsig
 
-.PHONY: fuzz-update
-fuzz-update: fuzz-hmac
-	@mkdir -p .build/fuzz/updates
-	$(FUZZ) -o .build/fuzz/update Tests/Fuzz/UpdateFuzz.swift $(FUZZ_WIRE)
-	.build/fuzz/update $(FUZZ_RUN) -max_len=2000 .build/fuzz/updates Tests/Fuzz/Seeds/update
-
 .PHONY: fuzz-query
 fuzz-query: fuzz-hmac
 	@mkdir -p .build/fuzz/corpus
@@ -53,9 +47,11 @@ fuzz-wire: fuzz-hmac
 	    -emit-module-path .build/fuzz/modules/DNSWire.swiftmodule -c -o .build/fuzz/modules/DNSWire.o \
 	    Sources/Platform/DNSWire/*.swift
 
-.PHONY: fuzz-answer
-fuzz-answer: fuzz-wire fuzz-core
-	@mkdir -p .build/fuzz/answers .build/fuzz/modules/CSystemCalls
+FUZZ_NAMESERVER = $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire Nameserver Memory hmac) -lldns -lcrypto
+
+.PHONY: fuzz-nameserver
+fuzz-nameserver: fuzz-wire fuzz-core
+	@mkdir -p .build/fuzz/modules/CSystemCalls
 	@echo 'module CSystemCalls { header "$(CURDIR)/Sources/System/CSystemCalls/include/CSystemCalls.h" export * }' \
 	    > .build/fuzz/modules/CSystemCalls/module.modulemap
 	clang -c -O1 -D_GNU_SOURCE -I Sources/System/CSystemCalls/include \
@@ -63,10 +59,19 @@ fuzz-answer: fuzz-wire fuzz-core
 	$(FUZZ) -I .build/fuzz/modules $(FUZZ_C) -module-name Nameserver -wmo -emit-module \
 	    -emit-module-path .build/fuzz/modules/Nameserver.swiftmodule -c -o .build/fuzz/modules/Nameserver.o \
 	    $(FUZZ_ANSWER)
+
+.PHONY: fuzz-update
+fuzz-update: fuzz-nameserver
+	@mkdir -p .build/fuzz/updates
+	$(FUZZ) -I .build/fuzz/modules $(FUZZ_C) -o .build/fuzz/update Tests/Fuzz/UpdateFuzz.swift $(FUZZ_NAMESERVER)
+	.build/fuzz/update $(FUZZ_RUN) -max_len=17000 .build/fuzz/updates Tests/Fuzz/Seeds/update
+
+.PHONY: fuzz-answer
+fuzz-answer: fuzz-nameserver
+	@mkdir -p .build/fuzz/answers
 	$(FUZZ) -I .build/fuzz/modules $(FUZZ_C) -I Tests/Fuzz/CKnot -o .build/fuzz/answer Tests/Fuzz/AnswerFuzz.swift \
 	    $(addprefix Tests/Publish/NameserverTests/,TestZones.swift MadeSignatures.swift) \
-	    $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire Nameserver Memory hmac) \
-	    -lldns -lknot -lcrypto
+	    $(FUZZ_NAMESERVER) -lknot
 	.build/fuzz/answer $(FUZZ_RUN) -max_len=600 .build/fuzz/answers Tests/Fuzz/Seeds/answer
 
 # The code of DynamicUpdate that reads the answers of servers, without its sockets.
