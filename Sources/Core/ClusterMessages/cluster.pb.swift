@@ -2174,6 +2174,8 @@ package nonisolated struct MessageUpdateKey: Sendable {
   /// In snapshots: when an update last succeeded. From level 5 on.
   package var successSeconds: UInt64 = 0
 
+  package var allowsHashLabels: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -10464,7 +10466,7 @@ nonisolated extension MessageProvisionedRecords: SwiftProtobuf.Message, SwiftPro
 
 nonisolated extension MessageUpdateKey: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".UpdateKey"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}client\0\u{3}sealed_secret\0\u{1}subtrees\0\u{1}networks\0\u{1}types\0\u{3}is_for_challenges\0\u{3}apex_prefixes\0\u{3}success_seconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}client\0\u{3}sealed_secret\0\u{1}subtrees\0\u{1}networks\0\u{1}types\0\u{3}is_for_challenges\0\u{3}apex_prefixes\0\u{3}success_seconds\0\u{3}allows_hash_labels\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10481,6 +10483,7 @@ nonisolated extension MessageUpdateKey: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 7: try { try decoder.decodeSingularBoolField(value: &self.isForChallenges) }()
       case 8: try { try decoder.decodeRepeatedStringField(value: &self.apexPrefixes) }()
       case 9: try { try decoder.decodeSingularUInt64Field(value: &self.successSeconds) }()
+      case 10: try { try decoder.decodeSingularBoolField(value: &self.allowsHashLabels) }()
       default: break
       }
     }
@@ -10514,6 +10517,9 @@ nonisolated extension MessageUpdateKey: SwiftProtobuf.Message, SwiftProtobuf._Me
     if self.successSeconds != 0 {
       try visitor.visitSingularUInt64Field(value: self.successSeconds, fieldNumber: 9)
     }
+    if self.allowsHashLabels != false {
+      try visitor.visitSingularBoolField(value: self.allowsHashLabels, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -10527,6 +10533,7 @@ nonisolated extension MessageUpdateKey: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.isForChallenges != rhs.isForChallenges {return false}
     if lhs.apexPrefixes != rhs.apexPrefixes {return false}
     if lhs.successSeconds != rhs.successSeconds {return false}
+    if lhs.allowsHashLabels != rhs.allowsHashLabels {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

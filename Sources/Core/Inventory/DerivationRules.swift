@@ -185,6 +185,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// key the leases of a zone file.
     package var managesLeases: Bool { level >= 5 }
 
+    /// A key for dnsweaver can be given the names with hashes at which that keeps its state.
+    package var grantsHashLabels: Bool { level >= 5 }
+
     /// Entries have aliases, follow edits of their records and their network's domain, and share
     /// their name with the guest that they were made for.
     package var keepsEntriesWhole: Bool { level >= 5 }

@@ -247,11 +247,17 @@ def a_batch_is_written_and_transferred(lab: Lab) -> None:
 
 
 def a_long_text_is_read_back(lab: Lab) -> None:
-    """As dnsweaver does: a catalog of 3,500 octets over UDP, read by an unsigned query."""
-    host = lab.key('docker', 'dnsweaver').at[0]
+    """As dnsweaver does: 3,500 octets outside the key's --zone, read by an unsigned query."""
+    host = lab.key('docker', 'dnsweaver', '--zone', 'apps.' + ZONE).at[0]
     catalog = ' '.join(f'"{number:0249}"' for number in range(14))
-    expect(host.add('_dnsweaver-catalog-0', 'TXT', catalog), 'NOERROR')
-    lab.see('_dnsweaver-catalog-0', 'TXT', catalog)
+    hashes = f'{"0a" * 8}.{"f9" * 16}'
+    for name in ('_dnsweaver-catalog-0', '_dnsweaver-state', '_dw-p.' + hashes):
+        expect(host.add(name, 'TXT', catalog), 'NOERROR')
+        lab.see(name, 'TXT', catalog)
+        expect(host.add(name, 'A', '10.0.60.61'), 'REFUSED')
+        expect(host.delete(name, 'TXT', catalog), 'NOERROR')
+    for name in (hashes, '_acme-challenge.' + hashes, '_dw-p.a.db', f'_dw-p.{hashes}.app100'):
+        expect(host.add(name, 'TXT', 'no'), 'REFUSED')
 
 
 def names_in_data_may_have_capitals(lab: Lab) -> None:

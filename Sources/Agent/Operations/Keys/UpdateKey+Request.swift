@@ -20,6 +20,9 @@ extension UpdateKey {
             }
             key.adapt(to: client, in: zones)
         }
+        if let client = request.client {
+            key.allowsHashLabels = client == .dnsweaver && state.rules.grantsHashLabels
+        }
         if !request.zones.isEmpty {
             key.subtrees = try Self.subtrees(request.zones, in: zones)
         }

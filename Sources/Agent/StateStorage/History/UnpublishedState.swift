@@ -31,7 +31,8 @@ struct UnpublishedState: Sendable {
         for key in state.updateKeys.values {
             let places = key.subtrees.map(\.description) + key.networks.map(\.description)
             let rights = (key.types.map(\.description) + ["in"] + places).joined(separator: " ")
-            settings["key \(key.name)"] = [rights, "for \(key.client)"]
+            let hashes = key.allowsHashLabels ? " with its _dw-p names" : ""
+            settings["key \(key.name)"] = [rights, "for \(key.client)\(hashes)"]
         }
         for (key, new, old) in state.pendingSettings?.settings.joined.differences(
             from: state.givenSettings.joined) ?? []

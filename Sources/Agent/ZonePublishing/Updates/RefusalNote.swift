@@ -113,6 +113,7 @@ extension RefusalNote {
 
 extension UpdateKey {
     fileprivate var rightsDigest: String {
-        "\(Digest128(hashing: Array("\(client) \(subtrees) \(networks) \(types)".utf8)))"
+        let rights = "\(client) \(subtrees) \(networks) \(types) \(allowsHashLabels)"
+        return "\(Digest128(hashing: Array(rights.utf8)))"
     }
 }

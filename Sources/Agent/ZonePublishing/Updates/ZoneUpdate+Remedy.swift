@@ -17,6 +17,12 @@ extension ZoneUpdate {
             return "remove the key's records that are not needed; pipamctl record list shows them"
         default: break
         }
+        var renewed = key
+        renewed.allowsHashLabels = !key.apexPrefixes.isEmpty
+        if renewed != key, state.objection(to: self, with: renewed) == nil {
+            return (state.rules.grantsHashLabels ? "" : "upgrade every member, then ")
+                + "allow this with: pipamctl key set \(key.name) --add --for \(key.client)"
+        }
         let wider = widening(key, in: state)
         guard wider != key, state.objection(to: self, with: wider) == nil else {
             return "correct the client; no further zone, network or type would let this update pass"

@@ -8,6 +8,7 @@ extension UpdateKey {
         self.init(name: message.name)
         (client, sealedSecret) = (message.client, Array(message.sealedSecret))
         (isForChallenges, apexPrefixes) = (message.isForChallenges, message.apexPrefixes)
+        allowsHashLabels = message.allowsHashLabels
         for text in message.subtrees {
             subtrees.append(try FieldReading.name(text, "update_key.subtrees"))
         }
@@ -29,6 +30,7 @@ extension UpdateKey {
         message.networks = networks.map(\.description)
         message.types = types.map { UInt64($0.rawValue) }
         (message.isForChallenges, message.apexPrefixes) = (isForChallenges, apexPrefixes)
+        message.allowsHashLabels = allowsHashLabels
         return message
     }
 }

@@ -19,6 +19,8 @@ package struct UpdateKey: Hashable, Sendable {
     package var isForChallenges = false
     /// Prefixes of labels directly below its zones' apexes where the key may also write TXT.
     package var apexPrefixes: [String] = []
+    /// Whether hashes may stand between such a label and the apex, as in `_dw-p.HASH.HASH.ZONE`.
+    package var allowsHashLabels = false
 
     /// How many keys there can be.
     package static let limit = 64
@@ -79,10 +81,17 @@ package struct UpdateKey: Hashable, Sendable {
             }
         }
         if subtrees.contains(where: name.isAtOrBelow) { return true }
-        guard type ?? .txt == .txt, name.parent == apex, let label = name.labels.first else {
-            return false
-        }
+        let labels = name.labels.dropLast(apex.labels.count)
+        guard type ?? .txt == .txt, name.isAtOrBelow(apex), let label = labels.first,
+            labels.dropFirst().allSatisfy({ allowsHashLabels && Self.isHash($0) })
+        else { return false }
         return subtrees.contains { $0.isAtOrBelow(apex) }
             && apexPrefixes.contains { label.starts(with: $0.utf8) }
+    }
+
+    /// A short label such as `db` may be somebody's name, which a record below it would hide from a
+    /// wildcard.
+    private static func isHash(_ label: ArraySlice<UInt8>) -> Bool {
+        label.count >= 8 && label.allSatisfy("0123456789abcdef".utf8.contains)
     }
 }
