@@ -86,6 +86,16 @@ def imported_leases_go_to_a_key(lab: Lab) -> None:
     lab.control('key', 'remove', 'dhcpd')
 
 
+def proxmox_writes_only_challenges(lab: Lab) -> None:
+    """With the lines that its ACME plugin gives to nsupdate."""
+    key, name = lab.key('acme', 'proxmox', '--zone', 'ns1.' + ZONE), '_acme-challenge.ns1.' + ZONE
+    expect(lab.nsupdate(key, 1, f'update add {name} 60 in txt "token"'), '')
+    lab.see(name, 'TXT', '"token"')
+    expect(lab.nsupdate(key, 1, f'update delete {name} txt'), '')
+    for other in ('ns1', '_acme-challenge.app100'):
+        expect(key.at[0].add(other, 'TXT', 'token'), 'REFUSED')
+
+
 def one_of_three_hosts_succeeds(lab: Lab) -> None:
     """Updates that each demand an unused name arrive at all hosts at once."""
     key = lab.key('race', 'nsupdate')
@@ -333,7 +343,7 @@ CHECKS = [
     guests_keep_their_names, later_owners_win, addresses_are_in_use, rights_are_kept,
     imported_leases_go_to_a_key, a_secret_is_replaced,
     a_name_of_the_settings_is_refused, a_batch_is_written_and_transferred,
-    a_long_text_is_read_back, names_in_data_may_have_capitals,
+    a_long_text_is_read_back, names_in_data_may_have_capitals, proxmox_writes_only_challenges,
     forgeries_never_reach_the_log]
 
 if __name__ == '__main__':

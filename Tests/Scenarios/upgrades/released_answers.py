@@ -33,6 +33,14 @@ RECORDING = ROOT / f"Tests/Recordings/control-{RELEASE}.txt"
 # What differs on purpose: the start of the request, the recorded text, today's, and the reason.
 # An empty recorded text stands for the whole answer.
 DELIBERATE: list[tuple[str, str, str, str]] = [
+    ("POST keys/", "pipam, nsupdate |", "pipam, nsupdate, proxmox |", "there is one more client"),
+    (
+        "POST keys/add",
+        "algorithm and secret.",
+        r"algorithm and secret.\n# There, turn on \"Override client update\" and "
+        r"\"Update on renew\".",
+        "OPNsense has both off by default",
+    ),
     (
         'POST addresses/claim {"subnet":"10.0.5.0/24","key":"b","strategy":"exact",'
         '"address":"10.0.5.11"}',

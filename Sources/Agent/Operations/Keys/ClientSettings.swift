@@ -45,6 +45,7 @@ struct ClientSettings {
             case .dnsweaver: dnsweaver
             case .pipam: pipam
             case .nsupdate: nsupdate
+            case .proxmox: proxmox
             }
         return lines + "\n"
     }
@@ -65,6 +66,7 @@ struct ClientSettings {
         #   "dhcp-ddns": {"enable-updates": true}, "ddns-qualifying-suffix": "\(domain).",
         #   "ddns-override-client-update": true, "ddns-update-on-renew": true\(keaSubnets)
         # OPNsense asks for one server, the zones, and the key's name, algorithm and secret.
+        # There, turn on "Override client update" and "Update on renew".
         {"DhcpDdns": {
           "ip-address": "127.0.0.1", "port": 53001, "dns-server-timeout": 2000,
           "tsig-keys": [
@@ -113,6 +115,9 @@ struct ClientSettings {
         let zones = forward.map { "--rfc2136-zone=\($0)" } + domains.map { "--domain-filter=\($0)" }
         return """
             # external-dns: its arguments. EXTERNAL_DNS_RFC2136_TSIG_SECRET can take the secret.
+            --source=service
+            --source=ingress
+            --policy=sync
             --provider=rfc2136
             --rfc2136-host=\(servers[0].host)
             --rfc2136-port=\(servers[0].port)
@@ -133,6 +138,7 @@ struct ClientSettings {
         DNSWEAVER_INSTANCES=pipam
         DNSWEAVER_PIPAM_TYPE=rfc2136
         DNSWEAVER_PIPAM_SERVER=\(endpoint)
+        DNSWEAVER_PIPAM_USE_TCP=true
         DNSWEAVER_PIPAM_ZONE=\(zone).
         DNSWEAVER_PIPAM_DOMAINS=*.\(domain)
         DNSWEAVER_PIPAM_TSIG_KEY_NAME=\(key.name).
@@ -161,6 +167,27 @@ struct ClientSettings {
         """
         # nsupdate: write this to a file with mode 600, and run nsupdate -k FILE. Begin with:
         #   server \(servers[0].host) \(servers[0].port)
+        \(keyFile)
+        """
+    }
+
+    /// Proxmox runs acme.sh's `dns_nsupdate` as nobody, who can read neither /etc/pve nor
+    /// /etc/pipam. Without `NSUPDATE_ZONE`, the one plugin serves hosts in any zone.
+    private var proxmox: String {
+        let file = "/etc/pipam-\(key.name).key"
+        return """
+            # Proxmox's ACME plugin: on every host, install bind9-dnsutils, and paste this into:
+            #   install -m 400 -o nobody /dev/stdin \(file)
+            # In Datacenter > ACME, add a challenge plugin with the DNS API nsupdate and the data:
+            #   NSUPDATE_SERVER=\(servers[0].host)
+            #   NSUPDATE_SERVER_PORT=\(servers[0].port)
+            #   NSUPDATE_KEY=\(file)
+            \(keyFile)
+            """
+    }
+
+    private var keyFile: String {
+        """
         key "\(key.name)" {
             algorithm hmac-sha256;
             secret "\(secret)";

@@ -55,7 +55,7 @@ extension UpdateKey {
     private mutating func adapt(to client: UpdateClient, in zones: ZoneSet) {
         switch client {
         case .kea: types = [.a, .ptr, .txt, .aaaa, .dhcid]
-        case .traefik, .certbot: types = [.txt]
+        case .traefik, .certbot, .proxmox: types = [.txt]
         case .externalDNS: types = [.a, .cname, .txt, .aaaa]
         case .dnsweaver: types = [.a, .cname, .txt, .aaaa, .srv]
         case .pipam: types = [.a, .cname, .ptr, .txt, .aaaa]
@@ -63,7 +63,7 @@ extension UpdateKey {
         }
         self.client = client.rawValue
         // Traefik follows aliases, and then writes its challenge at their target.
-        isForChallenges = client == .certbot
+        isForChallenges = client == .certbot || client == .proxmox
         apexPrefixes = client == .dnsweaver ? ["_dnsweaver", "_dw-"] : []
         if subtrees.isEmpty {
             subtrees = zones.zones.keys.filter { $0 != zones.catalog && !$0.isReverse }

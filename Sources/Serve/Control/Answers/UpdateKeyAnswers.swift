@@ -2,7 +2,7 @@
 package enum UpdateClient: String, Codable, Hashable, Sendable, CaseIterable {
     case kea, traefik, certbot
     case externalDNS = "external-dns"
-    case dnsweaver, pipam, nsupdate
+    case dnsweaver, pipam, nsupdate, proxmox
 }
 
 /// A key for dynamic updates, without its secret.
