@@ -20,6 +20,10 @@ test-long: BUILD_PACKAGES += debhelper user-mode-linux python3
 test-long: test-dependencies ## The rest, before a release: more seeds, long scenarios, fuzzers (root)
 	@$(run_tests)
 
+.PHONY: update-test
+update-test: ## Dynamic updates at three agents, also from Kea, certbot and Traefik (root)
+	@$(MAKE) --no-print-directory test ONLY="cluster_updates cluster_update_clients"
+
 .PHONY: test-dependencies
 test test-long: NEEDS_ROOT := yes
 test-dependencies:
