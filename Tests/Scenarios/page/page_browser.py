@@ -122,20 +122,12 @@ def search(visit: Visit, page: Page) -> None:
 
 
 def changes(visit: Visit, page: Page) -> None:
-    for address, name, verb in (("10.0.5.30", "new", "Claim"), ("10.0.5.31", "tv", "Add device")):
+    for address, name in (("10.0.5.30", "new"), ("10.0.5.31", "tv")):
         visit.go(page, "networks/10.0.5.0/24", "Map")
         press(page, f"{address}: not known to be in use")
         page.get_by_label("Name", exact=True).fill(name)
-        press(page, verb, "dialog")
-        if verb == "Claim":
-            expect(page.locator("dialog").last).to_contain_text("ip=10.0.5.30/24,gw=10.0.5.1")
-            press(page, "Close", "body")
+        press(page, "Add device", "dialog")
         expect(page.locator(f".cell.is-used[title^='{address}:']")).to_be_visible()
-    check(
-        "a click claims",
-        [one["key"] for one in visit.node.ask("address", "list")["claims"]],
-        ["new"],
-    )
     visit.go(page, "records", "note.lab.example")
     press(page, "Add a record")
     page.get_by_label("Name", exact=True).fill("nas.lab.example")

@@ -114,6 +114,11 @@ def networks(visit: Visit, page: Page) -> None:
     expect_outcome(page, "waits for approval", "cam.lab.example")
     page.get_by_role("link", name="Review").click()
     press(page, "Approve the settings")
+    # As if other settings had been shown.
+    stale = '{"provider": "settings", "seen": 1}'
+    page.route("**/v1/plan/apply", lambda route: route.continue_(post_data=stale), times=1)
+    submit(page, "Approve", {})
+    expect(page.get_by_role("alert")).to_contain_text("The plan has changed")
     submit(page, "Approve", {})
     expect_outcome(page, "in force")
     check("a removal waits for approval", "10.0.20.5" in visit.records(), False)
@@ -223,7 +228,7 @@ def devices(visit: Visit, page: Page) -> None:
     cell("10.0.5.60", "Claim later")
     submit(page, "Release", {})
     cell("10.0.5.60")
-    submit(page, "Reserve", {"Note": "for the heat pump"})
+    submit(page, "Add device", {"Note": "for the heat pump"})
     expect_outcome(page, "10.0.5.60 is reserved")
     page.get_by_role("searchbox").fill("heat pump")
     expect(page.locator("h1")).to_contain_text("heat pump")
@@ -302,6 +307,99 @@ def muting(visit: Visit, page: Page) -> None:
     print("a problem is muted and unmuted")
 
 
+def new_guest(visit: Visit, page: Page) -> None:
+    visit.go(page, "networks/10.0.5.0/24", "Map")
+    press(page, "Add a device")
+    mac = {"MAC address": "bc:24:11:00:00:77"}
+    submit(page, "Add device", {"Name": "Home Assistant", "Note": "hall", "Link": "8123", **mac})
+    expect(page.get_by_label("Name", exact=True)).to_have_value("home-assistant")
+    page.keyboard.press("Enter")
+    expect_outcome(page, "home-assistant has", "a DHCP server may use", "gw=10.0.5.1")
+    page.keyboard.press("Tab")
+    expect(page.locator("#outcome :focus")).to_have_text("Undo")
+    name, net, *_ = page.locator("#outcome dd").all_inner_texts()
+    opening = page.get_by_role("link", name=f"Open {name}")
+    expect(opening).to_have_attribute("href", "http://home-assistant.lab.example:8123/")
+    press(page, "Add a device")
+    submit(page, "Add device", {"Name": "twin", **mac})
+    expect_outcome(page, "twin has", "which stays")
+    visit.go(page, "guests?kind=devices", "Device")
+    expect(opening).to_have_attribute("href", "http://home-assistant.lab.example:8123/")
+    guest = container(106, name, "dhcp")
+    guest["config"]["net0"] = net
+    visit.lab.proxmox.do("add", guest=guest)
+    wait_for(lambda: name in visit.node.ctl("guest", "list"), "the new guest")
+    visit.go(page, "guests/106", "hall")
+    expect(opening).to_have_attribute("href", "http://home-assistant.lab.example:8123/")
+    conflicts = visit.node.ask("network", "show", "lan")["conflicts"]
+    check("a guest with what was pasted has its name, and no conflict", conflicts, [])
+    press(page, "Set the link")
+    submit(page, "Save", {"Link": "javascript:alert(1)"})
+    expect(page.get_by_role("alert")).to_contain_text("neither")
+    submit(page, "Save", {"Link": "https://home.example/a"})
+    expect(opening).to_have_attribute("href", "https://home.example/a")
+    visit.go(page, "guests", name)
+    expect(opening).to_have_attribute("href", "https://home.example/a")
+
+
+def two_tabs(visit: Visit, page: Page) -> None:
+    other = page.context.new_page()
+    for tab, name, address in ((page, "one", "10.0.5.90"), (other, "two", "10.0.5.91")):
+        visit.go(tab, "networks/10.0.5.0/24", "Map")
+        press(tab, "Add a device")
+        submit(tab, "Add device", {"Name": name, "Address": address})
+        expect_outcome(tab, f"{name} has")
+    press(page, "Undo", "#outcome")
+    submit(page, "Undo", {})
+    expect_outcome(page, "undone")
+    left = answers(visit, "one") + answers(visit, "two")
+    check("Undo takes back its own change", left, ["10.0.5.91"])
+    page.get_by_role("button", name="Release 10.0.5.91").focus()
+    press(other, "Edit 10.0.5.91")
+    submit(other, "Save", {"Name": "three"})
+    expect(page.locator("main")).to_contain_text("three")
+    check("no button stays focused for another device", page.locator("button:focus").count(), 0)
+    other.close()
+    outdated_dialogs(visit, page)
+    outdated_rows(visit, page)
+
+
+def outdated_dialogs(visit: Visit, page: Page) -> None:
+    lan, site, free = "networks/10.0.5.0/24", "networks/10.0.0.0/16", "not known to be in use"
+    for path, button, meanwhile, verb, fields in (
+        (lan, "Release 10.0.5.91", "address set 10.0.5.91 --name four", "Release", {}),
+        (site, "Remove network", "network set site --gateway 10.0.0.2", "Remove", {}),
+        (lan, "Edit 10.0.5.91", "address set 10.0.5.91 --name five", "Save", {"Note": "a"}),
+        (site, "Edit network", "network set site --vlan 7", "Save", {"VLAN": "8"}),
+        (lan, f"10.0.5.92: {free}", "address add 10.0.5.92 --note a", "Add device", {"Name": "a"}),
+        ("guests/102", "Rename", "guest set 102 --name sql", "Rename", {"Name": "pg"}),
+        ("guests/102", "Remove the name sql", "guest set 102 --name maria", "Remove", {}),
+    ):
+        visit.go(page, path, {lan: "Map", site: "DHCP pool"}.get(path, "Container 102"))
+        press(page, button)
+        expect(page.locator("dialog")).to_be_visible()
+        visit.node.ctl(*meanwhile.split())
+        submit(page, verb, fields)
+        expect(page.get_by_role("alert")).to_contain_text("has changed since it was shown")
+        press(page, "Cancel", "dialog")
+    print("a dialog does not act on what has changed behind it")
+
+
+def outdated_rows(visit: Visit, page: Page) -> None:
+    claim = ("address", "claim", "lan", "--address", "10.0.5.93", "--key")
+    visit.node.ctl(*claim, "earlier")
+    visit.go(page, "networks/10.0.5.0/24", "earlier")
+    page.route("**/v1/networks/addresses*", lambda route: route.abort())
+    visit.node.ctl("address", "release", "lan", "--key", "earlier")
+    visit.node.ctl(*claim, "later")
+    visit.node.ctl("address", "set", "10.0.5.91", "--name", "six")
+    for address in ("10.0.5.91", "10.0.5.93"):
+        press(page, f"Release {address}")
+        expect_outcome(page, f"{address} has changed")
+    page.unroute("**/v1/networks/addresses*")
+    print("an outdated row releases nobody else's address")
+
+
 def tabs(visit: Visit, ticket: str) -> None:
     first = visit.open(ticket)
     expect(first.locator("main")).to_contain_text("web")
@@ -343,7 +441,7 @@ def main() -> None:
         page = visit.open(ticket)
         for job in (guest_list, finding, networks, records, staying_true):
             job(visit, page)
-        for job in (guests, devices, importing, updates, muting):
+        for job in (guests, devices, importing, updates, muting, new_guest, two_tabs):
             job(visit, page)
         page.context.close()
         tabs(visit, ticket)

@@ -15,6 +15,12 @@ export class Failure extends Error {
       : body.login_url;
   }
 
+  /** The name that was refused, with one that would do. */
+  get proposal() {
+    const found = /^"(.+)" is not a legal host name; "(.+)" would be$/.exec(this.message);
+    return found && { given: found[1], legal: found[2] };
+  }
+
   get isCutOff() {
     return this.status === 0 || this.status === 503;
   }

@@ -74,6 +74,41 @@ export const pair = (...fields) => element('div', { class: 'pair' }, ...fields);
 /** @param {string} text Items with commas or blanks between them. */
 export const listOf = (text) => text.split(/[\s,;]+/).filter(Boolean);
 
+/** @param {string} text Names with commas between them. "Home Assistant" is one, if a wrong one. */
+export const namesIn = (text) =>
+  text.split(/[,;]/).flatMap((part) => {
+    const words = listOf(part);
+    return words.every((word) => word.includes('.')) ? words : [part.trim()];
+  });
+
+/** @param {string} [value] */
+export const linkField = (value) =>
+  field('Link', 'link', { value, hint: 'For Open: a port such as 8123, or a URL.' });
+
+/**
+ * Puts the name that a refusal proposes into its field, where Enter accepts it.
+ *
+ * @param {HTMLFormElement} form
+ * @param {Failure} failure
+ * @returns {string | undefined} What to tell the user then.
+ */
+function proposeName(form, { proposal }) {
+  if (!proposal) return undefined;
+  const { given, legal } = proposal;
+  for (const input of form.querySelectorAll('input')) {
+    // The form may have added a zone to what was typed.
+    const typed = [input.value.trim(), ...namesIn(input.value)].find(
+      (name) => name && `${given}.`.startsWith(`${name}.`),
+    );
+    const proposed = legal.slice(0, legal.length - given.length + (typed || '').length);
+    if (!typed || typed.toLowerCase() === proposed) continue;
+    input.value = input.value.replace(typed, () => proposed);
+    input.focus();
+    return `“${typed}” cannot be a name here. Press Enter to use ${proposed}.`;
+  }
+  return undefined;
+}
+
 /**
  * @param {string} heading
  * @param {import('./dom.js').Content} content
@@ -92,10 +127,15 @@ export function ask(heading, content, choices) {
     return made;
   };
   const cancel = button(choices.length ? 'Cancel' : 'Close', () => dialog.close());
+  let edits = 0;
+  /** @param {Event} event A preview is of what was typed before it. */
+  const input = ({ target }) => {
+    if (!(target instanceof HTMLSelectElement)) edits += 1;
+    answer.replaceChildren();
+  };
   const form = element(
     'form',
-    // A preview is of what the fields had then.
-    { submit, input: () => answer.replaceChildren() },
+    { submit, input },
     element('h2', { id }, heading),
     content,
     element('div', { class: 'actions' }, cancel, choices.map(offer)),
@@ -110,16 +150,21 @@ export function ask(heading, content, choices) {
     const chosen = offered.get(event.submitter) || choices[0];
     if (!chosen || form.hasAttribute('aria-busy')) return;
     const values = [...new FormData(form)].map(([name, value]) => [name, String(value).trim()]);
+    const editsBefore = edits;
     form.setAttribute('aria-busy', 'true');
     try {
       const preview = await chosen.act(Object.fromEntries(values));
       if (!preview) return dialog.close();
+      if (edits !== editsBefore) return undefined;
       const next = preview.choice && element('div', { class: 'actions' }, offer(preview.choice));
       answer.replaceChildren(element('div', {}, preview.content, next));
     } catch (error) {
       // If the dialog was closed meanwhile, the page says it.
       if (!(error instanceof Failure) || !dialog.open) throw error;
-      answer.replaceChildren(element('p', { class: 'bad' }, failureText(error)));
+      const text = proposeName(form, error) || failureText(error);
+      answer.replaceChildren(element('p', { class: 'bad' }, text));
+      // The view behind the dialog may be outdated.
+      if (error.status === 409) window.dispatchEvent(new Event('changed'));
     } finally {
       form.removeAttribute('aria-busy');
     }

@@ -35,6 +35,27 @@ function copyAttributes(shown, made) {
 }
 
 /**
+ * What a row says, without the times that change by themselves.
+ *
+ * @param {Node} node
+ * @returns {string}
+ */
+const statementOf = (node) =>
+  node.nodeName === 'TIME' ? '' : node.nodeValue ?? [...node.childNodes].map(statementOf).join('');
+
+/**
+ * Takes away a button that is focused or half pressed, if its row comes to say something else.
+ *
+ * @param {HTMLElement} shown
+ * @param {HTMLElement} made
+ */
+function dropAimedButton(shown, made) {
+  if (shown.nodeName !== 'TR' && shown.nodeName !== 'LI') return;
+  const aimed = shown.querySelector('button.button:focus, button.button:active');
+  if (aimed && statementOf(shown) !== statementOf(made)) aimed.remove();
+}
+
+/**
  * @param {Node} shown
  * @param {Node} made Is used up. So listeners find nodes by their event, and keep none.
  */
@@ -44,6 +65,7 @@ export function patch(shown, made) {
     return;
   }
   const chosen = made instanceof HTMLSelectElement ? made.value : '';
+  dropAimedButton(shown, made);
   copyAttributes(shown, made);
   /** @type {Map<string, ChildNode[]>} */
   const spare = new Map();

@@ -28,14 +28,15 @@
  * @typedef {{vmid: number, type: string, node: string, status: string, name?: string,
  *   is_gone: boolean, is_hidden?: boolean, names: string[], addresses: string[],
  *   unpublished_addresses?: string[], macs?: string[], vlans?: number[], tags?: string[],
- *   aliases?: string[], pool?: string, reason?: string, code?: string}} GuestSummary
+ *   aliases?: string[], pool?: string, reason?: string, code?: string,
+ *   link?: string}} GuestSummary
  * @typedef {{vmid: number, type: string, node: string, status: string, name?: string,
  *   host_name?: string, pool?: string, tags: string[], is_gone: boolean, is_hidden?: boolean,
  *   is_template: boolean, virtual_cpus: number, memory_bytes: number, disk_bytes: number,
  *   interfaces: GuestInterface[], names: GuestItem[], addresses: GuestItem[],
  *   duplicates?: TopologyDuplicate[], problem?: ReportedProblem,
- *   overrides?: GuestOverrides, note?: string}} GuestAnswer
- * @typedef {{name?: string, aliases: string[], addresses: string[]}} GuestOverrides
+ *   overrides?: GuestOverrides, note?: string, link?: string, fingerprint?: number}} GuestAnswer
+ * @typedef {{name?: string, aliases: string[], addresses: string[], link?: string}} GuestOverrides
  * @typedef {{value: string, origin: string, interface?: string, since?: number,
  *   is_published: boolean, reason?: string, zone?: string, records: GuestRecord[],
  *   providers: EntryState[]}} GuestItem
@@ -56,25 +57,25 @@
  *   is_declared: boolean, is_added?: boolean, no_names?: boolean, bridges: string[],
  *   vlan?: number, domain?: string, gateway?: string, name_servers: string[],
  *   ranges: AddressRange[], dhcp?: AddressRange[], size: number, used: number,
- *   available: number, conflicts: number}} NetworkSummary
+ *   available: number, conflicts: number, fingerprint?: number}} NetworkSummary
  * @typedef {{first: string, last: string}} AddressRange
  * @typedef {{network: NetworkSummary, conflicts: AddressRow[], rows: AddressRow[],
  *   next?: string, unheard?: string[]}} NetworkAnswer
  * @typedef {{address: string, routing_domain: string, last?: string, count: number,
  *   holder?: AddressHolder, others: AddressHolder[], is_conflict: boolean}} AddressRow
  * @typedef {{kind: string, name: string, evidence: string, since?: number, vmid?: number,
- *   status?: string, mac?: string, note?: string, aliases?: string[]}} AddressHolder
+ *   status?: string, mac?: string, note?: string, aliases?: string[], link?: string,
+ *   fingerprint?: number, fence?: number}} AddressHolder
  * @typedef {{outcome: string, name: string, prefix: string, network?: NetworkSummary,
  *   named_guests: number, held?: HeldSettings, edit?: EditReport}} NetworkChangeAnswer
  * @typedef {{host: string, asked: number, total: number, next?: string,
  *   devices: ScannedDevice[], proxies: string[]}} NetworkScanAnswer
  * @typedef {{address: string, mac: string}} ScannedDevice
- * @typedef {{claim: AddressClaim, warning?: string, guest?: GuestNetworkSettings}} AddressAnswer
  * @typedef {{claims: AddressClaim[]}} AddressListAnswer
  * @typedef {{address: string, subnet: string, key: string, fence: number,
  *   user?: string}} AddressClaim
  * @typedef {{address?: string}} AddressReleaseAnswer
- * @typedef {{ipconfig: string, net: string}} GuestNetworkSettings
+ * @typedef {{ipconfig: string, net: string, bridge?: string, vlan?: number}} GuestNetworkSettings
  */
 
 /**
@@ -90,11 +91,12 @@
  * @typedef {{name: string, type: string, from: string[], to: string[]}} RecordDifference
  * @typedef {{message: string}} RecordRemark
  * @typedef {{index: number, outcome: string, changes: EditChange[], further_changes: number,
- *   warnings: string[], address?: string, tables?: ImportedTable[], edit?: EditReport}} EditAnswer
+ *   warnings: string[], address?: string, tables?: ImportedTable[], edit?: EditReport,
+ *   guest?: GuestNetworkSettings}} EditAnswer
  * @typedef {{place: string, columns: ImportedColumn[]}} ImportedTable
  * @typedef {{id: string, title: string, role: string}} ImportedColumn
  * @typedef {{subject: string, from: string[], to: string[]}} EditChange
- * @typedef {{lines: string[], undo?: number, warnings?: string[]}} EditReport
+ * @typedef {{lines: string[], undo?: number, warnings?: string[], fingerprint?: number}} EditReport
  * @typedef {{items: HistoryItem[], gaps: HistoryGap[], is_cut: boolean,
  *   undoable?: number[]}} HistoryAnswer
  * @typedef {{index: number, time: number, host: string, user?: string, login?: string,
@@ -104,7 +106,7 @@
  */
 
 /**
- * @typedef {{plans: ZonePlan[], settings?: HeldSettings}} PlanAnswer
+ * @typedef {{plans: ZonePlan[], settings?: HeldSettings, fingerprint?: number}} PlanAnswer
  * @typedef {{provider: string, zone: string, is_approved: boolean, groups: StepGroup[],
  *   held: StepGroup[], brake?: string, problem?: string, conflicts: Conflict[],
  *   warnings: string[]}} ZonePlan

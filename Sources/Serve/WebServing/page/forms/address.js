@@ -1,21 +1,31 @@
 // Devices, reservations and claims: whatever has an address and is no guest.
 
 import { Failure, get, post } from '../api.js';
-import { ask, field, listOf, pair } from '../dialog.js';
+import { ask, field, linkField, namesIn, pair } from '../dialog.js';
 import { copyable, element, facts } from '../dom.js';
+import { bitsOf, prefixBits } from '../ip.js';
 import { report, warningNotes } from '../outcome.js';
 import { undotted } from '../words.js';
-import { askToConfirm, change, changeOrReplace, scrolled, send } from './change.js';
+import {
+  askToConfirm,
+  asShown,
+  change,
+  changeOrReplace,
+  outdated,
+  scrolled,
+  send,
+} from './change.js';
 
 /** @typedef {import('../types.js').NetworkSummary} Network */
 /** @typedef {import('../types.js').AddressHolder} Holder */
 /** @typedef {{address: string, routing_domain: string}} Address */
 /** @typedef {import('../dialog.js').Values} Values */
 
-const CLAIM_SECONDS = 7 * 86400;
+/** The fingerprint of an address without an entry. */
+const NO_ENTRY = 0;
 
 /** @param {Values} values */
-const entryFields = ({ name, aliases, mac, note, domain }) => [
+const entryFields = ({ name, aliases, mac, note, link, domain }) => [
   pair(
     field('Name', 'name', {
       value: name,
@@ -25,26 +35,31 @@ const entryFields = ({ name, aliases, mac, note, domain }) => [
     field('MAC address', 'mac', { value: mac }),
   ),
   field('Aliases', 'aliases', { value: aliases, hint: 'Such as scanner, *.apps. Optional.' }),
-  field('Note', 'note', { value: note, hint: 'Search finds it.' }),
+  pair(field('Note', 'note', { value: note, hint: 'Search finds it.' }), linkField(link)),
 ];
 
 /** The fields of a request that lead from one list of aliases to another. */
 function aliasChanges(wanted = '', former = '') {
   /** @type {(one: string, other: string) => string[] | undefined} */
   const only = (one, other) => {
-    const names = listOf(one).filter((name) => !listOf(other).includes(name));
+    const names = namesIn(one).filter((name) => !namesIn(other).includes(name));
     return names.length ? names : undefined;
   };
   return { aliases: only(wanted, former), remove_aliases: only(former, wanted) };
 }
 
 /** @param {import('../types.js').ProblemAction} action */
-export const askToMoveEntry = ({ address, new_address, routing_domain }) =>
-  askToConfirm(
+export async function askToMoveEntry(action) {
+  const { address, new_address, routing_domain } = action;
+  if (!JSON.stringify(await get('/v1/status')).includes(JSON.stringify(action))) {
+    throw outdated(`the entry for ${address}`);
+  }
+  return askToConfirm(
     '/v1/addresses/set',
     { address, new_address, routing_domain },
     { question: `Move it to ${new_address}?`, verb: 'Move', done: `It is at ${new_address}.` },
   );
+}
 
 /**
  * Offers to move the device that has the name elsewhere. Throws if none can be moved.
@@ -64,7 +79,9 @@ async function offerMove({ address, routing_domain }, { name, aliases, ...given 
   const place = { address: former, new_address: address, routing_domain };
   const request = { ...place, ...given, ...aliasChanges(aliases) };
   const preview = await send('/v1/addresses/set', { ...request, dry_run: true });
-  const act = () => change('/v1/addresses/set', request, `${name} has moved to ${address}.`);
+  const shown = asShown(request, preview);
+  const act = () =>
+    change('/v1/addresses/set', shown, `${name} has moved to ${address.split('/')[0]}.`);
   return {
     content: [...warningNotes([`${undotted(found[0].name)} has ${former}.`]), scrolled(preview)],
     choice: { text: 'Move it here', act },
@@ -72,44 +89,62 @@ async function offerMove({ address, routing_domain }, { name, aliases, ...given 
 }
 
 /**
- * @param {Address} place Its address may be a network, for the next one to give out.
- * @param {Values} values
+ * What a guest needs to fit a new entry.
+ *
+ * @param {import('../types.js').GuestNetworkSettings} settings
+ * @param {string} [name]
  */
-async function addEntry({ address, routing_domain }, { name, aliases, mac, note }) {
-  const fields = Object.entries({ name, aliases, mac, note });
+function proxmoxSettings({ net, ipconfig, bridge, vlan }, name) {
+  const mac = /hwaddr=([^,]+)/.exec(net)?.[1];
+  const model = mac ? `virtio=${mac}` : 'virtio';
+  const nic = [model, bridge && `bridge=${bridge}`, vlan && `tag=${vlan}`];
+  return [
+    element('p', {}, 'If it is to be a guest, paste this into Proxmox:'),
+    facts([
+      ['Name', name && copyable(name)],
+      ['A container’s net0', copyable(net)],
+      ['A VM’s net0', copyable(nic.filter(Boolean).join(','))],
+      ['A VM’s ipconfig0', copyable(ipconfig)],
+    ]),
+  ];
+}
+
+/**
+ * @param {Address} place Its address may have a prefix length, or be a network, for the next one.
+ * @param {Values} values
+ * @param {number} [seen]
+ * @param {string[]} [warnings]
+ */
+async function addEntry({ address, routing_domain }, values, seen, warnings = []) {
+  const { name, aliases, mac, note, link } = values;
+  const fields = Object.entries({ name, aliases, mac, note, link });
   const given = Object.fromEntries(fields.filter(([, one]) => one));
   try {
-    const request = { address, routing_domain, ...given, ...aliasChanges(aliases) };
-    return await changeOrReplace('/v1/addresses/add', request, (answer) => {
-      const got = ('address' in answer && answer.address) || address;
-      return name ? `${name} has ${got}.` : `${got} is reserved.`;
-    });
+    const request = { address, routing_domain, seen, ...given, ...aliasChanges(aliases) };
+    return await changeOrReplace('/v1/addresses/add', request, ({ address: got, guest }) => [
+      name ? `${name} has ${got}.` : `${got} is reserved.`,
+      ...warningNotes(warnings),
+      ...(guest ? proxmoxSettings(guest, name && asciiName(name)) : []),
+    ]);
   } catch (error) {
     if (!(error instanceof Failure) || error.status !== 409 || !name) throw error;
     return offerMove({ address, routing_domain }, given).catch(() => Promise.reject(error));
   }
 }
 
+/** @param {string} name Proxmox takes "büro" only as DNS has it. */
+const asciiName = (name) =>
+  undotted(/^[ -~]*$/.test(name) ? name.toLowerCase() : new URL(`http://${name}`).hostname);
+
 /**
- * @param {Network} network
- * @param {Values} values
+ * Gives a host's address the length of its prefix, since networks may lie in each other.
+ *
+ * @param {string} address
+ * @param {string} prefix
  */
-async function claim({ prefix, routing_domain }, { name, address }) {
-  if (!name) throw new Failure(400, { error: 'a claim needs the name of its guest' });
-  /** @type {import('../types.js').AddressAnswer} */
-  const answer = await post('/v1/addresses/claim', {
-    ...{ subnet: prefix, routing_domain, name },
-    ...(address ? { strategy: 'exact', address } : {}),
-    ...{ follow_guest: true, ttl_seconds: CLAIM_SECONDS },
-  });
-  const warnings = () => warningNotes(answer.warning ? [answer.warning] : []);
-  report(`${answer.claim.address} is claimed for ${name}.`, warnings());
-  if (!answer.guest) return;
-  const settings = facts([
-    ['For a VM’s cloud-init', copyable(answer.guest.ipconfig)],
-    ['For a container’s interface', copyable(answer.guest.net)],
-  ]);
-  ask(`${answer.claim.address} is claimed`, [...warnings(), settings], []);
+function withLength(address, prefix) {
+  const isHost = new RegExp(`^${prefixBits(prefix)}(0+1|1+0)`).test(bitsOf(address));
+  return isHost ? `${address}/${prefix.split('/')[1]}` : address;
 }
 
 /**
@@ -119,13 +154,20 @@ async function claim({ prefix, routing_domain }, { name, address }) {
 export function askToUseAddress(network, chosen) {
   const { prefix, routing_domain, domain = '' } = network;
   /** @param {Values} values */
-  const add = (values) =>
-    addEntry({ address: chosen || values.address || prefix, routing_domain }, values);
-  /** @param {Values} values */
-  const forGuest = (values) => claim(network, { ...values, address: chosen || values.address });
-  const text =
-    'A device or reservation keeps the address until you release it. A claim keeps it for a ' +
-    'new guest: for a week, and then as long as the guest has it.';
+  const act = async (values) => {
+    const address = withLength(chosen || values.address || prefix, prefix);
+    const [place, seen] = [{ address, routing_domain }, chosen ? NO_ENTRY : undefined];
+    try {
+      return await addEntry(place, values, seen);
+    } catch (error) {
+      const isRefused = error instanceof Failure && error.status === 400 && !error.proposal;
+      if (!isRefused || domain || values.aliases || !/^[^.]+$/.test(values.name)) throw error;
+      const note = [values.name, values.note].filter(Boolean).join('; ');
+      const warning = `${prefix} has no domain, so the name is only kept in the note`;
+      return addEntry(place, { ...values, name: '', note }, seen, [warning]);
+    }
+  };
+  const text = 'Keeps the address for a device, a new guest or later use, until you release it.';
   ask(
     chosen ? `Use ${chosen}` : `Add a device to ${network.name || prefix}`,
     [
@@ -133,11 +175,7 @@ export function askToUseAddress(network, chosen) {
       ...entryFields({ domain }),
       !chosen && field('Address', 'address', { hint: 'Leave empty for the next free one.' }),
     ],
-    [
-      { text: 'Add device', act: add },
-      { text: 'Reserve', style: 'plain', act: add },
-      { text: 'Claim', style: 'plain', act: forGuest },
-    ],
+    [{ text: 'Add device', act }],
   );
 }
 
@@ -147,15 +185,18 @@ export function askToUseAddress(network, chosen) {
  */
 export function askToNameDevice(place, { mac = '' }) {
   ask(`Name the device at ${place.address}`, entryFields({ mac }), [
-    { text: 'Add device', act: (values) => addEntry(place, values) },
+    { text: 'Add device', act: (values) => addEntry(place, values, NO_ENTRY) },
   ]);
 }
 
-/** @param {Address} place */
-export const askToReleaseEntry = ({ address, routing_domain }) =>
+/**
+ * @param {Address} place
+ * @param {Holder} holder
+ */
+export const askToReleaseEntry = ({ address, routing_domain }, { fingerprint }) =>
   askToConfirm(
     '/v1/addresses/remove',
-    { address, routing_domain },
+    { address, routing_domain, seen: fingerprint },
     { question: `Release ${address}?`, verb: 'Release', done: `${address} is released.` },
   );
 
@@ -164,23 +205,23 @@ export const askToReleaseEntry = ({ address, routing_domain }) =>
  * @param {Holder} holder An entry, or a record of the operator's.
  */
 export function askToEditEntry({ address, routing_domain }, holder) {
-  const { name, mac = '', note = '' } = holder;
+  const { name, mac = '', note = '', link = '', fingerprint: seen } = holder;
   const aliases = (holder.aliases ?? []).map(undotted).join(', ');
   /** @type {Values} */
-  const before = { name: undotted(name), aliases, mac, note, new_address: address };
+  const before = { name: undotted(name), aliases, mac, note, link, new_address: address };
   /** @param {Values} values */
   const save = async (values) => {
     const changed = Object.entries(values).filter(([key, value]) => value !== before[key]);
     if (!changed.length) return undefined;
     const request = {
-      ...{ address, routing_domain, ...Object.fromEntries(changed) },
+      ...{ address, routing_domain, seen, ...Object.fromEntries(changed) },
       ...aliasChanges(values.aliases, aliases),
     };
     const isMoved = values.new_address !== address;
     const done = isMoved ? `has moved to ${values.new_address}` : 'is changed';
     return changeOrReplace('/v1/addresses/set', request, `${values.name || address} ${done}.`);
   };
-  const release = () => askToReleaseEntry({ address, routing_domain });
+  const release = () => askToReleaseEntry({ address, routing_domain }, holder);
   const hint = 'Enter another address to move it.';
   ask(
     `Edit ${before.name || address}`,
@@ -205,6 +246,7 @@ export async function askToReleaseClaim({ address, routing_domain }, holder) {
   const { claims } = await get('/v1/addresses', { subnet: alone, routing_domain });
   if (!claims.length) throw new Failure(404, { error: `${address} is no longer claimed` });
   const [{ subnet, key, fence, user }] = claims;
+  if (fence !== holder.fence) throw outdated(`the claim of ${address}`);
   const act = async () => {
     const request = { subnet, routing_domain, key, address, fence, user };
     /** @type {import('../types.js').AddressReleaseAnswer} */

@@ -9,18 +9,35 @@ import { withoutCommands } from '../words.js';
 
 /** @typedef {import('../types.js').EditAnswer} EditAnswer */
 /** @typedef {import('../types.js').RecordChangeAnswer | EditAnswer} Answer */
-/** @typedef {string | ((answer: Answer) => string)} Heading */
+/**
+ * @typedef {string | ((answer: EditAnswer) => [string, ...import('../dom.js').Part[]])} Heading
+ *   A function may also say what stands below it.
+ */
+
+/** @param {string} what */
+export const outdated = (what) =>
+  new Failure(409, { error: `${what} has changed since it was shown, so nothing was done` });
+
+/**
+ * The request, on condition that it still does what its dry run has shown.
+ *
+ * @param {object} request
+ * @param {Answer} preview
+ */
+export const asShown = (request, preview) => ({ ...request, seen: preview.edit?.fingerprint });
 
 /**
  * All that a change did or would do, and its warnings.
  *
  * @param {Answer} answer
+ * @param {import('../dom.js').Part[]} [between] Stands between warnings and changes.
  */
-export function consequences(answer) {
+export function consequences(answer, between = []) {
   if ('changes' in answer) {
     const { changes, further_changes: further } = answer;
     const warnings = [...answer.warnings, ...(answer.edit?.warnings ?? [])];
-    return [...warningNotes(warnings), changes.length > 0 && changeTable(changes, further)];
+    const table = changes.length > 0 && changeTable(changes, further);
+    return [...warningNotes(warnings), ...between, table];
   }
   // What goes with the records, such as an entry and its reverse name.
   const listed = new Set(answer.differences.map(({ name, type }) => `${name} ${type}`));
@@ -57,9 +74,11 @@ export async function send(path, request) {
  */
 export async function change(path, request, done, overruled = []) {
   const answer = await send(path, request);
-  const details = [...warningNotes(overruled), ...consequences(answer)];
-  if (answer.outcome === 'unchanged') report('That was so already.', details);
-  else report(typeof done === 'string' ? done : done(answer), details, undoOf(answer));
+  const [heading, ...below] =
+    typeof done === 'string' ? [done] : done(/** @type {EditAnswer} */ (answer));
+  const details = [...warningNotes(overruled), ...consequences(answer, below)];
+  const lead = answer.outcome === 'unchanged' ? 'That was so already: ' : '';
+  report(lead + heading, details, undoOf(answer));
 }
 
 /**
@@ -81,7 +100,11 @@ export async function changeOrReplace(path, request, done) {
       throw error;
     });
     const objection = withoutCommands(error.message);
-    const act = () => change(path, forced, done, [`Before: ${objection}`]);
+    // A network stands for its next address, which is the one that was shown.
+    const place =
+      path === '/v1/addresses/add' && 'address' in preview && { address: preview.address };
+    const shown = asShown({ ...forced, ...place }, preview);
+    const act = () => change(path, shown, done, [`Before: ${objection}`]);
     return {
       content: [...warningNotes([objection]), scrolled(preview)],
       choice: { text: 'Replace', style: 'danger', act },
@@ -98,7 +121,7 @@ export async function changeOrReplace(path, request, done) {
  */
 export async function askToConfirm(path, request, { question, verb, done }) {
   const preview = await send(path, { ...request, dry_run: true });
-  const act = () => change(path, request, done);
+  const act = () => change(path, asShown(request, preview), done);
   ask(question, scrolled(preview), [{ text: verb, style: 'danger', act }]);
 }
 
@@ -107,7 +130,8 @@ async function askToUndo(index) {
   /** @type {EditAnswer} */
   const preview = await post('/v1/undo', { index, dry_run: true });
   if (preview.outcome === 'unchanged') return report('That was undone already.');
-  const act = async () => report('It is undone.', consequences(await send('/v1/undo', { index })));
+  const request = asShown({ index }, preview);
+  const act = async () => report('It is undone.', consequences(await send('/v1/undo', request)));
   return ask(
     'Undo this change?',
     [element('p', {}, 'Undoing it does this:'), scrolled(preview)],

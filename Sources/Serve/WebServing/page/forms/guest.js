@@ -1,31 +1,41 @@
 // What the operator says of a guest.
 
 import { get, post } from '../api.js';
-import { ask, choice, field, listOf } from '../dialog.js';
+import { ask, choice, field, linkField, listOf, namesIn } from '../dialog.js';
 import { element } from '../dom.js';
 import { report, warningNotes } from '../outcome.js';
 import { guestName, undotted } from '../words.js';
-import { askToConfirm, changeOrReplace, undoOf } from './change.js';
+import { askToConfirm, changeOrReplace, outdated, undoOf } from './change.js';
 
-/** @typedef {{vmid: number, name?: string}} Guest */
+/** @typedef {{vmid: number, name?: string, fingerprint?: number}} Guest */
 /** @typedef {import('../dialog.js').Values} Values */
 
 /** @param {string[]} names */
 const nameLines = (names) => names.map((name) => element('p', { class: 'mono' }, undotted(name)));
 
-/** @type {(guest: Guest) => Promise<import('../types.js').GuestAnswer>} */
-const detailsOf = ({ vmid }) => get(`/v1/guests/${vmid}`);
+/**
+ * The guest as it is now. Throws if its VMID has come to have another name.
+ *
+ * @param {Guest} shown
+ */
+async function detailsOf({ vmid, name }) {
+  /** @type {import('../types.js').GuestAnswer} */
+  const guest = await get(`/v1/guests/${vmid}`);
+  if (name && name !== guest.name) throw outdated(`guest ${vmid}`);
+  return guest;
+}
 
 /** @type {(guest: Guest, request: object, done: string) => ReturnType<changeOrReplace>} */
-const set = ({ vmid }, request, done) => changeOrReplace(`/v1/guests/${vmid}/set`, request, done);
+const set = ({ vmid, fingerprint: seen }, request, done) =>
+  changeOrReplace(`/v1/guests/${vmid}/set`, { ...request, seen }, done);
 
-/** @param {Guest} guest */
-export async function askToRename(guest) {
-  const { overrides } = await detailsOf(guest);
+/** @param {Guest} shown */
+export async function askToRename(shown) {
+  const guest = await detailsOf(shown);
   const hint = 'Its name in DNS: short, or fully qualified. The name in Proxmox stays.';
   /** @param {Values} values */
   const act = ({ name }) => set(guest, { name }, `${guestName(guest)} is named ${name}.`);
-  const value = overrides?.name;
+  const value = guest.overrides?.name;
   ask(
     `Rename ${guestName(guest)}`,
     field('Name', 'name', { required: true, value, placeholder: guest.name, hint }),
@@ -33,20 +43,22 @@ export async function askToRename(guest) {
   );
 }
 
-/** @param {Guest} guest */
-export function askToAddAlias(guest) {
+/** @param {Guest} shown */
+export async function askToAddAlias(shown) {
+  const guest = await detailsOf(shown);
   const hint = 'A further name, such as films, or a wildcard, such as *.apps.';
   /** @param {Values} values */
   const act = ({ alias }) =>
-    set(guest, { aliases: listOf(alias) }, `${guestName(guest)} also answers to ${alias}.`);
+    set(guest, { aliases: namesIn(alias) }, `${guestName(guest)} also answers to ${alias}.`);
   ask(`Add an alias of ${guestName(guest)}`, field('Alias', 'alias', { required: true, hint }), [
     { text: 'Add', act },
   ]);
 }
 
-/** @param {Guest} guest */
-export async function askToSetAddress(guest) {
-  const { overrides, interfaces } = await detailsOf(guest);
+/** @param {Guest} shown */
+export async function askToSetAddress(shown) {
+  const guest = await detailsOf(shown);
+  const { overrides, interfaces } = guest;
   const hint = 'What pipam publishes, whatever else it learns. The guest itself is not changed.';
   const value = overrides?.addresses.join(', ');
   const keys = interfaces.map(({ key }) => key);
@@ -65,13 +77,24 @@ export async function askToSetAddress(guest) {
   );
 }
 
+/** @param {Guest} shown */
+export async function askToSetLink(shown) {
+  const guest = await detailsOf(shown);
+  /** @param {Values} values */
+  const act = ({ link }) =>
+    set(guest, { link }, `The link of ${guestName(guest)} is ${link || 'removed'}.`);
+  ask(`Set the link of ${guestName(guest)}`, linkField(guest.overrides?.link), [
+    { text: 'Save', act },
+  ]);
+}
+
 /**
  * @param {Guest} guest
  * @param {object} request What is no longer set.
  * @param {string} what
  */
-export const askToUnset = ({ vmid }, request, what) =>
-  askToConfirm(`/v1/guests/${vmid}/unset`, request, {
+export const askToUnset = ({ vmid, fingerprint: seen }, request, what) =>
+  askToConfirm(`/v1/guests/${vmid}/unset`, { ...request, seen }, {
     question: `Remove ${what}?`,
     verb: 'Remove',
     done: `You no longer set ${what}.`,
@@ -84,14 +107,15 @@ export const askToForgetMissing = () =>
     { question: 'Forget the missing guests?', verb: 'Forget', done: 'They are forgotten.' },
   );
 
-/** @param {Guest} guest */
-export async function askToHide(guest) {
-  const { names } = await detailsOf(guest);
-  const published = names.filter((item) => item.is_published).map((item) => item.value);
+/** @param {Guest} shown */
+export async function askToHide(shown) {
+  const guest = await detailsOf(shown);
+  const published = guest.names.filter((item) => item.is_published).map((item) => item.value);
   /** @param {Values} values */
   const act = async ({ comment }) => {
+    const request = { comment: comment || undefined, seen: guest.fingerprint };
     /** @type {import('../types.js').GuestHideAnswer} */
-    const answer = await post(`/v1/guests/${guest.vmid}/hide`, comment ? { comment } : {});
+    const answer = await post(`/v1/guests/${guest.vmid}/hide`, request);
     const lead = answer.names.length > 0 && element('p', {}, 'These names have left DNS:');
     const warnings = warningNotes(answer.edit?.warnings ?? []);
     const details = [...warnings, lead, ...nameLines(answer.names)];
@@ -111,11 +135,12 @@ export async function askToHide(guest) {
   );
 }
 
-/** @param {Guest} guest */
-export function askToPublish(guest) {
+/** @param {Guest} shown */
+export async function askToPublish(shown) {
+  const guest = await detailsOf(shown);
   const act = async () => {
     /** @type {import('../types.js').GuestHideAnswer} */
-    const answer = await post(`/v1/guests/${guest.vmid}/unhide`);
+    const answer = await post(`/v1/guests/${guest.vmid}/unhide`, { seen: guest.fingerprint });
     report(`${guestName(guest)} is published again.`, nameLines(answer.names), undoOf(answer));
   };
   ask(`Publish ${guestName(guest)} again?`, [], [{ text: 'Publish', act }]);

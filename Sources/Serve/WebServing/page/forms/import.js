@@ -5,7 +5,7 @@ import { ask, labelled } from '../dialog.js';
 import { element } from '../dom.js';
 import { report } from '../outcome.js';
 import { amount } from '../words.js';
-import { consequences, scrolled, undoOf } from './change.js';
+import { asShown, consequences, scrolled, undoOf } from './change.js';
 
 /** @typedef {import('../types.js').EditAnswer} EditAnswer */
 
@@ -16,7 +16,7 @@ const MOST_BYTES = 4 << 20;
 const countOf = (answer) => amount(answer.changes.length + answer.further_changes, 'change');
 
 /** The roles that mean something for devices. */
-const ROLES = ['address', 'name', 'alias', 'mac', 'note', 'status', 'domain', 'routing_domain'];
+const ROLES = 'address name alias mac note link status domain routing_domain'.split(' ');
 
 /** The role of each column, to be seen and changed. A change makes a new preview. */
 function columnRoles() {
@@ -74,7 +74,7 @@ async function preview(content, roles) {
   roles.show(shown.tables ?? []);
   const act = async () => {
     /** @type {EditAnswer} */
-    const answer = await post('/v1/addresses/import', copy, { columns });
+    const answer = await post('/v1/addresses/import', copy, asShown({ columns }, shown));
     report(`The import made ${countOf(answer)}.`, consequences(answer), undoOf(answer));
   };
   const heading = element('p', { class: 'strong' }, `The import would make ${countOf(shown)}.`);

@@ -3,10 +3,10 @@
 import { get, post } from '../api.js';
 import { ask, field, listOf, pair } from '../dialog.js';
 import { element, link } from '../dom.js';
-import { report, warningNotes } from '../outcome.js';
+import { leaveFor, report, warningNotes } from '../outcome.js';
 import { networkLink } from '../place.js';
 import { amount, undotted } from '../words.js';
-import { undoOf } from './change.js';
+import { outdated, undoOf } from './change.js';
 import { heldNames } from './plan.js';
 
 /** @typedef {import('../types.js').NetworkSummary} Network */
@@ -18,7 +18,7 @@ function reportChange({ outcome, name, prefix, network, held, edit, named_guests
   if (held) {
     const heading = `The change of ${name} waits for approval, since it would remove names.`;
     const review = link('#/plans', 'Review', 'button small');
-    return report(heading, [warnings, heldNames(held)].flat(), [review, undoOf({ edit })]);
+    return report(heading, [warnings, heldNames(held)].flat(), [undoOf({ edit }), review]);
   }
   const names = network && network.domain ? ` in ${undotted(network.domain)}` : '';
   return report(
@@ -27,7 +27,7 @@ function reportChange({ outcome, name, prefix, network, held, edit, named_guests
       ...warnings,
       network && element('p', {}, `${amount(named, 'guest has', 'guests have')} a name${names}.`),
     ],
-    [network && link(networkLink(network), 'Show', 'button small'), undoOf({ edit })],
+    [undoOf({ edit }), network && link(networkLink(network), 'Show', 'button small')],
   );
 }
 
@@ -126,15 +126,16 @@ export function askToEditNetwork(network) {
   /** @param {Values} values */
   const act = async (values) => {
     const request = { network: network.name, ...requestOf(values, before) };
-    reportChange(await post('/v1/networks/set', request));
-    if (values.prefix !== before.prefix) location.hash = '#/networks';
+    reportChange(await post('/v1/networks/set', { ...request, seen: network.fingerprint }));
+    if (values.prefix !== before.prefix) leaveFor('#/networks');
   };
   ask(`Edit ${network.name}`, networkFields(before), [{ text: 'Save', act }]);
 }
 
 /** @param {Network} network */
-export function askToRemoveNetwork({ name, prefix }) {
-  const act = async () => reportChange(await post('/v1/networks/remove', { network: name }));
+export function askToRemoveNetwork({ name, prefix, fingerprint }) {
+  const request = { network: name, seen: fingerprint };
+  const act = async () => reportChange(await post('/v1/networks/remove', request));
   const text =
     `pipam forgets what was declared of ${prefix}. ` +
     'If guests would lose their names, the change waits for approval.';
@@ -145,18 +146,19 @@ export function askToRemoveNetwork({ name, prefix }) {
 export async function askToNameNetwork({ network, prefix, routing_domain, domain }) {
   /** @type {import('../types.js').NetworkListAnswer} */
   const { networks } = await get('/v1/networks');
-  const isAdded = networks.some((one) => one.is_added && one.name === network);
+  const added = networks.find((one) => one.is_added && one.name === network);
+  if (added && (added.prefix !== prefix || added.no_names)) throw outdated(`network ${network}`);
   /** @type {(name: string, naming: object) => Promise<void>} */
   const save = async (name, naming) => {
-    const request = { network: name, prefix, routing_domain, ...naming };
-    reportChange(await post(isAdded ? '/v1/networks/set' : '/v1/networks/add', request));
+    const request = { network: name, prefix, routing_domain, seen: added?.fingerprint, ...naming };
+    reportChange(await post(added ? '/v1/networks/set' : '/v1/networks/add', request));
   };
   const hint = 'Its guests get their names in this domain.';
   ask(
     `Name ${prefix}`,
     [
-      field('Name', 'name', { value: network, required: true, readonly: isAdded }),
-      field('Domain', 'domain', { value: domain, required: true, hint }),
+      field('Name', 'name', { value: network, required: true, readonly: Boolean(added) }),
+      field('Domain', 'domain', { value: added?.domain || domain, required: true, hint }),
     ],
     [
       { text: 'Save', act: (values) => save(values.name, { domain: values.domain }) },

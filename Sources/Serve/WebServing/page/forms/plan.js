@@ -1,11 +1,12 @@
 // Approving what is due at the providers, and what is held back.
 
-import { Failure, get, post } from '../api.js';
+import { get, post } from '../api.js';
 import { ask } from '../dialog.js';
 import { andMore, element, scrollBox, table } from '../dom.js';
 import { report, warningNotes } from '../outcome.js';
 import { isRemoval, stepTable } from '../parts/steps.js';
 import { amount, undotted } from '../words.js';
+import { outdated } from './change.js';
 
 /** @typedef {import('../types.js').ZonePlan} Plan */
 /** @typedef {import('../types.js').PlanAnswer} PlanAnswer */
@@ -32,21 +33,20 @@ export function heldNames(held) {
 }
 
 /**
- * Carries a plan out, unless it would now remove other things than the user has seen.
+ * Carries a plan out, unless it has changed since it was shown.
  *
- * @template Losses
  * @param {{provider: string, zone?: string, force?: boolean}} request
- * @param {(answer: PlanAnswer) => Losses} lossesOf
- * @param {Losses} seen
+ * @param {PlanAnswer} shown
  * @param {string} done
  */
-async function apply(request, lossesOf, seen, done) {
-  const now = lossesOf(await get('/v1/plan', { provider: request.provider, zone: request.zone }));
-  if (JSON.stringify(now) !== JSON.stringify(seen)) {
-    throw new Failure(409, { error: 'the plan has changed', remedy: 'cancel, and read it again' });
+async function apply(request, shown, done) {
+  // A leader of version 0.4.0 cannot compare them.
+  if (shown.fingerprint === undefined) {
+    const now = await get('/v1/plan', { provider: request.provider, zone: request.zone });
+    if (JSON.stringify(now) !== JSON.stringify(shown)) throw outdated('the plan');
   }
   /** @type {import('../types.js').ApplyAnswer} */
-  const { zones } = await post('/v1/plan/apply', request);
+  const { zones } = await post('/v1/plan/apply', { ...request, seen: shown.fingerprint });
   const lines = zones.map((zone) => {
     const left = zone.left ? `, ${amount(zone.left)} left` : '';
     return element('p', {}, `${planName(zone)}: ${amount(zone.done, 'step')} done${left}.`);
@@ -61,14 +61,11 @@ async function apply(request, lossesOf, seen, done) {
  */
 export async function askToApprove(provider, zone) {
   const which = { provider, zone: zone || undefined };
-  /** @param {PlanAnswer} answer */
-  const allSteps = ({ plans }) => plans.flatMap((plan) => stepsOf(plan.groups));
-  /** @param {PlanAnswer} answer */
-  const removalsOf = (answer) => allSteps(answer).filter(isRemoval);
   /** @type {PlanAnswer} */
   const answer = await get('/v1/plan', which);
-  const [steps, removals] = [allSteps(answer), removalsOf(answer)];
-  const act = () => apply(which, removalsOf, removals, `${planName(which)} is approved.`);
+  const steps = answer.plans.flatMap((plan) => stepsOf(plan.groups));
+  const removals = steps.filter(isRemoval);
+  const act = () => apply(which, answer, `${planName(which)} is approved.`);
   ask(
     `Approve ${zone ? '' : 'all zones at '}${planName(which)}?`,
     [
@@ -86,11 +83,12 @@ export async function askToApprove(provider, zone) {
 
 /** @param {string} provider */
 export async function askToReleaseBrake(provider) {
-  /** @param {PlanAnswer} answer */
-  const heldOf = ({ plans }) =>
-    plans.flatMap((plan) => stepsOf(plan.is_approved ? plan.held : [...plan.held, ...plan.groups]));
-  const held = heldOf(await get('/v1/plan', { provider }));
-  const act = () => apply({ provider, force: true }, heldOf, held, 'The changes have passed.');
+  /** @type {PlanAnswer} */
+  const answer = await get('/v1/plan', { provider });
+  const held = answer.plans.flatMap((plan) =>
+    stepsOf(plan.is_approved ? plan.held : [...plan.held, ...plan.groups]),
+  );
+  const act = () => apply({ provider, force: true }, answer, 'The changes have passed.');
   ask(
     `Let ${amount(held.length, 'change')} pass at ${provider}?`,
     scrollBox(stepTable(held)),
@@ -99,10 +97,11 @@ export async function askToReleaseBrake(provider) {
 }
 
 /** @param {import('../types.js').HeldSettings} held */
-export function askToApproveSettings(held) {
-  /** @param {PlanAnswer} answer */
-  const heldOf = ({ settings }) => settings;
-  const act = () => apply({ provider: 'settings' }, heldOf, held, 'The settings are in force.');
+export async function askToApproveSettings(held) {
+  /** @type {PlanAnswer} */
+  const answer = await get('/v1/plan', { provider: 'settings' });
+  if (JSON.stringify(answer.settings) !== JSON.stringify(held)) throw outdated('the plan');
+  const act = () => apply({ provider: 'settings' }, answer, 'The settings are in force.');
   ask(`Approve settings that remove ${amount(held.names, 'name')}?`, heldNames(held), [
     { text: 'Approve', style: 'danger', act },
   ]);

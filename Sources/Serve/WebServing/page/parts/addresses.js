@@ -22,6 +22,7 @@ import {
 } from '../forms/address.js';
 import { sortKeyOf } from '../ip.js';
 import { amount, sentence, undotted } from '../words.js';
+import { openLink } from './open.js';
 
 /** @typedef {import('../types.js').AddressRow} Row */
 /** @typedef {import('../types.js').AddressHolder} Holder */
@@ -59,8 +60,9 @@ const usesOf = (row) => [
 /**
  * @param {Holder} use
  * @param {number} rank An entry without a name behind the holder is a note on that one's address.
+ * @param {string} address
  */
-function holderLine(use, rank) {
+function holderLine(use, rank, address) {
   const name = undotted(use.name);
   const aliases = use.aliases && `also ${use.aliases.map(undotted).join(', ')}`;
   const details = [aliases, use.kind === 'entry' && use.mac, use.note].filter(Boolean).join(' · ');
@@ -69,6 +71,7 @@ function holderLine(use, rank) {
     ' ',
     use.vmid ? link(`#/guests/${use.vmid}`, name) : name,
     use.status && use.status !== 'running' && muted(` ${use.status}`),
+    use.link && [' ', openLink([name, address], use.link, 'away')],
     details && aside(folded(details, (text) => text)),
   );
 }
@@ -82,11 +85,12 @@ function holderLine(use, rank) {
 export function actionsOf(row) {
   /** @param {string} kind */
   const find = (kind) => usesOf(row).find((use) => use.kind === kind);
-  const [entry, claim, record, device] = ['entry', 'claim', 'record', 'device'].map(find);
+  const [entry, claim, device] = ['entry', 'claim', 'device'].map(find);
+  const record = usesOf(row).find((use) => use.fingerprint !== undefined);
   if (entry) {
     return [
       { text: 'Edit', act: () => askToEditEntry(row, entry) },
-      { text: 'Release', act: () => askToReleaseEntry(row) },
+      { text: 'Release', act: () => askToReleaseEntry(row, entry) },
     ];
   }
   if (find('guest') || find('host')) return [];
@@ -129,7 +133,7 @@ export function addressTable(rows, mayChange, use) {
         row.routing_domain !== 'global' && aside(row.routing_domain),
         row.is_conflict && line(badge('Conflict', 'conflict')),
       ],
-      uses.map(holderLine),
+      uses.map((one, rank) => holderLine(one, rank, row.address)),
       uses.map((one) => aside(sentence(one.evidence))),
       aside(ago(uses[0].since)),
       buttons(actions.map(({ text, act }) => button(text, act, 'small', `${text} ${row.address}`))),

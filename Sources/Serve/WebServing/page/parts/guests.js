@@ -4,6 +4,7 @@ import { badge, copyable, element, link, muted, state, table } from '../dom.js';
 import { bitsOf, prefixBits } from '../ip.js';
 import { linkTo } from '../place.js';
 import { guestName, sentence, undotted, withoutCommands } from '../words.js';
+import { awayLink, openLink } from './open.js';
 
 /** @typedef {import('../types.js').GuestSummary} GuestSummary */
 /** @typedef {import('../place.js').Session} Session */
@@ -42,20 +43,12 @@ export function namesOf({ name = '', names, aliases = [] }) {
  * Links to a guest's own web server, and to its console in Proxmox.
  *
  * @param {{vmid: number, type: string, node: string, name?: string, names: string[],
- *   addresses: string[], unpublished_addresses?: string[], is_gone: boolean}} guest
+ *   addresses: string[], unpublished_addresses?: string[], is_gone: boolean, link?: string}} guest
  * @param {Session} session
  * @param {string} style
  */
 export function guestLinks(guest, session, style) {
-  /** @type {(text: string, href: string, label: string) => HTMLElement} */
-  const away = (text, href, label) =>
-    element(
-      'a',
-      { class: style, href, target: '_blank', rel: 'noreferrer', 'aria-label': label },
-      text,
-    );
   const hosts = [...namesOf(guest), ...guest.addresses, ...(guest.unpublished_addresses || [])];
-  const host = hosts.find((one) => /^[\da-z:][\w.:-]*$/i.test(one));
   const { proxmox_port: port, proxmox_url: url } = session;
   const proxmox = guest.vmid > 0 && (port ? `https://${location.hostname}:${port}` : url);
   const query = new URLSearchParams({
@@ -66,8 +59,8 @@ export function guestLinks(guest, session, style) {
   });
   if (guest.is_gone) return [];
   return [
-    host && away('Open', `http://${host.includes(':') ? `[${host}]` : host}/`, `Open ${host}`),
-    proxmox && away('Console', `${proxmox}/?${query}`, `Console of ${guestName(guest)}`),
+    openLink(hosts, guest.link, style),
+    proxmox && awayLink('Console', `${proxmox}/?${query}`, `Console of ${guestName(guest)}`, style),
   ];
 }
 

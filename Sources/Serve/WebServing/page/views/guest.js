@@ -26,6 +26,7 @@ import {
   askToPublish,
   askToRename,
   askToSetAddress,
+  askToSetLink,
   askToUnset,
 } from '../forms/guest.js';
 import { warningNotes } from '../outcome.js';
@@ -117,6 +118,7 @@ function guestButtons(guest, session) {
       button('Rename', () => askToRename(guest)),
       button('Add an alias', () => askToAddAlias(guest)),
       button('Set the address', () => askToSetAddress(guest)),
+      button('Set the link', () => askToSetLink(guest)),
       guest.is_hidden
         ? button('Publish again', () => askToPublish(guest))
         : button('Hide', () => askToHide(guest)),
@@ -135,6 +137,7 @@ function overrideSection(guest, mayChange) {
     { kind: 'Name', value: name, request: { name: true } },
     ...aliases.map((value) => ({ kind: 'Alias', value, request: { only_aliases: [value] } })),
     { kind: 'Address', value: addresses.join(', '), request: { addresses: true } },
+    { kind: 'Link', value: guest.overrides.link, request: { link: true } },
   ].filter(({ value }) => value);
   const rows = all.map(({ kind, value = '', request }) => {
     const what = `the ${kind.toLowerCase()} ${value}`;
