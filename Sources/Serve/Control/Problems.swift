@@ -16,19 +16,21 @@ package enum ProblemAPI {
             fields: [
                 Field("code", \.code, .text(64)).required(),
                 Field("subjects", \.subjects, .texts(MuteRequest.maximumSubjects, length: 1_024)),
+                Field("seen", \.seen, .number),
                 Field("dry_run", \.dryRun, .flag),
             ])
     }
 }
 
 /// The body of `POST /v1/problems/mute` and `unmute`.
-package struct MuteRequest: EditRequest, Hashable {
+package struct MuteRequest: ConditionalRequest, Hashable {
     package static let maximumSubjects = 200
 
     package var code: String
     /// Subjects, or single words of them; empty for all that stand, or all that are muted.
     package var subjects: [String]
     package var dryRun: Bool
+    package var seen: UInt32?
 
     package init(code: String, subjects: [String] = [], dryRun: Bool = false) {
         (self.code, self.subjects, self.dryRun) = (code, subjects, dryRun)

@@ -36,6 +36,7 @@ package enum RecordAPI {
             Field("data", \.data, words),
             Field("zone", \.zone, .domainName),
             Field("version", \.version, .number).checked(by: checkSelection),
+            Field("seen", \.seen, .number),
             Field("dry_run", \.dryRun, .flag),
         ])
 
@@ -161,7 +162,7 @@ package struct RecordAddRequest: ConditionalRequest, Hashable {
 }
 
 /// The body of `POST /v1/records/remove`: selects static records, or those of a key.
-package struct RecordRemoveRequest: EditRequest, Hashable {
+package struct RecordRemoveRequest: ConditionalRequest, Hashable {
     /// The owner; relative to `zone` if that is given and the name does not end in it.
     package var name: String
     /// The key whose records are meant; missing for static records.
@@ -177,6 +178,7 @@ package struct RecordRemoveRequest: EditRequest, Hashable {
     /// Refuse the request unless the records of the type have this version.
     package var version: UInt64?
     package var dryRun: Bool
+    package var seen: UInt32?
     /// Instead of the other fields: several records, such as "www.example.com. A 192.0.2.1".
     package var records: [String] = []
     /// The same of keys, such as "router tv.example.com. A 192.0.2.2".

@@ -41,6 +41,7 @@ struct RecordOperations: Sendable {
         if !request.isList { return try await editor.run(request, plan: Self.plan) }
         var bare = RecordRemoveRequest(name: "", dryRun: request.dryRun)
         (bare.records, bare.keyRecords) = (request.records, request.keyRecords)
+        bare.seen = request.seen
         guard request == bare else {
             throw .invalid("records goes only with dry_run", remedy: "leave the other fields out")
         }
