@@ -203,6 +203,31 @@ def removing_several(visit: Visit, page: Page) -> None:
     check("one undo brings them back", len(own()), 3)
 
 
+def leases(visit: Visit, page: Page) -> None:
+    """A key's names go one by one, among selected records, and by age."""
+    node, file = visit.node, visit.node.directory / "leases.zone"
+    lease = "pad{0} 60 IN A 10.0.5.21{0}\npad{0} 60 IN TXT 31{0:032}\n"
+    file.write_text("".join(map(lease.format, range(3))) + "mine 60 IN TXT own\n")
+    node.ctl("key", "add", "router", "--for", "kea")
+    node.ctl("zone", "import", str(file), "--merge", "--zone", "lab.example", "--key", "router")
+    visit.go(page, "records", "Written 20")
+    press(page, "Remove pad0.lab.example A of key router")
+    submit(page, "Remove", {})
+    expect_outcome(page, "pad0.lab.example A is removed")
+    for what in ("pad1.lab.example A", "mine.lab.example TXT"):
+        page.get_by_label(f"Select {what}").check()
+    press(page, "Remove selected")
+    submit(page, "Remove", {})
+    expect_outcome(page, "2 records are removed")
+    press(page, "Remove old names")
+    submit(page, "Show", {})
+    expect(page.locator("dialog")).to_contain_text("no name that old")
+    submit(page, "Show", {"Days since the last write": "0"})
+    press(page, "Remove 2 record sets", "dialog")
+    expect_outcome(page, "old names of key router are removed")
+    check("the key has nothing left", node.ask("key", "list")["keys"][0]["sets"], 0)
+
+
 def stories(visit: Visit, page: Page) -> None:
     visit.go(page, "activity", "Guest 101 was published again.")
     for line, story in (
@@ -383,7 +408,7 @@ def main() -> None:
         for step in (views, search, changes):
             step(visit, page)
         approval(visit, page, powerdns.facts)
-        for step in (removing_several, stories, long_lists, restart):
+        for step in (removing_several, leases, stories, long_lists, restart):
             step(visit, page)
         refusals(visit, ticket)
         form_of_a_guest(visit, ticket)

@@ -65,7 +65,7 @@
  *   holder?: AddressHolder, others: AddressHolder[], is_conflict: boolean}} AddressRow
  * @typedef {{kind: string, name: string, evidence: string, since?: number, vmid?: number,
  *   status?: string, mac?: string, note?: string, aliases?: string[], link?: string,
- *   fingerprint?: number, fence?: number}} AddressHolder
+ *   fingerprint?: number, fence?: number, key?: string}} AddressHolder
  * @typedef {{outcome: string, name: string, prefix: string, network?: NetworkSummary,
  *   named_guests: number, held?: HeldSettings, edit?: EditReport}} NetworkChangeAnswer
  * @typedef {{host: string, asked: number, total: number, next?: string,
@@ -83,11 +83,13 @@
  *   records: FoundRecord[], hosts?: HostSummary[], order?: string[], guest_count: number,
  *   is_cut: boolean}} SearchAnswer
  * @typedef {{name: string, type: string, data: string[], is_provisioned: boolean,
- *   key?: string, covered_by?: string, version?: number, comment?: string}} FoundRecord
+ *   key?: string, covered_by?: string, last_written?: number,
+ *   version?: number, comment?: string}} FoundRecord
  * @typedef {{records: RecordItem[]}} RecordListAnswer
  * @typedef {{ttl: number}} RecordItem
  * @typedef {{index: number, outcome: string, differences: RecordDifference[],
- *   findings: RecordRemark[], edit?: EditReport}} RecordChangeAnswer
+ *   findings: RecordRemark[], edit?: EditReport,
+ *   removed: number}} RecordChangeAnswer
  * @typedef {{name: string, type: string, from: string[], to: string[]}} RecordDifference
  * @typedef {{message: string}} RecordRemark
  * @typedef {{index: number, outcome: string, changes: EditChange[], further_changes: number,

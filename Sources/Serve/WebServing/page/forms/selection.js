@@ -13,13 +13,16 @@ const boxes = () =>
   /** @type {HTMLInputElement[]} */ ([...document.querySelectorAll('main input.tick')]);
 
 function askToRemoveSelected() {
-  const records = boxes().flatMap((box) => (box.checked ? [box.value] : []));
+  const records = boxes().filter((box) => box.checked);
   if (!records.length || records.length > MOST_RECORDS) {
     return report(`Select 1 to ${amount(MOST_RECORDS)} records to remove.`);
   }
   const question = `Remove ${amount(records.length, 'record')}?`;
   const done = `${amount(records.length, 'record is', 'records are')} removed.`;
-  return askToConfirm('/v1/records/remove', { records }, { question, verb: 'Remove', done });
+  /** @type {Record<string, string[]>} */
+  const request = { records: [], key_records: [] };
+  for (const { name, value } of records) request[name].push(value);
+  return askToConfirm('/v1/records/remove', request, { question, verb: 'Remove', done });
 }
 
 /**
@@ -29,7 +32,8 @@ function askToRemoveSelected() {
 export const tickBox = ({ set, data }, what) =>
   element('input', {
     ...{ type: 'checkbox', class: 'tick', 'aria-label': `Select ${what}` },
-    value: `${set.name} ${set.type} ${data}`,
+    name: set.key ? 'key_records' : 'records',
+    value: `${set.key ? `${set.key} ` : ''}${set.name} ${set.type} ${data}`,
     keydown: ({ key }) => {
       const remove = document.querySelector('main .removes');
       if (key === 'Delete' && remove instanceof HTMLElement) remove.click();

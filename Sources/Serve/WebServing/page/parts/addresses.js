@@ -20,6 +20,7 @@ import {
   askToReleaseClaim,
   askToReleaseEntry,
 } from '../forms/address.js';
+import { askToRemoveKeyRecord } from '../forms/leases.js';
 import { sortKeyOf } from '../ip.js';
 import { amount, sentence, undotted } from '../words.js';
 import { openLink } from './open.js';
@@ -95,6 +96,10 @@ export function actionsOf(row) {
   }
   if (find('guest') || find('host')) return [];
   if (claim) return [{ text: 'Release', act: () => askToReleaseClaim(row, claim) }];
+  if (record?.key) {
+    const set = { ...record, type: row.address.includes(':') ? 'AAAA' : 'A' };
+    return [{ text: 'Remove', act: () => askToRemoveKeyRecord(set, row.address) }];
+  }
   if (record) return [{ text: 'Edit', act: () => askToEditEntry(row, record) }];
   return device ? [{ text: 'Name it', act: () => askToNameDevice(row, device) }] : [];
 }

@@ -2,6 +2,7 @@
 
 import { get } from '../api.js';
 import { button, buttons, element, title } from '../dom.js';
+import { askToRemoveOldNames, keysWithRecords } from '../forms/leases.js';
 import { askToAddRecord } from '../forms/record.js';
 import { selectionButtons, tickBox } from '../forms/selection.js';
 import { askToAddZone } from '../forms/zone.js';
@@ -12,6 +13,7 @@ import { limitOf } from '../place.js';
 import { naturally, undotted } from '../words.js';
 
 /** @typedef {import('../parts/records.js').Row} Row */
+/** @typedef {import('../types.js').SearchAnswer} SearchAnswer */
 
 const ROWS = 200;
 
@@ -48,10 +50,11 @@ export async function recordView(place) {
   const mayChange = place.session.may_change;
   const limit = limitOf(place, ROWS);
   const extent = { all: needsAll(place.query) || null, limit: Math.max(limit, FETCHED_AT_ONCE) };
-  /** @type {[import('../types.js').SearchAnswer, import('../types.js').ZoneListAnswer]} */
-  const [{ records, is_cut: isPart }, { zones }] = await Promise.all([
+  /** @type {[SearchAnswer, import('../types.js').ZoneListAnswer, string[]]} */
+  const [{ records, is_cut: isPart }, { zones }, keys] = await Promise.all([
     get('/v1/search', { records: true, ...extent }),
     get('/v1/zones'),
+    mayChange ? keysWithRecords() : [],
   ]);
   const isReverse = (/** @type {{type: string}} */ { type }) => Number(type === 'PTR');
   records.sort((one, other) => isReverse(one) - isReverse(other));
@@ -66,6 +69,7 @@ export async function recordView(place) {
   const adding = mayChange && [
     button('Add a record', askToAddRecord, 'primary'),
     button('Add a zone', askToAddZone),
+    keys.length > 0 && button('Remove old names', () => askToRemoveOldNames(keys)),
   ];
   return [
     title('Records', 'Your own records, in addition to those of guests.', buttons(adding)),
