@@ -71,7 +71,9 @@ package struct Notifier: Sendable {
                 logger.notice("mail sent to root", metadata: ["subject": "\(text.subject)"])
                 pause = nil
             } catch {
-                if pause == nil, !Task.isCancelled { logger.warning("\(error), retrying") }
+                if pause == nil, !Task.isCancelled {
+                    logger.warning("cannot send a notification: \(error), retrying")
+                }
                 let seconds = pause.map { UInt64($0.count) * 2 } ?? Self.retrySeconds.lowerBound
                 let now = survey.store.clock()
                 pause = now..<now + min(seconds, Self.retrySeconds.upperBound)
@@ -101,9 +103,7 @@ extension PartStatus.Values {
         switch ProblemCode(named: key.code)?.part {
         case .proxmox: source.isOff || source.lastSuccessSeconds != nil && source.failure == nil
         case .provider:
-            providers[key.head].map {
-                $0.lastSuccessSeconds != nil && $0.failure == nil
-            } ?? true
+            providers[key.head].map { $0.lastSuccessSeconds != nil && $0.failure == nil } ?? true
         default: true
         }
     }

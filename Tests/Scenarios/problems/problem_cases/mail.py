@@ -73,21 +73,21 @@ class Mailbox:
         return self.unread()
 
     def expect(self, *words):
-        """Lets time pass until a message has these words; returns its host and its text."""
+        """Lets time pass until a message has these words; returns the host that sent it."""
         while True:
             path, host = min(wait(f'mail: {words}', lambda: self.unread() or self.skip(16), 180)
                              .items())
             self.read.add(path)
-            text = body(path)
+            text = parse(path).get_content()
             if all(word in text for word in words):
-                return host, text
+                return host
 
     def count(self, words):
-        return sum(words in body(path) for path in {*self.read, *self.unread()})
+        return sum(words in parse(path).get_content() for path in {*self.read, *self.unread()})
 
 
-def body(path):
-    return email.message_from_bytes(path.read_bytes(), policy=email.policy.strict).get_content()
+def parse(path):
+    return email.message_from_bytes(path.read_bytes(), policy=email.policy.strict)
 
 
 @case(hosts=1, bare=True)
@@ -96,17 +96,18 @@ def a_mail_server_that_is_absent_or_hangs_holds_up_nothing(lab):
     absent = host.attempt('pipamctl notify test')
     assert absent.returncode == 1 and 'localhost:25' in absent.stderr, absent
     host.run('pipamctl publish pause')
-    lab.see('publishing_paused')
+    lab.proxmox.add_container(host, 120, 'küche', '10.0.8.1')
+    lab.see('network_unmapped')
     mail.skip(6)
-    assert 'retrying' not in host.log().partition('the mail server')[2], 'mail is off at first'
+    assert 'cannot send a notification' not in host.log(), 'mail is off at first'
     host.run(f'{SETUP} --notify --web')
-    wait('an attempt fails', lambda: mail.skip(6) or 'connect to server, retrying' in host.log())
+    wait('an attempt fails', lambda: mail.skip(6) or 'cannot send a notification' in host.log())
     mail.serve(host)
     with mail.hanging(host):
         wait('an attempt hangs', lambda: mail.skip(6) or host.run('ss -Ht dport = 25'))
         lab.change(host, 'meanwhile')
         assert 'Timeout' in host.attempt('pipamctl notify test').stderr
-    mail.expect('Remedy: run pipamctl publish resume', f'https://{host.address}:8053/')
+    mail.expect('Remedy: run pipamctl publish resume', 'küche', f'https://{host.address}:8053/')
     host.run(f'{SETUP} --no-notify')
     said = host.run('pipamctl notify test')
     assert 'system-mail' in said and 'are off' in said, said
@@ -121,15 +122,32 @@ def a_killed_leader_is_reported_and_nothing_is_repeated(lab):
     third.run(f'{SETUP} --notify --web')
     lab.settle()
     first.run('pipamctl publish pause')
-    assert mail.expect('(publishing_paused)', f'https://{third.address}:8053/')[0] is first
+    assert mail.expect('(publishing_paused)', f'https://{third.address}:8053/') is first
     wait('the others know', lambda: all((host.state / 'mail.json').exists() for host in lab.hosts))
     first.run('systemctl crash pipam')
     lab.each('systemctl restart pipam', [second, third])
     wait('it is missed', lambda: shown(second, 'voter_dead'))
-    assert mail.expect('pve1, a voter, does not answer')[0].role() == 'leader'
+    assert mail.expect('pve1, a voter, does not answer').role() == 'leader'
     first.run('systemctl start pipam')
     mail.expect('Ended: ', '(voter_dead pve1)')
     assert mail.count('(publishing_paused)') == 1
+
+
+@case(bare=True, slow=True)
+def each_host_sends_its_own_errors_unless_they_are_muted(lab):
+    mail = Mailbox(lab)
+    for host in lab.hosts:
+        mail.serve(host)
+    lab.leader.run(f'{SETUP} --notify')
+    lab.each('systemctl stop pipam-observer', lab.hosts)
+    lab.see('observer_down', on=lab.hosts)
+    lab.leader.run('pipamctl problem mute observer_down pve1')
+    one = mail.expect('(observer_down)')
+    other = mail.expect('(observer_down)')
+    mail.skip(16)
+    assert {one, other} == set(lab.hosts[1:]) and mail.count('(observer_down)') == 2
+    times = sorted(parse(path)['Date'].datetime.timestamp() for path in mail.read)
+    assert times[1] - times[0] >= 15 * 60, 'the limit is that of the cluster'
 
 
 @case(hosts=(2, 4), bare=True, slow=True)
@@ -140,7 +158,7 @@ def one_host_reports_that_there_is_no_leader(lab):
     lab.leader.run(f'{SETUP} --notify')
     lab.each('systemctl crash pipam', dead)
     lab.see('no_quorum', on=left)
-    sender, _ = mail.expect('no quorum: ')
+    sender = mail.expect('no quorum: ')
     wait('it is recorded', lambda: 'no_quorum' in (sender.state / 'mail.json').read_text())
     sender.run('systemctl restart pipam')
     for _ in range(3):
