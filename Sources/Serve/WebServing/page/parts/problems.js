@@ -182,7 +182,7 @@ function stripItem(group, all, mayChange) {
     { 'data-key': causeOf(first), class: first.severity === 'error' ? 'is-bad' : '' },
     element('button', { type: 'button', class: 'cause', click: explain }, heading),
     mend && button(mend.text, isSingle ? mend.act : explain, 'small'),
-    mayChange && !mend && group.length < 2 && muteButton(first),
+    mayChange && !mend && group.length < 2 && first.severity !== 'error' && muteButton(first),
   );
 }
 
@@ -223,16 +223,29 @@ export async function mutedSection(status, mayChange) {
     subjects.slice(0, LISTED_GUESTS).map((subject) => ({ code, title, subject })),
   );
   const rows = shown.map(({ code, title, subject }) => {
-    const what = subject ? `${title}: ${subject}` : title;
+    const words = subject.split(',').map(undotted).join(', ');
+    const what = words ? `${title}: ${words}` : title;
     const request = { code, subjects: [subject] };
     const act = () => change('/v1/problems/unmute', request, `"${what}" is unmuted.`);
-    return [title, subject, mayChange && button('Unmute', act, 'small', `Unmute: ${what}`)];
+    return [title, words, mayChange && button('Unmute', act, 'small', `Unmute: ${what}`)];
   });
   const keys = shown.map(({ code, subject }) => `${code} ${subject}`);
   return section(
     'Muted',
-    (status.muted || []).map((problem) => element('p', { class: 'muted' }, messageOf(problem))),
     table(['Problem', 'Subject', '|end'], rows, keys),
     andMore(status.mutes - rows.length),
+    (status.muted || []).map((problem) => note(messageOf(problem), 'Muted', false)),
   );
+}
+
+/**
+ * Without a majority nothing can be muted, so this is offered while the host runs.
+ *
+ * @param {string} host
+ */
+export function absenceButton(host) {
+  const request = { code: 'proxmox_host_offline', subjects: [host] };
+  const words = { question: `May ${host} be off?`, verb: 'Mute', done: `${host} may be off.` };
+  const act = () => askToConfirm('/v1/problems/mute', request, words);
+  return button('Mute when off', act, 'small', `Mute when off: ${host}`);
 }

@@ -14,7 +14,7 @@ import {
   title,
 } from '../dom.js';
 import { hostState } from '../parts/hosts.js';
-import { mutedSection, openProblems, problemWithGuests } from '../parts/problems.js';
+import { absenceButton, mutedSection, openProblems, problemWithGuests } from '../parts/problems.js';
 import { linkTo } from '../place.js';
 import { amount, sentence, undotted } from '../words.js';
 
@@ -66,6 +66,7 @@ export async function clusterView({ session }) {
     ],
     amount(host.guests),
     hostState(host, status),
+    session.may_change && hosts.length > 1 && absenceButton(host.name),
   ]);
   const providerRows = status.providers.map((provider) => [
     link('#/plans', provider.name),
@@ -84,7 +85,7 @@ export async function clusterView({ session }) {
       section(
         'Hosts',
         hosts.length
-          ? table(['Host', 'Guests', 'Agent'], hostRows)
+          ? table(['Host', 'Guests', 'Agent', '|end'], hostRows)
           : nothing('No host is known yet.'),
       ),
       zoneSection(zones),
