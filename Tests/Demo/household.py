@@ -31,9 +31,10 @@ CONTAINERS = [
     ("minecraft", 70, "games"),
     ("jellyfin-test", 20, "media"),
 ]
-RECORDS = [("switch", 2), ("wifi-attic", 3), ("nas", 10), ("scanner", 11)]
+DEVICES = [("switch", 2), ("attic-wifi", 3), ("nas", 10), ("doorbell", 11)]
 VIEWS = {
     "guests": "",
+    "devices": "guests?kind=all",
     "search": "search?q=jelly",
     "guest": "guests/101",
     "networks": "networks",
@@ -48,7 +49,7 @@ LOOKS = {"light": (1200, "light"), "dark": (1200, "dark"), "narrow": (390, "ligh
 
 
 def move_in(tell_proxmox: Callable[..., None], control: Callable[..., object]) -> None:
-    """Adds guests, records and a claim."""
+    """Adds guests, devices and a claim."""
     for number, (name, last, tags) in enumerate(CONTAINERS):
         guest = page_lab.container(
             400 + number, name, f"10.0.1.{last}/24,gw=10.0.1.1", f"pve{number % 3 + 1}", tags=tags
@@ -56,8 +57,8 @@ def move_in(tell_proxmox: Callable[..., None], control: Callable[..., object]) -
         if name.endswith("-test"):
             guest["status"] = "stopped"
         tell_proxmox(do="add", guest=guest)
-    for name, last in RECORDS:
-        control("record", "add", f"{name}.lab.example", "A", f"10.0.1.{last}")
+    for name, last in DEVICES:
+        control("address", "add", f"10.0.1.{last}", "--name", f"{name}.lab.example")
     control("address", "claim", "home", "--key", "audiobooks", "--follow-guest")
 
 
@@ -75,11 +76,11 @@ def save_pictures(link: str, folder: pathlib.Path) -> None:
                 page.reload()
                 page.wait_for_selector("main h1")
                 page.screenshot(path=folder / f"{name}-{look}.png", full_page=True)
-                if (name, look) == ("guests", "light"):
+                if (name, look) == ("devices", "light"):
                     page.screenshot(
                         path=folder / "page.png",
                         full_page=True,
-                        clip={"x": 0, "y": 0, "width": width, "height": 880},
+                        clip={"x": 0, "y": 0, "width": width, "height": 872},
                     )
 
 
