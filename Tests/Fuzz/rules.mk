@@ -39,7 +39,8 @@ fuzz-query: fuzz-hmac
 # answers.
 FUZZ_ANSWER := $(wildcard $(addprefix Sources/Publish/Nameserver/,Answering/*.swift Answering/*/*.swift \
     Table/*.swift Transfers/Announcer.swift Transfers/TransferSettings.swift ZoneStore.swift NameserverError.swift \
-    NameserverSettings.swift PrivateZones.swift Dnstap/DnstapSettings.swift Updates/UpdateQueue.swift))
+    NameserverSettings.swift PrivateZones.swift Dnstap/DnstapSettings.swift Updates/UpdateQueue.swift \
+    Updates/SignatureFailures.swift))
 
 .PHONY: fuzz-wire
 fuzz-wire: fuzz-hmac
@@ -47,7 +48,8 @@ fuzz-wire: fuzz-hmac
 	    -emit-module-path .build/fuzz/modules/DNSWire.swiftmodule -c -o .build/fuzz/modules/DNSWire.o \
 	    Sources/Platform/DNSWire/*.swift
 
-FUZZ_NAMESERVER = $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire Nameserver Memory hmac) -lldns -lcrypto
+FUZZ_NAMESERVER = $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire Threads Nameserver Memory hmac) \
+    -lldns -lcrypto
 
 .PHONY: fuzz-nameserver
 fuzz-nameserver: fuzz-wire fuzz-core
@@ -56,6 +58,9 @@ fuzz-nameserver: fuzz-wire fuzz-core
 	    > .build/fuzz/modules/CSystemCalls/module.modulemap
 	clang -c -O1 -D_GNU_SOURCE -I Sources/System/CSystemCalls/include \
 	    -o .build/fuzz/modules/Memory.o Sources/System/CSystemCalls/Memory.c
+	$(FUZZ) -module-name Threads -wmo -emit-module \
+	    -emit-module-path .build/fuzz/modules/Threads.swiftmodule -c -o .build/fuzz/modules/Threads.o \
+	    $(filter-out %/OwnThread.swift,$(wildcard Sources/Platform/Threads/*.swift))
 	$(FUZZ) -I .build/fuzz/modules $(FUZZ_C) -module-name Nameserver -wmo -emit-module \
 	    -emit-module-path .build/fuzz/modules/Nameserver.swiftmodule -c -o .build/fuzz/modules/Nameserver.o \
 	    $(FUZZ_ANSWER)

@@ -31,4 +31,31 @@ extension UpdateQueue {
             return .update(Admitted(keyName: name, octets: octets, client: client, answer: answer))
         }
     }
+
+    /// Records why the signature of an update, query or transfer is refused, and makes the reply.
+    func reply(
+        to refusal: TSIGRefusal, _ frame: ReplyFrame, from client: IPAddress?,
+        _ admission: TransferAdmission
+    ) -> TransferHandler.Reply {
+        let (record, now) = (refusal.record, WallClock.nowSeconds())
+        let isConfigured = admission.key(record.keyName) != nil
+        let cause: SignatureFailure.Cause =
+            switch refusal.error {
+            case .badKey where isConfigured || grant(record.keyName) != nil: .algorithm
+            case .badKey: wasRemoved(record.keyName) ? .removedKey : .unknownKey
+            case .badSignature: .secret
+            case .badTime: .clock
+            case .badTruncation: .truncation
+            }
+        admission.count(.badSignature)
+        failures.add(
+            SignatureFailure(
+                cause: cause, key: DomainName(wire: record.keyName) ?? .root,
+                isConfigured: isConfigured, sender: client,
+                algorithm: DomainName(wire: record.algorithmName) ?? .root,
+                aheadSeconds: Int64(record.timeSeconds) - Int64(clamping: now)))
+        var answer = frame.empty(.notAuthorized)
+        refusal.sign(&answer, atSeconds: now)
+        return .message(answer)
+    }
 }
