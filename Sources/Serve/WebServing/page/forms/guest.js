@@ -116,7 +116,7 @@ export async function askToHide(shown) {
     const request = { comment: comment || undefined, seen: guest.fingerprint };
     /** @type {import('../types.js').GuestHideAnswer} */
     const answer = await post(`/v1/guests/${guest.vmid}/hide`, request);
-    const lead = answer.names.length > 0 && element('p', {}, 'These names have left DNS:');
+    const lead = answer.names.length > 0 && element('p', {}, 'It has lost these names:');
     const warnings = warningNotes(answer.edit?.warnings ?? []);
     const details = [...warnings, lead, ...nameLines(answer.names)];
     report(`${guestName(guest)} is hidden.`, details, undoOf(answer));
