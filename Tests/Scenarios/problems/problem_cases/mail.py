@@ -97,7 +97,7 @@ def a_mail_server_that_is_absent_or_hangs_holds_up_nothing(lab):
     assert absent.returncode == 1 and 'localhost:25' in absent.stderr, absent
     host.run('pipamctl publish pause')
     lab.proxmox.add_container(host, 120, 'küche', '10.0.8.1')
-    lab.see('network_unmapped')
+    wait('it has no name', lambda: 'küche' in host.run('pipamctl status'))
     mail.skip(6)
     assert 'cannot send a notification' not in host.log(), 'mail is off at first'
     host.run(f'{SETUP} --notify --web')
@@ -150,7 +150,7 @@ def each_host_sends_its_own_errors_unless_they_are_muted(lab):
     assert times[1] - times[0] >= 15 * 60, 'the limit is that of the cluster'
 
 
-@case(hosts=(2, 4), bare=True, slow=True)
+@case(hosts=(2, 5), bare=True, slow=True)
 def one_host_reports_that_there_is_no_leader(lab):
     mail, dead, left = Mailbox(lab), lab.hosts[::2], lab.hosts[1::2]
     for host in lab.hosts:
