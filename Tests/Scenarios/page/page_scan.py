@@ -38,8 +38,8 @@ networks = ["10.20.0.0/24"]
 """
 
 
-def start_host(folder: pathlib.Path) -> host_lab.Host:
-    """A host whose bridge leads to the switch br0."""
+def start_host(folder: pathlib.Path) -> tuple[host_lab.Host, subprocess.Popen]:
+    """A host whose bridge leads to the switch br0, and its page's server."""
     (folder / "common").mkdir(mode=0o700)
     # A link gets its link-local address a moment later. Chromium takes that for another network,
     # and drops the requests that are under way (ERR_NETWORK_CHANGED).
@@ -60,17 +60,18 @@ def start_host(folder: pathlib.Path) -> host_lab.Host:
     for words in (("enroll",), ("web", "prepare", *place)):
         subprocess.run([PROGRAMS / "pipam", *words, "--config", host.configuration], check=True)
     host.start_agent()
-    host.start("pipam", "web", "serve", *place, "--page", page_lab.page_folder(PROGRAMS))
+    page = page_lab.page_folder(PROGRAMS)
+    server = host.start("pipam", "web", "serve", *place, "--page", page)
     wait_for(lambda: "pve1" in host.ctl("search", "10.20.0.2"), "the host's address")
     wait_for(lambda: page_lab.is_listening(PORT), "the page's server")
-    return host
+    return host, server
 
 
 def main() -> None:
     host_lab.enter()
     expect.set_options(timeout=page_lab.DEADLINE * 1000)
     folder = tempfile.TemporaryDirectory(prefix="pipam-scan-")
-    host = start_host(pathlib.Path(folder.name))
+    host, server = start_host(pathlib.Path(folder.name))
     printer = Device("10.20.0.180/24")
     with folder, page_lab.chromium() as browser:
         page = browser.new_page(ignore_https_errors=True)
@@ -97,7 +98,8 @@ def main() -> None:
         press(page, "Move it")
         submit(page, "Move", {})
         expect_outcome(page, "It is at 10.20.0.180")
-        host_lab.end(host.agent)
+        for process in (server, host.agent, host.observer):
+            host_lab.end(process)
 
 
 if __name__ == "__main__":
