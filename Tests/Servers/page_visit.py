@@ -49,6 +49,10 @@ class Visit:
         page.goto(f"{self.node.url}/#/{path}")
         expect(page.locator("main")).to_contain_text(text)
 
+    def answers(self, name: str) -> list[str]:
+        found = self.node.ask("record", "list", "--name", f"{name}.lab.example")
+        return [one["data"] for one in found.get("records", [])]
+
     def records(self) -> str:
         return self.node.ctl("zone", "show", "lab.example", "--zonefile")
 

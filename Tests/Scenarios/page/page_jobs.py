@@ -14,6 +14,7 @@ import sys
 sys.dont_write_bytecode = True
 import page_lab  # noqa: E402
 from page_lab import check, container, wait_for  # noqa: E402
+from page_tabs import tabs, two_tabs  # noqa: E402
 from page_visit import CHANGING, LOOKING, MARKUP, Visit, expect_outcome, press, submit  # noqa: E402
 from playwright.sync_api import Page, expect  # noqa: E402
 
@@ -169,11 +170,6 @@ def updates(visit: Visit, page: Page) -> None:
     check("a key's records are not edited", rows.get_by_role("button", name="Edit").count(), 0)
 
 
-def answers(visit: Visit, name: str) -> list[str]:
-    found = visit.node.ask("record", "list", "--name", f"{name}.lab.example")
-    return [one["data"] for one in found.get("records", [])]
-
-
 def guests(visit: Visit, page: Page) -> None:
     visit.go(page, "", "No guest agent: silent")
     press(page, "Set the address")
@@ -186,17 +182,17 @@ def guests(visit: Visit, page: Page) -> None:
     press(page, "Add an alias")
     submit(page, "Add", {"Alias": "*.apps"})
     expect(page.locator("main")).to_contain_text("*.apps.lab.example")
-    check("a guest gets an address and names", answers(visit, "series"), ["10.0.5.15"])
+    check("a guest gets an address and names", visit.answers("series"), ["10.0.5.15"])
     press(page, "Remove the name series")
     submit(page, "Remove", {})
     expect_outcome(page, "no longer")
-    check("and its own name back", answers(visit, "silent"), ["10.0.5.15"])
+    check("and its own name back", visit.answers("silent"), ["10.0.5.15"])
     press(page, "Rename")
     submit(page, "Rename", {"Name": "db"})
     expect(page.get_by_role("alert")).to_contain_text("102")
     submit(page, "Replace", {})
     expect_outcome(page, "is named db", "10.0.5.9")
-    check("another guest's name is taken on request", answers(visit, "db"), ["10.0.5.15"])
+    check("another guest's name is taken on request", visit.answers("db"), ["10.0.5.15"])
     press(page, "Undo", "#outcome")
     submit(page, "Undo", {})
     expect_outcome(page, "undone")
@@ -212,18 +208,18 @@ def devices(visit: Visit, page: Page) -> None:
     press(page, "Edit 10.0.5.30")
     submit(page, "Save", {"Address": "10.0.5.31"})
     expect_outcome(page, "has moved", "10.0.5.30")
-    check("a printer is added and moved", answers(visit, "printer"), ["10.0.5.31"])
+    check("a printer is added and moved", visit.answers("printer"), ["10.0.5.31"])
     expect(page.locator("main tr", has_text="10.0.5.31")).to_contain_text(MARKUP)
     cell("10.0.5.44")
     submit(page, "Add device", {"Name": "printer"})
     expect(page.get_by_role("alert")).to_contain_text("10.0.5.31")
     submit(page, "Move it here", {})
     expect_outcome(page, "moved to 10.0.5.44", "10.0.5.31")
-    check("its name at another address moves it", answers(visit, "printer"), ["10.0.5.44"])
+    check("its name at another address moves it", visit.answers("printer"), ["10.0.5.44"])
     press(page, "Undo", "#outcome")
     submit(page, "Undo", {})
     expect_outcome(page, "undone")
-    check("that is undone", answers(visit, "printer"), ["10.0.5.31"])
+    check("that is undone", visit.answers("printer"), ["10.0.5.31"])
     visit.node.ctl("address", "claim", "lan", "--key", "later", "--address", "10.0.5.60")
     cell("10.0.5.60", "Claim later")
     submit(page, "Release", {})
@@ -258,7 +254,7 @@ def importing(visit: Visit, page: Page) -> None:
     )
     submit(page, "Preview", {})
     expect(page.get_by_role("alert")).to_contain_text("tv.lab.example")
-    check("a preview changes nothing", answers(visit, "tv"), [])
+    check("a preview changes nothing", visit.answers("tv"), [])
     submit(page, "Import", {})
     expect_outcome(page, "The import made")
     with page.expect_download() as saved:
@@ -268,7 +264,7 @@ def importing(visit: Visit, page: Page) -> None:
     page.locator("main tr", has_text="tv.lab.example").get_by_role("button", name="Undo").click()
     submit(page, "Undo", {})
     expect_outcome(page, "undone")
-    check("Activity undoes it", answers(visit, "tv"), [])
+    check("Activity undoes it", visit.answers("tv"), [])
 
 
 def staying_true(visit: Visit, page: Page) -> None:
@@ -340,78 +336,6 @@ def new_guest(visit: Visit, page: Page) -> None:
     expect(opening).to_have_attribute("href", "https://home.example/a")
     visit.go(page, "guests", name)
     expect(opening).to_have_attribute("href", "https://home.example/a")
-
-
-def two_tabs(visit: Visit, page: Page) -> None:
-    other = page.context.new_page()
-    for tab, name, address in ((page, "one", "10.0.5.90"), (other, "two", "10.0.5.91")):
-        visit.go(tab, "networks/10.0.5.0/24", "Map")
-        press(tab, "Add a device")
-        submit(tab, "Add device", {"Name": name, "Address": address})
-        expect_outcome(tab, f"{name} has")
-    press(page, "Undo", "#outcome")
-    submit(page, "Undo", {})
-    expect_outcome(page, "undone")
-    left = answers(visit, "one") + answers(visit, "two")
-    check("Undo takes back its own change", left, ["10.0.5.91"])
-    page.get_by_role("button", name="Release 10.0.5.91").focus()
-    press(other, "Edit 10.0.5.91")
-    submit(other, "Save", {"Name": "three"})
-    expect(page.locator("main")).to_contain_text("three")
-    check("no button stays focused for another device", page.locator("button:focus").count(), 0)
-    other.close()
-    outdated_dialogs(visit, page)
-    outdated_rows(visit, page)
-
-
-def outdated_dialogs(visit: Visit, page: Page) -> None:
-    lan, site, free = "networks/10.0.5.0/24", "networks/10.0.0.0/16", "not known to be in use"
-    for path, button, meanwhile, verb, fields in (
-        (lan, "Release 10.0.5.91", "address set 10.0.5.91 --name four", "Release", {}),
-        (site, "Remove network", "network set site --gateway 10.0.0.2", "Remove", {}),
-        (lan, "Edit 10.0.5.91", "address set 10.0.5.91 --name five", "Save", {"Note": "a"}),
-        (site, "Edit network", "network set site --vlan 7", "Save", {"VLAN": "8"}),
-        (lan, f"10.0.5.92: {free}", "address add 10.0.5.92 --note a", "Add device", {"Name": "a"}),
-        ("guests/102", "Rename", "guest set 102 --name sql", "Rename", {"Name": "pg"}),
-        ("guests/102", "Remove the name sql", "guest set 102 --name maria", "Remove", {}),
-    ):
-        visit.go(page, path, {lan: "Map", site: "DHCP pool"}.get(path, "Container 102"))
-        press(page, button)
-        expect(page.locator("dialog")).to_be_visible()
-        visit.node.ctl(*meanwhile.split())
-        submit(page, verb, fields)
-        expect(page.get_by_role("alert")).to_contain_text("has changed since it was shown")
-        press(page, "Cancel", "dialog")
-    print("a dialog does not act on what has changed behind it")
-
-
-def outdated_rows(visit: Visit, page: Page) -> None:
-    claim = ("address", "claim", "lan", "--address", "10.0.5.93", "--key")
-    visit.node.ctl(*claim, "earlier")
-    visit.go(page, "networks/10.0.5.0/24", "earlier")
-    page.route("**/v1/networks/addresses*", lambda route: route.abort())
-    visit.node.ctl("address", "release", "lan", "--key", "earlier")
-    visit.node.ctl(*claim, "later")
-    visit.node.ctl("address", "set", "10.0.5.91", "--name", "six")
-    for address in ("10.0.5.91", "10.0.5.93"):
-        press(page, f"Release {address}")
-        expect_outcome(page, f"{address} has changed")
-    page.unroute("**/v1/networks/addresses*")
-    print("an outdated row releases nobody else's address")
-
-
-def tabs(visit: Visit, ticket: str) -> None:
-    first = visit.open(ticket)
-    expect(first.locator("main")).to_contain_text("web")
-    others = [first.context.new_page() for _ in range(6)]
-    for tab in others:
-        visit.go(tab, "records", "aaa.lab.example")
-    first.close()
-    visit.node.ctl("record", "add", "late.lab.example", "TXT", "late")
-    for tab in others:
-        expect(tab.locator("main")).to_contain_text("late.lab.example")
-    first.context.close()
-    print("seven tabs follow the events, also when the first one is closed")
 
 
 def reader(visit: Visit) -> None:
