@@ -74,12 +74,20 @@ struct ControlStore: Sendable {
 /// Returns the present time, in seconds since 1970.
 package typealias SecondsClock = @Sendable () -> UInt64
 
+extension ControlError {
+    /// A request needs a version that not every member has.
+    static func awaitsUpgrade(_ problem: String) -> Self {
+        .unavailable(
+            problem,
+            remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+    }
+}
+
 extension DerivationRules {
     /// Throws unless every member supports a feature of level 4.
     func require(_ feature: String) throws(ControlError) {
         guard !tiesClaimsToGuests else { return }
-        throw .unavailable(
-            "\(feature) has to wait for the upgrade: it needs version 0.4.0 on every host",
-            remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+        throw .awaitsUpgrade(
+            "\(feature) has to wait for the upgrade: it needs version 0.4.0 on every host")
     }
 }

@@ -30,9 +30,7 @@ extension WebLink {
                     + "user or password")
         }
         guard rules.storesWebLinks else {
-            throw .unavailable(
-                "links need version 0.5.0 on every host",
-                remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+            throw .awaitsUpgrade("links need version 0.5.0 on every host")
         }
         return text
     }

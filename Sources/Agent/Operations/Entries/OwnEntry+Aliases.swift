@@ -23,9 +23,7 @@ extension OwnEntry {
         aliases = isCleared ? [] : aliases.filter { $0 != name }
         guard let added = request.aliases, !added.isEmpty else { return }
         guard state.rules.keepsEntriesWhole else {
-            throw .unavailable(
-                "aliases of entries need version 0.5.0 on every host",
-                remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+            throw .awaitsUpgrade("aliases of entries need version 0.5.0 on every host")
         }
         guard name != nil else {
             throw .invalid(

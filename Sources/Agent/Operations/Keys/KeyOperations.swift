@@ -129,9 +129,7 @@ struct KeyOperations: Sendable {
         throws(ControlError) -> PlannedEdit<UpdateKeyAnswer>
     {
         guard state.rules.maintainsKeys else {
-            throw .unavailable(
-                "replacing a secret needs version 0.5.0 on every host",
-                remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+            throw .awaitsUpgrade("replacing a secret needs version 0.5.0 on every host")
         }
         var new = key
         try makeSecret(for: &new)

@@ -19,9 +19,7 @@ struct MutePlan: Sendable {
         -> PlannedEdit<EditAnswer>
     {
         guard state.rules.mutesProblems else {
-            throw .unavailable(
-                "muting needs version 0.5.0 on every host",
-                remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+            throw .awaitsUpgrade("muting needs version 0.5.0 on every host")
         }
         let keys = try keys(for: request.subjects, in: state)
         guard keys.count <= Mutes.limit else { throw ControlError(Refusal.tooMany(.mutes)) }

@@ -157,8 +157,6 @@ extension DerivationRules {
     /// Throws unless every member can change a key's records for the operator.
     func requireLeases() throws(ControlError) {
         guard !managesLeases else { return }
-        throw .unavailable(
-            "changing a key's records needs version 0.5.0 on every host",
-            remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+        throw .awaitsUpgrade("changing a key's records needs version 0.5.0 on every host")
     }
 }
