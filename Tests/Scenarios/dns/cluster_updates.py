@@ -128,7 +128,8 @@ def history_leaves_renewals_out(lab: Lab) -> None:
     """Also those of a covered record. A real deletion stays, and reaches the files."""
     host = lab.key('renewing', 'kea').at[0]
     for name in ('radio', 'app102'):
-        for _ in range(3):
+        # Enough for snapshots to fall between the halves of some.
+        for _ in range(150):
             expect(host.add(name, 'A', '10.0.60.25'), 'NOERROR')
             expect(host.delete(name), 'NOERROR')
 
@@ -136,9 +137,7 @@ def history_leaves_renewals_out(lab: Lab) -> None:
         items = agent.ask('GET', '/v1/history?after=0&limit=10000')[1]['items']
         return [bool(item['to']) for item in items if item['cause'].endswith('renewing')]
     for agent in lab.agents:
-        # A snapshot between its two halves keeps one renewal.
-        wait('each came and went once', lambda agent=agent: changes(agent) in (
-            [True, False] * 2, [True, False] * 3))
+        wait('each came and went once', lambda agent=agent: changes(agent) == [True, False] * 2)
 
 
 def guests_keep_their_names(lab: Lab) -> None:

@@ -39,6 +39,8 @@ package final class HistoryLog: Sendable {
 
     private let queue = Mutex(Queue())
     private let renewals = Mutex(RenewalFilter())
+    /// The index of a snapshot that waits behind a deletion, so that it splits no renewal.
+    private let unsettled = Mutex<UInt64?>(nil)
     private let files = Mutex<HistoryFiles?>(nil)
     private let waiters = Mutex<[ObjectIdentifier: Signal]>([:])
     private let thread = Mutex<OwnThread?>(nil)
@@ -185,9 +187,8 @@ extension HistoryLog {
                 writeItems(dueAt: nil, &failure)
                 append(HistoryLine.octets(HistoryLine.Missing(gap: gap)), of: gap.until, &failure)
             case .settle(let index):
-                writeItems(dueAt: nil, &failure)
-                if failure.missing != nil { append([], of: index, &failure) }
-                tell(store([], 0, settled: index), &failure)
+                unsettled.withLock { $0 = index }
+                writeItems(dueAt: .now, &failure)
             }
         }
     }
@@ -197,11 +198,21 @@ extension HistoryLog {
         renewals.withLock { renewals in
             var rest = renewals.takeDue(at: now)[...]
             while let index = rest.first?.index {
+                settle(before: index, &failure)
                 let entry = rest.prefix { $0.index == index }
                 append(entry.flatMap { HistoryLine.octets($0) }, of: index, &failure)
                 rest = rest.dropFirst(entry.count)
             }
+            settle(before: renewals.firstIndex ?? .max, &failure)
         }
+    }
+
+    /// Records the waiting snapshot, if it ends before the first entry that is not written.
+    private func settle(before next: UInt64, _ failure: inout Failure) {
+        guard let index = unsettled.withLock({ $0 }), index < next else { return }
+        unsettled.withLock { $0 = nil }
+        if failure.missing != nil { append([], of: index, &failure) }
+        tell(store([], 0, settled: index), &failure)
     }
 
     private func append(_ lines: [UInt8], of index: UInt64, _ failure: inout Failure) {

@@ -13,6 +13,7 @@ struct RenewalFilter: Sendable {
     private var waiting: [(item: HistoryItem, deadline: ContinuousClock.Instant?)] = []
 
     var items: [HistoryItem] { waiting.map(\.item) }
+    var firstIndex: UInt64? { waiting.first?.item.index }
 
     /// Adds the items of one command. One that reverses a waiting deletion goes away with it.
     mutating func add(_ items: [HistoryItem], isUpdate: Bool, at now: ContinuousClock.Instant) {
