@@ -82,6 +82,9 @@ def imported_leases_go_to_a_key(lab: Lab) -> None:
     lab.control('zone', 'undo', ZONE, '--redo')
     expect(owners(), ['dhcpd'] * 2)
     lab.see('pad', 'A', '10.0.70.9')
+    expect(key.at[0].add('plain', 'A', '10.0.70.3'), 'NOERROR')
+    files[ZONE] = 'plain A 10.0.70.3\n'
+    assert f'keys at plain.{ZONE} become yours' in str(load(ZONE, '--dry-run')['findings'])
     expect(lab.covers('pad', 'DHCID', 'dhcpd'), [None])
     lab.control('key', 'remove', 'dhcpd')
 

@@ -47,6 +47,7 @@ struct ImportPlan: Sendable {
         let leases = try selection.settleLeases(file, key: request.key, state)
         (sets, keyed) = (selection.sets, leases?.steps.keyed ?? [])
         let own = leases?.rest ?? Array(sets.values)
+        selection.warnOfCopies(among: own, state.zones)
         remarks =
             Self.remarks(file, isNew: isNew, isConfigured: isConfigured) + selection.remarks
         // A file with errors may lack records, so none is removed because of it.

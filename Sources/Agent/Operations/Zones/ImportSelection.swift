@@ -97,6 +97,22 @@ struct ImportSelection {
                 + "import with --key KEY")
     }
 
+    /// Warns of new own records that a key has too, as in an export: its client cannot end those.
+    mutating func warnOfCopies(among own: [RecordSet], _ zones: ZoneSet) {
+        let copies = own.filter { set in
+            zones.provisioned.keyed[set.key].flatMap(\.records.data).contains {
+                set.data.contains($0) && zones.statics.sets[set.key]?.data.contains($0) != true
+            }
+        }
+        guard !copies.isEmpty else { return }
+        let names = Set(copies.map(\.key.owner)).sorted().sample
+        remarks.append(
+            RecordRemark(
+                .warning,
+                "records of keys at \(names) become yours too, and stay when their clients change "
+                    + "them; to avoid that, take them out of the file"))
+    }
+
     private mutating func warn(of leases: [DomainName], _ fate: String) {
         guard !leases.isEmpty else { return }
         let count = Wording.count(leases.count, "name")
