@@ -235,6 +235,11 @@ def stories(visit: Visit, page: Page) -> None:
         ("guest set 102 --alias sql", "Guest 102 got the alias sql."),
         ("undo --yes", "A change was undone: guest 102 lost the alias sql."),
         ("network add far 10.8.0.0/16 --vlan 8", "The network far was added."),
+        ("record add hifi.lab.example A 192.0.2.8", "hifi.lab.example was given 192.0.2.8."),
+        (
+            "problem mute guest_no_agent 101 102",
+            "The problem guest_no_agent was muted for 101 and 102.",
+        ),
     ):
         visit.node.ctl(*line.split())
         expect(page.locator("main tbody p").first).to_have_text(story)

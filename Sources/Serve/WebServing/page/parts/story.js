@@ -85,9 +85,16 @@ function settingClause(item, all) {
   return `the network ${network} was ${prefix ? verbOf(prefix) : 'changed'}`;
 }
 
+/** @param {Item[]} items Of one code, with subjects such as "problem guest_no_agent 101". */
+function muteClause(items) {
+  const [{ subject, to }] = items;
+  const whom = items.map((one) => one.subject.split(' ').slice(2).join(' '));
+  const what = `the problem ${subject.split(' ')[1]} was ${to.length ? 'muted' : 'unmuted'}`;
+  return whom[0] ? `${what} for ${listed(whom)}` : what;
+}
+
 /** @param {Item} item */
-function clusterClause({ subject, from: [from], to: [to = 'removed'] }) {
-  if (from === 'muted') return `the ${subject} was unmuted`;
+function clusterClause({ subject, to: [to = 'removed'] }) {
   if (subject.startsWith('cluster ')) return 'the cluster was founded';
   if (subject === 'level') return `the cluster reached level ${to}`;
   if (subject === 'backup') return 'a backup was restored';
@@ -111,10 +118,22 @@ const CLAUSES = {
   key: (item) => plainClause({ ...item, subject: `DNSSEC ${item.subject}` }),
 };
 
+/** @param {Item[]} records Tells of them if they are one name's one address, as a lease is. */
+function addressRecordClause(records) {
+  if (records.length !== 1) return undefined;
+  const [{ subject, from, to }] = records;
+  const [, name] = /^(\S+)\. (?:A|AAAA)$/.exec(subject) || [];
+  if (!name || ![from, to].every((side) => /^[\da-f.:]*$/.test(`${side}`))) return undefined;
+  if (!to.length) return `the address ${from} was removed from ${name}`;
+  return from.length ? `${name} was moved from ${from} to ${to}` : `${name} was given ${to}`;
+}
+
 /** @param {Item[]} records Reverse names are left out where they merely follow the others. */
 function recordClauses(records) {
   const named = records.filter(({ name }) => name);
   const forward = named.filter(({ subject }) => !subject.endsWith(' PTR'));
+  const address = addressRecordClause(forward.filter(({ subject }) => !subject.endsWith(' DHCID')));
+  if (address) return [address];
   /** @type {Map<string, string>} A change of the data comes after that of its comment. */
   const verbs = new Map();
   for (const item of forward.length ? forward : named) {
@@ -149,7 +168,9 @@ function leading(items) {
 export function storyOf(items) {
   const [{ cause }] = items;
   const lead = leading(items.filter(({ kind }) => kind !== 'record'));
-  const clauses = new Set(lead.map((item) => (CLAUSES[item.kind] || plainClause)(item, lead)));
+  const clauses = lead[0]?.subject.startsWith('problem ')
+    ? [muteClause(lead)]
+    : new Set(lead.map((item) => (CLAUSES[item.kind] || plainClause)(item, lead)));
   const isAboutRecords = !lead.length || /^records |^static-zones import/.test(cause);
   const records = items.filter(({ kind }) => kind === 'record' && isAboutRecords);
   const all = [...clauses, ...recordClauses(records)];
