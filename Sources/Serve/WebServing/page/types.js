@@ -75,7 +75,8 @@
  * @typedef {{address: string, subnet: string, key: string, fence: number,
  *   user?: string}} AddressClaim
  * @typedef {{address?: string}} AddressReleaseAnswer
- * @typedef {{ipconfig: string, net: string, bridge?: string, vlan?: number}} GuestNetworkSettings
+ * @typedef {{ipconfig: string, net: string, bridge?: string, vlan?: number,
+ *   gateway?: string}} GuestNetworkSettings
  */
 
 /**

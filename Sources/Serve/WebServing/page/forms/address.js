@@ -124,7 +124,7 @@ async function addEntry({ address, routing_domain }, values, seen, warnings = []
     return await changeOrReplace('/v1/addresses/add', request, ({ address: got, guest }) => [
       name ? `${name} has ${got}.` : `${got} is reserved.`,
       ...warningNotes(warnings),
-      ...(guest ? proxmoxSettings(guest, name && asciiName(name)) : []),
+      ...(guest && guest.gateway !== got ? proxmoxSettings(guest, name && asciiName(name)) : []),
     ]);
   } catch (error) {
     if (!(error instanceof Failure) || error.status !== 409 || !name) throw error;
