@@ -323,7 +323,10 @@ def new_guest(visit: Visit, page: Page) -> None:
     submit(page, "Add device", {"Name": "uplink", "Address": "10.0.5.1"})
     expect_outcome(page, "uplink has 10.0.5.1.")
     check("no guest is to be its own gateway", page.locator("#outcome dd").count(), 0)
+    visit.node.ctl("address", "add", "fd00:5::7", "--name", "twin.lab.example", "--link", "81")
     visit.go(page, "guests?kind=devices", "Device")
+    twin = page.get_by_role("link", name="Open twin")
+    expect(twin).to_have_attribute("href", "http://twin.lab.example:81/")
     expect(opening).to_have_attribute("href", "http://home-assistant.lab.example:8123/")
     guest = container(106, name, "dhcp")
     guest["config"]["net0"] = net

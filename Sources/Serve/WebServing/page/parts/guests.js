@@ -89,6 +89,23 @@ export function deviceAsGuest(networks) {
   };
 }
 
+/** @param {GuestSummary[]} entries Those of one name, such as for IPv4 and IPv6, are one device. */
+export function joinedByName(entries) {
+  /** @type {Map<string, GuestSummary>} */
+  const devices = new Map();
+  for (const entry of entries) {
+    const key = entry.names[0] || entry.addresses[0];
+    const first = devices.get(key) ?? entry;
+    /** @type {<T>(one?: T[], other?: T[]) => T[]} */
+    const both = (one = [], other = []) => [...new Set([...one, ...other])];
+    devices.set(key, {
+      ...{ ...entry, ...first, addresses: both(first.addresses, entry.addresses) },
+      ...{ macs: both(first.macs, entry.macs), vlans: both(first.vlans, entry.vlans) },
+    });
+  }
+  return [...devices.values()];
+}
+
 /**
  * @param {string[]} all
  * @param {number} shown

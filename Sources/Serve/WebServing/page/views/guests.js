@@ -4,7 +4,7 @@ import { get } from '../api.js';
 import { csvText, saveFile } from '../csv.js';
 import { button, element, filter, link, title } from '../dom.js';
 import { bitsOf, prefixBits, sortKeyOf } from '../ip.js';
-import { addressesOf, deviceAsGuest, guestTable, namesOf } from '../parts/guests.js';
+import { addressesOf, deviceAsGuest, guestTable, joinedByName, namesOf } from '../parts/guests.js';
 import { hostState } from '../parts/hosts.js';
 import { FETCHED_AT_ONCE, listing, needsAll } from '../parts/listing.js';
 import { openProblems, problemStrip } from '../parts/problems.js';
@@ -145,7 +145,7 @@ export async function guestListView(place) {
   const problems = openProblems(status);
   /** @type {import('../parts/listing.js').Listing<Guest>} */
   const list = {
-    items: [...(hasGuests ? guests : []), ...devices.map(deviceAsGuest(networks))],
+    items: [...(hasGuests ? guests : []), ...joinedByName(devices.map(deviceAsGuest(networks)))],
     ...{ isPart: isCut, count: isCut ? count : undefined, limit },
     noun: hasGuests ? (kind ? 'row' : 'guest') : 'device',
     empty: hasGuests ? 'No guest is known yet.' : 'No device has a name. Add one under Networks.',
