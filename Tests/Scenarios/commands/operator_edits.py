@@ -254,6 +254,10 @@ def restore(powerdns: Server, backup: str) -> None:
         lab.proxmox.do("add", guest=container(101, "radarr", "10.0.5.11/24"))
         node.ctl("collect")
         site.answers("radarr", "10.0.5.11")
+        wait_for(lambda: "radarr on pve1" in node.ctl("history", "101"), "the new guest's history")
+        items = node.ask("history", "101")["items"]
+        arrival = next(item for item in items if item["to"] == ["radarr on pve1"])
+        check("a guest with a destroyed one's VMID is new, not renamed", arrival["from"], [])
 
 
 if __name__ == "__main__":

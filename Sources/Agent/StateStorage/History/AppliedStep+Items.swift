@@ -86,7 +86,7 @@ extension AppliedStep {
 
     private func move(_ report: GuestReport) -> String? {
         guard let past = context.guests[report.guest.id], past.node != report.guest.node,
-            !past.node.isEmpty
+            !past.node.isEmpty, !past.isGone
         else { return nil }
         return "guest \(report.guest.id.vmid) moved from \(past.node) to \(report.guest.node)"
     }
@@ -225,7 +225,8 @@ extension AppliedStep {
     ) -> HistoryItem? {
         let guest = report.guest
         let present = Self.place(guest.name, guest.node)
-        let former = context.guests[guest.id].map { Self.place($0.name, $0.node) }
+        let past = context.guests[guest.id]
+        let former = past.flatMap { $0.isGone ? nil : Self.place($0.name, $0.node) }
         guard former != present else { return nil }
         return HistoryItem(
             origin, .guest, "guest \(guest.id.vmid)", from: former.map { [$0] } ?? [],

@@ -10,12 +10,14 @@ struct CommandContext: Sendable {
     struct Past: Sendable {
         let node: String
         let name: String?
+        let isGone: Bool
         /// Empty for a destroyed guest.
         let addresses: Set<ScopedAddress>
 
         init(_ entry: GuestEntry) {
             (node, name) = (entry.guest.node, entry.guest.name)
-            addresses = entry.goneAtSeconds == nil ? entry.usedAddresses : []
+            isGone = entry.goneAtSeconds != nil
+            addresses = isGone ? [] : entry.usedAddresses
         }
     }
 
