@@ -13,8 +13,11 @@ import { amount, guestName, sentence, undotted, withoutCommands } from '../words
 /** @typedef {import('../types.js').ReportedProblem} Problem */
 /** @typedef {import('../types.js').GuestSummary} GuestSummary */
 /** @typedef {{vmid: number, name?: string}} Guest */
+/** @typedef {import('../types.js').ProblemListAnswer['mutes']} Mutes */
 
 const LISTED_GUESTS = 100;
+/** As `Mutes.absences`. */
+const ABSENCES = ['proxmox_host_offline', 'voter_dead', 'member_silent'];
 
 /** @param {Problem} problem */
 const listsGuests = ({ code = '', action }) => code.startsWith('guest_') && Boolean(action);
@@ -209,16 +212,18 @@ export function problemStrip(problems, guests, mayChange) {
   );
 }
 
+/** @type {(status: import('../types.js').StatusAnswer) => Promise<Mutes>} */
+export const mutesOf = async (status) => (status.mutes ? (await get('/v1/problems')).mutes : []);
+
 /**
  * What is muted, whether it stands or not.
  *
  * @param {import('../types.js').StatusAnswer} status
+ * @param {Mutes} mutes
  * @param {boolean} mayChange
  */
-export async function mutedSection(status, mayChange) {
+export function mutedSection(status, mutes, mayChange) {
   if (!status.mutes) return undefined;
-  /** @type {import('../types.js').ProblemListAnswer} */
-  const { mutes } = await get('/v1/problems');
   const shown = mutes.flatMap(({ code, title, subjects }) =>
     subjects.slice(0, LISTED_GUESTS).map((subject) => ({ code, title, subject })),
   );
@@ -242,9 +247,13 @@ export async function mutedSection(status, mayChange) {
  * Without a majority nothing can be muted, so this is offered while the host runs.
  *
  * @param {string} host
+ * @param {Mutes} mutes
  */
-export function absenceButton(host) {
-  const request = { code: 'proxmox_host_offline', subjects: [host] };
+export function absenceButton(host, mutes) {
+  if (mutes.some(({ code, subjects }) => ABSENCES.includes(code) && subjects.includes(host))) {
+    return muted('May be off');
+  }
+  const request = { code: ABSENCES[0], subjects: [host] };
   const words = { question: `May ${host} be off?`, verb: 'Mute', done: `${host} may be off.` };
   const act = () => askToConfirm('/v1/problems/mute', request, words);
   return button('Mute when off', act, 'small', `Mute when off: ${host}`);

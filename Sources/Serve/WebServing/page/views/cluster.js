@@ -14,7 +14,13 @@ import {
   title,
 } from '../dom.js';
 import { hostState } from '../parts/hosts.js';
-import { absenceButton, mutedSection, openProblems, problemWithGuests } from '../parts/problems.js';
+import {
+  absenceButton,
+  mutedSection,
+  mutesOf,
+  openProblems,
+  problemWithGuests,
+} from '../parts/problems.js';
 import { linkTo } from '../place.js';
 import { amount, sentence, undotted } from '../words.js';
 
@@ -58,7 +64,7 @@ export async function clusterView({ session }) {
     get('/v1/hosts'),
     get('/v1/zones'),
   ]);
-  const problems = openProblems(status);
+  const [problems, mutes] = [openProblems(status), await mutesOf(status)];
   const hostRows = hosts.map((host) => [
     [
       link(linkTo('guests', { host: host.name }), host.name),
@@ -66,7 +72,7 @@ export async function clusterView({ session }) {
     ],
     amount(host.guests),
     hostState(host, status),
-    session.may_change && hosts.length > 1 && absenceButton(host.name),
+    session.may_change && hosts.length > 1 && absenceButton(host.name, mutes),
   ]);
   const providerRows = status.providers.map((provider) => [
     link('#/plans', provider.name),
@@ -93,6 +99,6 @@ export async function clusterView({ session }) {
     providerRows.length > 0 &&
       section('Providers', table(['Provider', 'Server|minor', 'State'], providerRows)),
     problems.length > 0 && section('Needs you', notes),
-    await mutedSection(status, session.may_change),
+    mutedSection(status, mutes, session.may_change),
   ];
 }
