@@ -10,14 +10,14 @@ export function sentence(text) {
 }
 
 /**
- * Leaves out the clauses that only help in a terminal.
+ * Leaves out the clauses that only help with pipamctl. Proxmox's commands have no button here.
  *
  * @param {string} text
  */
 export const withoutCommands = (text) =>
   text
     .split('; ')
-    .filter((clause) => !/(^|\s)(--[a-z]|pipamctl )/.test(clause))
+    .filter((clause) => !/(^|\s)(--[a-z]|pipamctl )/.test(clause.replace(/ qm [^,]*/, '')))
     .join('; ');
 
 /**
