@@ -63,6 +63,9 @@ def kea_names_a_lease(lab: Lab) -> None:
     laptop.release()
     is_named('laptop', '10.0.50.150', False)
     lab.see('laptop', 'DHCID')
+    wait('the history leaves the renewal out', lambda: has_become(
+        [bool(item['to']) for item in lab.json('history', pointer('10.0.50.150'))['items']
+         if item['subject'].endswith(' PTR')], [True, False]))
 
     # The guest has an address that Kea gives out, and its system has another name.
     lab.cluster.guests.move(lab.cluster.proxmox, 103, (50, 151))
