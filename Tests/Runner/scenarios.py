@@ -158,6 +158,7 @@ SCENARIOS = [
     # setup
     script("firewall_and_page", SHIPPED, seconds=40),
     script("first_setup", SHIPPED),
+    script("manual_output", before=ISOLATED, seconds=40),
     script("proxmox_host", SHIPPED, seconds=60),
     script("three_hosts", SHIPPED, seconds=40),
     # upgrades

@@ -153,6 +153,13 @@ def is_in_every_view(host, problem):
     return True
 
 
+def visible(programs, place):
+    """Shows a folder of programs where the package's users may run them."""
+    place.mkdir()
+    cluster_network.run('mount', '--bind', str(programs), str(place))
+    return place
+
+
 class Lab:
     """Proxmox hosts. `leader` is made to lead, and `follower` is another one, if there is one."""
 

@@ -53,7 +53,7 @@ struct ManualPage {
     /// The arguments of each `pipamctl` in lines for a shell. Output that names one is left out.
     static func commands(in text: String) -> [[String]] {
         guard text.contains("pipamctl") else { return [] }
-        let start = #/(?:^\s*(?:[$#] )?|(?:\||&&|\$\() *|(?:sudo|ssh \S+) )pipamctl +(.*)/#
+        let start = #/(?:^\s*(?:\w*[$#] )?|(?:\||&&|\$\() *|(?:sudo|ssh \S+) )pipamctl +(.*)/#
         let word = #/(?:"[^"]*"|'[^']*'|[^\s"'|;&)])+|[|;&)]/#
         return text.replacing("\\\n", with: " ").split(separator: "\n").flatMap { line in
             var (commands, rest) = ([[String]](), String(line))

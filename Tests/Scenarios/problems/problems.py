@@ -26,10 +26,9 @@ import time
 import traceback
 
 sys.dont_write_bytecode = True
-import cluster_network  # noqa: E402
 import host_lab  # noqa: E402
 from cluster_scenario import TIMED_OUT, WaitTimedOut  # noqa: E402
-from problem_lab import CASES, Lab  # noqa: E402
+from problem_lab import CASES, Lab, visible  # noqa: E402
 
 FOLDER = pathlib.Path(__file__).with_name('problem_cases')
 # A cluster waits most of the time, so several run beside each other.
@@ -38,13 +37,6 @@ LOG_LINES = 8
 TRACEBACK = 'Traceback (most recent call last):'
 # Each repetition of a case takes one, in whichever cluster.
 REPETITIONS = threading.Semaphore(3)
-
-
-def visible(programs, place):
-    """Shows a folder of programs where the package's users may run them."""
-    place.mkdir()
-    cluster_network.run('mount', '--bind', str(programs), str(place))
-    return place
 
 
 def run_inside(cases, options):
