@@ -4,10 +4,8 @@ import Testing
 
 @testable import pipamctl
 
-/// Addresses, networks and the one DNS query that setup sends.
+/// Addresses, networks and resolvers as setup reads them.
 @Suite struct NetworkTests {
-    private typealias AddressQuestion = pipamctl.AddressQuestion
-
     @Test func networksAreWrittenOneWay() {
         #expect(CIDR("10.0.5.77/23")?.description == "10.0.4.0/23")
         #expect(CIDR("FD00:5:0::1/64")?.description == "fd00:5::/64")
@@ -109,32 +107,5 @@ import Testing
         for name in ["", "power", "bind"] {
             #expect(throws: ControlError.self) { try recipes.name(name) }
         }
-    }
-
-    /// web1.lab.internal A 10.0.5.11, with the owner compressed (RFC 1035 section 4.1.4).
-    private static let answer: [UInt8] =
-        [0x12, 0x34, 0x84, 0, 0, 1, 0, 1, 0, 0, 0, 0]
-        + [4, 0x77, 0x65, 0x62, 0x31, 3, 0x6C, 0x61, 0x62, 0, 0, 1, 0, 1]
-        + [0xC0, 12, 0, 1, 0, 1, 0, 0, 0, 60, 0, 4, 10, 0, 5, 11]
-
-    @Test func addressesAreReadFromAnswers() {
-        #expect(
-            AddressQuestion.answer(in: Self.answer, id: 0x1234)
-                == .addresses([.v4(IPv4Address(bits: 0x0A00_050B))]))
-        #expect(AddressQuestion.answer(in: Self.answer, id: 1) == nil)
-        var refusal = Self.answer
-        refusal[3] = 3
-        #expect(AddressQuestion.answer(in: refusal, id: 0x1234) == .refusal("NXDOMAIN"))
-        for count in Self.answer.indices {
-            let cut = AddressQuestion.answer(in: Array(Self.answer[..<count]), id: 0x1234)
-            #expect(cut == nil || cut == .addresses([]))
-        }
-    }
-
-    @Test func questionsAreThoseOfDNS() {
-        let question = AddressQuestion(name: "web1.lab.", isIPv4: true).message(id: 0x1234)
-        #expect(question?.dropFirst(12) == Self.answer[12..<26])
-        let long = String(repeating: "a", count: 64)
-        #expect(AddressQuestion(name: long, isIPv4: true).message(id: 1) == nil)
     }
 }

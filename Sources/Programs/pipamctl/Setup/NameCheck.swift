@@ -1,3 +1,4 @@
+import ResolverSetup
 import Control
 import Glibc
 import Inventory
@@ -56,7 +57,7 @@ struct NameCheck {
             if let guest = named.first(where: { $0.status == "running" }) ?? named.first,
                 let name = name(of: guest)
             {
-                return ask(for: name, of: guest, status)
+                return await ask(for: name, of: guest, status)
             }
             let problems = status.problems.filter { !FirewallAdvice.isAbout($0) }.map { problem in
                 "\(problem.about): \(problem.message)"
@@ -99,7 +100,7 @@ struct NameCheck {
 
     private func ask(
         for name: String, of guest: GuestListAnswer.GuestSummary, _ status: StatusAnswer
-    ) -> Outcome {
+    ) async -> Outcome {
         guard let server = status.nameServer else {
             return .obstructed(["the name server of this host is switched off"])
         }
@@ -116,14 +117,11 @@ struct NameCheck {
         var lines: [String] = []
         for place in places {
             let isIPv4 = guest.addresses.contains { IPAddress($0)?.isIPv4 == true }
-            let answer = AddressQuestion(name: name, isIPv4: isIPv4)
-                .ask(place.reachable, port: place.port)
-            switch answer {
+            let server = NameServerEndpoint(address: place.reachable, port: place.port)
+            switch await AddressLookup.ask(server, for: name, isIPv4: isIPv4) {
             case .addresses(let found):
-                if let address = found.first(where: { guest.addresses.contains("\($0)") }) {
-                    return .resolved(
-                        name: name, address: "\(address)",
-                        server: "\(Endpoint(address: place.reachable, port: place.port))")
+                if let address = found.first(where: guest.addresses.contains) {
+                    return .resolved(name: name, address: address, server: "\(server)")
                 }
                 lines.append("\(place) does not know the address of \(name) yet")
             case .refusal(let code): lines.append("\(place) answers \(code) for \(name)")
@@ -137,8 +135,5 @@ struct NameCheck {
 
 extension Endpoint {
     /// The address that this host itself can send queries to.
-    fileprivate var reachable: IPAddress {
-        guard isWildcard else { return address }
-        return isIPv6 ? .v6(IPv6Address(high: 0, low: 1)) : .v4(IPv4Address(bits: 0x7F00_0001))
-    }
+    fileprivate var reachable: String { isWildcard ? (isIPv6 ? "::1" : "127.0.0.1") : "\(address)" }
 }
