@@ -79,14 +79,6 @@ package struct ChildProgram: Sendable {
             errors: complaint.split(whereSeparator: \.isNewline).joined(separator: "\n"))
     }
 
-    /// Runs the program with this process's input and output. Returns its exit status.
-    package func executeInPlace(_ arguments: [String]) throws(Failure) -> Int32 {
-        let process = try start(arguments, environment: Self.environment, output: nil, errors: nil)
-        var status: Int32 = 0
-        while waitpid(process, &status, 0) < 0, errno == EINTR {}
-        return status & 0x7F == 0 ? status >> 8 & 0xFF : 128 + status & 0x7F
-    }
-
     private static var environment: [String] {
         var entries: [String] = []
         while let entry = environ[entries.count] { entries.append(String(cString: entry)) }
@@ -94,16 +86,14 @@ package struct ChildProgram: Sendable {
     }
 
     private func start(
-        _ arguments: [String], environment: [String], output: Int32?, errors: Int32?
+        _ arguments: [String], environment: [String], output: Int32, errors: Int32
     ) throws(Failure) -> pid_t {
         var actions = posix_spawn_file_actions_t()
         posix_spawn_file_actions_init(&actions)
         defer { posix_spawn_file_actions_destroy(&actions) }
-        if let output, let errors {
-            posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
-            posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO)
-            posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO)
-        }
+        posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
+        posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO)
+        posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO)
         var words = ([path] + arguments).map { strdup($0) } + [nil]
         var variables = environment.map { strdup($0) } + [nil]
         defer { (words + variables).forEach { free($0) } }

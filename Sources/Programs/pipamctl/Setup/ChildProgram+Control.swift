@@ -12,12 +12,4 @@ extension ChildProgram {
             throw .unavailable(error.reason, remedy: error.remedy)
         }
     }
-
-    func runInPlace(_ arguments: [String]) throws(ControlError) -> Int32 {
-        do {
-            return try executeInPlace(arguments)
-        } catch {
-            throw .unavailable(error.reason, remedy: error.remedy)
-        }
-    }
 }

@@ -1,3 +1,4 @@
+import ResolverSetup
 import ArgumentParser
 import Control
 import Glibc
@@ -295,7 +296,7 @@ struct Setup: AsyncParsableCommand {
                 token = access.token
             }
         }
-        let resolver = try questions.resolver(.known(), found: listen.resolver)
+        let resolver = try questions.resolver(found: listen.resolver)
         let answers = SetupQuestions.Answers(
             domain: domain, resolver: resolver,
             guestsOnly: resolver == nil ? [] : try questions.guestsOnly(among: networks),
@@ -429,13 +430,24 @@ struct Setup: AsyncParsableCommand {
                 To use the names on other computers, configure their resolver: pipamctl resolver\n
                 """)
         }
-        if let resolver = answers.resolver {
-            try StandardStreams.emit("\n")
-            let status = try ResolverRecipes.show(
-                resolver, guestsOnly: answers.guestsOnly, socket: socket)
-            guard status == 0 else { throw CommonOptions.attention }
+        if let resolver = answers.resolver.flatMap(ResolverKind.init(rawValue:)) {
+            try await showRecipe(for: resolver, guestsOnly: answers.guestsOnly, client)
         }
         if case .obstructed = outcome { throw CommonOptions.attention }
+    }
+
+    private func showRecipe(for resolver: ResolverKind, guestsOnly: [CIDR], _ client: ControlClient)
+        async throws
+    {
+        try StandardStreams.emit("\n")
+        do {
+            let forwarding = try await client.answer(to: ZoneAPI.forwarding())
+            let plan = try ForwardingPlan(forwarding, guestsOnly: guestsOnly)
+            try StandardStreams.emit(resolver.recipe(plan))
+        } catch {
+            StandardStreams.complain("pipamctl: \(error)")
+            throw CommonOptions.attention
+        }
     }
 }
 

@@ -239,9 +239,10 @@ struct SetupQuestions {
     /// The resolver to print a configuration for; `nil` for none.
     ///
     /// - `found`: the one that runs on this host.
-    func resolver(_ recipes: ResolverRecipes, found: String? = nil) throws -> String? {
+    func resolver(found: String?) throws -> String? {
+        let recipes = ResolverRecipes()
         if let name = given.resolver { return try recipes.name(name) }
-        guard isAsked, !recipes.names.isEmpty else { return found }
+        guard isAsked else { return found }
         try StandardStreams.emit(
             "\nResolvers that pipam can configure: \(recipes.names.joined(separator: ", "))\n"
         )
