@@ -21,10 +21,7 @@ extension Address {
         @Option(help: "What the page opens: an http or https address, a port, or none.")
         var link: String?
 
-        @Option(
-            help:
-                "The routing domain, if several networks use the same addresses (default: global).")
-        var routingDomain: String?
+        @OptionGroup var scope: ScopeOption
 
         @Flag(help: "Take the name from a guest or another address that has it.")
         var replace = false
@@ -44,7 +41,7 @@ extension Address {
             (request.name, request.mac, request.note) = (given[0], given[1], given[2])
             request.link = given[3]
             request.aliases = alias.isEmpty ? nil : alias.filter { $0 != "none" }
-            (request.routingDomain, request.replace) = (routingDomain, replace)
+            (request.routingDomain, request.replace) = (scope.routingDomain, replace)
             request.dryRun = trial.dryRun
             return request
         }
@@ -117,15 +114,12 @@ extension Address {
         @Argument(help: "The entry's address or name.")
         var entry: String
 
-        @Option(
-            help:
-                "The routing domain, if several networks use the same addresses (default: global).")
-        var routingDomain: String?
+        @OptionGroup var scope: ScopeOption
 
         func run() async throws {
             try await dialog.run(common) { isDryRun, _ in
                 var request = EntryRequest(address: entry)
-                (request.routingDomain, request.dryRun) = (routingDomain, isDryRun)
+                (request.routingDomain, request.dryRun) = (scope.routingDomain, isDryRun)
                 return EntryAPI.remove(request)
             }
         }

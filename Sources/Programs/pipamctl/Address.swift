@@ -25,10 +25,7 @@ struct Address: AsyncParsableCommand {
         @Option(help: "Instead of --key: the ID of a claim that OpenTofu made.")
         var id: String?
 
-        @Option(
-            help:
-                "The routing domain, if several networks use the same addresses (default: global).")
-        var routingDomain: String?
+        @OptionGroup var scope: ScopeOption
 
         /// Throws unless there is either a key or an ID.
         func requireOne() throws {
@@ -133,7 +130,7 @@ struct Address: AsyncParsableCommand {
             var request = AddressClaimRequest(
                 subnet: subnet ?? "", key: holder.key ?? "",
                 strategy: strategy ?? (address == nil ? .sequential : .exact), address: address,
-                range: range, routingDomain: holder.routingDomain, ttlSeconds: ttl.seconds,
+                range: range, routingDomain: holder.scope.routingDomain, ttlSeconds: ttl.seconds,
                 followGuest: followGuest ? true : nil)
             (request.id, request.name, request.vmid) = (holder.id, name, vmid)
             let answer = try await common.withClient { client in
@@ -151,7 +148,7 @@ struct Address: AsyncParsableCommand {
 
         private func onlyNetwork(of client: ControlClient) async throws -> NetworkSummary {
             let declared = try await client.answer(to: NetworkAPI.list()).networks.filter {
-                $0.isDeclared && holder.routingDomain ?? $0.routingDomain == $0.routingDomain
+                $0.isDeclared && holder.scope.routingDomain ?? $0.routingDomain == $0.routingDomain
             }
             guard let first = declared.first else {
                 throw ControlError.invalid(
@@ -194,7 +191,7 @@ struct Address: AsyncParsableCommand {
         var request: AddressSettleRequest {
             var request = AddressSettleRequest(
                 subnet: subnet, key: holder.key ?? "", address: address, fence: fence,
-                routingDomain: holder.routingDomain, user: user)
+                routingDomain: holder.scope.routingDomain, user: user)
             request.id = holder.id
             return request
         }

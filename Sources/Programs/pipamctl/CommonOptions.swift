@@ -9,6 +9,25 @@ struct AttentionOptions: ParsableArguments {
     var exitCode = false
 }
 
+/// The guest that a command is about.
+struct GuestArgument: ParsableArguments {
+    @Argument(
+        help: "The guest's VMID, its name in Proxmox, or a published name or address.",
+        completion: AgentCompletion.guests)
+    var guest: String
+
+    func vmid(_ common: CommonOptions) async throws -> UInt32 {
+        try await common.withClient { try await $0.guestNumber(guest) }
+    }
+}
+
+/// The option that tells networks with the same addresses apart.
+struct ScopeOption: ParsableArguments {
+    @Option(
+        help: "The routing domain, if several networks use the same addresses (default: global).")
+    var routingDomain: String?
+}
+
 /// The options of every command.
 struct CommonOptions: ParsableArguments {
     @Option(

@@ -15,23 +15,16 @@ extension Guest {
         @OptionGroup var common: CommonOptions
         @OptionGroup var trial: DryRunOption
 
-        @Argument(
-            help: "The guest's VMID, its name in Proxmox, or a published name or address.",
-            completion: AgentCompletion.guests)
-        var guest: String
+        @OptionGroup var guest: GuestArgument
 
         @Option(help: "The reason, which guest show and history display.")
         var comment: String?
 
         func run() async throws {
-            try await common.withClient { client in
-                let number = try await client.guestNumber(guest)
-                var request = GuestHideRequest(vmid: number, comment: comment)
-                request.dryRun = trial.dryRun
-                _ = try await common.print(
-                    GuestAPI.hide(request), of: client,
-                    text: \.text)
-            }
+            let number = try await guest.vmid(common)
+            var request = GuestHideRequest(vmid: number, comment: comment)
+            request.dryRun = trial.dryRun
+            try await common.show(GuestAPI.hide(request), text: \.text)
         }
     }
 
@@ -43,19 +36,13 @@ extension Guest {
         @OptionGroup var common: CommonOptions
         @OptionGroup var trial: DryRunOption
 
-        @Argument(
-            help: "The guest's VMID, its name in Proxmox, or a published name or address.",
-            completion: AgentCompletion.guests)
-        var guest: String
+        @OptionGroup var guest: GuestArgument
 
         func run() async throws {
-            try await common.withClient { client in
-                let number = try await client.guestNumber(guest)
-                var request = GuestHideRequest(vmid: number)
-                request.dryRun = trial.dryRun
-                _ = try await common.print(
-                    GuestAPI.unhide(request), of: client, text: \.text)
-            }
+            let number = try await guest.vmid(common)
+            var request = GuestHideRequest(vmid: number)
+            request.dryRun = trial.dryRun
+            try await common.show(GuestAPI.unhide(request), text: \.text)
         }
     }
 }

@@ -16,10 +16,7 @@ extension Guest {
         @OptionGroup var common: CommonOptions
         @OptionGroup var trial: DryRunOption
 
-        @Argument(
-            help: "The guest's VMID, its name in Proxmox, or a published name or address.",
-            completion: AgentCompletion.guests)
-        var guest: String
+        @OptionGroup var guest: GuestArgument
 
         @Option(help: "The guest's DNS name, with or without the domain.")
         var name: String?
@@ -56,10 +53,8 @@ extension Guest {
             (request.interface, request.replace, request.dryRun) = (
                 interface, replace, trial.dryRun
             )
-            try await common.withClient { client in
-                request.vmid = try await client.guestNumber(guest)
-                _ = try await common.print(GuestAPI.set(request), of: client, text: \.text)
-            }
+            request.vmid = try await guest.vmid(common)
+            try await common.show(GuestAPI.set(request), text: \.text)
         }
     }
 
@@ -72,10 +67,7 @@ extension Guest {
         @OptionGroup var common: CommonOptions
         @OptionGroup var trial: DryRunOption
 
-        @Argument(
-            help: "The guest's VMID, its name in Proxmox, or a published name or address.",
-            completion: AgentCompletion.guests)
-        var guest: String
+        @OptionGroup var guest: GuestArgument
 
         @Argument(help: "With --alias: only these aliases.")
         var aliases: [String] = []
@@ -103,11 +95,8 @@ extension Guest {
             (request.name, request.addresses, request.dryRun) = (name, address, trial.dryRun)
             (request.aliases, request.onlyAliases) = (alias && aliases.isEmpty, aliases)
             request.link = link
-            try await common.withClient { client in
-                request.vmid = try await client.guestNumber(guest)
-                _ = try await common.print(
-                    GuestAPI.unset(request), of: client, text: \.text)
-            }
+            request.vmid = try await guest.vmid(common)
+            try await common.show(GuestAPI.unset(request), text: \.text)
         }
     }
 

@@ -41,10 +41,7 @@ extension Networks {
         @Flag(help: "Leave the network's guests out of DNS on purpose.")
         var noNames = false
 
-        @Option(
-            help:
-                "The routing domain, if several networks use the same addresses (default: global).")
-        var routingDomain: String?
+        @OptionGroup var scope: ScopeOption
 
         @OptionGroup var trial: DryRunOption
 
@@ -58,7 +55,7 @@ extension Networks {
 
         func request(for network: String, prefix: String?) -> NetworkRequest {
             var request = NetworkRequest(network: network)
-            (request.prefix, request.routingDomain) = (prefix, routingDomain)
+            (request.prefix, request.routingDomain) = (prefix, scope.routingDomain)
             (request.gateways, request.nameServers) = (Self.list(gateway), Self.list(nameServer))
             (request.ranges, request.dhcp) = (Self.list(range), Self.list(dhcp))
             request.bridges = Self.list(bridge)
@@ -142,14 +139,11 @@ extension Networks {
         @Argument(help: "The network's name or prefix.")
         var network: String
 
-        @Option(
-            help:
-                "The routing domain, if several networks use the same addresses (default: global).")
-        var routingDomain: String?
+        @OptionGroup var scope: ScopeOption
 
         func run() async throws {
             var request = NetworkRequest(network: network)
-            (request.routingDomain, request.dryRun) = (routingDomain, trial.dryRun)
+            (request.routingDomain, request.dryRun) = (scope.routingDomain, trial.dryRun)
             try await common.show(NetworkAPI.remove(request), text: \.text) { $0.isWaiting }
         }
     }

@@ -42,10 +42,7 @@ struct Networks: AsyncParsableCommand {
         @Argument(help: "The network's name, or its prefix such as 10.0.0.0/24.")
         var network: String
 
-        @Option(
-            help:
-                "The routing domain, if several networks use the same addresses (default: global).")
-        var routingDomain: String?
+        @OptionGroup var scope: ScopeOption
 
         @Option(help: ArgumentHelp("Begin at this address.", valueName: "address"))
         var from: String?
@@ -57,7 +54,7 @@ struct Networks: AsyncParsableCommand {
 
         func run() async throws {
             let query = NetworkQuery(
-                network: network, routingDomain: routingDomain, from: from, limit: limit)
+                network: network, routingDomain: scope.routingDomain, from: from, limit: limit)
             try await common.show(reading.of(NetworkAPI.show(query)), text: \.text, in: table)
         }
     }

@@ -105,17 +105,11 @@ struct Guest: AsyncParsableCommand {
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions
 
-        @Argument(
-            help: "The guest's VMID, its name in Proxmox, or a published name or address.",
-            completion: AgentCompletion.guests)
-        var guest: String
+        @OptionGroup var guest: GuestArgument
 
         func run() async throws {
-            try await common.withClient { client in
-                let number = try await client.guestNumber(guest)
-                _ = try await common.print(
-                    reading.of(GuestAPI.show(number)), of: client, text: \.text)
-            }
+            let number = try await guest.vmid(common)
+            try await common.show(reading.of(GuestAPI.show(number)), text: \.text)
         }
     }
 }

@@ -3,6 +3,70 @@ import Control
 import ControlText
 
 extension Record {
+    /// The zone that a record's name is relative to.
+    struct ZoneOption: ParsableArguments {
+        @Option(
+            help:
+                "The record's zone. The name may then be relative to it, and @ is the zone itself.",
+            completion: AgentCompletion.zones)
+        var zone: String?
+    }
+
+    /// The version that the records must still have.
+    struct VersionOption: ParsableArguments {
+        @Option(
+            name: .customLong("if-version"),
+            help: ArgumentHelp(
+                """
+                Refuse unless the records still have this version, which record list --json shows.
+                """, valueName: "version"))
+        var version: UInt64?
+    }
+
+    /// The options that `record add` and `record set` share.
+    struct Properties: ParsableArguments {
+        @OptionGroup var place: ZoneOption
+
+        @Option(help: "The TTL, such as 3600 or 1h, for all records of the name and type.")
+        var ttl: TimeSpan?
+
+        @Option(help: "A comment, which record list shows.")
+        var comment: String?
+    }
+
+    /// A record on the command line.
+    struct Words: ParsableArguments {
+        @Argument(
+            help: """
+                The record's name, such as www.example.com. For a PTR record it may be the address.
+                """)
+        var name: String
+
+        @Argument(help: "The type, such as MX.")
+        var type: String
+
+        @Argument(parsing: .allUnrecognized, help: "The record's data, written as in a zone file.")
+        var data: [String] = []
+
+        private var typed: TypedRecord { TypedRecord(name: name, type: type, data: data) }
+
+        func check(for verb: String) throws {
+            try checkOptions(in: data)
+            guard typed.data.isEmpty else { return }
+            throw ValidationError(
+                "The data is missing, as in: pipamctl record \(verb) www.example.com A 192.0.2.1")
+        }
+
+        func request(with properties: Properties) -> RecordAddRequest {
+            RecordAddRequest(
+                name: typed.name, type: typed.type,
+                data: RecordAddRequest.textWords(typed.data, type: typed.type),
+                zone: properties.place.zone,
+                ttl: (properties.ttl ?? typed.ttl).map { UInt32(clamping: $0.seconds) },
+                comment: properties.comment)
+        }
+    }
+
     /// `pipamctl record add`
     struct Add: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
@@ -26,40 +90,14 @@ extension Record {
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(
-            help: """
-                The record's name, such as www.example.com. For a PTR record it may be the address.
-                """)
-        var name: String
+        @OptionGroup var words: Words
 
-        @Argument(help: "The type, such as MX.")
-        var type: String
-
-        @Argument(parsing: .allUnrecognized, help: "The record's data, written as in a zone file.")
-        var data: [String] = []
-
-        @Option(
-            help:
-                "The record's zone. The name may then be relative to it, and @ is the zone itself.",
-            completion: AgentCompletion.zones)
-        var zone: String?
-
-        @Option(help: "The TTL, such as 3600 or 1h, for all records of the name and type.")
-        var ttl: TimeSpan?
-
-        @Option(help: "A comment, which record list shows.")
-        var comment: String?
+        @OptionGroup var properties: Properties
 
         @Flag(help: "Refuse if there are records of the name and type.")
         var ifAbsent = false
 
-        @Option(
-            name: .customLong("if-version"),
-            help: ArgumentHelp(
-                """
-                Refuse unless the records still have this version, which record list --json shows.
-                """, valueName: "version"))
-        var version: UInt64?
+        @OptionGroup var condition: VersionOption
 
         @Flag(
             help: """
@@ -69,25 +107,14 @@ extension Record {
                 """)
         var replace = false
 
-        @Flag(help: "Only show what would change.")
-        var dryRun = false
+        @OptionGroup var trial: DryRunOption
 
-        private var typed: TypedRecord { TypedRecord(name: name, type: type, data: data) }
-
-        func validate() throws {
-            try checkOptions(in: data)
-            guard typed.data.isEmpty else { return }
-            throw ValidationError(
-                "The data is missing, as in: pipamctl record add www.example.com A 192.0.2.1")
-        }
+        func validate() throws { try words.check(for: "add") }
 
         func run() async throws {
-            let typed = typed
-            let request = RecordAddRequest(
-                name: typed.name, type: typed.type,
-                data: RecordAddRequest.textWords(typed.data, type: typed.type), zone: zone,
-                ttl: (ttl ?? typed.ttl).map { UInt32(clamping: $0.seconds) }, comment: comment,
-                ifAbsent: ifAbsent, version: version, replace: replace, dryRun: dryRun)
+            var request = words.request(with: properties)
+            (request.ifAbsent, request.version) = (ifAbsent, condition.version)
+            (request.replace, request.dryRun) = (replace, trial.dryRun)
             try await common.show(RecordAPI.add(request), text: \.text)
         }
     }
@@ -107,64 +134,26 @@ extension Record {
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(
-            help: """
-                The record's name, such as www.example.com. For a PTR record it may be the address.
-                """)
-        var name: String
-
-        @Argument(help: "The type, such as MX.")
-        var type: String
-
-        @Argument(parsing: .allUnrecognized, help: "The record's data, written as in a zone file.")
-        var data: [String] = []
+        @OptionGroup var words: Words
 
         @Option(help: ArgumentHelp("Replace only the record with these data.", valueName: "data"))
         var old: String?
 
-        @Option(
-            help:
-                "The record's zone. The name may then be relative to it, and @ is the zone itself.",
-            completion: AgentCompletion.zones)
-        var zone: String?
+        @OptionGroup var properties: Properties
 
-        @Option(help: "The TTL, such as 3600 or 1h, for all records of the name and type.")
-        var ttl: TimeSpan?
-
-        @Option(help: "A comment, which record list shows.")
-        var comment: String?
-
-        @Option(
-            name: .customLong("if-version"),
-            help: ArgumentHelp(
-                """
-                Refuse unless the records still have this version, which record list --json shows.
-                """, valueName: "version"))
-        var version: UInt64?
+        @OptionGroup var condition: VersionOption
 
         @Flag(help: "Override records that are in the way, as for record add.")
         var replace = false
 
-        @Flag(help: "Only show what would change.")
-        var dryRun = false
+        @OptionGroup var trial: DryRunOption
 
-        private var typed: TypedRecord { TypedRecord(name: name, type: type, data: data) }
-
-        func validate() throws {
-            try checkOptions(in: data)
-            guard typed.data.isEmpty else { return }
-            throw ValidationError(
-                "The data is missing, as in: pipamctl record set www.example.com A 192.0.2.1")
-        }
+        func validate() throws { try words.check(for: "set") }
 
         func run() async throws {
-            let typed = typed
-            var request = RecordAddRequest(
-                name: typed.name, type: typed.type,
-                data: RecordAddRequest.textWords(typed.data, type: typed.type))
-            request.ttl = (ttl ?? typed.ttl).map { UInt32(clamping: $0.seconds) }
-            (request.old, request.zone, request.comment) = (old.map { [$0] }, zone, comment)
-            (request.version, request.replace, request.dryRun) = (version, replace, dryRun)
+            var request = words.request(with: properties)
+            (request.old, request.version) = (old.map { [$0] }, condition.version)
+            (request.replace, request.dryRun) = (replace, trial.dryRun)
             try await common.show(RecordAPI.set(request), text: \.text)
         }
     }
@@ -216,22 +205,11 @@ extension Record {
             })
         var olderThan: UInt64?
 
-        @Option(
-            help:
-                "The record's zone. The name may then be relative to it, and @ is the zone itself.",
-            completion: AgentCompletion.zones)
-        var zone: String?
+        @OptionGroup var place: ZoneOption
 
-        @Option(
-            name: .customLong("if-version"),
-            help: ArgumentHelp(
-                """
-                Refuse unless the records still have this version, which record list --json shows.
-                """, valueName: "version"))
-        var version: UInt64?
+        @OptionGroup var condition: VersionOption
 
-        @Flag(help: "Only show what would change.")
-        var dryRun = false
+        @OptionGroup var trial: DryRunOption
 
         /// Reads the same words as `record add`, so that they remove what they added.
         private var typed: TypedRecord? {
@@ -255,13 +233,13 @@ extension Record {
             var request = RecordRemoveRequest(
                 name: typed?.name ?? name ?? "", type: typed?.type,
                 data: RecordAddRequest.textWords(typed?.data ?? [], type: typed?.type ?? ""),
-                zone: zone, version: version, dryRun: dryRun)
+                zone: place.zone, version: condition.version, dryRun: trial.dryRun)
             (request.key, request.olderThan) = (key, olderThan)
-            if name == nil, question.isAsked(common, isDryRun: dryRun) {
-                var trial = request
-                trial.dryRun = true
-                let shown = try await common.withClient { [trial] in
-                    try await common.print(RecordAPI.remove(trial), of: $0, text: \.text)
+            if name == nil, question.isAsked(common, isDryRun: request.dryRun) {
+                var preview = request
+                preview.dryRun = true
+                let shown = try await common.withClient { [preview] in
+                    try await common.print(RecordAPI.remove(preview), of: $0, text: \.text)
                 }
                 guard shown.outcome == .shown, try question.confirm() else { return }
                 request.seen = shown.edit?.fingerprint
