@@ -7,6 +7,12 @@ extension String {
         return unicodeScalars.map { $0.isPrintable ? String($0) : $0.escaped(asASCII: true) }
             .joined()
     }
+
+    /// The same with its line ends kept.
+    package var printableLines: String {
+        split(separator: "\n", omittingEmptySubsequences: false).map { String($0).printable }
+            .joined(separator: "\n")
+    }
 }
 
 extension Unicode.Scalar {

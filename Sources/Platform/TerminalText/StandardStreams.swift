@@ -37,8 +37,7 @@ package enum StandardStreams {
     /// Writes a message to standard error. It may quote text from others, so everything in a line
     /// that could control a terminal is shown as an escape.
     package static func complain(_ message: String) {
-        let lines = message.split(separator: "\n", omittingEmptySubsequences: false)
-        let octets = Array((lines.map { String($0).printable }.joined(separator: "\n") + "\n").utf8)
+        let octets = Array((message.printableLines + "\n").utf8)
         // If standard error is closed, there is nowhere to report that.
         _ = octets.withUnsafeBytes { write(STDERR_FILENO, $0.baseAddress, $0.count) }
     }

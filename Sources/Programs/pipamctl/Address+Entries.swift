@@ -163,10 +163,7 @@ extension Address {
         @OptionGroup var common: CommonOptions
 
         func run() async throws {
-            try await common.withClient { client in
-                try StandardStreams.emit(
-                    try await client.octets(of: EntryAPI.export()))
-            }
+            try await common.show(EntryAPI.export(), text: \.self)
         }
     }
 }

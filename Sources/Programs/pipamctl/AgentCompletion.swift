@@ -1,3 +1,4 @@
+import Inventory
 import ArgumentParser
 import Control
 
@@ -72,9 +73,6 @@ enum AgentCompletion {
     /// choose guests' names.
     private static func isHarmless(_ name: String) -> Bool {
         !name.isEmpty && !name.hasPrefix("-")
-            && name.utf8.allSatisfy { octet in
-                (0x30...0x39).contains(octet) || (0x61...0x7A).contains(octet | 0x20)
-                    || "-._".utf8.contains(octet)
-            }
+            && name.utf8.allSatisfy { $0.isLetterOrDigit || "-._".utf8.contains($0) }
     }
 }

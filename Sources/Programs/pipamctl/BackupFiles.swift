@@ -1,3 +1,4 @@
+import TerminalText
 import Control
 import Glibc
 import GuardedFiles
@@ -9,13 +10,7 @@ enum BackupFiles {
 
     /// "pipam-20261224T030000Z.backup": sorted names are in the order of their times.
     static func name() -> String {
-        var now = time(nil)
-        var date = tm()
-        gmtime_r(&now, &date)
-        var text = [CChar](repeating: 0, count: 32)
-        let count = strftime(&text, text.count, "%Y%m%dT%H%M%SZ", &date)
-        let digits = text.prefix(count).map { UInt8(bitPattern: $0) }
-        return prefix + String(decoding: digits, as: UTF8.self) + suffix
+        prefix + Wording.time(UInt64(clamping: time(nil))).filter { !"-:".contains($0) } + suffix
     }
 
     static func isDirectory(_ path: String) -> Bool {

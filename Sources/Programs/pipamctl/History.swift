@@ -72,7 +72,7 @@ struct History: AsyncParsableCommand {
     func run() async throws {
         var query = HistoryQuery()
         query.about = about
-        query.since = since?.seconds(now: UInt64(max(0, time(nil))))
+        query.since = since?.seconds
         query.limit = limit
         guard follow else {
             return try await common.show(HistoryAPI.list(query), text: \.text, in: table)
@@ -113,16 +113,13 @@ struct History: AsyncParsableCommand {
 /// An age such as "2h", or a date such as "2026-12-24", which means the beginning of that day in
 /// UTC.
 struct PointInTime: ExpressibleByArgument {
-    private enum Form {
-        case span(UInt64)
-        case seconds(UInt64)
-    }
-
-    private let form: Form
+    /// In seconds since 1970.
+    let seconds: UInt64
 
     init?(argument: String) {
         if let span = TimeSpan(argument: argument) {
-            form = .span(span.seconds)
+            let now = UInt64(max(0, time(nil)))
+            seconds = now - min(now, span.seconds)
             return
         }
         let parts = argument.split(separator: "-", omittingEmptySubsequences: false)
@@ -134,14 +131,6 @@ struct PointInTime: ExpressibleByArgument {
         date.tm_year = numbers[0] - 1900
         date.tm_mon = numbers[1] - 1
         date.tm_mday = numbers[2]
-        form = .seconds(UInt64(max(0, timegm(&date))))
-    }
-
-    /// In seconds since 1970.
-    func seconds(now: UInt64) -> UInt64 {
-        switch form {
-        case .span(let seconds): now - min(now, seconds)
-        case .seconds(let seconds): seconds
-        }
+        seconds = UInt64(max(0, timegm(&date)))
     }
 }

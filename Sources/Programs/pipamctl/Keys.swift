@@ -40,7 +40,7 @@ struct Keys: AsyncParsableCommand {
 
         func validate() throws {
             guard rights.client == nil else { return }
-            let clients = Client.allValueStrings.joined(separator: ", ")
+            let clients = UpdateClient.allValueStrings.joined(separator: ", ")
             throw ValidationError("Name the key's client with --for: \(clients).")
         }
 
@@ -132,18 +132,6 @@ struct Keys: AsyncParsableCommand {
             String((edit.text + section("Warnings", edit.warnings ?? [])).dropLast()))
     }
 
-    /// A value of `--for`.
-    struct Client: ExpressibleByArgument {
-        let kind: UpdateClient
-
-        static var allValueStrings: [String] { UpdateClient.allCases.map(\.rawValue) }
-
-        init?(argument: String) {
-            guard let kind = UpdateClient(rawValue: argument) else { return nil }
-            self.kind = kind
-        }
-    }
-
     /// A key's name and rights.
     struct Rights: ParsableArguments {
         @Argument(help: "The key's name: lowercase letters, digits and hyphens.")
@@ -151,7 +139,7 @@ struct Keys: AsyncParsableCommand {
 
         @Option(
             name: .customLong("for"), help: "Give the key the permissions that this client needs.")
-        var client: Client?
+        var client: UpdateClient?
 
         @Option(
             parsing: .singleValue,
@@ -180,9 +168,11 @@ struct Keys: AsyncParsableCommand {
 
         var request: UpdateKeyRequest {
             var request = UpdateKeyRequest(name: name)
-            (request.client, request.dryRun) = (client?.kind, trial.dryRun)
+            (request.client, request.dryRun) = (client, trial.dryRun)
             (request.zones, request.networks, request.types) = (zone, network, type)
             return request
         }
     }
 }
+
+extension UpdateClient: ExpressibleByArgument {}

@@ -25,16 +25,16 @@ struct ReadingOptions: ParsableArguments {
 
     /// The request with this option; without one, the agent decides.
     func of<Answer: Decodable>(_ call: ControlCall<Answer>) -> ControlCall<Answer> {
-        switch reading {
-        case .stale: call.reading(stale: true)
-        case .consistent: call.reading(stale: false)
-        case nil: call
-        }
+        reading.map { call.reading(stale: $0 == .stale) } ?? call
     }
 }
 
 /// A span of time: "90", "90s", "15m", "2h", "1d".
 struct TimeSpan: ExpressibleByArgument, CustomStringConvertible {
+    private static let units: [Substring: UInt64] = [
+        "": 1, "s": 1, "m": 60, "h": 3600, "d": 86_400,
+    ]
+
     let seconds: UInt64
 
     init(seconds: UInt64) {
@@ -43,7 +43,8 @@ struct TimeSpan: ExpressibleByArgument, CustomStringConvertible {
 
     init?(argument: String) {
         let digits = argument.prefix { "0"..."9" ~= $0 }
-        guard let number = UInt64(digits), let unit = Self.unit(argument[digits.endIndex...]) else {
+        guard let number = UInt64(digits), let unit = Self.units[argument[digits.endIndex...]]
+        else {
             return nil
         }
         let (seconds, isTooLong) = number.multipliedReportingOverflow(by: unit)
@@ -53,15 +54,5 @@ struct TimeSpan: ExpressibleByArgument, CustomStringConvertible {
 
     var description: String {
         seconds % 60 == 0 ? "\(seconds / 60)m" : "\(seconds)s"
-    }
-
-    private static func unit(_ letter: Substring) -> UInt64? {
-        switch letter {
-        case "", "s": 1
-        case "m": 60
-        case "h": 3600
-        case "d": 86_400
-        default: nil
-        }
     }
 }

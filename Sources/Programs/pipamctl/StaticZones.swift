@@ -69,22 +69,18 @@ extension Zone {
         var dryRun = false
 
         func run() async throws {
-            let outcome = try await common.withClient { client in
-                let text = try ZoneFileReader.read(file)
-                let change = ZoneChangeDialog(
-                    client: client, common: common, question: question, file: file,
-                    isDryRun: dryRun, takesNames: replace
-                ) { isDryRun, shown in
-                    var request = ZoneImportRequest(
-                        text: text, zone: zone, version: shown ?? version, replace: replace,
-                        dryRun: isDryRun)
-                    (request.merge, request.columns) = (merge, columns.choices)
-                    request.key = key
-                    return ZoneAPI.importFile(request)
-                }
-                return try await change.run()
-            }
-            if outcome == nil || outcome == .refused { throw ExitCode.failure }
+            let text = try await common.withClient { _ in try ZoneFileReader.read(file) }
+            try await ZoneChangeDialog(
+                common: common, question: question, file: file,
+                isDryRun: dryRun, takesNames: replace
+            ) { isDryRun, shown in
+                var request = ZoneImportRequest(
+                    text: text, zone: zone, version: shown ?? version, replace: replace,
+                    dryRun: isDryRun)
+                (request.merge, request.columns) = (merge, columns.choices)
+                request.key = key
+                return ZoneAPI.importFile(request)
+            }.run()
         }
     }
 
@@ -147,18 +143,14 @@ extension Zone {
         var dryRun = false
 
         func run() async throws {
-            let outcome = try await common.withClient { client in
-                let change = ZoneChangeDialog(
-                    client: client, common: common, question: question, isDryRun: dryRun,
-                    takesNames: false, removesRecords: withRecords
-                ) { isDryRun, shown in
-                    ZoneAPI.remove(
-                        ZoneRemoveRequest(
-                            zone: zone, withRecords: withRecords, version: shown, dryRun: isDryRun))
-                }
-                return try await change.run()
-            }
-            if outcome == nil { throw ExitCode.failure }
+            try await ZoneChangeDialog(
+                common: common, question: question, isDryRun: dryRun,
+                takesNames: false, removesRecords: withRecords
+            ) { isDryRun, shown in
+                ZoneAPI.remove(
+                    ZoneRemoveRequest(
+                        zone: zone, withRecords: withRecords, version: shown, dryRun: isDryRun))
+            }.run()
         }
     }
 
@@ -189,19 +181,15 @@ extension Zone {
         var dryRun = false
 
         func run() async throws {
-            let outcome = try await common.withClient { client in
-                let change = ZoneChangeDialog(
-                    client: client, common: common, question: question, isDryRun: dryRun,
-                    takesNames: replace
-                ) { isDryRun, shown in
-                    ZoneAPI.undo(
-                        ZoneUndoRequest(
-                            zone: zone, version: shown, replace: replace, dryRun: isDryRun,
-                            redo: redo))
-                }
-                return try await change.run()
-            }
-            if outcome == nil { throw ExitCode.failure }
+            try await ZoneChangeDialog(
+                common: common, question: question, isDryRun: dryRun,
+                takesNames: replace
+            ) { isDryRun, shown in
+                ZoneAPI.undo(
+                    ZoneUndoRequest(
+                        zone: zone, version: shown, replace: replace, dryRun: isDryRun,
+                        redo: redo))
+            }.run()
         }
     }
 }

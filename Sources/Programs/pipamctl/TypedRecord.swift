@@ -18,13 +18,13 @@ struct TypedRecord {
     init(name: String, type: String, data: [String]) {
         (self.name, self.type, self.data) = (name, type, data)
         parseLine()
-        let address = AddressType(of: self.type)
+        let address = IPAddress(self.type).map { $0.isIPv4 ? "A" : "AAAA" }
         if Self.isType(name), address == nil, !data.isEmpty, type.contains(".") {
             // "A www.example.com 192.0.2.1"
             (self.name, self.type) = (type, name)
-        } else if let address, self.data.allSatisfy({ $0.uppercased() == address.rawValue }) {
+        } else if let address, self.data.allSatisfy({ $0.uppercased() == address }) {
             // "www.example.com 192.0.2.1", perhaps with the type at the end
-            (self.type, self.data) = (address.rawValue, [self.type])
+            (self.type, self.data) = (address, [self.type])
         }
     }
 
@@ -39,15 +39,4 @@ struct TypedRecord {
     }
 
     private static func isType(_ word: String) -> Bool { types.contains(word.uppercased()) }
-}
-
-/// The record type of an address.
-private enum AddressType: String {
-    case ipv4 = "A"
-    case ipv6 = "AAAA"
-
-    init?(of text: String) {
-        guard let address = IPAddress(text) else { return nil }
-        self = address.isIPv4 ? .ipv4 : .ipv6
-    }
 }

@@ -30,7 +30,6 @@ struct ZoneChangeDialog {
     typealias Call =
         (_ isDryRun: Bool, _ shown: UInt64?) throws -> ControlCall<RecordChangeAnswer>
 
-    let client: ControlClient
     let common: CommonOptions
     let question: ChangeQuestion
     /// The zone file, whose lines are named in remarks; `nil` without one.
@@ -42,24 +41,29 @@ struct ZoneChangeDialog {
     var removesRecords = true
     let makeCall: Call
 
-    /// Makes the change; `nil` if the person at the terminal declined it.
-    func run() async throws -> RecordChangeAnswer.Outcome? {
-        guard isAsked else { return try await carryOut(shown: nil) }
+    /// Makes the change, and ends with status 1 if it is declined or refused.
+    func run() async throws {
+        let outcome = try await common.withClient { try await run(with: $0) }
+        if outcome == nil || outcome == .refused { throw ExitCode.failure }
+    }
+
+    /// `nil` if the person at the terminal declined the change.
+    private func run(with client: ControlClient) async throws -> RecordChangeAnswer.Outcome? {
+        let isAsked = file != "-" && question.isAsked(common, isDryRun: isDryRun)
+        guard isAsked else { return try await carryOut(client, shown: nil) }
         let shown = try await client.answer(to: try makeCall(true, nil))
         // Without changes there is no prompt. The agent gives the reason for a refusal.
         guard shown.outcome == .shown, takesNames || shown.guests.isEmpty,
             removesRecords || shown.removed == 0
-        else { return try await carryOut(shown: nil) }
+        else { return try await carryOut(client, shown: nil) }
         try StandardStreams.emit(shown.text(of: file))
         guard try question.confirm() else { return nil }
-        return try await carryOut(shown: shown.version)
+        return try await carryOut(client, shown: shown.version)
     }
 
-    private var isAsked: Bool {
-        file != "-" && question.isAsked(common, isDryRun: isDryRun)
-    }
-
-    private func carryOut(shown: UInt64?) async throws -> RecordChangeAnswer.Outcome {
+    private func carryOut(_ client: ControlClient, shown: UInt64?) async throws
+        -> RecordChangeAnswer.Outcome
+    {
         let call = try makeCall(isDryRun, shown)
         let octets = try await client.octets(of: call)
         let answer = try call.answer(from: octets)

@@ -13,11 +13,7 @@ extension RestoreAnswer {
             provisionedRecords.map { Wording.count($0, "record set") + " from Foreman" },
             reservations.map { Wording.count($0, "reservation") },
         ].compactMap(\.self)
-        let file = settingsFile.map { text in
-            "\nThe settings in the backup:\n\n"
-                + text.split(separator: "\n", omittingEmptySubsequences: false)
-                .map { String($0).printable }.joined(separator: "\n")
-        }
+        let file = settingsFile.map { "\nThe settings in the backup:\n\n" + $0.printableLines }
         let hosts = members.joined(separator: ", ").printable
         return "Backup of \(Wording.time(time)), cluster \(cluster), hosts \(hosts).\n"
             + "\(isDryRun ? "It has" : "Restored:") \(parts.joined(separator: ", ")).\n"

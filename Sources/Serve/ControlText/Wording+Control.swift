@@ -1,4 +1,4 @@
-import Control
+package import Control
 import TerminalText
 
 extension Wording {
@@ -18,5 +18,6 @@ extension Wording {
 }
 
 extension ReportedProblem {
-    var line: String { "\(about): \(message)" + (remedy.isEmpty ? "" : "; \(remedy)") }
+    /// The problem with its remedy.
+    package var line: String { "\(about): \(message)" + (remedy.isEmpty ? "" : "; \(remedy)") }
 }

@@ -78,9 +78,6 @@ package struct ForwardingPlan: Hashable, Sendable {
     /// have a slash in their names (RFC 2317).
     private static func isPlain(_ name: String) -> Bool {
         !name.isEmpty
-            && name.utf8.allSatisfy { octet in
-                (0x30...0x39).contains(octet) || (0x61...0x7A).contains(octet | 0x20)
-                    || "-._/".utf8.contains(octet)
-            }
+            && name.utf8.allSatisfy { $0.isLetterOrDigit || "-._/".utf8.contains($0) }
     }
 }

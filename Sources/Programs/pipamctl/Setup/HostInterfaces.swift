@@ -13,13 +13,8 @@ struct HostInterfaces {
     }
 
     let entries: [Entry]
-    private let isGuestBridge: (String) -> Bool
-
-    /// - `isGuestBridge`: whether guests can be on an interface.
-    init(entries: [Entry], isGuestBridge: @escaping (String) -> Bool) {
-        self.entries = entries
-        self.isGuestBridge = isGuestBridge
-    }
+    /// Whether guests can be on an interface.
+    let isGuestBridge: (String) -> Bool
 
     /// Reads the interfaces of this host from the kernel.
     static func current() -> HostInterfaces {

@@ -1,3 +1,4 @@
+import ControlText
 import ResolverSetup
 import Control
 import Glibc
@@ -59,10 +60,7 @@ struct NameCheck {
             {
                 return await ask(for: name, of: guest, status)
             }
-            let problems = status.problems.filter { !FirewallAdvice.isAbout($0) }.map { problem in
-                "\(problem.about): \(problem.message)"
-                    + (problem.remedy.isEmpty ? "" : "; \(problem.remedy)")
-            }
+            let problems = status.problems.filter { !FirewallAdvice.isAbout($0) }.map(\.line)
             let failing = status.sources.filter { $0.state != .working }
             if guests.isEmpty, problems.isEmpty, failing.isEmpty { return .noGuests }
             let reasons = try await reasons(guests)

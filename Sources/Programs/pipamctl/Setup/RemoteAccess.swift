@@ -89,10 +89,7 @@ extension SetupQuestions {
         }
         let url =
             try given.url
-            ?? ask("\nProxmox's API, such as https://pve1:8006", "") {
-                answer throws(ControlError) in
-                try RemoteAccess.url(answer)
-            }
+            ?? ask("\nProxmox's API, such as https://pve1:8006", "", RemoteAccess.url)
         let fingerprint =
             try given.fingerprint
             ?? ask("SHA-256 of its certificate, which pvenode cert info shows there", "none") {
@@ -115,8 +112,6 @@ extension SetupQuestions {
         if isTerminal { tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent) }
         defer { if isTerminal { tcsetattr(STDIN_FILENO, TCSAFLUSH, &mode) } }
         let question = "Paste what \"user token add\" printed; it is not shown"
-        return try ask(question, "") { answer throws(ControlError) in
-            try RemoteAccess.token(answer)
-        }
+        return try ask(question, "", RemoteAccess.token)
     }
 }

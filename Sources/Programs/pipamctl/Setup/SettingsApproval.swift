@@ -18,13 +18,7 @@ struct DomainChange: Hashable {
     }
 
     /// The date on which the former names end.
-    var end: String {
-        var moment = time(nil) + Int(Self.days) * 86_400
-        var parts = tm()
-        gmtime_r(&moment, &parts)
-        let numbers = [Int(parts.tm_year) + 1900, Int(parts.tm_mon) + 1, Int(parts.tm_mday)]
-        return numbers.map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: "-")
-    }
+    var end: String { Wording.day(UInt64(clamping: time(nil)) + UInt64(Self.days) * 86_400) }
 
     /// The explanation that is shown before the change.
     var text: String {

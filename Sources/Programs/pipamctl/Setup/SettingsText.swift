@@ -1,3 +1,4 @@
+import Inventory
 import Control
 
 /// A configuration in TOML. Single values can be changed; everything else stays as it was written,
@@ -145,8 +146,7 @@ struct SettingsScanner {
     }
 
     static func isBare(_ octet: UInt8) -> Bool {
-        (0x30...0x39).contains(octet) || (0x61...0x7A).contains(octet | 0x20)
-            || octet == UInt8(ascii: "-") || octet == UInt8(ascii: "_")
+        octet.isLetterOrDigit || "-_".utf8.contains(octet)
     }
 
     mutating func scan() throws(ControlError) {

@@ -450,11 +450,3 @@ struct Setup: AsyncParsableCommand {
         }
     }
 }
-
-extension String {
-    /// Each line without control characters, which could affect the terminal.
-    var printableLines: String {
-        split(separator: "\n", omittingEmptySubsequences: false).map { String($0).printable }
-            .joined(separator: "\n")
-    }
-}

@@ -58,9 +58,7 @@ struct SetupQuestions {
     func domain(_ settings: SetupSettings, _ host: SetupHost) throws -> String {
         let known = settings.domains.first ?? host.proposedDomain
         guard given.domain == nil, isAsked else { return given.domain ?? known }
-        return try ask("Domain of the guests' names", known) { answer throws(ControlError) in
-            try Self.domain(answer)
-        }
+        return try ask("Domain of the guests' names", known, Self.domain)
     }
 
     /// The networks of the domain, or those that were found.
@@ -262,9 +260,7 @@ struct SetupQuestions {
 
             """)
         return try networks.filter { network in
-            try ask("Are only guests in \(network)", "no") { answer throws(ControlError) in
-                try Self.isYes(answer)
-            }
+            try ask("Are only guests in \(network)", "no", Self.isYes)
         }
     }
 

@@ -149,26 +149,19 @@ struct SetupSettings {
 
     // MARK: Switches
 
+    private func flag(_ key: String...) -> Bool? { shared?.text.flag(key) ?? own.text.flag(key) }
+
     /// Whether unmapped global IPv6 addresses get the name of their NIC's IPv4 address.
-    var inheritsIPv4Names: Bool {
-        let key = ["ipv6_inherit_ipv4_fqdn"]
-        return shared?.text.flag(key) ?? own.text.flag(key) ?? true
-    }
+    var inheritsIPv4Names: Bool { flag("ipv6_inherit_ipv4_fqdn") ?? true }
 
     /// `nil` if nobody has decided.
-    var listensToGuests: Bool? {
-        shared?.text.flag(["listening", "enabled"]) ?? own.text.flag(["listening", "enabled"])
-    }
+    var listensToGuests: Bool? { flag("listening", "enabled") }
 
     /// `nil` if nobody has decided.
-    var asksGuests: Bool? {
-        shared?.text.flag(["listening", "ask"]) ?? own.text.flag(["listening", "ask"])
-    }
+    var asksGuests: Bool? { flag("listening", "ask") }
 
     /// `nil` if nobody has decided.
-    var hearsDevices: Bool? {
-        shared?.text.flag(["listening", "devices"]) ?? own.text.flag(["listening", "devices"])
-    }
+    var hearsDevices: Bool? { flag("listening", "devices") }
 
     /// Decides what goes with listening, as far as nobody has.
     mutating func extendListening(_ isWanted: Bool) throws(ControlError) {

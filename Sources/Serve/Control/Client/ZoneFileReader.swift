@@ -1,3 +1,4 @@
+import Inventory
 import CSystemCalls
 import Glibc
 
@@ -174,10 +175,7 @@ extension ZoneFileReader {
         let labels = name.split(separator: ".", omittingEmptySubsequences: false)
         let isName = labels.allSatisfy { label in
             !label.isEmpty
-                && label.utf8.allSatisfy { octet in
-                    (0x30...0x39).contains(octet) || (0x61...0x7A).contains(octet | 0x20)
-                        || octet == UInt8(ascii: "-")
-                }
+                && label.utf8.allSatisfy { $0.isLetterOrDigit || $0 == UInt8(ascii: "-") }
         }
         return labels.count > 1 && isName ? name : nil
     }
