@@ -9,8 +9,8 @@ import control_fixture
 
 /// The buffer of events, and its readers.
 @Suite struct EventTests {
-    private func draft(_ number: Int, text: String = "x") -> Event.Draft {
-        Event.Draft(time: UInt64(number), kind: .write, message: text)
+    private func draft(_ number: Int, text: String = "x") -> Event {
+        Event(time: UInt64(number), kind: .write, message: text)
     }
 
     // MARK: The buffer

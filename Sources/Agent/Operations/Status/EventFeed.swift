@@ -30,13 +30,13 @@ package struct EventFeed: Sendable {
         for command in commands {
             for (message, guest) in Self.sentences(command.body) {
                 events.append(
-                    Event.Draft(
+                    Event(
                         time: command.timeSeconds, kind: .command,
                         message: "\(command.index): \(message)", guest: guest))
             }
             for change in command.changes {
                 events.append(
-                    Event.Draft(
+                    Event(
                         time: command.timeSeconds, kind: .command,
                         message: "\(command.index): \(change.sentence)",
                         zone: change.apex.description))
@@ -76,7 +76,7 @@ package struct EventFeed: Sendable {
     private func append(_ problem: Problem, _ message: String, remedy: String?) {
         let subject = ReportedProblem.Subject(problem.subject)
         events.append(
-            Event.Draft(
+            Event(
                 time: WallClock.nowSeconds(), kind: .problem, message: message, remedy: remedy,
                 guest: subject.guest,
                 provider: problem.code == .zoneBrake ? PlanQuery.ownProvider : subject.provider,
@@ -205,13 +205,11 @@ extension EventFeed {
         _ report: PublishingReport, _ request: PublishingRequest, before: ProviderStatus?,
         after: ProviderStatus?
     ) {
-        for zone in report.zones { record(zone, request, provider: report.provider) }
+        for zone in report.zones { record(zone, provider: report.provider) }
         logConflicts(before, after, report.provider)
     }
 
-    private func record(
-        _ zone: PublishingReport.ZoneReport, _ request: PublishingRequest, provider: String
-    ) {
+    private func record(_ zone: PublishingReport.ZoneReport, provider: String) {
         guard zone.stepCount + zone.heldCount + zone.conflictCount > 0 else { return }
         append(
             .plan,
@@ -244,7 +242,7 @@ extension EventFeed {
 
     private func append(_ kind: Event.Kind, _ message: String, _ provider: String, _ zone: String) {
         events.append(
-            Event.Draft(
+            Event(
                 time: WallClock.nowSeconds(), kind: kind, message: message, provider: provider,
                 zone: zone))
     }

@@ -1,6 +1,6 @@
 /// An event, one line of `GET /v1/events`.
 package struct Event: Codable, Hashable, Sendable {
-    /// Events are numbered from 1, starting anew with the agent.
+    /// Events are numbered from 1, starting anew with the agent; 0 until it is recorded.
     package let index: UInt64
     /// In seconds since 1970.
     package let time: UInt64
@@ -17,7 +17,7 @@ package struct Event: Codable, Hashable, Sendable {
     package let code: String?
 
     package init(
-        index: UInt64, time: UInt64, kind: Kind, message: String, remedy: String? = nil,
+        index: UInt64 = 0, time: UInt64, kind: Kind, message: String, remedy: String? = nil,
         guest: UInt32? = nil, provider: String? = nil, zone: String? = nil, code: String? = nil
     ) {
         self.index = index
@@ -43,36 +43,5 @@ extension Event {
         case write
         /// A problem occurred, or was solved.
         case problem
-    }
-
-    /// An event that has no index yet.
-    package struct Draft: Hashable, Sendable {
-        /// In seconds since 1970.
-        package let time: UInt64
-        package let kind: Kind
-        /// What happened, in one sentence; cut off after 1,024 octets.
-        package let message: String
-        /// What a person can do.
-        package let remedy: String?
-        /// The number of the guest that the event concerns.
-        package let guest: UInt32?
-        package let provider: String?
-        package let zone: String?
-        /// The code of the problem that began or ended.
-        package let code: String?
-
-        package init(
-            time: UInt64, kind: Kind, message: String, remedy: String? = nil, guest: UInt32? = nil,
-            provider: String? = nil, zone: String? = nil, code: String? = nil
-        ) {
-            self.time = time
-            self.kind = kind
-            self.message = message
-            self.remedy = remedy
-            self.guest = guest
-            self.provider = provider
-            self.zone = zone
-            self.code = code
-        }
     }
 }

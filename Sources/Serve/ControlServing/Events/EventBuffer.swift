@@ -38,7 +38,7 @@ package final class EventBuffer: Sendable {
 
     /// Adds an event and drops the oldest ones that do not fit any more. Returns its index.
     @discardableResult
-    package func append(_ draft: Event.Draft) -> UInt64 {
+    package func append(_ draft: Event) -> UInt64 {
         let (index, readers) = state.withLock { state in
             let event = Event(draft, index: state.nextIndex)
             state.nextIndex += 1
@@ -121,7 +121,7 @@ package final class EventBuffer: Sendable {
 }
 
 extension Event {
-    fileprivate init(_ draft: Draft, index: UInt64) {
+    fileprivate init(_ draft: Event, index: UInt64) {
         self.init(
             index: index, time: draft.time, kind: draft.kind, message: draft.message.shortened,
             remedy: draft.remedy?.shortened, guest: draft.guest,
