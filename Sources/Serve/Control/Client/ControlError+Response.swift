@@ -3,27 +3,25 @@ import FoundationEssentials
 extension ControlError {
     /// The error of an answer with this status and body.
     package init(status: Int, octets: [UInt8]) {
-        guard let message = Message(octets) else {
+        guard let message = Self.message(in: octets) else {
             self = .broken(
                 "the agent answered with status \(status)",
                 remedy: "see the agent's log: journalctl -u pipam")
             return
         }
-        self.init(message, status: status)
-    }
-
-    private init(_ message: Message, status: Int) {
-        let (problem, remedy) = (message.problem, message.remedy)
+        let (problem, remedy) = (message.error, message.remedy ?? "")
         switch status {
         case 400: self = .invalid(problem, remedy: remedy)
         case 403: self = .notPermitted(problem, remedy: remedy)
         case 404: self = .notFound(problem, remedy: remedy)
         case 405: self = .methodNotAllowed(problem, remedy: remedy)
         case 409:
+            let conflict = message.reason.flatMap(AddressConflict.Reason.init)
+                .map { AddressConflict($0, holder: message.holder) }
             self =
-                message.conflict.map { .addressConflict(problem, remedy: remedy, $0) }
+                conflict.map { .addressConflict(problem, remedy: remedy, $0) }
                 ?? .conflict(problem, remedy: remedy)
-        case 410: self = .gone(problem, remedy: remedy, oldest: message.oldest)
+        case 410: self = .gone(problem, remedy: remedy, oldest: message.oldest ?? 0)
         case 413: self = .tooLarge(problem, remedy: remedy)
         case 503: self = .unavailable(problem, remedy: remedy)
         case 504: self = .unknownOutcome(problem, remedy: remedy)
@@ -33,8 +31,8 @@ extension ControlError {
 
     /// The error that the agent sent as the last line when it ended a stream of events.
     init(lostEvents line: [UInt8]) {
-        let message = Message(line)
-        let problem = message?.problem ?? "the stream of events was interrupted"
+        let message = Self.message(in: line)
+        let problem = message?.error ?? "the stream of events was interrupted"
         let remedy = message?.remedy ?? ""
         self =
             switch message?.oldest {
@@ -44,34 +42,19 @@ extension ControlError {
     }
 
     /// Whether a JSON object is an error, and not an event or an answer.
-    static func isMessage(_ octets: [UInt8]) -> Bool { Message(octets) != nil }
+    static func isMessage(_ octets: [UInt8]) -> Bool { Self.message(in: octets) != nil }
 
-    /// An error as JSON.
-    private struct Message {
-        /// The fields that are read, as `ControlError.octets` writes them.
-        private struct Fields: Decodable {
-            let error: String
-            let remedy: String?
-            let oldest: UInt64?
-            let reason: String?
-            let holder: String?
-        }
+    /// The fields that are read, as `ControlError.octets` writes them.
+    private struct Message: Decodable {
+        let error: String
+        let remedy: String?
+        let oldest: UInt64?
+        let reason: String?
+        let holder: String?
+    }
 
-        let problem: String
-        let remedy: String
-        let oldest: UInt64
-        let conflict: AddressConflict?
-
-        /// `nil` if the JSON is not an error.
-        init?(_ octets: [UInt8]) {
-            guard let fields = try? JSONDecoder().decode(Fields.self, from: Data(octets)) else {
-                return nil
-            }
-            problem = fields.error
-            remedy = fields.remedy ?? ""
-            oldest = fields.oldest ?? 0
-            conflict = fields.reason.flatMap(AddressConflict.Reason.init)
-                .map { AddressConflict($0, holder: fields.holder) }
-        }
+    /// `nil` if the JSON is not an error.
+    private static func message(in octets: [UInt8]) -> Message? {
+        try? JSONDecoder().decode(Message.self, from: Data(octets))
     }
 }

@@ -98,8 +98,8 @@ struct HTTPAnswer {
             guard words.count > 1, words[0].hasPrefix("HTTP/1."), let code = Int(words[1]),
                 (100...999).contains(code)
             else {
-                throw BrokenExchange(
-                    "the program at this socket is not a pipam agent: \(line.prefix(64).quoted)")
+                let start = String(line.prefix(64)).printable
+                throw BrokenExchange("the program at this socket is not a pipam agent: \(start)")
             }
             status = code
             state = .fields
@@ -155,9 +155,4 @@ struct BrokenExchange: Error, Hashable, CustomStringConvertible {
     }
 
     var description: String { reason }
-}
-
-extension Substring {
-    /// The text with escapes, so that a message can quote it.
-    fileprivate var quoted: String { String(self).printable }
 }

@@ -158,7 +158,11 @@ package enum ControlForwarding {
                 remedy: "send the request directly to the host that is to carry it out")
         }
         let fields = try RequestFields(path: path, query: query, body: request.body, for: route)
-        return try ForwardedAnswer(await router.reply(by: route, to: fields, within: settings))
+        switch try await router.reply(by: route, to: fields, within: settings) {
+        case .json(let octets, let status): return ForwardedAnswer(status: status, body: octets)
+        case .text(let text, _): return ForwardedAnswer(status: 200, body: Array(text.utf8))
+        case .events: preconditionFailure("events cannot be forwarded")
+        }
     }
 
     static let malformed = ControlError.broken(
@@ -167,14 +171,4 @@ package enum ControlForwarding {
     fileprivate static let tooLong = ControlError.unavailable(
         "the answer is longer than \(maximumOctets) bytes",
         remedy: "run it on the leader; pipamctl cluster status names it")
-}
-
-extension ForwardedAnswer {
-    fileprivate init(_ reply: Route.Reply) throws(ControlError) {
-        switch reply {
-        case .json(let octets, let status): self.init(status: status, body: octets)
-        case .text(let text, _): self.init(status: 200, body: Array(text.utf8))
-        case .events: preconditionFailure("events cannot be forwarded")
-        }
-    }
 }

@@ -16,12 +16,8 @@ struct SocketAccess: Hashable, Sendable {
 
     /// Throws if the operation needs more rights than the use of the socket.
     func check(_ endpoint: ControlEndpoint, by peer: SocketPeer) throws(ControlError) {
-        switch endpoint.access {
-        case .everybody: return
-        case .root:
-            guard !isOwner(peer) else { return }
-            throw .notPermitted("only root may do this", remedy: "run it as root")
-        }
+        guard endpoint.access != .everybody, !isOwner(peer) else { return }
+        throw .notPermitted("only root may do this", remedy: "run it as root")
     }
 
     func isOwner(_ peer: SocketPeer) -> Bool { peer.user == 0 || peer.user == ownUser }
