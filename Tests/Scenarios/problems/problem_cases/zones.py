@@ -6,16 +6,23 @@ from problem_lab import ANEW, DOMAIN, case, wait
 
 def falsify(lab, host):
     """Changes an address in the snapshot that the agent writes when it stops. It writes one only
-    if its log would take a while to apply, so a large zone is imported first."""
+    if its log would take a while to apply, so a large zone is imported, as often as it takes."""
     lab.change(host, 'www')
-    ballast = f'ballast-{host.name}.test'
-    host.run('(echo "@ 300 IN SOA ns hostmaster 1 3600 600 86400 300"; '
-             'echo "@ 300 IN NS ns.example.net."; seq -f "h%g 300 IN TXT ballast" 20000) '
-             '> /run/ballast.zone')
-    host.run(f'pipamctl zone import /run/ballast.zone --zone {ballast} --yes')
-    host.run('systemctl stop pipam')
-    cluster_runbook.falsify(cluster_runbook.snapshot(host))
-    host.run('systemctl start pipam')
+    earlier = set(host.state.glob('log/snapshots/*.state'))
+    for turn in range(10):
+        host.run('(echo "@ 300 IN SOA ns hostmaster 1 3600 600 86400 300"; '
+                 'echo "@ 300 IN NS ns.example.net."; '
+                 f'seq -f "h%g 300 IN TXT {host}-{turn}" 10000) > /run/ballast.zone')
+        wait('the ballast is imported', lambda: host.run(
+            'pipamctl zone import /run/ballast.zone --zone ballast.test --replace --yes'))
+        host.run('systemctl stop pipam')
+        written = set(host.state.glob('log/snapshots/*.state')) - earlier
+        if written:
+            cluster_runbook.falsify(max(written))
+        host.run('systemctl start pipam')
+        if written:
+            return
+    raise RuntimeError('no snapshot was written')
 
 
 def join_anew(lab, problem, host):
