@@ -9,8 +9,8 @@ import Threads
 ///
 ///     pipam-observer ──> BridgeNetworks ──> AddressUses ──> what is news ──> StateStore
 package actor DeviceWatch {
-    /// So many reports are proposed at once; after that, one in each `pause`.
-    private static let reports = (burst: 30, pause: Duration.seconds(10))
+    /// So many reports are proposed at once.
+    private static let burst = 30
     /// The most queries to the kernel about the findings of one turn.
     private static let doubtsInTurn = 16
     /// How often old uses and the kernel's answers are forgotten.
@@ -30,7 +30,7 @@ package actor DeviceWatch {
     private var verdicts: [Device.Key: MACAddress?] = [:]
     /// The log index at which the networks were last read.
     private var index: UInt64?
-    private var nextReport = ContinuousClock.now - reports.pause * reports.burst
+    private var budget = ReportBudget(burst: burst, at: .now)
     private var nextExpiry = ContinuousClock.now
     private var isScanning = false
 
@@ -123,11 +123,10 @@ package actor DeviceWatch {
     }
 
     private func propose() async {
-        for (pool, devices) in pending where ContinuousClock.now >= nextReport {
+        for (pool, devices) in pending where ContinuousClock.now >= budget.next {
             do throws(StateStoreError) {
                 if try await stateStore.propose(ifNews: DeviceReport(devices.values, in: pool)) {
-                    let earliest = ContinuousClock.now - Self.reports.pause * Self.reports.burst
-                    nextReport = max(nextReport, earliest) + Self.reports.pause
+                    budget.spend(at: .now)
                 }
                 pending[pool] = nil
             } catch {

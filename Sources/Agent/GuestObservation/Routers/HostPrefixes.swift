@@ -1,5 +1,6 @@
 import HostNetwork
 import Inventory
+import Threads
 
 /// The IPv6 prefixes on the links of this host, as the cluster should know them. It has no clock.
 struct HostPrefixes: Sendable {
@@ -7,11 +8,11 @@ struct HostPrefixes: Sendable {
     typealias Advertisements = [LinkPrefix.Link: [RouterAdvertisement]]
 
     private static let linkLimit = 256
-    /// So many changes are reported at once; after that, one in each `pause`.
-    private static let changes = (burst: 10, pause: Duration.seconds(10))
+    /// So many changes are reported at once.
+    private static let burst = 10
 
     private var lists: [LinkPrefix.Link: PrefixList]
-    private var nextChange: ContinuousClock.Instant
+    private var budget: ReportBudget
     /// The configured and set IPv6 addresses of this host's guests.
     var fixedAddresses: [IPAddress] = []
     /// What belongs into `HostLinks.prefixes`.
@@ -19,7 +20,7 @@ struct HostPrefixes: Sendable {
 
     init(_ stored: [LinkPrefix.Link: [LinkPrefix]], at now: ContinuousClock.Instant) {
         (reported, lists) = (stored, stored.mapValues { PrefixList($0, at: now) })
-        nextChange = now - Self.changes.pause * Self.changes.burst
+        budget = ReportBudget(burst: Self.burst, at: now)
     }
 
     /// Records advertisements and the passing of time. Returns whether `reported` has changed.
@@ -39,12 +40,11 @@ struct HostPrefixes: Sendable {
         let present = lists.mapValues(\.prefixes).filter { !$0.value.isEmpty }
         // Two routers that take turns with one prefix are no change.
         let statuses = { (prefixes: [LinkPrefix]) in prefixes.map { [$0.prefix: $0.status] } }
-        guard now >= nextChange, present.mapValues(statuses) != reported.mapValues(statuses) else {
+        guard now >= budget.next, present.mapValues(statuses) != reported.mapValues(statuses) else {
             return false
         }
         reported = present
-        nextChange =
-            max(nextChange, now - Self.changes.pause * Self.changes.burst) + Self.changes.pause
+        budget.spend(at: now)
         return true
     }
 }

@@ -7,8 +7,8 @@ import Threads
 final class Port {
     /// Further frames of one second stay in the kernel, which drops them when its buffer is full.
     private static let framesPerSecond = 50
-    /// So many changes are reported at once; after that, one in each `pause`.
-    private static let changes = (burst: 10, pause: Duration.seconds(10))
+    /// So many changes are reported at once.
+    private static let burst = 10
 
     let tap: PortListeners.Tap
     let vmid: UInt32
@@ -20,8 +20,7 @@ final class Port {
     /// What was last reported to the agent.
     private(set) var reported = HeardPort()
     private(set) var nextTurn: ContinuousClock.Instant?
-    /// When the next change may be reported.
-    private var nextChange: ContinuousClock.Instant
+    private var budget: ReportBudget
     private var second: (end: ContinuousClock.Instant, frames: Int)
     private var isWatched = true
     private var samples = true
@@ -44,7 +43,7 @@ final class Port {
         (self.tap, self.vmid, self.socket, self.set) = (tap, vmid, socket, set)
         memory = PortMemory(of: tap.mac, at: now)
         nextTurn = memory.nextChange(after: now)
-        nextChange = now - Self.changes.pause * Self.changes.burst
+        budget = ReportBudget(burst: Self.burst, at: now)
         second = (now, 0)
     }
 
@@ -87,15 +86,14 @@ final class Port {
             isWatched = mayRead
         }
         let heard = memory.heard
-        let isReported = heard != reported && now >= nextChange
+        let isReported = heard != reported && now >= budget.next
         if isReported {
             reported = heard
-            nextChange =
-                max(nextChange, now - Self.changes.pause * Self.changes.burst) + Self.changes.pause
+            budget.spend(at: now)
         }
         nextTurn = [
             memory.nextChange(after: now), isWatched ? nil : second.end,
-            heard == reported ? nil : nextChange,
+            heard == reported ? nil : budget.next,
         ].compactMap(\.self).min()
         return isReported
     }
