@@ -33,13 +33,11 @@ struct HostModel {
     func guest(_ vmid: UInt32, heard: [String: HeardPort] = [:]) -> HostGuest? {
         guard let own = files.own[vmid] else { return nil }
         let isRunning = runs.isRunning(vmid)
-        var guest = HostGuest(
+        return HostGuest(
             vmid: vmid, kind: own.entry.kind, settings: own.settings,
             pool: files.groups.pools[vmid], isRunning: isRunning,
             inside: isRunning ? insides[vmid] : nil, attachments: attachments[vmid] ?? [:],
-            assigned: own.assigned, neighbours: neighbours.addresses[vmid] ?? [:])
-        guest.heard = heard
-        return guest
+            assigned: own.assigned, neighbours: neighbours.addresses[vmid] ?? [:], heard: heard)
     }
 
     /// The host's links with their addresses and VLANs.

@@ -24,14 +24,15 @@ package struct HostGuest: Hashable, Sendable {
     /// the agent asked for them.
     package var neighbours: [String: InterfaceAddress]
     /// The addresses seen in a VM's traffic, keyed by NIC (`net0`); empty unless the agent asked.
-    package var heard: [String: HeardPort] = [:]
+    package var heard: [String: HeardPort]
 
     /// Creates a guest's description. Omitted parts are absent or unknown.
     package init(
         vmid: UInt32, kind: Guest.Kind, settings: [String: String], pool: String? = nil,
         isRunning: Bool,
         inside: [ObservedInterface]? = nil, attachments: [String: Attachment] = [:],
-        assigned: [String: [InterfaceAddress]] = [:], neighbours: [String: InterfaceAddress] = [:]
+        assigned: [String: [InterfaceAddress]] = [:], neighbours: [String: InterfaceAddress] = [:],
+        heard: [String: HeardPort] = [:]
     ) {
         self.vmid = vmid
         self.kind = kind
@@ -42,6 +43,7 @@ package struct HostGuest: Hashable, Sendable {
         self.attachments = attachments
         self.assigned = assigned
         self.neighbours = neighbours
+        self.heard = heard
     }
 }
 

@@ -2,10 +2,7 @@ import Inventory
 
 extension FrameWriter {
     mutating func put(_ heard: [String: [BridgeSighting]]) {
-        put(heard) { writer, bridge in
-            writer.put(bridge.key)
-            writer.put(bridge.value) { $0.put($1) }
-        }
+        put(named: heard) { $0.put($1) { $0.put($1) } }
     }
 
     mutating func put(_ scan: ScanAnswers) {
@@ -16,8 +13,8 @@ extension FrameWriter {
 
     mutating func put(_ orders: BridgeOrders) {
         put(orders.bridges.prefix(BridgeOrders.nameLimit)) { $0.put($1) }
-        put(UInt8(orders.hearsRouters ? 1 : 0))
-        put(UInt8(orders.hearsAllVLANs ? 1 : 0))
+        put(orders.hearsRouters)
+        put(orders.hearsAllVLANs)
         put([orders.scan].compactMap(\.self)) { writer, scan in
             writer.put(scan.number)
             writer.put(scan.link)
@@ -32,18 +29,15 @@ extension FrameWriter {
     private mutating func put(_ sighting: BridgeSighting) {
         put(UInt32(truncatingIfNeeded: sighting.address.number))
         put(sighting.mac.bits)
-        put(UInt8(sighting.isReply ? 1 : 0))
-        put(UInt8(sighting.wasTagged ? 1 : 0))
+        put(sighting.isReply)
+        put(sighting.wasTagged)
         put(sighting.vlan?.number ?? 0)
     }
 }
 
 extension FrameReader {
     mutating func bridgeSightings() throws(FrameError) -> [String: [BridgeSighting]] {
-        let bridges = try list { reader throws(FrameError) in
-            (try reader.text(), try reader.sightings())
-        }
-        return Dictionary(bridges) { $1 }
+        try named { reader throws(FrameError) in try reader.sightings() }
     }
 
     mutating func scanAnswers() throws(FrameError) -> ScanAnswers {
@@ -53,8 +47,8 @@ extension FrameReader {
     mutating func bridgeOrders() throws(FrameError) -> BridgeOrders {
         var orders = BridgeOrders()
         orders.bridges = try list { reader throws(FrameError) in try reader.text() }
-        orders.hearsRouters = try u8() == 1
-        orders.hearsAllVLANs = try u8() == 1
+        orders.hearsRouters = try flag()
+        orders.hearsAllVLANs = try flag()
         orders.scan = try list { reader throws(FrameError) in try reader.scan() }.first
         guard orders.bridges.count <= BridgeOrders.nameLimit else { throw .malformed }
         return orders
@@ -76,7 +70,7 @@ extension FrameReader {
             let address = try reader.ipv4()
             guard let mac = MACAddress(bits: try reader.u64()) else { throw FrameError.malformed }
             return BridgeSighting(
-                address, mac: mac, isReply: try reader.u8() == 1, wasTagged: try reader.u8() == 1,
+                address, mac: mac, isReply: try reader.flag(), wasTagged: try reader.flag(),
                 vlan: VLANID(Int(try reader.u16())))
         }
     }

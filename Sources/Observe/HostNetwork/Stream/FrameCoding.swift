@@ -23,6 +23,8 @@ struct FrameWriter {
         withUnsafeBytes(of: value) { octets.append(contentsOf: $0) }
     }
 
+    mutating func put(_ flag: Bool) { put(UInt8(flag ? 1 : 0)) }
+
     mutating func put(_ text: String) {
         put(UInt32(text.utf8.count))
         octets.append(contentsOf: text.utf8)
@@ -35,15 +37,15 @@ struct FrameWriter {
         for element in list { write(&self, element) }
     }
 
-    mutating func put(_ texts: [String: String]) {
-        put(texts) { writer, text in
-            writer.put(text.key)
-            writer.put(text.value)
+    mutating func put<Value>(named values: [String: Value], _ write: (inout Self, Value) -> Void) {
+        put(values) { writer, entry in
+            writer.put(entry.key)
+            write(&writer, entry.value)
         }
     }
 
     mutating func put(_ places: GuestPlaces) {
-        put(UInt8(places.isCertain ? 1 : 0))
+        put(places.isCertain)
         let names = Set(places.nodes.values).sorted()
         put(names) { $0.put($1) }
         let numbers = Dictionary(uniqueKeysWithValues: zip(names, UInt16(0)...))
@@ -55,28 +57,16 @@ struct FrameWriter {
 
     mutating func put(_ guest: HostGuest) {
         put(guest.vmid)
-        put(UInt8(guest.kind == .lxc ? 1 : 0))
-        put(UInt8(guest.isRunning ? 1 : 0))
-        put(guest.settings)
+        put(guest.kind == .lxc)
+        put(guest.isRunning)
+        put(named: guest.settings) { $0.put($1) }
         put(guest.pool ?? "")
-        put(UInt8(guest.inside == nil ? 0 : 1))
+        put(guest.inside != nil)
         put(guest.inside ?? []) { $0.put($1) }
-        put(guest.attachments) { writer, attachment in
-            writer.put(attachment.key)
-            writer.put(attachment.value)
-        }
-        put(guest.assigned) { writer, assigned in
-            writer.put(assigned.key)
-            writer.put(assigned.value) { $0.put($1) }
-        }
-        put(guest.neighbours) { writer, neighbour in
-            writer.put(neighbour.key)
-            writer.put(neighbour.value)
-        }
-        put(guest.heard) { writer, heard in
-            writer.put(heard.key)
-            writer.put(heard.value)
-        }
+        put(named: guest.attachments) { $0.put($1) }
+        put(named: guest.assigned) { $0.put($1) { $0.put($1) } }
+        put(named: guest.neighbours) { $0.put($1) }
+        put(named: guest.heard) { $0.put($1) }
     }
 
     private mutating func put(_ interface: ObservedInterface) {
@@ -121,6 +111,8 @@ struct FrameReader {
         return octet
     }
 
+    mutating func flag() throws(FrameError) -> Bool { try u8() == 1 }
+
     mutating func u16() throws(FrameError) -> UInt16 {
         guard let value = try readOctets(2).u16() else { throw .malformed }
         return value
@@ -156,15 +148,19 @@ struct FrameReader {
         return elements
     }
 
+    mutating func named<Value>(
+        _ read: (inout Self) throws(FrameError) -> Value
+    ) throws(FrameError) -> [String: Value] {
+        let pairs = try list { reader throws(FrameError) in (try reader.text(), try read(&reader)) }
+        return Dictionary(pairs) { $1 }
+    }
+
     mutating func texts() throws(FrameError) -> [String: String] {
-        let texts = try list { reader throws(FrameError) in
-            (try reader.text(), try reader.text())
-        }
-        return Dictionary(texts) { $1 }
+        try named { reader throws(FrameError) in try reader.text() }
     }
 
     mutating func places() throws(FrameError) -> GuestPlaces {
-        let isCertain = try u8() == 1
+        let isCertain = try flag()
         let names = try list { reader throws(FrameError) in try reader.text() }
         let places = try list { reader throws(FrameError) in
             (vmid: try reader.u32(), node: Int(try reader.u16()))
@@ -179,33 +175,21 @@ struct FrameReader {
 
     mutating func guest() throws(FrameError) -> HostGuest {
         let vmid = try u32()
-        let kind: Guest.Kind = try u8() == 1 ? .lxc : .qemu
-        let isRunning = try u8() == 1
+        let kind: Guest.Kind = try flag() ? .lxc : .qemu
+        let isRunning = try flag()
         let settings = try texts()
         let pool = try optionalText()
-        let isKnownInside = try u8() == 1
+        let isKnownInside = try flag()
         let inside = try list { reader throws(FrameError) in try reader.interface() }
-        let attachments = try list { reader throws(FrameError) in
-            (try reader.text(), try reader.attachment())
-        }
-        let assigned = try list { reader throws(FrameError) in
-            (
-                try reader.text(),
-                try reader.list { reader throws(FrameError) in try reader.address() }
-            )
-        }
-        let neighbours = try list { reader throws(FrameError) in
-            (try reader.text(), try reader.address())
-        }
-        let heard = try list { reader throws(FrameError) in
-            (try reader.text(), try reader.heardPort())
-        }
-        var guest = HostGuest(
+        return HostGuest(
             vmid: vmid, kind: kind, settings: settings, pool: pool, isRunning: isRunning,
-            inside: isKnownInside ? inside : nil, attachments: Dictionary(attachments) { $1 },
-            assigned: Dictionary(assigned) { $1 }, neighbours: Dictionary(neighbours) { $1 })
-        guest.heard = Dictionary(heard) { $1 }
-        return guest
+            inside: isKnownInside ? inside : nil,
+            attachments: try named { reader throws(FrameError) in try reader.attachment() },
+            assigned: try named { reader throws(FrameError) in
+                try reader.list { reader throws(FrameError) in try reader.address() }
+            },
+            neighbours: try named { reader throws(FrameError) in try reader.address() },
+            heard: try named { reader throws(FrameError) in try reader.heardPort() })
     }
 
     private mutating func interface() throws(FrameError) -> ObservedInterface {

@@ -22,13 +22,13 @@ extension FrameWriter {
             writer.put(doubt.sinceSeconds)
         }
         put(port.missing) { $0.put($1) }
-        put(UInt8(port.filtersMACs ? 1 : 0))
+        put(port.filtersMACs)
         put(port.leases) { writer, lease in
             writer.put(lease.address)
             writer.put(lease.lengthSeconds ?? 0)
-            for flag in [lease.isGranted, lease.isReleased] { writer.put(UInt8(flag ? 1 : 0)) }
+            for flag in [lease.isGranted, lease.isReleased] { writer.put(flag) }
         }
-        put(UInt8(port.lacksDHCPAnswer ? 1 : 0))
+        put(port.lacksDHCPAnswer)
         put(port.checks) { writer, check in
             writer.put(check.key)
             writer.put(check.value.rawValue)
@@ -49,7 +49,7 @@ extension FrameWriter {
         put(check.address)
         put([check.network].compactMap(\.self)) { $0.put(network: $1) }
         put([check.delaySeconds].compactMap(\.self)) { $0.put($1) }
-        put(UInt8(check.isOfLease ? 1 : 0))
+        put(check.isOfLease)
     }
 
     private mutating func put(_ contest: AddressContest) {
@@ -60,7 +60,7 @@ extension FrameWriter {
         put(contest.networks) { $0.put(network: $1) }
         put(contest.seenSeconds)
         for flag in [contest.isShared, contest.awaitsGrant, contest.mayAsk] {
-            put(UInt8(flag ? 1 : 0))
+            put(flag)
         }
     }
 
@@ -89,9 +89,9 @@ extension FrameReader {
                 old: try reader.ip(), new: try reader.ip(), sinceSeconds: try reader.u64())
         }
         port.missing = try few { reader throws(FrameError) in try reader.ip() }
-        port.filtersMACs = try u8() == 1
+        port.filtersMACs = try flag()
         port.leases = try few { reader throws(FrameError) in try reader.lease() }
-        port.lacksDHCPAnswer = try u8() == 1
+        port.lacksDHCPAnswer = try flag()
         let checks = try few { reader throws(FrameError) in (try reader.ip(), try reader.u8()) }
         port.checks = Dictionary(checks) { $1 }.compactMapValues(AddressCheck.Progress.init)
         return port
@@ -110,8 +110,8 @@ extension FrameReader {
     private mutating func lease() throws(FrameError) -> Lease {
         let (address, length) = (try ip(), try u32())
         var lease = Lease(
-            address, lengthSeconds: length == 0 ? nil : length, isGranted: try u8() == 1)
-        lease.isReleased = try u8() == 1
+            address, lengthSeconds: length == 0 ? nil : length, isGranted: try flag())
+        lease.isReleased = try flag()
         return lease
     }
 
@@ -119,7 +119,7 @@ extension FrameReader {
         var check = AddressCheck(key: try text(), tag: VLANID(Int(try u32())), address: try ip())
         check.network = try few { reader throws(FrameError) in try reader.network() }.first
         check.delaySeconds = try few { reader throws(FrameError) in try reader.u32() }.first
-        check.isOfLease = try u8() == 1
+        check.isOfLease = try flag()
         try Self.requireIPv4([check.address, check.network?.network])
         return check
     }
@@ -143,8 +143,8 @@ extension FrameReader {
             try reader.network()
         }
         contest.seenSeconds = try u64()
-        (contest.isShared, contest.awaitsGrant) = (try u8() == 1, try u8() == 1)
-        contest.mayAsk = try u8() == 1
+        (contest.isShared, contest.awaitsGrant) = (try flag(), try flag())
+        contest.mayAsk = try flag()
         try Self.requireIPv4([contest.old] + contest.rivals + contest.networks.map(\.network))
         return contest
     }

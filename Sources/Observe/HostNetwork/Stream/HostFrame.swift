@@ -70,7 +70,7 @@ package enum HostFrame: Hashable, Sendable {
             writer.put(Self.version)
             writer.put(node)
         case .places(let places): writer.put(places)
-        case .zones(let zones): writer.put(zones)
+        case .zones(let zones): writer.put(named: zones) { $0.put($1) }
         case .sdnLayout(let layout): writer.put(layout)
         case .sdnEntries(let entries): writer.put(entries.values) { $0.put($1) }
         case .links(let links): writer.put(links)

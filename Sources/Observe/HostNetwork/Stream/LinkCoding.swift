@@ -3,7 +3,7 @@ import Inventory
 extension FrameWriter {
     mutating func put(_ links: HostLinks) {
         put(links.node)
-        put(UInt8(links.hasPendingChanges ? 1 : 0))
+        put(links.hasPendingChanges)
         put(links.links) { writer, link in
             writer.put(link.name)
             let (kind, number) = link.kind.code
@@ -27,7 +27,7 @@ extension FrameWriter {
 extension FrameReader {
     mutating func links() throws(FrameError) -> HostLinks {
         let node = try text()
-        let hasPendingChanges = try u8() == 1
+        let hasPendingChanges = try flag()
         let links = try list { reader throws(FrameError) in
             let name = try reader.text()
             guard let kind = HostLink.Kind(code: try reader.u8(), number: try reader.u32()) else {

@@ -11,7 +11,7 @@ extension FrameWriter {
 
     private mutating func put(_ advertisement: RouterAdvertisement) {
         put(advertisement.router)
-        put(UInt8(advertisement.isDefault ? 1 : 0))
+        put(advertisement.isDefault)
         put(advertisement.prefixes) { writer, prefix in
             writer.put(network: prefix.network)
             writer.put(prefix.validSeconds)
@@ -33,7 +33,7 @@ extension FrameReader {
     }
 
     private mutating func advertisement() throws(FrameError) -> RouterAdvertisement {
-        let (router, isDefault) = (try ip(), try u8() == 1)
+        let (router, isDefault) = (try ip(), try flag())
         let prefixes = try list { reader throws(FrameError) in
             RouterAdvertisement.Prefix(
                 try reader.network(), validSeconds: try reader.u32(),

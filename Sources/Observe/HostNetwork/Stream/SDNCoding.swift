@@ -2,11 +2,10 @@ import Inventory
 
 extension FrameWriter {
     mutating func put(_ layout: SDNLayout) {
-        put(layout.vnets) { writer, vnet in
-            writer.put(vnet.key)
-            writer.put(vnet.value.zone)
-            writer.put(UInt32(vnet.value.vlan?.number ?? 0))
-            writer.put(UInt8(vnet.value.lacksDHCP ? 1 : 0))
+        put(named: layout.vnets) { writer, vnet in
+            writer.put(vnet.zone)
+            writer.put(UInt32(vnet.vlan?.number ?? 0))
+            writer.put(vnet.lacksDHCP)
         }
         put(layout.subnets) { writer, subnet in
             writer.put(subnet.vnet)
@@ -28,16 +27,13 @@ extension FrameWriter {
 
 extension FrameReader {
     mutating func sdnLayout() throws(FrameError) -> SDNLayout {
-        let vnets = try list { reader throws(FrameError) in
-            (
-                try reader.text(),
-                SDNLayout.VNet(
-                    zone: try reader.text(), vlan: VLANID(Int(try reader.u32())),
-                    lacksDHCP: try reader.u8() != 0)
-            )
+        let vnets = try named { reader throws(FrameError) in
+            SDNLayout.VNet(
+                zone: try reader.text(), vlan: VLANID(Int(try reader.u32())),
+                lacksDHCP: try reader.flag())
         }
         let subnets = try list { reader throws(FrameError) in try reader.subnet() }
-        return SDNLayout(vnets: Dictionary(vnets) { $1 }, subnets: subnets)
+        return SDNLayout(vnets: vnets, subnets: subnets)
     }
 
     private mutating func subnet() throws(FrameError) -> SDNLayout.Subnet {
