@@ -89,7 +89,7 @@ package final class HostObserver {
                 }
                 for vmid in changed { server.enqueue(.guest(vmid)) }
             }
-            if heard.contains(events.descriptor) { changes.add(try events.drain()) }
+            if heard.contains(events.descriptor) { try events.drain(into: &changes) }
             if heard.contains(fileEvents.descriptor) {
                 fileEvents.drain()
                 nextFilePoll = min(nextFilePoll, lastFilePoll + Self.filePause)

@@ -1,3 +1,5 @@
+import Inventory
+
 /// The links of the host at one moment, with the VLANs of its bridges.
 struct LinkTable: Hashable {
     private let links: [Int32: Link]
@@ -111,7 +113,7 @@ struct GuestPort: Hashable, Comparable {
         guard isContainer || name.hasPrefix("tap") else { return nil }
         let parts = name.dropFirst(isContainer ? 4 : 3)
             .split(separator: "i", omittingEmptySubsequences: false)
-        guard parts.count == 2, parts.allSatisfy({ $0.utf8.allSatisfy(isDigit) }),
+        guard parts.count == 2, parts.allSatisfy({ $0.utf8.allSatisfy(\.isDigit) }),
             let vmid = UInt32(parts[0]), (100...999_999_999).contains(vmid),
             let number = Int(parts[1]), (0..<32).contains(number)
         else { return nil }
@@ -126,13 +128,11 @@ struct GuestPort: Hashable, Comparable {
         // Docker's links are called `veth12ab34c`, and tunnels `tap0`.
         let parts = name.dropFirst(prefix.utf8.count)
             .split(omittingEmptySubsequences: false) { "iop".contains($0) }
-        guard parts.count == 2, parts.allSatisfy({ $0.utf8.allSatisfy(isDigit) }) else {
+        guard parts.count == 2, parts.allSatisfy({ $0.utf8.allSatisfy(\.isDigit) }) else {
             return nil
         }
         return UInt32(parts[0])
     }
-
-    private static func isDigit(_ octet: UInt8) -> Bool { (0x30...0x39).contains(octet) }
 
     static func < (left: Self, right: Self) -> Bool {
         (left.vmid, left.number, left.index) < (right.vmid, right.number, right.index)

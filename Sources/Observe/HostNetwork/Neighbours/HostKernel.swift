@@ -63,16 +63,8 @@ package enum HostKernel {
         guard let kernel = try? NetlinkSocket(), let table = try? LinkTable(askedOf: kernel) else {
             return false
         }
-        return table.guestPorts.filter { $0.vmid == vmid }.contains { guestPort in
-            guard let port = table[guestPort.index], let bridge = table[port.master] else {
-                return false
-            }
-            let request = LinkRequest.port(
-                of: mac, bridge: bridge.index,
-                vlan: bridge.hasVLANs ? table.vlans(of: port)?.native : nil)
-            // The kernel refuses if the bridge does not know the address.
-            return (try? kernel.list(request) { Neighbour.port($0) })?.contains(port.index)
-                ?? false
+        return table.guestPorts.filter { $0.vmid == vmid }.contains {
+            table.reaches(mac, through: table[$0.index], askedOf: kernel)
         }
     }
 

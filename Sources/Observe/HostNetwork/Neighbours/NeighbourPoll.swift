@@ -14,14 +14,8 @@ extension HostModel {
         self.nics = nics
         let table = table
         return self.neighbours.update(neighbours, networks: networks, nics: nics) { nic, mac in
-            guard let port = table["tap\(nic.vmid)i\(nic.key.dropFirst(3))"],
-                let bridge = table[port.master], case .bridge(let hasVLANs, _) = bridge.kind
-            else { return false }
-            let request = LinkRequest.port(
-                of: mac, bridge: bridge.index, vlan: hasVLANs ? table.vlans(of: port)?.native : nil)
-            // The kernel refuses if the bridge does not know the address.
-            let found = try? kernel.list(request) { Neighbour.port($0) }
-            return found?.contains(port.index) ?? false
+            table.reaches(
+                mac, through: table["tap\(nic.vmid)i\(nic.key.dropFirst(3))"], askedOf: kernel)
         }
     }
 

@@ -18,14 +18,6 @@ struct LinkChanges: Hashable {
     /// Events were lost: anything may have changed.
     var isIncomplete = false
 
-    mutating func add(_ other: LinkChanges) {
-        links += other.links
-        concernsHost = concernsHost || other.concernsHost
-        concernsAddresses = concernsAddresses || other.concernsAddresses
-        isIncomplete = isIncomplete || other.isIncomplete
-        namespaces.formUnion(other.namespaces)
-    }
-
     /// Adds the changes in a datagram.
     ///
     /// - `namespace`: that of the event; `nil` for our own.
@@ -73,16 +65,15 @@ final class LinkEvents {
 
     deinit { close(descriptor) }
 
-    /// The changes that have arrived; does not wait.
-    func drain() throws(HostNetworkError) -> LinkChanges {
-        var changes = LinkChanges()
+    /// Adds the changes that have arrived; does not wait.
+    func drain(into changes: inout LinkChanges) throws(HostNetworkError) {
         for _ in 0..<Self.maximumDatagrams {
             var namespace: Int32 = -1
             let length = buffer.withUnsafeMutableBytes {
                 pipam_netlink_receive(descriptor, $0.baseAddress, $0.count, &namespace)
             }
             switch length {
-            case Int(-EAGAIN): return changes
+            case Int(-EAGAIN): return
             case Int(-ENOBUFS): changes.isIncomplete = true
             case ..<0: throw .failed("recvmsg of events", length)
             default:
@@ -93,6 +84,5 @@ final class LinkEvents {
                 if length > buffer.count { changes.isIncomplete = true }
             }
         }
-        return changes
     }
 }

@@ -105,16 +105,16 @@ enum LinkRequest: Hashable {
             $0 + 4 + $1.value.count.aligned
         }
         var octets: [UInt8] = []
-        octets.append(native: UInt32(length))
-        octets.append(native: UInt16(type))
-        octets.append(native: UInt16(NLM_F_REQUEST) | UInt16(flags))
-        octets.append(native: sequence)
-        octets.append(native: UInt32(0))
+        octets += Self.octets(of: UInt32(length))
+        octets += Self.octets(of: UInt16(type))
+        octets += Self.octets(of: UInt16(NLM_F_REQUEST) | UInt16(flags))
+        octets += Self.octets(of: sequence)
+        octets += Self.octets(of: UInt32(0))
         octets.append(family)
         octets += [UInt8](repeating: 0, count: header - 1)
         for (type, value) in attributes {
-            octets.append(native: UInt16(4 + value.count))
-            octets.append(native: UInt16(type))
+            octets += Self.octets(of: UInt16(4 + value.count))
+            octets += Self.octets(of: UInt16(type))
             octets += value + [UInt8](repeating: 0, count: value.count.aligned - value.count)
         }
         return octets
@@ -122,11 +122,5 @@ enum LinkRequest: Hashable {
 
     private static func octets(of value: some FixedWidthInteger) -> [UInt8] {
         withUnsafeBytes(of: value) { Array($0) }
-    }
-}
-
-extension [UInt8] {
-    fileprivate mutating func append(native value: some FixedWidthInteger) {
-        Swift.withUnsafeBytes(of: value) { append(contentsOf: $0) }
     }
 }

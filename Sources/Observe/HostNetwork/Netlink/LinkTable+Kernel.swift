@@ -1,3 +1,5 @@
+import Inventory
+
 extension LinkTable {
     /// Reads all links from the kernel, and from Open vSwitch if it runs.
     init(
@@ -14,5 +16,16 @@ extension LinkTable {
         } else {
             self.init(links, vlans: table)
         }
+    }
+
+    /// Whether the bridge of a port last saw a MAC address there.
+    func reaches(_ mac: MACAddress, through port: Link?, askedOf kernel: some LinkKernel) -> Bool {
+        guard let port, let bridge = self[port.master], case .bridge = bridge.kind else {
+            return false
+        }
+        let request = LinkRequest.port(
+            of: mac, bridge: bridge.index, vlan: bridge.hasVLANs ? vlans(of: port)?.native : nil)
+        // The kernel refuses if the bridge does not know the address.
+        return (try? kernel.list(request) { Neighbour.port($0) })?.contains(port.index) ?? false
     }
 }
