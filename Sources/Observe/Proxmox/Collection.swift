@@ -25,21 +25,16 @@ package struct CollectionScope: Hashable, Sendable {
     package let includesHosts: Bool
 
     /// All hosts and all guests.
-    package static let cluster = CollectionScope(.allBut([]), includesHosts: true)
+    package static let cluster = CollectionScope(nodes: .allBut([]), includesHosts: true)
 
     /// The guests of these nodes.
     package static func only(_ nodes: Set<String>) -> CollectionScope {
-        CollectionScope(.only(nodes), includesHosts: false)
+        CollectionScope(nodes: .only(nodes), includesHosts: false)
     }
 
     /// The hosts, and the guests of all nodes but these, also of nodes that are not known yet.
     package static func allBut(_ nodes: Set<String>) -> CollectionScope {
-        CollectionScope(.allBut(nodes), includesHosts: true)
-    }
-
-    private init(_ nodes: Nodes, includesHosts: Bool) {
-        self.nodes = nodes
-        self.includesHosts = includesHosts
+        CollectionScope(nodes: .allBut(nodes), includesHosts: true)
     }
 
     /// Whether the guests of this node are read.

@@ -29,9 +29,6 @@ package struct PrivilegeCheck: Hashable, Sendable {
     /// `pipamctl setup` made the token, and grants what it lacks.
     var isTokenOfSetup = false
 
-    /// Whether the token has every privilege that pipam needs.
-    package var isComplete: Bool { gaps.isEmpty }
-
     /// The missing privileges that must be granted; first those that hide guests altogether.
     package var problems: [Problem] {
         let gaps = gaps.filter { $0.objection == nil }

@@ -32,16 +32,6 @@ package enum ProxmoxError: Error, Hashable, Sendable {
     case busy
     /// The task was cancelled.
     case cancelled
-
-    /// Whether a retry may succeed without anybody changing anything.
-    package var isTransient: Bool {
-        switch self {
-        case .unreachable, .nodeUnreachable, .refusedByNode, .refused, .timedOut, .busy: true
-        case .unusableSettings, .untrusted, .tokenRefused, .seesNothing, .forbidden, .missing,
-            .malformed, .cancelled:
-            false
-        }
-    }
 }
 
 extension ProxmoxError: CustomStringConvertible {

@@ -15,8 +15,6 @@ package struct ProxmoxSettings: Sendable {
     /// The remedy to show if no URL can be reached, where the caller knows the likely cause.
     package var unreachableRemedy: String?
 
-    /// How often the cluster's guest list is polled for changes, with one call. Default 2 s.
-    package var quickPoll: Duration = .seconds(2)
     /// How often a full collection reads hosts, networks and guests. Default 30 s.
     package var collectInterval: Duration = .seconds(30)
     /// How long a change may go unnoticed that the cluster's list does not show (a netN, the

@@ -15,7 +15,6 @@ package actor ProxmoxSource {
     private let api: ProxmoxAPI
     private var collector: Collector
     private var guestLists = GuestLists()
-    private var generator = SystemRandomNumberGenerator()
     private var running: [Call: Task<Void, Never>] = [:]
     /// Gets a value whenever an answer came in; `nil` while nothing waits.
     private var wakeup: AsyncStream<Void>.Continuation?
@@ -219,8 +218,7 @@ package actor ProxmoxSource {
 
     private func finish(_ call: Call, _ result: Result<JSONValue, ProxmoxError>) {
         running[call] = nil
-        let random = Double.random(in: 0..<1, using: &generator)
-        collector.receive(result, to: call, now: .now, random: random)
+        collector.receive(result, to: call, now: .now, random: .random(in: 0..<1))
         startCalls()
         wakeup?.yield()
     }

@@ -7,8 +7,6 @@ import Inventory
 ///     [PENDING]              <- what follows waits for a restart, or is a snapshot's
 ///     [special:cloudinit]    <- what the cloud-init drive still has in place of the values above
 package enum GuestConfigurationFile {
-    /// The longest file that pmxcfs can hold.
-    package static let maximumOctets = 1 << 20
 
     /// The values in force that `GuestConfiguration` reads, by key. Nothing else leaves this
     /// function, since the file has passwords too.

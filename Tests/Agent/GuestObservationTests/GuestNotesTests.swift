@@ -1,7 +1,8 @@
-import GuestObservation
 import Inventory
 import TestSupport
 import Testing
+
+@testable import GuestObservation
 
 /// The block in a guest's notes.
 @Suite struct GuestNotesTests {

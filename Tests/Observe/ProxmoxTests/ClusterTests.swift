@@ -13,7 +13,7 @@ import Testing
         let server = try await FakeCluster.start()
         let source = try FakeCluster.source(server)
         let test = try await source.selfTest()
-        #expect(test.isComplete)
+        #expect(test.gaps.isEmpty)
         #expect(test.nodes == ["pve1", "pve2", "pve3"])
 
         let collection = try await source.collect(.full)

@@ -109,7 +109,7 @@ import Testing
         let test = PrivilegeCheck(
             version: "9", clusterName: nil, nodes: [],
             gaps: RequiredPrivileges.gaps(permissions, version: "9"))
-        #expect(!test.isComplete)
+        #expect(!test.gaps.isEmpty)
         let message = "the token lacks VM.Audit on /vms: pipam cannot see guests"
         // While no guests are seen, other missing privileges do not matter.
         let problem = try #require(test.problems.first)

@@ -114,7 +114,6 @@ import Testing
         let result = Answer.read(response, to: .configuration(VM.place), token: "t")
         let message = "\(status) No route to host"
         #expect(result == .failure(.nodeUnreachable(node: "pve1", message: message)))
-        #expect(ProxmoxError.nodeUnreachable(node: "pve1", message: "").isTransient)
     }
 
     @Test(arguments: [

@@ -26,7 +26,6 @@ extension ProxmoxSettings {
         trust = Self.trust(proxmox)
         isCertificateFollowed = !proxmox.hostFingerprints.isEmpty
         unreachableRemedy = try? PVEProxySettings.current().remedy(forBarred: proxmox.urls)
-        quickPoll = configuration.quickInterval
         collectInterval = configuration.collectInterval
         agentInterval = configuration.agentInterval
         callTimeout = proxmox.timeout

@@ -19,14 +19,9 @@ package enum GuestNotes {
     /// The settings parsed from a guest's notes, or the mistake in them.
     package struct Reading: Equatable, Sendable {
         /// The settings; none if there is no block, or it has a mistake.
-        package var settings: GuestSettings
+        package var settings = GuestSettings()
         /// The mistake in the block, with its line in the notes; `nil` if there is none.
         package var problem: String?
-
-        package init(settings: GuestSettings = GuestSettings(), problem: String? = nil) {
-            self.settings = settings
-            self.problem = problem
-        }
     }
 
     /// Reads notes as Proxmox's API returns them. A block with a mistake is ignored as a whole,

@@ -8,10 +8,6 @@ struct Topology {
     /// The operator's assignment, by bridge, vnet or zone.
     let routingDomains: [String: RoutingDomain]
 
-    init(routingDomains: [String: RoutingDomain]) {
-        self.routingDomains = routingDomains
-    }
-
     /// The interface with its VLAN and routing domain. Its own tag wins, then that of the vnet it
     /// is attached to, then the VLAN port through which its bridge leaves the node.
     func placed(_ interface: GuestInterface, on node: String) -> GuestInterface {

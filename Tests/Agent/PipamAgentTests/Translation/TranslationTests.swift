@@ -177,7 +177,6 @@ import Zones
         let settings = try ProxmoxSettings(
             try configuration(
                 """
-                quick_interval = 3
                 collect_interval = 31
                 agent_interval = 301
                 proxmox.ca_file = "/etc/ssl/ca.pem"
@@ -187,7 +186,6 @@ import Zones
                 """))
         #expect(settings.baseURLs == ["https://pve1:8006", "https://pve2:8006"])
         #expect(settings.token == APIToken(id: "pipam@pve!agent", secret: "1234-5678"))
-        #expect(settings.quickPoll == .seconds(3))
         #expect(settings.collectInterval == .seconds(31))
         #expect(settings.agentInterval == .seconds(301))
         #expect(settings.callTimeout == .seconds(11))
