@@ -76,7 +76,11 @@ let edges: [Target] = [
         name: "ProxmoxGuests", dependencies: ["Inventory"], path: "Sources/Observe/ProxmoxGuests",
         swiftSettings: pure),
     .target(
-        name: "Proxmox", dependencies: ["Problems", "ProxmoxGuests", "Inventory", "HTTPClient"],
+        name: "Proxmox",
+        dependencies: [
+            "Problems", "ProxmoxGuests", "Inventory", "HTTPClient",
+            .product(name: "DequeModule", package: "swift-collections"),
+        ],
         path: "Sources/Observe/Proxmox", swiftSettings: strict),
     part(
         "Observe/HostNetwork", "ProxmoxGuests", "Inventory", "Threads", "CNetlink", "CSystemCalls"),
@@ -500,6 +504,7 @@ let package = Package(
     ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
         .package(url: "https://github.com/apple/swift-http-types", exact: "1.8.0", traits: []),
         .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
         .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
@@ -517,7 +522,6 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-async-algorithms", exact: "1.1.4"),
         .package(url: "https://github.com/apple/swift-atomics", exact: "1.3.0"),
         .package(url: "https://github.com/apple/swift-certificates", exact: "1.21.1"),
-        .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
         .package(url: "https://github.com/apple/swift-configuration", exact: "1.4.0", traits: []),
         .package(url: "https://github.com/apple/swift-crypto", exact: "4.5.2"),
         .package(url: "https://github.com/apple/swift-distributed-tracing", exact: "1.7.3"),

@@ -45,7 +45,9 @@ enum ImportRules {
                 "SwiftProtobuf",
             ]),
         Target(.observe, "ProxmoxGuests", ["Inventory"]),
-        Target(.observe, "Proxmox", ["Problems", "ProxmoxGuests", "Inventory", "HTTPClient"]),
+        Target(
+            .observe, "Proxmox",
+            ["Problems", "ProxmoxGuests", "Inventory", "HTTPClient", "DequeModule"]),
         Target(
             .observe, "HostNetwork",
             ["ProxmoxGuests", "Inventory", "Threads", "CNetlink", "CSystemCalls"]),

@@ -1,3 +1,5 @@
+import DequeModule
+
 /// Decides which calls wait and which may start. At most `maximumAgentCalls` agent calls are under
 /// way, and one on each node; all others share `maximumCalls`. Nodes take turns, and urgent calls
 /// go first.
@@ -13,7 +15,7 @@ struct CallQueue {
     private var plain = CallLane()
     private var agents: [String: CallLane] = [:]
     /// The nodes that may have waiting agent calls, next one first.
-    private var turn = FIFO<String>()
+    private var turn = Deque<String>()
     private var nodesInTurn: Set<String> = []
     private var busyNodes: Set<String> = []
     private var plainRunning = 0
@@ -105,8 +107,9 @@ struct CallQueue {
 
     private mutating func nextAgent() -> Call? {
         while busyNodes.count < maximumAgentCalls,
-            let node = turn.remove(firstWhere: { !busyNodes.contains($0) })
+            let index = turn.firstIndex(where: { !busyNodes.contains($0) })
         {
+            let node = turn.remove(at: index)
             nodesInTurn.remove(node)
             guard let call = Self.popFirst(of: &agents[node, default: CallLane()], members) else {
                 agents[node] = nil
@@ -166,8 +169,8 @@ struct CallQueue {
 
 /// Calls of one kind in the order in which they go out: urgent ones first.
 private struct CallLane {
-    private var urgent = FIFO<Call>()
-    private var others = FIFO<Call>()
+    private var urgent = Deque<Call>()
+    private var others = Deque<Call>()
 
     var isEmpty: Bool { urgent.isEmpty && others.isEmpty }
 
@@ -178,44 +181,4 @@ private struct CallLane {
     mutating func prepend(_ call: Call) { urgent.prepend(call) }
 
     mutating func popFirst() -> Call? { urgent.popFirst() ?? others.popFirst() }
-}
-
-/// First in, first out, without moving the rest at each step.
-struct FIFO<Element> {
-    private var elements: [Element] = []
-    private var head = 0
-
-    var isEmpty: Bool { head == elements.count }
-
-    mutating func append(_ element: Element) {
-        elements.append(element)
-    }
-
-    /// Puts an element before all others.
-    mutating func prepend(_ element: Element) {
-        guard head > 0 else { return elements.insert(element, at: 0) }
-        head -= 1
-        elements[head] = element
-    }
-
-    mutating func popFirst() -> Element? {
-        guard head < elements.count else { return nil }
-        defer {
-            head += 1
-            if head > 64, head * 2 > elements.count { compact() }
-        }
-        return elements[head]
-    }
-
-    /// Removes and returns the first element that fits.
-    mutating func remove(firstWhere fits: (Element) -> Bool) -> Element? {
-        compact()
-        guard let index = elements.firstIndex(where: fits) else { return nil }
-        return elements.remove(at: index)
-    }
-
-    private mutating func compact() {
-        elements.removeFirst(head)
-        head = 0
-    }
 }
