@@ -153,14 +153,14 @@ package struct ProviderError: Error, Hashable, Sendable, CustomStringConvertible
     /// What a person can do; empty when nothing needs to be done.
     package let remedy: String
 
-    package init(_ kind: Kind, reason: String, remedy: String) {
+    package init(_ kind: Kind, reason: String, remedy: String = "") {
         self.kind = kind
         self.reason = reason
         self.remedy = remedy
     }
 
     /// Makes a permanent error, which lasts until the operator acts.
-    package init(_ reason: String, remedy: String) {
+    package init(_ reason: String, remedy: String = "") {
         self.init(.permanent, reason: reason, remedy: remedy)
     }
 

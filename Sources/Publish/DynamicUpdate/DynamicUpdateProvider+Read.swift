@@ -15,8 +15,7 @@ extension DynamicUpdateProvider {
         let copy = try await refreshedCopy(
             of: zone, by: .now + settings.readDeadline, isWhole: places == nil)
         if let stray = places?.first(where: { !$0.isAtOrBelow(copy.apex) }) {
-            throw ProviderError(
-                .permanent, reason: "\(stray) is not in \(copy.apex)", remedy: "")
+            throw ProviderError("\(stray) is not in \(copy.apex)")
         }
         let view = ZoneView(
             copy, cluster: settings.cluster, interim: settings.interim, places: places)
@@ -28,7 +27,7 @@ extension DynamicUpdateProvider {
         of zone: String, by deadline: ContinuousClock.Instant, isWhole: Bool = false
     ) async throws(ProviderError) -> ZoneCopy {
         guard let apex = DomainName(zone) else {
-            throw ProviderError(.permanent, reason: "\(zone) is not a zone name", remedy: "")
+            throw ProviderError("\(zone) is not a zone name")
         }
         let known = copies[zone]
         let failures = Failures(settings)

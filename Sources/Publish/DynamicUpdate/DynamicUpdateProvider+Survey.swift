@@ -41,7 +41,7 @@ extension DynamicUpdateProvider {
             let found = finder.zone(around: name)
             for zone in name.selfAndAncestors.prefix(while: { $0 != found }) {
                 survey.doubtful["\(zone)"] = ProviderError(
-                    "\(settings.place) says that it does not have \(zone)", remedy: "")
+                    "\(settings.place) says that it does not have \(zone)")
             }
         }
         for name in failed.keys {

@@ -31,7 +31,7 @@ extension PowerDNSProvider {
         while try await write(chunk, to: zone, by: end, &queue) == .withoutComments {
             guard settings.marking == .automatic, zones[zone]?.usesRegistry == false else {
                 throw ProviderError(
-                    .permanent, reason: "the backend of \(zone) keeps no comments",
+                    "the backend of \(zone) keeps no comments",
                     remedy: "let marks stand in the registry or be placed automatically")
             }
             zones[zone]?.usesRegistry = true
@@ -70,8 +70,7 @@ extension PowerDNSProvider {
                 // Refusals found so far are returned, or each call would have to find them again.
                 if queue.end(), queue.outcome != ChunkOutcome() { return .finished }
                 throw ProviderError(
-                    .transient, reason: "PATCH \(zone): no time left within the write deadline",
-                    remedy: "")
+                    .transient, reason: "PATCH \(zone): no time left within the write deadline")
             }
             let body = patch.body(behind: serial?.element ?? [])
             do {

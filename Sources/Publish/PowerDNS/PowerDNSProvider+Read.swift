@@ -75,8 +75,7 @@ extension PowerDNSProvider {
         _ places: Set<DomainName>, lieIn state: ZoneState
     ) throws(ProviderError) {
         if let stray = places.first(where: { !$0.isAtOrBelow(state.name) }) {
-            throw ProviderError(
-                .permanent, reason: "\(stray) is not in \(state.name)", remedy: "")
+            throw ProviderError("\(stray) is not in \(state.name)")
         }
     }
 

@@ -53,7 +53,7 @@ extension PowerDNSProvider {
         }
         if let type = document["daemon_type"]?.text, type != "authoritative" {
             throw ProviderError(
-                .permanent, reason: "PowerDNS at \(settings.baseURL) is \(type.prefix(40))",
+                "PowerDNS at \(settings.baseURL) is \(type.prefix(40))",
                 remedy: "set dns.powerdns.url to an authoritative server")
         }
         let traits = ServerTraits(version: version, now: .now)
@@ -130,7 +130,7 @@ extension PowerDNSProvider {
                 remedy: "name them in the settings, or create it there")
         }
         zones["\(zone)"] = ZoneState(zone, zone: nil, obstacle: obstacle)
-        let warning = ProviderError("PowerDNS has no zone \(zone): it is created", remedy: "")
+        let warning = ProviderError("PowerDNS has no zone \(zone): it is created")
         return .init(obstacle: obstacle, warnings: [warning])
     }
 }

@@ -10,8 +10,7 @@ extension PowerDNSProvider {
         let left = end - .now
         guard left > .zero else {
             throw ProviderError(
-                .transient, reason: "POST \(zone): no time left within the write deadline",
-                remedy: "")
+                .transient, reason: "POST \(zone): no time left within the write deadline")
         }
         let response = try await client.demand(
             .post, "/zones", body: creation(of: zone), deadline: left)

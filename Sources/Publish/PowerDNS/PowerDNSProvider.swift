@@ -56,7 +56,7 @@ package actor PowerDNSProvider: Provider {
     func state(of zone: String) throws(ProviderError) -> ZoneState {
         guard let state = zones[zone] else {
             throw ProviderError(
-                .permanent, reason: "PowerDNS had no zone \(zone) at the last check",
+                "PowerDNS had no zone \(zone) at the last check",
                 remedy: "create it there, or take it out of dns.zones")
         }
         return state

@@ -22,8 +22,7 @@ package struct ProviderServer: Sendable {
     ) throws(ProviderError) -> (client: HTTPClient, base: String) {
         guard url.hasPrefix("http://") || url.hasPrefix("https://") else {
             throw ProviderError(
-                .permanent, reason: "\"\(url)\" is not an http:// or https:// URL",
-                remedy: "correct \(section).url")
+                "\"\(url)\" is not an http:// or https:// URL", remedy: "correct \(section).url")
         }
         var settings = HTTPClient.Settings()
         settings.trust = trust
@@ -32,7 +31,7 @@ package struct ProviderServer: Sendable {
             return (try HTTPClient(settings), url.hasSuffix("/") ? String(url.dropLast()) : url)
         } catch {
             throw ProviderError(
-                .permanent, reason: "no connection to \(product) can be made: \(error)",
+                "no connection to \(product) can be made: \(error)",
                 remedy: "correct the settings of \(section)")
         }
     }
@@ -47,7 +46,7 @@ package struct ProviderServer: Sendable {
         guard let redirection = Redirection(response, from: base, path: path) else { return }
         let target = redirection.target.isEmpty ? "another URL" : redirection.target
         throw ProviderError(
-            .permanent, reason: "\(base) redirects to \(target)",
+            "\(base) redirects to \(target)",
             remedy: redirection.base.map { "set \(section).url to \($0)" }
                 ?? "set \(section).url to where \(product) answers, and let requests under /api/ "
                 + "pass there without another login")
@@ -67,7 +66,7 @@ package struct ProviderServer: Sendable {
     /// The error for an answer that lacks the documented form. `place` is where in the document.
     package func malformed(_ call: String, at place: String) -> ProviderError {
         ProviderError(
-            .permanent, reason: "\(call): not understood: \(place)",
+            "\(call): not understood: \(place)",
             remedy: "check that \(section).url points to \(product)")
     }
 
@@ -80,15 +79,15 @@ package struct ProviderServer: Sendable {
                 remedy: "check that it runs and that \(section).url points to it")
         case .untrusted:
             ProviderError(
-                .permanent, reason: "the certificate of \(product) is not trusted: \(error)",
+                "the certificate of \(product) is not trusted: \(error)",
                 remedy: "set \(section).ca_file to its CA, or pin \(section).fingerprint; for a "
                     + "webhook, add the CA to this host's trust store instead")
         case .tooLarge, .invalidRequest:
             ProviderError(
-                .permanent, reason: "the request to \(product) cannot be sent: \(error)",
-                remedy: "check \(section).url")
+                "the request to \(product) cannot be sent: \(error)", remedy: "check \(section).url"
+            )
         case .cancelled:
-            ProviderError(.cancelled, reason: "\(error)", remedy: "")
+            ProviderError(.cancelled, reason: "\(error)")
         }
     }
 }

@@ -125,7 +125,7 @@ extension WebhookProvider {
 
     func records(of zone: String) async throws(ProviderError) -> ZoneRecords {
         guard let apex = DomainName(zone) else {
-            throw ProviderError(.permanent, reason: "\(zone) is not a zone name", remedy: "")
+            throw ProviderError("\(zone) is not a zone name")
         }
         return try await client.records(of: apex, settings)
     }

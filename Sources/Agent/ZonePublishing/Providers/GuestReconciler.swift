@@ -109,7 +109,7 @@ extension GuestReconciler {
     ) async throws(ProviderError) {
         // Only the leader writes, since two writers would undo each other's changes.
         guard let term = await stateStore.confirmedTerm(settling: settling) else {
-            throw ProviderError(.cancelled, reason: "another node leads", remedy: "")
+            throw ProviderError(.cancelled, reason: "another node leads")
         }
         if request.depth == .everything { parked = [:] }
         var work = await work(under: term)

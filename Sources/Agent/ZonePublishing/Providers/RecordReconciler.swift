@@ -243,7 +243,7 @@ extension RecordReconciler {
     /// other's changes.
     private func term() async throws(ProviderError) -> UInt64 {
         guard let term = await stateStore.confirmedTerm(settling: settling) else {
-            throw ProviderError(.cancelled, reason: "another node leads", remedy: "")
+            throw ProviderError(.cancelled, reason: "another node leads")
         }
         return term
     }

@@ -39,7 +39,7 @@ package struct ReplicatedMarks: MarkStore {
             }
         } catch {
             throw ProviderError(
-                .transient, reason: "cannot keep the marks for \(provider): \(error)", remedy: "")
+                .transient, reason: "cannot keep the marks for \(provider): \(error)")
         }
     }
 }

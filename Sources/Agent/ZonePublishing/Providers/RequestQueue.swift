@@ -76,8 +76,7 @@ actor RequestQueue {
         }
         guard waiting.count < Self.maximumWaiting else {
             throw ProviderError(
-                .transient, reason: "\(Self.maximumWaiting) requests are already waiting",
-                remedy: "")
+                .transient, reason: "\(Self.maximumWaiting) requests are already waiting")
         }
         let turn = Signal()
         waiting.append(turn)
@@ -87,7 +86,7 @@ actor RequestQueue {
         // `end` has removed the signal if it is this request's turn.
         guard let place = waiting.firstIndex(where: { $0 === turn }) else { return }
         waiting.remove(at: place)
-        throw ProviderError(.cancelled, reason: "the request was cancelled", remedy: "")
+        throw ProviderError(.cancelled, reason: "the request was cancelled")
     }
 
     private func end() {

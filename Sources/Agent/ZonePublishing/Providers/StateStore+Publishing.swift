@@ -12,11 +12,10 @@ extension StateStore {
         for request: PublishingRequest, under term: UInt64
     ) async throws(ProviderError) {
         guard await confirmedTerm() == term else {
-            throw ProviderError(.cancelled, reason: "another node leads now", remedy: "")
+            throw ProviderError(.cancelled, reason: "another node leads now")
         }
         if !request.isClean, read({ $0.isPublishingPaused }) {
-            throw ProviderError(
-                .permanent, reason: "publishing is paused", remedy: "pipamctl publish resume")
+            throw ProviderError("publishing is paused", remedy: "pipamctl publish resume")
         }
     }
 
@@ -29,8 +28,7 @@ extension StateStore {
         } catch {
             // Nothing is lost: the provider's records are read again before the next write.
             throw ProviderError(
-                .transient, reason: "cannot record what was written to \(provider): \(error)",
-                remedy: "")
+                .transient, reason: "cannot record what was written to \(provider): \(error)")
         }
     }
 }

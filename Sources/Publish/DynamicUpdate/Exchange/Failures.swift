@@ -14,7 +14,7 @@ struct Failures: Sendable {
 
     /// The task was cancelled.
     var cancelled: ProviderError {
-        ProviderError(.cancelled, reason: "the request to \(place) was cancelled", remedy: "")
+        ProviderError(.cancelled, reason: "the request to \(place) was cancelled")
     }
 
     /// The connection ended before its time.
@@ -31,7 +31,7 @@ struct Failures: Sendable {
     /// An answer that cannot be read.
     func malformed(_ what: String) -> ProviderError {
         ProviderError(
-            .permanent, reason: "\(place) sent an invalid answer: \(what)",
+            "\(place) sent an invalid answer: \(what)",
             remedy: "check that dns.rfc2136.server points to a DNS server")
     }
 

@@ -161,7 +161,7 @@ final class NetBoxClient: Sendable {
             if answer["next"] == nil || page.isEmpty { return rows }
         }
         throw ProviderError(
-            .permanent, reason: "NetBox has more than \(Self.maximumRows) of \(model.rawValue)",
+            "NetBox has more than \(Self.maximumRows) of \(model.rawValue)",
             remedy: "let the token's permissions show pipam fewer of them")
     }
 

@@ -9,11 +9,11 @@ extension ProviderError {
         switch response.status {
         case 401, 403:
             self.init(
-                .permanent, reason: "NetBox refuses: \(reason)",
+                "NetBox refuses: \(reason)",
                 remedy: NetBoxLogin(response).remedy(needing: permission))
         case 404:
             self.init(
-                .permanent, reason: "there is no NetBox: \(reason)",
+                "there is no NetBox: \(reason)",
                 remedy: "set ipam.netbox.url to NetBox's base URL, without /api")
         case 429, 500...:
             self.init(
@@ -21,8 +21,7 @@ extension ProviderError {
                 remedy: NetBoxRefusal.remedy(forFailure: response)
                     ?? NetBoxClient.server.remedy(forFailure: response))
         default:
-            self.init(
-                .permanent, reason: "NetBox refuses: \(reason)", remedy: "see the server's log")
+            self.init("NetBox refuses: \(reason)", remedy: "see the server's log")
         }
     }
 

@@ -108,12 +108,12 @@ package struct NetBoxAddresses: AddressServer {
         let found = context.vrfs(of: place.routingDomain)
         guard found.count <= 1 else {
             throw ProviderError(
-                .permanent, reason: "NetBox has \(found.count) VRFs named \(name)",
+                "NetBox has \(found.count) VRFs named \(name)",
                 remedy: "rename all but one there, or claim the address in another routing domain")
         }
         guard let vrf = found.first else {
             throw ProviderError(
-                .permanent, reason: "NetBox has no VRF named \(name)",
+                "NetBox has no VRF named \(name)",
                 remedy: "create it there, or claim the address in another routing domain")
         }
         return vrf
@@ -214,7 +214,7 @@ package struct NetBoxAddresses: AddressServer {
         guard let id = found?["id"]?.integer else {
             let table = vrf == nil ? "" : " in the VRF \(place.routingDomain)"
             throw ProviderError(
-                .permanent, reason: "NetBox has no prefix \(place.network)\(table)",
+                "NetBox has no prefix \(place.network)\(table)",
                 remedy: "create it there, or take the network out of ipam.netbox.claim_networks")
         }
         return id

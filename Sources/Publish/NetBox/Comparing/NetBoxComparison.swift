@@ -125,14 +125,13 @@ extension NetBoxComparison {
         let named = view.context.clusters.filter { $0.name == name }
         guard named.count <= 1 else {
             throw ProviderError(
-                .permanent, reason: "NetBox has \(named.count) clusters named \(name)",
+                "NetBox has \(named.count) clusters named \(name)",
                 remedy: "rename all but one, or name another one as ipam.netbox.cluster")
         }
         guard let found = named.first else { return createCluster(name, mark) }
         guard found.row.mark == nil else {
             throw ProviderError(
-                .permanent,
-                reason: "the cluster \(name) at NetBox belongs to another pipam cluster",
+                "the cluster \(name) at NetBox belongs to another pipam cluster",
                 remedy: "name another one as ipam.netbox.cluster")
         }
         cluster = found

@@ -98,9 +98,7 @@ struct NetBoxReader: Sendable {
         }
         for field in [GuestMark.field, GuestMark.writtenField] where !names.contains(field) {
             throw ProviderError(
-                .permanent,
-                reason:
-                    "NetBox has no custom field \(field), which marks the VMs that pipam manages",
+                "NetBox has no custom field \(field), which marks the VMs that pipam manages",
                 remedy: "run pipam setup netbox to create it")
         }
     }
@@ -294,7 +292,7 @@ struct NetBoxReader: Sendable {
         }
         guard version >= .oldest else {
             throw ProviderError(
-                .permanent, reason: "NetBox \(version) is too old",
+                "NetBox \(version) is too old",
                 remedy: "upgrade it to \(NetBoxVersion.oldest) or later")
         }
         return version

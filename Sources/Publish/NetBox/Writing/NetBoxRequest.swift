@@ -217,7 +217,6 @@ struct NetBoxDenial: Sendable {
         guard let first = denials.first, denials.count > 1 else { return denials.first?.error }
         let permissions = Set(denials.map(\.missing)).sorted().joined(separator: " and ")
         return ProviderError(
-            .permanent, reason: first.error.reason,
-            remedy: NetBoxLogin.lacksPermission.remedy(needing: permissions))
+            first.error.reason, remedy: NetBoxLogin.lacksPermission.remedy(needing: permissions))
     }
 }

@@ -113,7 +113,7 @@ package final class PHPIPAMClient: Sendable {
             }
             return .refused(
                 ProviderError(
-                    .permanent, reason: "phpIPAM refuses pipam's login: \(answer.message)",
+                    "phpIPAM refuses pipam's login: \(answer.message)",
                     remedy: "correct ipam.phpipam.user and its password, then systemctl restart "
                         + "pipam; if an LDAP server or Active Directory checks the password, see "
                         + "whether phpIPAM reaches it; pipam tries again after 15 minutes, since "

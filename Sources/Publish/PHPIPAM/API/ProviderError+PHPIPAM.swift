@@ -13,7 +13,7 @@ extension ProviderError {
                 remedy: PHPIPAMClient.server.remedy(forFailure: response))
         default:
             self.init(
-                .permanent, reason: "phpIPAM's API was not found: \(reason)",
+                "phpIPAM's API was not found: \(reason)",
                 remedy: "set ipam.phpipam.url to phpIPAM's base URL, without /api")
         }
     }
@@ -42,6 +42,6 @@ extension ProviderError {
                 "create an app with this id (Administration, API), or correct ipam.phpipam.app"
             default: "see ipam.phpipam.app, and the server's log"
             }
-        self.init(.permanent, reason: reason, remedy: remedy)
+        self.init(reason, remedy: remedy)
     }
 }

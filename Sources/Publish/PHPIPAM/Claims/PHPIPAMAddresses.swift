@@ -82,7 +82,7 @@ package struct PHPIPAMAddresses: AddressServer {
         guard let id = answer.id, let made = address ?? answer.data?.text.flatMap({ IPAddress($0) })
         else {
             throw ProviderError(
-                .permanent, reason: "\(answer.call): phpIPAM does not say what it made",
+                "\(answer.call): phpIPAM does not say what it made",
                 remedy: "check that ipam.phpipam.url points to phpIPAM")
         }
         return AllocatedAddress(object: "\(id)", address: made)
@@ -150,7 +150,7 @@ package struct PHPIPAMAddresses: AddressServer {
             reason = "\(place.network): \(error.reason)"
         }
         throw ProviderError(
-            .permanent, reason: reason,
+            reason,
             remedy: "create it there, or take the network out of ipam.phpipam.claim_networks")
     }
 
@@ -161,8 +161,7 @@ package struct PHPIPAMAddresses: AddressServer {
             return
         }
         throw ProviderError(
-            .permanent,
-            reason: "phpIPAM gives out no address of \(network), since it contains other subnets",
+            "phpIPAM gives out no address of \(network), since it contains other subnets",
             remedy: "name those, such as \(first), as ipam.phpipam.claim_networks")
     }
 

@@ -54,9 +54,7 @@ package struct PHPIPAMReader: Sendable {
         let isText = type.lowercased().contains("char") || type.lowercased().contains("text")
         guard isText, length ?? .max >= AddressMark.maximumLength else {
             throw ProviderError(
-                .permanent,
-                reason:
-                    "phpIPAM's custom field \(name) is a \(type), which cannot hold pipam's mark",
+                "phpIPAM's custom field \(name) is a \(type), which cannot hold pipam's mark",
                 remedy: "make it varchar of \(AddressMark.maximumLength) or longer")
         }
         return name

@@ -99,7 +99,7 @@ struct PHPIPAMWriter {
         guard row.mark?.text == written else {
             _ = try await client.send(.delete, "addresses/\(id)/")
             throw ProviderError(
-                .permanent, reason: "phpIPAM cuts off the mark that pipam writes on an address",
+                "phpIPAM cuts off the mark that pipam writes on an address",
                 remedy: "make a custom field pipam for addresses, varchar of "
                     + "\(AddressMark.maximumLength)")
         }

@@ -16,11 +16,11 @@ extension ProviderError {
     private init(brokenOff error: HTTPError, _ reason: String) {
         if reason.contains("wrong version number") {
             self.init(
-                .permanent, reason: "PowerDNS speaks no TLS there: \(error)",
+                "PowerDNS speaks no TLS there: \(error)",
                 remedy: "write http:// in dns.powerdns.url, or point it to the proxy with TLS")
         } else if reason.contains("HTTP/0.9") {
             self.init(
-                .permanent, reason: "PowerDNS speaks no plain HTTP there: \(error)",
+                "PowerDNS speaks no plain HTTP there: \(error)",
                 remedy: "write https:// in dns.powerdns.url, if that port has TLS; else correct "
                     + "the port")
         } else {
@@ -46,27 +46,24 @@ extension ProviderError {
         switch response.status {
         case 401, 403:
             self.init(
-                .permanent, reason: "PowerDNS refuses the key: \(reason)",
+                "PowerDNS refuses the key: \(reason)",
                 remedy: "set dns.powerdns.api_key to the server's api-key")
         case 404:
             self.init(
-                .permanent, reason: "PowerDNS does not have what was asked for: \(reason)",
+                "PowerDNS does not have what was asked for: \(reason)",
                 remedy: "create the zone again, or take it out of dns.zones; if no zone is found, "
                     + "check dns.powerdns.url, and that dns.powerdns.server_id is \"localhost\"")
         case 409:
             self.init(
-                .transient, reason: "it was created by somebody else in the meantime: \(reason)",
-                remedy: "")
+                .transient, reason: "it was created by somebody else in the meantime: \(reason)")
         case 300...399:
             self.init(
-                .permanent, reason: "PowerDNS redirects to another URL: \(reason)",
-                remedy: "correct dns.powerdns.url")
+                "PowerDNS redirects to another URL: \(reason)", remedy: "correct dns.powerdns.url")
         case 500...:
             self.init(
                 .transient, reason: "PowerDNS failed: \(reason)", remedy: "see the server's log")
         default:
-            self.init(
-                .permanent, reason: "PowerDNS refuses: \(reason)", remedy: "see the server's log")
+            self.init("PowerDNS refuses: \(reason)", remedy: "see the server's log")
         }
     }
 

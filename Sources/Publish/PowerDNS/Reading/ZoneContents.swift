@@ -132,8 +132,7 @@ extension RawSet {
         guard let ranges else { return try eachOfTree(in: answer, call: call, consume) }
         guard ranges.count <= ZoneContents.maximumSets else {
             throw ProviderError(
-                .permanent,
-                reason: "\(call): the zone has more than \(ZoneContents.maximumSets) record sets",
+                "\(call): the zone has more than \(ZoneContents.maximumSets) record sets",
                 remedy: "divide it, or name only other zones in dns.powerdns.zones")
         }
         for (index, range) in ranges.enumerated() {

@@ -24,8 +24,7 @@ extension PatchQueue {
             if text.contains(Self.noComments) { return false }
             if text.contains(Self.noRecords) {
                 throw ProviderError(
-                    .permanent, reason: failure.reason,
-                    remedy: "move \(zone) to a backend that the API can write to")
+                    failure.reason, remedy: "move \(zone) to a backend that the API can write to")
             }
             refuse(patch, reason: text)
         case 400, 413:

@@ -61,8 +61,7 @@ struct WebhookClient: Sendable {
         let type = (response.header("Content-Type") ?? "").lowercased().filter { $0 != " " }
         guard !type.hasPrefix(Self.mediaType) else { return }
         throw ProviderError(
-            .permanent,
-            reason: "what answers at \(base) is not a webhook provider of external-dns: its answer "
+            "what answers at \(base) is not a webhook provider of external-dns: its answer "
                 + "is \(type.isEmpty ? "of no type" : ServerText.line(type))",
             remedy: "set dns.\(name).url to the provider's port for webhooks, often 8888")
     }
@@ -86,7 +85,7 @@ struct WebhookClient: Sendable {
         _ method: HTTPRequest.Method, _ path: String, _ place: String
     ) -> ProviderError {
         ProviderError(
-            .permanent, reason: "\(method.rawValue) \(base)\(path): not understood: \(place)",
+            "\(method.rawValue) \(base)\(path): not understood: \(place)",
             remedy: "check that dns.\(name).url points to a webhook provider of external-dns")
     }
 }

@@ -106,7 +106,7 @@ struct ChangeSender {
             do {
                 try await Task.sleep(for: pause)
             } catch {
-                throw ProviderError(.cancelled, reason: "cancelled", remedy: "")
+                throw ProviderError(.cancelled, reason: "cancelled")
             }
             try await readRecords()
         }

@@ -215,8 +215,7 @@ extension ChunkWriter {
         if isSeen { return }
         throw failure
             ?? ProviderError(
-                .permanent,
-                reason: "\(sender.settings.place) reports no records in \(apex), not even one that "
+                "\(sender.settings.place) reports no records in \(apex), not even one that "
                     + "was just written there",
                 remedy: "let the provider read what its DNS host has; its log says why it does not")
     }
