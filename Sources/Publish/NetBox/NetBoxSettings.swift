@@ -1,3 +1,4 @@
+package import Planning
 import ForeignInventory
 package import HTTPClient
 package import Inventory
@@ -7,7 +8,7 @@ package struct NetBoxSettings: Sendable {
     /// Scheme, host, port and, where NetBox has one, path: `ipam.netbox.url`.
     package var baseURL: String
     /// The token that requests are sent with.
-    package var token: NetBoxToken
+    package var token: ProviderSecret
     /// Our cluster's id, as written in ownership marks.
     package var cluster: ClusterID
     /// The cluster id that we used before a backup was restored; its marks still count as ours.
@@ -26,7 +27,7 @@ package struct NetBoxSettings: Sendable {
     package var readDeadline: Duration = .seconds(60)
 
     /// Creates settings from the required values, with defaults for the rest.
-    package init(baseURL: String, token: NetBoxToken, cluster: ClusterID, clusterName: String) {
+    package init(baseURL: String, token: ProviderSecret, cluster: ClusterID, clusterName: String) {
         self.baseURL = baseURL
         self.token = token
         self.cluster = cluster
@@ -39,26 +40,4 @@ package struct NetBoxSettings: Sendable {
         if let mark = row.mark { row.assume(mark.moved(from: interim, to: cluster)) }
         return row
     }
-}
-
-/// A NetBox API token, redacted when printed.
-package struct NetBoxToken: Hashable, Sendable {
-    private let secret: String
-
-    /// Wraps a secret; `nil` if it is empty or has white space or control characters.
-    package init?(_ secret: String) {
-        guard !secret.isEmpty, secret.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
-            return nil
-        }
-        self.secret = secret
-    }
-
-    /// The value of `Authorization`: tokens of version 2, from NetBox 4.5 on, begin with "nbt_".
-    var header: String { secret.hasPrefix("nbt_") ? "Bearer \(secret)" : "Token \(secret)" }
-}
-
-extension NetBoxToken: CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {
-    package var description: String { "(secret)" }
-    package var debugDescription: String { description }
-    package var customMirror: Mirror { Mirror(self, children: []) }
 }

@@ -1,3 +1,4 @@
+package import Planning
 package import HTTPClient
 package import Inventory
 
@@ -6,9 +7,9 @@ package struct PHPIPAMSettings: Sendable {
     /// How pipam logs in.
     package enum Access: Sendable {
         /// The code of an app with "SSL with App code token". It is sent as the token.
-        case appCode(PHPIPAMSecret)
+        case appCode(ProviderSecret)
         /// A user of phpIPAM, who gets a token for some hours.
-        case user(String, password: PHPIPAMSecret)
+        case user(String, password: ProviderSecret)
     }
 
     /// Scheme, host, port and, where phpIPAM has one, path, without `/api`: `ipam.phpipam.url`.
@@ -39,21 +40,4 @@ package struct PHPIPAMSettings: Sendable {
         self.access = access
         self.cluster = cluster
     }
-}
-
-/// A phpIPAM token or password, redacted when printed.
-package struct PHPIPAMSecret: Hashable, Sendable {
-    let exposed: String
-
-    /// Wraps a secret; `nil` if it is empty or has control characters.
-    package init?(_ text: String) {
-        guard !text.isEmpty, text.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else { return nil }
-        exposed = text
-    }
-}
-
-extension PHPIPAMSecret: CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {
-    package var description: String { "(secret)" }
-    package var debugDescription: String { description }
-    package var customMirror: Mirror { Mirror(self, children: []) }
 }

@@ -1,3 +1,4 @@
+package import Planning
 package import HTTPClient
 package import Inventory
 
@@ -16,7 +17,7 @@ package struct PowerDNSSettings: Sendable {
     /// The API's URL without a path, such as `http://host:8081`: `dns.powerdns.url`.
     package var baseURL: String
     /// The key that authenticates requests to the API.
-    package var apiKey: APIKey
+    package var apiKey: ProviderSecret
     /// Our cluster's id, as written in ownership marks.
     package var cluster: ClusterID
     /// The cluster id that we used before a backup was restored; its marks still count as ours.
@@ -42,29 +43,10 @@ package struct PowerDNSSettings: Sendable {
     package var readDeadline: Duration = .seconds(30)
 
     /// Creates settings from the required values, with defaults for the rest.
-    package init(baseURL: String, apiKey: APIKey, cluster: ClusterID, zones: [DomainName]) {
+    package init(baseURL: String, apiKey: ProviderSecret, cluster: ClusterID, zones: [DomainName]) {
         self.baseURL = baseURL
         self.apiKey = apiKey
         self.cluster = cluster
         self.zones = zones
     }
-}
-
-/// The key of PowerDNS's API, its setting `api-key`. Redacted when printed.
-package struct APIKey: Hashable, Sendable {
-    let secret: String
-
-    /// Wraps a secret; `nil` if it is empty or has white space or control characters.
-    package init?(_ secret: String) {
-        guard !secret.isEmpty, secret.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
-            return nil
-        }
-        self.secret = secret
-    }
-}
-
-extension APIKey: CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {
-    package var description: String { "(secret)" }
-    package var debugDescription: String { description }
-    package var customMirror: Mirror { Mirror(self, children: []) }
 }

@@ -208,7 +208,7 @@ import Testing
 
     private static func check(_ server: TestServer) async throws {
         var settings = PowerDNSSettings(
-            baseURL: try server.text("url"), apiKey: try #require(APIKey("k")),
+            baseURL: try server.text("url"), apiKey: try #require(ProviderSecret("k")),
             cluster: Sample.cluster, zones: [try Sample.name("example.net.")])
         settings.marking = .registry
         let provider = try PowerDNSProvider(settings)

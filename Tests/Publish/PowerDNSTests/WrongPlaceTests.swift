@@ -11,7 +11,7 @@ import Testing
     private static func error(_ url: String) async throws -> ProviderError {
         let provider = try PowerDNSProvider(
             PowerDNSSettings(
-                baseURL: url, apiKey: try #require(APIKey("k")), cluster: Sample.cluster,
+                baseURL: url, apiKey: try #require(ProviderSecret("k")), cluster: Sample.cluster,
                 zones: [try Sample.name("example.net.")]))
         let error = await #expect(throws: ProviderError.self) { try await provider.survey([]) }
         return try #require(error)

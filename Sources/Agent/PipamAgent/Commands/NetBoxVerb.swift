@@ -1,3 +1,4 @@
+import Planning
 import ConfigurationFiles
 import Inventory
 import NetBox
@@ -27,7 +28,7 @@ package struct NetBoxVerb: Sendable {
     package func run(
         administrator: String?, say: (String) throws -> Void, agrees: () -> Bool
     ) async throws -> Bool {
-        let setup = try NetBoxSetup(settings, token: administrator.flatMap(NetBoxToken.init))
+        let setup = try NetBoxSetup(settings, token: administrator.flatMap(ProviderSecret.init))
         let missing = try await setup.missingFields()
         for field in missing {
             try say("custom field \(field.name): missing (\(field.meaning))")

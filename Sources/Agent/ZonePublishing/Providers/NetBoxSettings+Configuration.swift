@@ -1,4 +1,5 @@
 package import ConfigurationFiles
+import Planning
 import HTTPClient
 package import Inventory
 package import NetBox
@@ -6,7 +7,7 @@ package import NetBox
 extension NetBoxSettings {
     /// The settings for NetBox; `nil` if it is not configured.
     package init?(_ configuration: Configuration, cluster: ClusterID) {
-        guard let server = configuration.netBox, let token = NetBoxToken(server.token.exposed)
+        guard let server = configuration.netBox, let token = ProviderSecret(server.token.exposed)
         else { return nil }
         self.init(
             baseURL: server.url, token: token, cluster: cluster, clusterName: server.cluster)

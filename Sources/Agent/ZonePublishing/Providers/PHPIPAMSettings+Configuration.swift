@@ -1,4 +1,5 @@
 package import ConfigurationFiles
+import Planning
 import HTTPClient
 package import Inventory
 package import PHPIPAM
@@ -24,10 +25,10 @@ extension PHPIPAMSettings.Access {
     fileprivate init?(_ access: Configuration.PHPIPAM.Access) {
         switch access {
         case .appCode(let code):
-            guard let code = PHPIPAMSecret(code.exposed) else { return nil }
+            guard let code = ProviderSecret(code.exposed) else { return nil }
             self = .appCode(code)
         case .user(let name, let password):
-            guard let password = PHPIPAMSecret(password.exposed) else { return nil }
+            guard let password = ProviderSecret(password.exposed) else { return nil }
             self = .user(name, password: password)
         }
     }

@@ -1,3 +1,4 @@
+import Planning
 import ClusterState
 import ConfigurationFiles
 import HTTPClient
@@ -10,7 +11,7 @@ extension PowerDNSSettings {
     /// The settings for PowerDNS; `nil` if it is not configured.
     init?(_ configuration: Configuration, cluster: ClusterID) {
         guard let server = configuration.powerDNS,
-            let key = server.key.flatMap({ APIKey($0.exposed) })
+            let key = server.key.flatMap({ ProviderSecret($0.exposed) })
         else { return nil }
         self.init(
             baseURL: server.url, apiKey: key, cluster: cluster,

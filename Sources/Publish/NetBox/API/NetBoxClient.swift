@@ -44,7 +44,9 @@ final class NetBoxClient: Sendable {
         _ method: HTTPRequest.Method, _ path: String, body: JSONValue? = nil,
         headers: [HTTPRequest.Header] = []
     ) async throws(ProviderError) -> HTTPResponse {
-        var headers = headers + [("Authorization", settings.token.header)]
+        // Tokens of version 2, from NetBox 4.5 on, begin with "nbt_".
+        let scheme = settings.token.exposed.hasPrefix("nbt_") ? "Bearer" : "Token"
+        var headers = headers + [("Authorization", "\(scheme) \(settings.token.exposed)")]
         // Some refusals are told apart by their text, which has to be English for that.
         headers += [("Accept", "application/json"), ("Accept-Language", "en")]
         // Without it, NetBox 4.2 does not report its version, not even in answers to GET.

@@ -14,7 +14,7 @@ package final class PHPIPAMClient: Sendable {
     private let deadline: Duration
     /// `nil` if the app's code is the token.
     private let login: PHPIPAMLogin?
-    private let code: PHPIPAMSecret?
+    private let code: ProviderSecret?
     private let sent = Atomic(0)
 
     /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.

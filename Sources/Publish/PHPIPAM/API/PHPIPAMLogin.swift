@@ -61,6 +61,6 @@ actor PHPIPAMLogin {
 }
 
 /// The value of `Authorization` for a name and a password (RFC 7617).
-func basicCredentials(_ name: String, _ password: PHPIPAMSecret) -> String {
+func basicCredentials(_ name: String, _ password: ProviderSecret) -> String {
     "Basic " + DigitText.base64(Array("\(name):\(password.exposed)".utf8))
 }

@@ -15,7 +15,7 @@ struct PowerDNSClient: Sendable {
 
     private let client: HTTPClient
     private let base: String
-    private let apiKey: APIKey
+    private let apiKey: ProviderSecret
 
     /// Throws if the URL or the trust cannot be used.
     init(_ settings: PowerDNSSettings) throws(ProviderError) {
@@ -30,7 +30,7 @@ struct PowerDNSClient: Sendable {
     func send(
         _ method: HTTPRequest.Method, _ path: String, body: [UInt8]? = nil, deadline: Duration
     ) async throws(HTTPError) -> HTTPResponse {
-        var headers: [HTTPRequest.Header] = [("X-API-Key", apiKey.secret)]
+        var headers: [HTTPRequest.Header] = [("X-API-Key", apiKey.exposed)]
         if body != nil { headers.append(("Content-Type", "application/json")) }
         return try await client.send(
             HTTPRequest(
