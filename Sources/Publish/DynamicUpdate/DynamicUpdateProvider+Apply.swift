@@ -48,10 +48,7 @@ extension DynamicUpdateProvider {
     ) -> UpdateQueue {
         let keys = chunk.flatMap(\.steps).map(\.key)
         // A mark is read together with the set that it marks.
-        let places = Set(keys.map(\.owner)).union(
-            keys.filter { $0.type == .txt }.compactMap {
-                MarkRecords.key(markedAt: $0.owner)?.owner
-            })
+        let places = Set((keys + keys.compactMap(\.markedKey)).map(\.owner))
         let view = ZoneView(
             copy, cluster: settings.cluster, interim: settings.interim, places: places)
         let encoder = UpdateEncoder(

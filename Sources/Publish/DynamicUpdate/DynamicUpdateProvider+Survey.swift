@@ -63,27 +63,11 @@ extension DynamicUpdateProvider {
             server: settings.place, present: found, listed: listed, creation: .impossible)
         var survey = Survey<RecordSetKey>()
         survey.server = settings.place
-        var used = listed.filter { finder.zone(around: $0) == $0 }
-        for key in keys {
-            switch placement.place(of: key) {
-            case .zone(let zone):
-                used.insert(zone)
-                survey.destinations[key] = "\(zone)"
-            // Does not occur, since creation is impossible.
-            case .newZone(let zone):
-                survey.withoutZone[key] = placement.obstacle(to: zone)?.description
-            case .nowhere(let reason): survey.withoutZone[key] = reason
-            }
-        }
-        for zone in listed {
-            survey.zones["\(zone)"] = placement.obstacle(to: zone).map { .init(obstacle: $0) }
-        }
-        let warnings =
-            settings.key == nil
-            ? [
-                ProviderError(
-                    "updates of \(settings.place) are not signed", remedy: "set dns.rfc2136.key")
-            ] : []
+        let placed = placement.place(keys, in: &survey).used
+        let used = placed.union(listed.filter { finder.zone(around: $0) == $0 })
+        let unsigned = ProviderError(
+            "updates of \(settings.place) are not signed", remedy: "set dns.rfc2136.key")
+        let warnings = settings.key == nil ? [unsigned] : []
         for zone in used { survey.zones["\(zone)"] = .init(warnings: warnings) }
         return survey
     }

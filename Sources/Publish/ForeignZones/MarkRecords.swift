@@ -11,7 +11,6 @@ package enum MarkRecords {
     private static let prefix = Array("_pipam".utf8)
     private static let wildcard = Array("*".utf8)
     private static let wildcardStandIn = Array("_wildcard".utf8)
-    private static let types: [RecordType] = RecordType.published
 
     /// The name of a record set's mark; `nil` if that would be too long.
     package static func owner(of key: RecordSetKey) -> DomainName? {
@@ -26,14 +25,14 @@ package enum MarkRecords {
 
     /// The names of the marks that record sets at `name` can have, one for each published type.
     package static func owners(at name: DomainName) -> [DomainName] {
-        types.compactMap { owner(of: RecordSetKey(owner: name, type: $0)) }
+        RecordType.published.compactMap { owner(of: RecordSetKey(owner: name, type: $0)) }
     }
 
     /// The record set whose mark has this name; `nil` if it is not the name of a mark.
     package static func key(markedAt owner: DomainName) -> RecordSetKey? {
         let labels = owner.labels
         guard labels.count > 2, labels[0].elementsEqual(prefix),
-            let type = types.first(where: {
+            let type = RecordType.published.first(where: {
                 "\($0)".lowercased().utf8.elementsEqual(labels[1])
             }), let name = owner.parent?.parent
         else { return nil }
@@ -66,4 +65,14 @@ package enum MarkRecords {
             cluster: String(cluster),
             seal: hasSeal ? Seal(fields[2].dropFirst("seal=".count)) : nil)
     }
+}
+
+extension RecordSetKey {
+    /// The TXT set that holds this set's mark; `nil` if its name would be too long.
+    package var markKey: RecordSetKey? {
+        MarkRecords.owner(of: self).map { RecordSetKey(owner: $0, type: .txt) }
+    }
+
+    /// The set that this one would mark; `nil` if it lacks the name or type of a mark.
+    package var markedKey: RecordSetKey? { type == .txt ? MarkRecords.key(markedAt: owner) : nil }
 }

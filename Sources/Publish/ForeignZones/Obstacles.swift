@@ -1,3 +1,4 @@
+package import Planning
 import Inventory
 package import Records
 
@@ -24,5 +25,22 @@ package struct Obstacles: Sendable {
         else { return nil }
         return "\(key.owner) has a DNAME record, which redirects all names below it, that of the "
             + "mark of \(key) too; delete the DNAME record, or rename the guest"
+    }
+}
+
+extension RecordSet {
+    /// DNS has no longer ones (RFC 2181 section 8).
+    private static let maximumTTLSeconds: UInt32 = 1 << 31 - 1
+
+    /// Throws if the set's type or TTL cannot be written. `server` is for the message.
+    package func checkWritable(to server: String) throws(ProviderError) {
+        guard RecordType.published.contains(key.type) else {
+            throw ProviderError("records of type \(key.type) are not written to \(server)")
+        }
+        guard ttlSeconds <= Self.maximumTTLSeconds else {
+            throw ProviderError(
+                "a TTL of \(ttlSeconds) s is more than DNS allows; lower it to "
+                    + "\(Self.maximumTTLSeconds) s or less")
+        }
     }
 }

@@ -74,6 +74,26 @@ package struct Placement: Sendable {
         return place
     }
 
+    /// Enters the zone of each set into a survey, and the listed zones that cannot be written.
+    /// Returns the zones that get sets: those of the server, and those to be created.
+    package mutating func place(
+        _ keys: some Sequence<RecordSetKey>, in survey: inout Survey<RecordSetKey>
+    ) -> (used: Set<DomainName>, created: Set<DomainName>) {
+        var zones: Set<DomainName> = []
+        for key in keys {
+            switch place(of: key) {
+            case .zone(let zone), .newZone(let zone):
+                zones.insert(zone)
+                survey.destinations[key] = "\(zone)"
+            case .nowhere(let reason): survey.withoutZone[key] = reason
+            }
+        }
+        for zone in listed {
+            survey.zones["\(zone)"] = obstacle(to: zone).map { .init(obstacle: $0) }
+        }
+        return (zones.intersection(present), zones.subtracting(present))
+    }
+
     /// Why a listed zone cannot be written; `nil` if it is there or can be created.
     package func obstacle(to zone: DomainName) -> ProviderError? {
         guard !present.contains(zone), !creatable.contains(zone) else { return nil }

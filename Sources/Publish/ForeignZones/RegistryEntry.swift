@@ -55,14 +55,14 @@ package enum RegistryEntry: Hashable, Sendable {
     package func orphan(of key: RecordSetKey) -> (RecordSetKey, FoundEntry<RecordSet>)? {
         switch self {
         case .ours(let mark, let text, let ttlSeconds):
-            guard let owner = MarkRecords.owner(of: key) else { return nil }
-            let stray = RecordSetKey(owner: owner, type: .txt)
+            guard let stray = key.markKey else { return nil }
             // With a seal, the mark has a fixed length, which fits one string of a TXT record.
             guard mark.seal != nil else {
                 return (stray, FoundEntry(nil, .ours(isIntact: false)))
             }
             let content = RecordSet(
-                owner: owner, type: .txt, ttlSeconds: ttlSeconds, data: [MarkRecords.data(text)])
+                owner: stray.owner, type: .txt, ttlSeconds: ttlSeconds,
+                data: [MarkRecords.data(text)])
             return (stray, FoundEntry(content, .ours(isIntact: true)))
         case .another(let mark): return (key, FoundEntry(nil, .another(mark.cluster)))
         case .foreign: return nil
@@ -86,5 +86,26 @@ package enum RegistryEntry: Hashable, Sendable {
     package static func noRoom(for key: RecordSetKey) -> String {
         "\(key.owner) is too long for the name of its mark, which begins with _pipam.<type>; "
             + "rename the guest"
+    }
+}
+
+extension [RecordSetKey: RegistryEntry] {
+    /// Where the mark of a set is written. Throws if it has no room there.
+    package func markKey(for key: RecordSetKey) throws(ProviderError) -> RecordSetKey {
+        guard let mark = key.markKey else { throw ProviderError(RegistryEntry.noRoom(for: key)) }
+        if let objection = self[key]?.objection(to: key) { throw ProviderError(objection) }
+        return mark
+    }
+}
+
+extension [RecordSetKey: FoundEntry<RecordSet>] {
+    /// The entries at `places`, with our marks of sets that are missing there; all for `nil`.
+    package func at(_ places: Set<DomainName>?) -> Self {
+        guard let places else { return self }
+        return filter { key, entry in
+            if places.contains(key.owner) { return true }
+            guard case .ours = entry.ownership, let marked = key.markedKey else { return false }
+            return places.contains(marked.owner)
+        }
     }
 }

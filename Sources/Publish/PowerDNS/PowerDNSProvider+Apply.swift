@@ -48,11 +48,8 @@ extension PowerDNSProvider {
         _ chunk: [Plan<RecordSetKey, RecordSet>.Group], in zone: String
     ) async throws(ProviderError) {
         let state = try state(of: zone)
-        let places = chunk.flatMap(\.steps).map { step in
-            // A mark is read together with the set that it marks.
-            let marked = step.key.type == .txt ? MarkRecords.key(markedAt: step.key.owner) : nil
-            return marked?.owner ?? step.key.owner
-        }
+        // A mark is read together with the set that it marks.
+        let places = chunk.flatMap(\.steps).map { ($0.key.markedKey ?? $0.key).owner }
         let unread = state.unread(Set(places), withMarks: marksInRegistry(state))
         if !unread.isEmpty { _ = try await read(zone, places: unread) }
     }

@@ -26,7 +26,9 @@ extension PowerDNSProvider {
         if let path = state.path {
             var isRead = false
             if let places {
-                try check(places, lieIn: state)
+                if let stray = places.first(where: { !$0.isAtOrBelow(state.name) }) {
+                    throw ProviderError("\(stray) is not in \(state.name)")
+                }
                 isRead = try await read(places, of: zone, &contents, &cuts)
             }
             if !isRead {
@@ -37,29 +39,11 @@ extension PowerDNSProvider {
         // A survey or an apply may have replaced the zone's state while answers were awaited.
         zones[zone]?.cuts = cuts
         zones[zone]?.remember(contents, places: places, withMarks: withMarks)
+        let latest = try self.state(of: zone)
+        let obstacles = Obstacles(
+            cuts: cuts, registry: marksInRegistry(latest) ? latest.registry : nil)
         return Reading(
-            entries(of: contents, at: places, cuts), objection: try objection(in: zone, cuts))
-    }
-
-    /// The entries at `places`, with our marks of sets that are missing there.
-    private func entries(
-        of contents: ZoneContents, at places: Set<DomainName>?, _ cuts: Cuts
-    ) -> [RecordSetKey: FoundEntry<RecordSet>] {
-        let entries = cuts.withoutGlue(contents.entries())
-        guard let places else { return entries }
-        return entries.filter { key, entry in
-            if places.contains(key.owner) { return true }
-            guard key.type == .txt, case .ours = entry.ownership else { return false }
-            return MarkRecords.key(markedAt: key.owner).map { places.contains($0.owner) } ?? false
-        }
-    }
-
-    private func objection(
-        in zone: String, _ cuts: Cuts
-    ) throws(ProviderError) -> @Sendable (RecordSetKey) -> String? {
-        let state = try state(of: zone)
-        let registry = marksInRegistry(state) ? state.registry : nil
-        return Obstacles(cuts: cuts, registry: registry).objection
+            cuts.withoutGlue(contents.entries()).at(places), objection: obstacles.objection)
     }
 
     /// Marks of a zone are written to the registry, as far as is known.
@@ -68,14 +52,6 @@ extension PowerDNSProvider {
         case .automatic: state.usesRegistry
         case .comments: false
         case .registry: true
-        }
-    }
-
-    private func check(
-        _ places: Set<DomainName>, lieIn state: ZoneState
-    ) throws(ProviderError) {
-        if let stray = places.first(where: { !$0.isAtOrBelow(state.name) }) {
-            throw ProviderError("\(stray) is not in \(state.name)")
         }
     }
 

@@ -19,22 +19,8 @@ extension PowerDNSProvider {
         var placement = Placement(
             server: "PowerDNS", present: Set(present.keys), listed: listed,
             creation: settings.createsZones ? .allowed : .forbidden)
-        var used = listed.intersection(present.keys)
-        var created: Set<DomainName> = []
-        for key in keys {
-            switch placement.place(of: key) {
-            case .zone(let zone):
-                used.insert(zone)
-                survey.destinations[key] = "\(zone)"
-            case .newZone(let zone):
-                created.insert(zone)
-                survey.destinations[key] = "\(zone)"
-            case .nowhere(let reason): survey.withoutZone[key] = reason
-            }
-        }
-        for zone in listed {
-            survey.zones["\(zone)"] = placement.obstacle(to: zone).map { .init(obstacle: $0) }
-        }
+        let (placed, created) = placement.place(keys, in: &survey)
+        let used = placed.union(listed.intersection(present.keys))
         remember(present, changed: changes.note(ServerZone.serials(document)))
         try await readDetails(
             of: used.sorted(), variants: ServerZone.variants(document), into: &survey)

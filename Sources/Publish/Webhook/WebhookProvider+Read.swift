@@ -118,9 +118,7 @@ extension WebhookProvider {
 
     /// Our marks of sets that are missing at a name belong to it.
     private static func belongs(_ key: RecordSetKey, to places: Set<DomainName>) -> Bool {
-        places.contains(key.owner)
-            || key.type == .txt
-                && MarkRecords.key(markedAt: key.owner).map { places.contains($0.owner) } ?? false
+        places.contains(key.owner) || key.markedKey.map { places.contains($0.owner) } ?? false
     }
 
     func records(of zone: String) async throws(ProviderError) -> ZoneRecords {

@@ -36,7 +36,7 @@ import Testing
         do {
             _ = try body()
             return nil
-        } catch let refusal as UpdateEncoder.Refusal {
+        } catch let refusal as ProviderError {
             return refusal.reason
         }
     }

@@ -129,7 +129,7 @@ import Testing
             RecordSet(owner: name, type: .a, ttlSeconds: 1 << 31, data: [[192, 0, 2, 1]]),
             RecordSet(owner: name, type: .mx, ttlSeconds: 1, data: [[0, 1, 0]]),
         ] {
-            #expect(throws: GroupEncoder.Refusal.self) {
+            #expect(throws: ProviderError.self) {
                 try encoder.encode([PowerDNSPlan.Group](creating: set)[0])
             }
         }

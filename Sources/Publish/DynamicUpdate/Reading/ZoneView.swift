@@ -37,9 +37,7 @@ struct ZoneView {
         self.registry = registry
         let cuts = copy.cuts
         var sealer = Sealer(cluster: cluster, interim: interim)
-        entries = cuts.withoutGlue(Self.entries(sets, registry, &sealer)).filter { key, entry in
-            places.map { Self.belongs(key, entry, to: $0) } ?? true
-        }
+        entries = cuts.withoutGlue(Self.entries(sets, registry, &sealer)).at(places)
         obstacles = Obstacles(cuts: cuts, registry: registry)
     }
 
@@ -69,13 +67,5 @@ struct ZoneView {
             entries[stray] = found
         }
         return entries
-    }
-
-    private static func belongs(
-        _ key: RecordSetKey, _ entry: FoundEntry<RecordSet>, to places: Set<DomainName>
-    ) -> Bool {
-        if places.contains(key.owner) { return true }
-        guard key.type == .txt, case .ours = entry.ownership else { return false }
-        return MarkRecords.key(markedAt: key.owner).map { places.contains($0.owner) } ?? false
     }
 }

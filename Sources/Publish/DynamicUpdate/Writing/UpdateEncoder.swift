@@ -6,11 +6,6 @@ import Records
 /// Encodes groups of a plan for updates. What the plan is based on is a prerequisite of the update,
 /// so that the server changes nothing if somebody made or changed a record set or mark since.
 struct UpdateEncoder {
-    /// Why a group cannot be written as it stands.
-    struct Refusal: Error, Hashable {
-        let reason: String
-    }
-
     /// Our cluster, whose mark is written.
     let cluster: ClusterID
     /// Entries of the registry by the set that they mark.
@@ -19,23 +14,23 @@ struct UpdateEncoder {
     /// The server signs the zone.
     let isSigned: Bool
 
-    /// DNS has no longer ones (RFC 2181 section 8).
-    static let maximumTTLSeconds: UInt32 = 1 << 31 - 1
-
     /// Encodes a group; `nil` if there is nothing to do any more.
     func encode(
         _ group: Plan<RecordSetKey, RecordSet>.Group
-    ) throws(Refusal) -> UpdateGroup? {
+    ) throws(ProviderError) -> UpdateGroup? {
         var update = UpdateGroup(keys: group.steps.map(\.key))
-        let removed = Set(group.steps.compactMap(\.removedKey))
+        var removed: Set<RecordSetKey> = []
         // Removals come first: a server omits what conflicts with records that are still there (RFC
         // 2136 section 3.4.2.2).
-        for case .remove(let key, let set) in group.steps { try remove(key, set, &update) }
+        for case .remove(let key, let set) in group.steps {
+            remove(key, set, &update)
+            removed.insert(key)
+        }
         for step in group.steps {
             switch step {
             case .remove: break
             case .create(let key, let set):
-                try check(set)
+                try set.checkWritable(to: "other servers")
                 update.demandNone(key)
                 demandRoom(for: key, removed, &update)
                 update.add(key, ttlSeconds: set.ttlSeconds, set.data)
@@ -44,34 +39,22 @@ struct UpdateEncoder {
                     update.repairs.append(repair(set))
                 }
             case .change(let key, let old, let new):
-                try check(new)
+                try new.checkWritable(to: "other servers")
                 update.demand(key, old.data)
                 update.replace(key, ttlSeconds: new.ttlSeconds, new.data)
                 try mark(new, &update)
             case .adopt(let key, let set):
-                try check(set)
+                try set.checkWritable(to: "other servers")
                 update.demand(key, set.data)
                 try mark(set, &update)
             }
         }
         guard update.octets <= UpdateQueue.maximumOctets else {
-            throw Refusal(
-                reason: "it is too large for one update: \(update.octets) bytes, and the limit is "
+            throw ProviderError(
+                "it is too large for one update: \(update.octets) bytes, and the limit is "
                     + "\(UpdateQueue.maximumOctets); publish fewer addresses under the name")
         }
         return update.changes.isEmpty ? nil : update
-    }
-
-    private func check(_ set: RecordSet) throws(Refusal) {
-        guard RecordType.published.contains(set.key.type) else {
-            throw Refusal(
-                reason: "records of type \(set.key.type) are not written to other servers")
-        }
-        guard set.ttlSeconds <= Self.maximumTTLSeconds else {
-            throw Refusal(
-                reason: "a TTL of \(set.ttlSeconds) s is more than DNS allows; lower it to "
-                    + "\(Self.maximumTTLSeconds) s or less")
-        }
     }
 
     /// Types that are often beside an address and would exclude an alias. No prerequisite says
@@ -106,46 +89,30 @@ struct UpdateEncoder {
     private func repair(_ alias: RecordSet) -> UpdateGroup {
         var repair = UpdateGroup(keys: [])
         repair.demandNothing(at: alias.key.owner)
-        if let owner = MarkRecords.owner(of: alias.key) {
-            repair.demand(
-                RecordSetKey(owner: owner, type: .txt),
-                [MarkRecords.data(MarkRecords.text(alias, of: cluster))])
+        if let mark = alias.key.markKey {
+            repair.demand(mark, [MarkRecords.data(MarkRecords.text(alias, of: cluster))])
         }
         repair.add(alias.key, ttlSeconds: alias.ttlSeconds, alias.data)
         return repair
     }
 
-    private func remove(
-        _ key: RecordSetKey, _ set: RecordSet, _ update: inout UpdateGroup
-    ) throws(Refusal) {
+    private func remove(_ key: RecordSetKey, _ set: RecordSet, _ update: inout UpdateGroup) {
         if key.type == .txt {
             // A mark stays if the set that it marks exists by now.
-            guard let marked = MarkRecords.key(markedAt: key.owner), entries[marked] == nil else {
-                return
-            }
+            guard let marked = key.markedKey, entries[marked] == nil else { return }
             update.demandNone(marked)
-            update.demand(key, set.data)
-            update.remove(key)
-            return
         }
         update.demand(key, set.data)
         update.remove(key)
-        guard let owner = MarkRecords.owner(of: key), let data = registry[key]?.ownData else {
+        guard key.type != .txt, let mark = key.markKey, let data = registry[key]?.ownData else {
             return
         }
-        let mark = RecordSetKey(owner: owner, type: .txt)
         update.demand(mark, [data])
         update.remove(mark)
     }
 
-    private func mark(_ set: RecordSet, _ update: inout UpdateGroup) throws(Refusal) {
-        guard let owner = MarkRecords.owner(of: set.key) else {
-            throw Refusal(reason: RegistryEntry.noRoom(for: set.key))
-        }
-        if let objection = registry[set.key]?.objection(to: set.key) {
-            throw Refusal(reason: objection)
-        }
-        let mark = RecordSetKey(owner: owner, type: .txt)
+    private func mark(_ set: RecordSet, _ update: inout UpdateGroup) throws(ProviderError) {
+        let mark = try registry.markKey(for: set.key)
         let data = MarkRecords.data(MarkRecords.text(set, of: cluster))
         if let old = registry[set.key]?.ownData {
             update.demand(mark, [old])
@@ -163,15 +130,6 @@ extension RegistryEntry {
         switch self {
         case .ours(_, let text, _): MarkRecords.data(text)
         case .another, .foreign: nil
-        }
-    }
-}
-
-extension Plan<RecordSetKey, RecordSet>.Step {
-    fileprivate var removedKey: RecordSetKey? {
-        switch self {
-        case .remove(let key, _): key
-        case .create, .change, .adopt: nil
         }
     }
 }

@@ -21,11 +21,6 @@ struct EncodedGroup: Hashable, SentGroup {
 
 /// Encodes groups of a plan as elements of `rrsets`.
 struct GroupEncoder {
-    /// Why a group cannot be written as it stands.
-    struct Refusal: Error, Hashable {
-        let reason: String
-    }
-
     /// Our cluster, whose mark is written.
     let cluster: ClusterID
     /// Marks are in the registry, not in comments.
@@ -37,11 +32,9 @@ struct GroupEncoder {
     /// Sets that are missing though our mark of them exists.
     let orphaned: Set<RecordSetKey>
 
-    /// PowerDNS since 4.8 refuses a longer one (RFC 2181 section 8).
-    static let maximumTTLSeconds: UInt32 = 1 << 31 - 1
-
     /// Encodes a group. Throws the reason if the server would refuse it.
-    func encode(_ group: Plan<RecordSetKey, RecordSet>.Group) throws(Refusal) -> EncodedGroup {
+    func encode(_ group: Plan<RecordSetKey, RecordSet>.Group) throws(ProviderError) -> EncodedGroup
+    {
         var removals = JSONWriter()
         var replacements = JSONWriter()
         var setCount = 0
@@ -53,12 +46,12 @@ struct GroupEncoder {
                     setCount += 1
                 }
             case .create(_, let set), .change(_, _, let set):
-                try check(set)
+                try set.checkWritable(to: "PowerDNS")
                 replace(set, withRecords: true, to: &replacements)
                 setCount += 1
                 setCount += try mark(set, to: &replacements)
             case .adopt(_, let set):
-                try check(set)
+                try set.checkWritable(to: "PowerDNS")
                 if !usesRegistry {
                     replace(set, withRecords: false, to: &replacements)
                     setCount += 1
@@ -71,28 +64,12 @@ struct GroupEncoder {
             replacements: replacements.octets, setCount: setCount)
     }
 
-    private func check(_ set: RecordSet) throws(Refusal) {
-        guard RecordType.published.contains(set.key.type) else {
-            throw Refusal(reason: "records of type \(set.key.type) are not written to PowerDNS")
-        }
-        guard set.ttlSeconds <= Self.maximumTTLSeconds else {
-            throw Refusal(
-                reason: "a TTL of \(set.ttlSeconds) s is more than DNS allows; lower it to "
-                    + "\(Self.maximumTTLSeconds) s or less")
-        }
-    }
-
     /// The sets to delete with an entry: its mark in the registry too, if that is ours. A mark that
     /// is an entry itself stays if the set that it marks exists by now.
     private func removed(with key: RecordSetKey) -> [RecordSetKey] {
-        if key.type == .txt {
-            let isOrphan = MarkRecords.key(markedAt: key.owner).map(orphaned.contains) ?? false
-            return isOrphan ? [key] : []
-        }
-        guard registry[key]?.isOurs == true, let owner = MarkRecords.owner(of: key) else {
-            return [key]
-        }
-        return [key, RecordSetKey(owner: owner, type: .txt)]
+        if key.type == .txt { return key.markedKey.map(orphaned.contains) == true ? [key] : [] }
+        guard registry[key]?.isOurs == true, let mark = key.markKey else { return [key] }
+        return [key, mark]
     }
 
     /// If others commented on the set, only its records go: DELETE would remove the comments too.
@@ -146,15 +123,9 @@ struct GroupEncoder {
     }
 
     /// Writes the mark of the registry, where that is used. Returns how many elements it took.
-    private func mark(_ set: RecordSet, to json: inout JSONWriter) throws(Refusal) -> Int {
+    private func mark(_ set: RecordSet, to json: inout JSONWriter) throws(ProviderError) -> Int {
         guard usesRegistry else { return 0 }
-        guard let owner = MarkRecords.owner(of: set.key) else {
-            throw Refusal(reason: RegistryEntry.noRoom(for: set.key))
-        }
-        if let objection = registry[set.key]?.objection(to: set.key) {
-            throw Refusal(reason: objection)
-        }
-        begin(RecordSetKey(owner: owner, type: .txt), to: &json)
+        begin(try registry.markKey(for: set.key), to: &json)
         json.raw(",\"ttl\":")
         json.number(set.ttlSeconds)
         json.raw(",\"changetype\":\"REPLACE\"")

@@ -138,10 +138,7 @@ extension ZoneRecords {
     }
 
     private func isMark(_ key: RecordSetKey) -> Bool {
-        guard key.type == .txt, let marked = MarkRecords.key(markedAt: key.owner) else {
-            return false
-        }
-        return registry[marked].map { !$0.isForeign } ?? false
+        key.markedKey.flatMap { registry[$0] }?.isForeign == false
     }
 
     /// Adds marks whose set is missing: ours as entries to be removed; those of others keep the set

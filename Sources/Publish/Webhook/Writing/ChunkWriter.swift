@@ -258,11 +258,10 @@ extension ChunkWriter {
             sender.records.endpoints[$0] == nil || sender.records.unlisted.contains($0)
         }
         let changes = gone.compactMap { key -> RecordChange? in
-            guard sender.records.markText(of: key) != nil, let owner = MarkRecords.owner(of: key)
-            else { return nil }
-            let place = RecordSetKey(owner: owner, type: .txt)
-            return RecordChange(
-                key: place, old: sender.records.endpoints[place] ?? [], new: nil)
+            guard sender.records.markText(of: key) != nil, let mark = key.markKey else {
+                return nil
+            }
+            return RecordChange(key: mark, old: sender.records.endpoints[mark] ?? [], new: nil)
         }
         _ = try await sender.send(changes.map { [$0] })
         try await keep(
@@ -274,6 +273,6 @@ extension ChunkWriter.Step {
     /// The set whose mark goes with the step. If a mark itself is removed, the set that it names.
     fileprivate var removedKey: RecordSetKey? {
         guard case .remove(let key, _) = self else { return nil }
-        return key.type == .txt ? MarkRecords.key(markedAt: key.owner) : key
+        return key.type == .txt ? key.markedKey : key
     }
 }
