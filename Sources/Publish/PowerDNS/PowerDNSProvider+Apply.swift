@@ -29,7 +29,7 @@ extension PowerDNSProvider {
         }
         try await readAhead(chunk, in: zone)
         while try await write(chunk, to: zone, by: end, &queue) == .withoutComments {
-            guard settings.marking == .automatic, zones[zone]?.usesRegistry == false else {
+            guard !settings.forcesRegistry, zones[zone]?.usesRegistry == false else {
                 throw ProviderError(
                     "the backend of \(zone) keeps no comments",
                     remedy: "let marks stand in the registry or be placed automatically")

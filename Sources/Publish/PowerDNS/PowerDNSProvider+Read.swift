@@ -48,11 +48,7 @@ extension PowerDNSProvider {
 
     /// Marks of a zone are written to the registry, as far as is known.
     func marksInRegistry(_ state: ZoneState) -> Bool {
-        switch settings.marking {
-        case .automatic: state.usesRegistry
-        case .comments: false
-        case .registry: true
-        }
+        settings.forcesRegistry || state.usesRegistry
     }
 
     private func namesToRead(_ places: Set<DomainName>, in state: ZoneState) -> Set<DomainName> {
@@ -91,9 +87,7 @@ extension PowerDNSProvider {
                 contents.add(set)
             }
             // A set without a mark as a comment may have one in the registry.
-            guard settings.marking == .comments || contents.unmarkedKeys.isEmpty else {
-                return false
-            }
+            guard contents.unmarkedKeys.isEmpty else { return false }
         }
         cuts.finish(names)
         return true
@@ -142,7 +136,7 @@ extension PowerDNSProvider {
         _ cuts: inout Cuts
     ) async throws(ProviderError) -> Bool {
         let state = try state(of: zone)
-        guard settings.marking != .comments, let path = state.path else { return true }
+        guard let path = state.path else { return true }
         let owners =
             marksInRegistry(state)
             ? Set(places.flatMap { MarkRecords.owners(at: $0) })

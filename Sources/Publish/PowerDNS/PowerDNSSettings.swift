@@ -4,16 +4,6 @@ package import Inventory
 
 /// The settings for publishing to one PowerDNS server through its API.
 package struct PowerDNSSettings: Sendable {
-    /// Where the ownership marks of our record sets are stored.
-    package enum Marking: Hashable, Sendable {
-        /// In comments; in the registry for zones whose backend keeps none.
-        case automatic
-        /// In comments of the record sets, which no DNS query shows.
-        case comments
-        /// In TXT record sets beside them, `_pipam.<type>.<name>`.
-        case registry
-    }
-
     /// The API's URL without a path, such as `http://host:8081`: `dns.powerdns.url`.
     package var baseURL: String
     /// The key that authenticates requests to the API.
@@ -29,8 +19,9 @@ package struct PowerDNSSettings: Sendable {
     /// The id of the server behind the API. Default "localhost", which is the only one that an
     /// authoritative server has.
     package var server = "localhost"
-    /// Where ownership marks are stored. Default `.automatic`.
-    package var marking = Marking.automatic
+    /// Whether marks are always TXT records. By default they are comments, which no DNS query
+    /// shows, in every zone whose backend keeps those.
+    package var forcesRegistry = false
     /// Whether to create those of `zones` that the server lacks, unless it has a zone above or
     /// below them. Default false.
     package var createsZones = false

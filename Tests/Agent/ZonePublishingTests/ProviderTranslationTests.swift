@@ -81,7 +81,7 @@ import Testing
         #expect(settings.zones == zones)
         #expect(settings.trust == expected.trust)
         #expect(settings.server == expected.server)
-        #expect(settings.marking == expected.marking)
+        #expect(settings.forcesRegistry == expected.forcesRegistry)
         #expect(settings.createsZones == expected.createsZones)
         #expect(settings.nameservers.isEmpty)
         #expect(settings.writeDeadline == expected.writeDeadline)

@@ -63,7 +63,7 @@ import Testing
     }
 
     @Test func aDisabledTextWhereAMarkGoesStays() async throws {
-        let rig = try await Rig(.lmdb) { $0.marking = .registry }
+        let rig = try await Rig(.lmdb) { $0.forcesRegistry = true }
         let place = "_pipam.a.h0.example.net."
         try await put([("\\\"by hand\\\"", isDisabled: true)], at: place, "TXT", on: rig)
         let before = try #require(try await rig.sets()["\(place) TXT"])

@@ -210,7 +210,7 @@ import Testing
         var settings = PowerDNSSettings(
             baseURL: try server.text("url"), apiKey: try #require(ProviderSecret("k")),
             cluster: Sample.cluster, zones: [try Sample.name("example.net.")])
-        settings.marking = .registry
+        settings.forcesRegistry = true
         let provider = try PowerDNSProvider(settings)
         let places: Set = [try Sample.name("a.example.net."), try Sample.name("f.example.net.")]
         do {

@@ -43,7 +43,7 @@ import Testing
         #expect(first.refused.keys.map(\.self) == [desired[0].key])
         for places in [nil, ["h0.example.net."]] {
             let fresh = try Rig.provider(rig.server, zones: ["example.net."]) {
-                $0.marking = .registry
+                $0.forcesRegistry = true
             }
             for provider in [rig.provider, fresh] {
                 let wanted = places == nil ? desired : [desired[0]]
@@ -68,7 +68,7 @@ import Testing
 
     /// Somebody makes a record there after the plan was made.
     @Test func whatCameMeanwhileStays() async throws {
-        let rig = try await Rig(.lmdb) { $0.marking = .registry }
+        let rig = try await Rig(.lmdb) { $0.forcesRegistry = true }
         let desired = try Sample.hosts(2)
         _ = try await rig.provider.survey(desired.map(\.key))
         let chunk = desired.flatMap { [PowerDNSPlan.Group](creating: $0) }
@@ -101,10 +101,10 @@ import Testing
         try await rig.cycle(desired, with: other)
         try await delete("h0.example.net.", "A", on: rig)
         let before = try await rig.sets()["\(Self.place) TXT"]
-        for marking in [PowerDNSSettings.Marking.automatic, .registry] {
+        for forcesRegistry in [false, true] {
             for places in [nil, ["h0.example.net."]] {
                 let provider = try Rig.provider(rig.server, zones: ["example.net."]) {
-                    $0.marking = marking
+                    $0.forcesRegistry = forcesRegistry
                 }
                 let cycle = try await rig.cycle(desired, places: places, with: provider)
                 let plan = try #require(cycle.plans.first)

@@ -66,7 +66,7 @@ import Testing
         #expect(sizes == [5_000, 5_000, 2_000])
         var large = PatchQueue(try (0..<10).map { try Self.group($0, octets: 400_000) })
         while let patch = large.next() {
-            #expect(patch.body.count <= PatchQueue.maximumOctets)
+            #expect(patch.body(behind: []).count <= PatchQueue.maximumOctets)
             large.accept(patch)
         }
         #expect(large.outcome.done.count == 10)
@@ -112,7 +112,7 @@ import Testing
         ).plan(.init())
         var queue = PatchQueue(try plan.groups.map { try encoder.encode($0) })
         let next = queue.next()
-        let body = try #require(next).body
+        let body = try #require(next).body(behind: [])
         let sets = try #require(try JSONValue(parsing: body)["rrsets"]?.elements)
         #expect(sets.compactMap { $0["changetype"]?.text } == ["DELETE", "REPLACE", "REPLACE"])
         #expect(sets[0]["type"]?.text == "CNAME")
@@ -149,8 +149,8 @@ import Testing
         let next = queue.next()
         let patch = try #require(next)
         #expect(patch.groups.count == 5_000)
-        #expect(patch.body.count < PatchQueue.maximumOctets)
-        let document = try JSONValue(parsing: patch.body)
+        #expect(patch.body(behind: []).count < PatchQueue.maximumOctets)
+        let document = try JSONValue(parsing: patch.body(behind: []))
         #expect(document["rrsets"]?.elements?.count == 5_000)
     }
 

@@ -1,6 +1,3 @@
-import HTTPClient
-import Planning
-
 /// What is known of a server, as far as it changes how zones are read and written.
 struct ServerTraits {
     /// The name in messages: "PowerDNS 4.7.3".

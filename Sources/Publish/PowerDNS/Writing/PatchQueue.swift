@@ -19,9 +19,6 @@ struct PatchQueue {
         /// What the body has before and after its elements.
         static let frame = (head: Array("{\"rrsets\":[".utf8), tail: Array("]}".utf8))
 
-        /// The document to send.
-        var body: [UInt8] { body(behind: []) }
-
         /// The document to send. Removals stand first, since PowerDNS goes by the order when one
         /// set makes room for another.
         ///
