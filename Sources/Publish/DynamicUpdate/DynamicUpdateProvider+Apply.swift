@@ -93,17 +93,15 @@ extension DynamicUpdateProvider {
     ) -> ProviderError? {
         let failure = failures.refused(code, to: .update(apex))
         var goesOn = true
-        switch code {
-        case ResponseCode.noError.rawValue: queue.accept(groups)
-        case _ where UpdateCode.comparisons.contains(code): queue.miss(groups)
-        case ResponseCode.refused.rawValue, ResponseCode.formatError.rawValue,
-            UpdateCode.outsideZone:
+        switch UpdateResult(rawValue: UInt8(clamping: code)) {
+        case .noError: queue.accept(groups)
+        case .nameMissing, .nameInUse, .setExists, .setMissing: queue.miss(groups)
+        case .refused, .formatError, .outsideZone:
             queue.refuse(groups, reason: failure.description)
             goesOn = !queue.isGivenUp || !queue.outcome.done.isEmpty
         // These concern the zone or the server, not the groups.
-        case ResponseCode.notAuthorized.rawValue, ResponseCode.notImplemented.rawValue,
-            ResponseCode.badVersion.rawValue:
-            goesOn = false
+        case .notAuthoritative, .notImplemented: goesOn = false
+        case nil where code == ResponseCode.badVersion.rawValue: goesOn = false
         default:
             let reason = failures.failed(
                 code, to: apex, records: groups.map(\.largestSet).max() ?? 0)

@@ -30,16 +30,13 @@ extension DynamicUpdateProvider {
             throw ProviderError("\(zone) is not a zone name")
         }
         let known = copies[zone]
-        let failures = Failures(settings)
         do {
             let copy = try await client.connected(until: deadline) {
                 conversation throws(ProviderError) in
-                if !isWhole, let known,
-                    let copy = try await Self.follow(known, &conversation, failures)
-                {
+                if !isWhole, let known, let copy = try await Self.follow(known, &conversation) {
                     return copy
                 }
-                return try await Self.fetch(apex, &conversation, failures)
+                return try await Self.fetch(apex, &conversation)
             }
             finder.note(serial: copy.serial, of: apex)
             copies[zone] = copy
@@ -53,19 +50,15 @@ extension DynamicUpdateProvider {
 
     /// The copy with later changes (RFC 1995); `nil` if the whole zone has to be fetched.
     private static func follow(
-        _ known: ZoneCopy, _ conversation: inout Conversation, _ failures: Failures
+        _ known: ZoneCopy, _ conversation: inout Conversation
     ) async throws(ProviderError) -> ZoneCopy? {
         var copy = known
-        let outcome: TransferReader.Outcome
-        switch try await transfer(copy.apex, since: copy, &conversation, failures) {
-        case .success(let found): outcome = found
+        switch try await transfer(copy.apex, since: copy, &conversation) {
         // A server need not know IXFR.
         case .failure: return nil
-        }
-        switch outcome {
-        case .whole(let fresh): return fresh
-        case .unchanged(let serial): return serial == copy.serial ? copy : nil
-        case .changes(let changes, let serial):
+        case .success(.whole(let fresh)): return fresh
+        case .success(.unchanged(let serial)): return serial == copy.serial ? copy : nil
+        case .success(.changes(let changes, let serial)):
             do {
                 try copy.follow(changes, to: serial)
                 return copy
@@ -77,25 +70,21 @@ extension DynamicUpdateProvider {
 
     /// Fetches the whole zone (RFC 5936).
     private static func fetch(
-        _ apex: DomainName, _ conversation: inout Conversation, _ failures: Failures
+        _ apex: DomainName, _ conversation: inout Conversation
     ) async throws(ProviderError) -> ZoneCopy {
-        switch try await transfer(apex, since: nil, &conversation, failures) {
-        case .success(.whole(let copy)): return copy
-        case .success: throw failures.malformed("an incremental transfer instead of the whole zone")
-        case .failure(let refusal):
-            throw failures.refused(refusal.code, to: .transfer(apex))
+        guard case .whole(let copy) = try await transfer(apex, since: nil, &conversation).get()
+        else {
+            throw conversation.failures.malformed(
+                "an incremental transfer instead of the whole zone")
         }
+        return copy
     }
 
-    /// The response code with which a server refuses a transfer.
-    private struct Refusal: Error {
-        let code: UInt16
-    }
-
+    /// Returns the server's refusal, and throws any other failure.
     private static func transfer(
-        _ apex: DomainName, since copy: ZoneCopy?, _ conversation: inout Conversation,
-        _ failures: Failures
-    ) async throws(ProviderError) -> Result<TransferReader.Outcome, Refusal> {
+        _ apex: DomainName, since copy: ZoneCopy?, _ conversation: inout Conversation
+    ) async throws(ProviderError) -> Result<TransferReader.Outcome, ProviderError> {
+        let failures = conversation.failures
         let request = try await conversation.send(
             question(apex, since: copy), for: .transfer(apex))
         var sent = [request.id: request]
@@ -103,23 +92,22 @@ extension DynamicUpdateProvider {
         while true {
             let message = try await conversation.receive(&sent)
             guard message.code == ResponseCode.noError.rawValue else {
-                return .failure(Refusal(code: message.code))
+                return .failure(failures.refused(message.code, to: .transfer(apex)))
             }
             guard !message.answers.isEmpty else {
                 throw failures.malformed("a transfer of \(apex) without records")
             }
+            let outcome: TransferReader.Outcome?
             do {
-                guard let outcome = try reader.parse(message.answers) else { continue }
-                guard sent[request.id]?.isVerified == true else {
-                    throw failures.unbelievable(
-                        .missing, code: message.code, to: .transfer(apex))
-                }
-                return .success(outcome)
-            } catch let error as TransferReader.Disorder {
+                outcome = try reader.parse(message.answers)
+            } catch {
                 throw failures.malformed("a transfer of \(apex): \(error)")
-            } catch let error as ProviderError {
-                throw error
-            } catch { preconditionFailure("no other error is thrown: \(error)") }
+            }
+            guard let outcome else { continue }
+            guard sent[request.id]?.isVerified == true else {
+                throw failures.unbelievable(.missing, code: message.code, to: .transfer(apex))
+            }
+            return .success(outcome)
         }
     }
 
@@ -130,11 +118,9 @@ extension DynamicUpdateProvider {
         }
         var request = RequestWriter(id: id, name: apex.wire, type: RecordTypeNumber.ixfr)
         // Of the SOA record only the serial counts (RFC 1995 section 3).
-        let serial = copy.serial
-        let numbers = [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: serial >> $0) }
         request.add(
             to: .changes, owner: apex.wire, type: RecordType.soa.rawValue, .internet,
-            data: [0, 0] + numbers + [UInt8](repeating: 0, count: 16))
+            data: [0, 0] + copy.serial.networkOctets + [UInt8](repeating: 0, count: 16))
         return request
     }
 }

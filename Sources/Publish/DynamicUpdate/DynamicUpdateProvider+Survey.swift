@@ -82,7 +82,6 @@ extension DynamicUpdateProvider {
     ) async throws(ProviderError) -> [DomainName: ProviderError] {
         var open = anew ? names.sorted() : finder.unknown(names, now: .now)
         guard !open.isEmpty else { return [:] }
-        let failures = Failures(settings)
         let client = client
         let finder = finder
         let (found, failed) = try await client.connected(until: .now + settings.readDeadline) {
@@ -94,13 +93,12 @@ extension DynamicUpdateProvider {
                 let batch = open.suffix(Self.maximumQuestions)
                 open.removeLast(batch.count)
                 asked.formUnion(batch)
-                let failing = try await Self.ask(
-                    for: Array(batch), &conversation, &finder, failures)
+                let failing = try await Self.ask(for: Array(batch), &conversation, &finder)
                 failed.merge(failing) { $1 }
                 // Earlier denials may be older than the zone, so these names are asked for again.
                 if open.isEmpty { open = finder.contradictions.filter { !asked.contains($0) } }
             }
-            if let name = finder.contradiction { throw failures.denied(name) }
+            if let name = finder.contradictions.first { throw conversation.failures.denied(name) }
             return (finder, failed)
         }
         self.finder = found
@@ -110,8 +108,7 @@ extension DynamicUpdateProvider {
     /// Asks for several names at once. For an alias, the name above it is asked for instead.
     /// Returns the names whose zone the server cannot determine.
     private static func ask(
-        for names: [DomainName], _ conversation: inout Conversation, _ finder: inout ZoneFinder,
-        _ failures: Failures
+        for names: [DomainName], _ conversation: inout Conversation, _ finder: inout ZoneFinder
     ) async throws(ProviderError) -> [DomainName: ProviderError] {
         var failed: [DomainName: ProviderError] = [:]
         // Each name with the one that is asked for in its place.
@@ -140,7 +137,8 @@ extension DynamicUpdateProvider {
                     finder.note(question.name, zone: nil, now: .now, isVerified: isVerified)
                 case .above(let name): further.append((question.name, name))
                 case .failed(let code):
-                    failed[question.name] = failures.refused(code, to: .question(question.asked))
+                    failed[question.name] = conversation.failures.refused(
+                        code, to: .question(question.asked))
                 }
             }
             waiting = further

@@ -19,14 +19,10 @@ package struct Seal: Hashable, Sendable {
     /// Hexadecimal digits of a seal.
     package static let digitCount = 32
 
-    /// The first 64 bits.
-    package let high: UInt64
-    /// The last 64 bits.
-    package let low: UInt64
+    fileprivate let digest: Digest128
 
-    package init(high: UInt64, low: UInt64) {
-        self.high = high
-        self.low = low
+    fileprivate init(digest: Digest128) {
+        self.digest = digest
     }
 
     /// Computes the seal of one record set; `Sealer` is faster for many.
@@ -40,7 +36,7 @@ package struct Seal: Hashable, Sendable {
         // Reading character by character takes as long as the hash.
         let read = digits.utf8.withContiguousStorageIfAvailable { Self.numbers($0) }
         guard let numbers = read ?? Self.numbers(Array(digits.utf8)) else { return nil }
-        (high, low) = numbers
+        digest = Digest128(high: numbers.high, low: numbers.low)
     }
 
     private static func numbers(
@@ -64,15 +60,7 @@ package struct Seal: Hashable, Sendable {
 
 extension Seal: CustomStringConvertible {
     /// The seal as 32 hexadecimal digits in lower case.
-    package var description: String {
-        let digits = [high, low].flatMap { number in
-            stride(from: 60, through: 0, by: -4).map { shift in
-                let digit = UInt8(truncatingIfNeeded: number >> UInt64(shift)) & 15
-                return digit < 10 ? UInt8(ascii: "0") + digit : UInt8(ascii: "a") + digit - 10
-            }
-        }
-        return String(decoding: digits, as: UTF8.self)
-    }
+    package var description: String { digest.description }
 }
 
 /// Hashes record sets for one cluster's marks; faster than `Seal(of:in:)` for many sets.
@@ -93,10 +81,7 @@ package struct Sealer: ~Copyable {
         self.cluster = cluster
         self.interim = interim
         clusterText = "\(cluster)"
-        var head: [UInt8] = []
-        Self.append(cluster.high, to: &head)
-        Self.append(cluster.low, to: &head)
-        self.head = head
+        head = Digest128(high: cluster.high, low: cluster.low).octets
     }
 
     /// Whether marks with this cluster id count as ours.
@@ -124,7 +109,7 @@ package struct Sealer: ~Copyable {
             octets += data
         }
         let half = hasher.half(of: octets)
-        return Seal(high: half.high, low: half.low)
+        return Seal(digest: Digest128(high: half.high, low: half.low))
     }
 
     private static func append(_ number: some FixedWidthInteger, to octets: inout [UInt8]) {

@@ -19,12 +19,12 @@ extension WebhookProvider {
         let records = try await records(of: zone)
         let endpoints = try await endpoints(for: chunk, records)
         try checkTime(until: end)
+        let sender = ChangeSender(
+            client: client, settings: settings, end: end,
+            retriesFailures: failures < Self.maximumFailures, suspects: suspects, records: records)
         var writer = ChunkWriter(
-            ChangeSender(
-                client, settings, until: end, retriesFailures: failures < Self.maximumFailures,
-                suspects: suspects, records), store,
-            stamp: stamp, endpoints: endpoints, kept: await store.marks(),
-            storesTexts: storesTexts)
+            store: store, stamp: stamp, endpoints: endpoints, sender: sender,
+            storesTexts: storesTexts, kept: await store.marks())
         // The failure is thrown later, so that the results before it are kept.
         var failure: ProviderError?
         do {

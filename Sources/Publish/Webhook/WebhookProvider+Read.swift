@@ -134,26 +134,26 @@ extension WebhookClient {
     func adjusted(
         _ endpoints: [Endpoint], deadline: Duration
     ) async throws(ProviderError) -> [Endpoint] {
-        let path = "/adjustendpoints"
-        let answer = try await document(
-            .post, path, .array(endpoints.map(\.json)), deadline: deadline)
-        guard answer == .null || answer.elements != nil else {
-            throw malformed(.post, path, "no list")
-        }
-        return (answer.elements ?? []).compactMap { Endpoint($0) }
+        try await list(.post, "/adjustendpoints", .array(endpoints.map(\.json)), deadline: deadline)
     }
 
-    /// What the provider has in a zone. `null` is an empty list, as Go writes it.
+    /// What the provider has in a zone.
     func records(
         of apex: DomainName, _ settings: WebhookSettings
     ) async throws(ProviderError) -> ZoneRecords {
-        let document = try await document(.get, "/records", deadline: settings.readDeadline)
-        guard document == .null || document.elements != nil else {
-            throw malformed(.get, "/records", "no list")
-        }
-        return ZoneRecords(
-            (document.elements ?? []).compactMap { Endpoint($0) }, apex: apex,
+        ZoneRecords(
+            try await list(.get, "/records", nil, deadline: settings.readDeadline), apex: apex,
             inner: zones.filter { $0 != apex && $0.isAtOrBelow(apex) }, cluster: settings.cluster,
             interim: settings.interim)
+    }
+
+    /// `null` is an empty list, as Go writes it.
+    private func list(
+        _ method: HTTPRequest.Method, _ path: String, _ body: JSONValue?, deadline: Duration
+    ) async throws(ProviderError) -> [Endpoint] {
+        let answer = try await document(method, path, body, deadline: deadline)
+        if answer == .null { return [] }
+        guard let elements = answer.elements else { throw malformed(method, path, "no list") }
+        return elements.compactMap { Endpoint($0) }
     }
 }

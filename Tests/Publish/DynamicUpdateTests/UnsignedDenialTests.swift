@@ -17,12 +17,12 @@ import Testing
         let outside = try Sample.name("2.0.192.in-addr.arpa.")
         finder.note(outside, zone: nil, now: now, isVerified: false)
         finder.note(inside, zone: nil, now: now, isVerified: false)
-        #expect(finder.contradiction == nil)
+        #expect(finder.contradictions.first == nil)
         let apex = try Sample.name("example.net.")
         finder.note(try Sample.name("a.example.net."), zone: apex, now: now)
-        #expect(finder.contradiction == inside)
+        #expect(finder.contradictions.first == inside)
         finder.note(inside, zone: nil, now: now)
-        #expect(finder.contradiction == nil)
+        #expect(finder.contradictions.first == nil)
     }
 
     @Test func aZoneMayBeNewerThanADenial() async throws {

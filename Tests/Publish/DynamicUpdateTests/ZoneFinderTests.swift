@@ -175,14 +175,14 @@ import Testing
         var finder = ZoneFinder()
         finder.note(name, zone: nil, now: now, isVerified: false)
         // Nothing that is known contradicts the answer.
-        #expect(finder.contradiction == nil)
+        #expect(finder.contradictions.first == nil)
         finder.note(try Sample.name("c.org."), zone: try Sample.name("org."), now: now)
-        #expect(finder.contradiction == nil)
+        #expect(finder.contradictions.first == nil)
         finder.note(try Sample.name("c.net."), zone: zone, now: now)
-        #expect(finder.contradiction == name)
+        #expect(finder.contradictions.first == name)
         // A signed answer is believed: the zone may be delegated there.
         finder.note(name, zone: nil, now: now)
-        #expect(finder.contradiction == nil)
+        #expect(finder.contradictions.first == nil)
     }
 
     @Test func itForgetsBeforeItGrows() throws {

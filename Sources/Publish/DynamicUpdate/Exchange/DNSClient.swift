@@ -31,14 +31,15 @@ struct DNSClient: Sendable {
         // Opening the connection took some of the time.
         let rest = max(ContinuousClock.now.duration(to: deadline), .zero)
         do {
-            let end = channel.channel.eventLoop.scheduleTask(in: .nanoseconds(rest.nanoseconds)) {
+            let end = channel.channel.eventLoop.scheduleTask(in: TimeAmount(rest)) {
                 isLate.store(true, ordering: .relaxed)
                 channel.channel.close(promise: nil)
             }
             defer { end.cancel() }
             return try await channel.executeThenClose { inbound, outbound in
                 var conversation = Conversation(
-                    inbound.makeAsyncIterator(), outbound, key: settings.key, failures)
+                    inbound: inbound.makeAsyncIterator(), outbound: outbound, key: settings.key,
+                    failures: failures)
                 return try await body(&conversation)
             }
         } catch let error as ProviderError {
@@ -54,7 +55,7 @@ struct DNSClient: Sendable {
         within limit: Duration
     ) async throws(ProviderError) -> NIOAsyncChannel<[UInt8], [UInt8]> {
         let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .connectTimeout(.nanoseconds(min(limit, Self.connectLimit).nanoseconds))
+            .connectTimeout(TimeAmount(min(limit, Self.connectLimit)))
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
         do {
             return try await bootstrap.connect(
@@ -77,20 +78,10 @@ struct DNSClient: Sendable {
 
 /// Requests and answers of one connection.
 struct Conversation {
-    private var inbound: NIOAsyncChannelInboundStream<[UInt8]>.AsyncIterator
-    private let outbound: NIOAsyncChannelOutboundWriter<[UInt8]>
-    private let key: TSIGKey?
-    private let failures: Failures
-
-    init(
-        _ inbound: NIOAsyncChannelInboundStream<[UInt8]>.AsyncIterator,
-        _ outbound: NIOAsyncChannelOutboundWriter<[UInt8]>, key: TSIGKey?, _ failures: Failures
-    ) {
-        self.inbound = inbound
-        self.outbound = outbound
-        self.key = key
-        self.failures = failures
-    }
+    fileprivate var inbound: NIOAsyncChannelInboundStream<[UInt8]>.AsyncIterator
+    fileprivate let outbound: NIOAsyncChannelOutboundWriter<[UInt8]>
+    fileprivate let key: TSIGKey?
+    let failures: Failures
 
     /// A request that was sent, and what its answers are verified with.
     struct Sent {
@@ -185,11 +176,5 @@ private enum ConnectFailure {
         }
         if let reason = reasons.first { return reason }
         return "its name \(error.host) has no address"
-    }
-}
-
-extension Duration {
-    fileprivate var nanoseconds: Int64 {
-        components.seconds * 1_000_000_000 + components.attoseconds / 1_000_000_000
     }
 }

@@ -38,34 +38,32 @@ struct Failures: Sendable {
     /// An answer whose signature is missing or wrong. `code` is its response code.
     func unbelievable(_ failure: TSIGFailure, code: UInt16, to call: Call) -> ProviderError {
         let name = key.flatMap { DomainName(wire: $0.name) }.map { "\($0)" } ?? "of the settings"
-        let kind: ProviderError.Kind
+        var kind = ProviderError.Kind.permanent
         let reason: String
         var remedy =
             "compare dns.rfc2136.key, \(name), with the server's: name, algorithm and secret"
         switch failure {
         case .missing:
-            kind = .permanent
             reason = "answers \(call) with \(Self.text(of: code)) and does not sign the answer"
             // PowerDNS answers alike to a wrong key and to one without permission.
             remedy =
                 code == ResponseCode.notImplemented.rawValue
                 ? call.remedy(for: code) : "\(remedy); \(call.permission)"
         case .foreign:
-            (kind, reason) = (.permanent, "signs with another key than \(name)")
+            reason = "signs with another key than \(name)"
         case .wrong:
-            (kind, reason) = (.permanent, "signs with another secret for the key \(name)")
+            reason = "signs with another secret for the key \(name)"
         case .refused(TSIGError.badKey.rawValue):
-            kind = .permanent
             reason = "does not know the key \(name), or not with its algorithm, or not for \(call)"
             // Knot answers so to a key that no acl permits.
             remedy += "; \(call.permission)"
         case .refused(TSIGError.badSignature.rawValue):
-            (kind, reason) = (.permanent, "has another secret for the key \(name)")
+            reason = "has another secret for the key \(name)"
         case .tooLate, .refused(TSIGError.badTime.rawValue):
             (kind, reason) = (.transient, "has a clock that differs by more than five minutes")
             remedy = "set the clocks of both, by NTP"
         case .refused(let error):
-            (kind, reason) = (.permanent, "refuses the signature with error \(error)")
+            reason = "refuses the signature with error \(error)"
         }
         return ProviderError(kind, reason: "\(place) \(reason)", remedy: remedy)
     }
@@ -106,27 +104,11 @@ struct Failures: Sendable {
 
     /// The mnemonic of the IANA registry "DNS RCODEs".
     static func text(of code: UInt16) -> String {
-        switch code {
-        case UpdateCode.setExists: "YXRRSET"
-        case UpdateCode.setMissing: "NXRRSET"
-        case UpdateCode.outsideZone: "NOTZONE"
+        switch UpdateResult(rawValue: UInt8(clamping: code)) {
+        case .setExists: "YXRRSET"
+        case .setMissing: "NXRRSET"
+        case .outsideZone: "NOTZONE"
         default: ResponseCode(rawValue: code).map { "\($0)" } ?? "response code \(code)"
         }
     }
-}
-
-/// Response codes that only updates have (RFC 2136 section 2.2).
-enum UpdateCode {
-    /// YXDOMAIN: a name exists that should not.
-    static let nameExists: UInt16 = 6
-    /// YXRRSET: a record set exists that should not.
-    static let setExists: UInt16 = 7
-    /// NXRRSET: a record set does not exist that should, or it is another one.
-    static let setMissing: UInt16 = 8
-    /// NOTZONE: a name is not in the zone.
-    static let outsideZone: UInt16 = 10
-    /// The codes of prerequisites that failed.
-    static let comparisons: Set<UInt16> = [
-        ResponseCode.nameError.rawValue, nameExists, setExists, setMissing,
-    ]
 }

@@ -65,9 +65,6 @@ struct ZoneFinder: Sendable {
         answers.values.contains { answer in answer.zone.map { doubtful[$0] == nil } ?? false }
     }
 
-    /// The first of `contradictions`.
-    var contradiction: DomainName? { contradictions.first }
-
     /// Names that unverified answers denied, though the server has a zone around them, sorted. Knot
     /// signs no refusal of names outside its zones, so such an answer alone proves little.
     var contradictions: [DomainName] {

@@ -38,10 +38,6 @@ struct UpdateGroup: Hashable, Sendable, SentGroup {
         return Dictionary(grouping: added, by: \.type).values.map(\.count).max() ?? 0
     }
 
-    init(keys: [RecordSetKey]) {
-        self.keys = keys
-    }
-
     // MARK: Comparisons
 
     /// The set has to be there and hold just these records (section 2.4.2).

@@ -15,13 +15,9 @@ struct WrittenMark: Hashable {
         let seal: Seal
         let ttlSeconds: UInt32
 
-        init(seal: Seal, ttlSeconds: UInt32) {
-            self.seal = seal
-            self.ttlSeconds = ttlSeconds
-        }
-
         init(of set: RecordSet, _ sealer: inout Sealer) {
-            self.init(seal: sealer.seal(set), ttlSeconds: set.ttlSeconds)
+            seal = sealer.seal(set)
+            ttlSeconds = set.ttlSeconds
         }
 
         init?(_ text: Substring) {
@@ -29,7 +25,8 @@ struct WrittenMark: Hashable {
             guard parts.count == 2, let seal = Seal(parts[0]), let ttl = UInt32(parts[1]) else {
                 return nil
             }
-            self.init(seal: seal, ttlSeconds: ttl)
+            self.seal = seal
+            ttlSeconds = ttl
         }
 
         var text: String { "\(seal)/\(ttlSeconds)" }

@@ -34,18 +34,6 @@ struct ChangeSender {
     /// What the provider listed last.
     private(set) var records: ZoneRecords
 
-    init(
-        _ client: WebhookClient, _ settings: WebhookSettings, until end: ContinuousClock.Instant,
-        retriesFailures: Bool, suspects: Set<RecordSetKey> = [], _ records: ZoneRecords
-    ) {
-        self.client = client
-        self.settings = settings
-        self.end = end
-        self.retriesFailures = retriesFailures
-        self.suspects = suspects
-        self.records = records
-    }
-
     /// Sends all groups together, and divides them if that fails.
     mutating func send(_ groups: [Group]) async throws(ProviderError) -> Outcome {
         var outcome = Outcome(done: Set(groups.indices.filter { groups[$0].isEmpty }))

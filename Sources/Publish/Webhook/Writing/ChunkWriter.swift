@@ -12,7 +12,6 @@ struct ChunkWriter {
 
     let store: any MarkStore
     let stamp: FencingStamp
-    let cluster: ClusterID
     /// The sets as the provider would store them.
     let endpoints: [RecordSetKey: Endpoint]
     var sender: ChangeSender
@@ -21,19 +20,6 @@ struct ChunkWriter {
     /// Marks that `store` has.
     var kept: [RecordSetKey: String]
     private(set) var outcome = ChunkOutcome<RecordSetKey>()
-
-    init(
-        _ sender: ChangeSender, _ store: any MarkStore, stamp: FencingStamp,
-        endpoints: [RecordSetKey: Endpoint], kept: [RecordSetKey: String], storesTexts: Bool?
-    ) {
-        self.sender = sender
-        self.store = store
-        self.stamp = stamp
-        self.endpoints = endpoints
-        self.kept = kept
-        self.storesTexts = storesTexts
-        cluster = sender.settings.cluster
-    }
 
     mutating func write(_ groups: [Group]) async throws(ProviderError) {
         let isUnlisted = { [unlisted = sender.records.unlisted] (group: Group) in
@@ -128,7 +114,7 @@ extension ChunkWriter {
 
     /// Writes into the marks of such records what was sent, so that it can be removed later.
     private mutating func markAsSent(_ sets: [RecordSet]) async throws(ProviderError) {
-        var sealer = Sealer(cluster: cluster)
+        var sealer = Sealer(cluster: sender.settings.cluster)
         var changes: [ChangeSender.Group] = []
         for set in sets {
             var mark = WrittenMark(.init(of: set, &sealer), after: nil, cluster: sealer.clusterText)
@@ -148,13 +134,12 @@ extension ChunkWriter {
 extension ChunkWriter {
     /// Writes the marks of the groups. Returns those that have them, and so may be written.
     private mutating func mark(_ groups: [Group]) async throws(ProviderError) -> [Group] {
-        var sealer = Sealer(cluster: cluster)
+        var sealer = Sealer(cluster: sender.settings.cluster)
         var texts: [[RecordSetKey: String]] = []
         for group in groups {
             var wanted: [RecordSetKey: String] = [:]
             for step in group.steps {
-                guard let text = markText(for: step, &sealer) else { continue }
-                wanted[step.key] = text
+                if let text = markText(for: step, &sealer) { wanted[step.key] = text }
             }
             texts.append(wanted)
         }
