@@ -57,8 +57,8 @@ package actor PHPIPAMProvider: IPAMProvider {
         mayWrite: @escaping @Sendable () async throws(ProviderError) -> Void
     ) async -> IPAMOutcome {
         var writer = PHPIPAMWriter(
-            client: client, networks: networks ?? PHPIPAMNetworks(), hasSeenMark: hasSeenMark,
-            mayWrite: mayWrite)
+            client: client, networks: networks ?? PHPIPAMNetworks(), mayWrite: mayWrite,
+            hasSeenMark: hasSeenMark)
         let outcome = await writer.run(steps)
         hasSeenMark = writer.hasSeenMark
         return outcome

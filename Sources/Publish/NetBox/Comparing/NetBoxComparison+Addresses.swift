@@ -152,8 +152,7 @@ extension NetBoxComparison {
             current: row.fields, wanted: fields, written: row.written, isTakenOver: true)
         var operation = NetBoxOperation(.vmChange, .address, .change(.known(row.id)))
         operation.mark(mark(of: guest.id), takenOver(row, fields, merge))
-        plan.steps.append(
-            Plan.Step(IPAMStep(.adopt, object(address, guest), of: guest.id), [operation]))
+        plan.add(.adopt, object(address, guest), of: guest.id, [operation])
     }
 
     /// NetBox's name of the cluster that a mark belongs to; `nil` if it is not there.
@@ -196,11 +195,9 @@ extension NetBoxComparison {
         if let vrf = key.vrf { operation.body["vrf"] = .integer(vrf) }
         operation.assign(to: place)
         operation.mark(mark(of: guest.id), merge.written.of(.created))
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(
-                    .create, object(address, guest), of: guest.id,
-                    fields: shown(merge.writes, from: [:])), [operation]))
+        plan.add(
+            .create, object(address, guest), of: guest.id, fields: shown(merge.writes, from: [:]),
+            [operation])
     }
 
     private mutating func change(
@@ -231,11 +228,9 @@ extension NetBoxComparison {
         let isRenamed = merge.writes[.dnsName] != nil && row.fields[.dnsName] != ""
         var shown = shown(merge.writes, from: row.fields)
         if moves { shown.append(.init("assigned_object", to: "this interface")) }
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(
-                    .change, object(address, guest), of: guest.id, fields: Self.reported(shown),
-                    isCounted: isRenamed && !guest.hasEndedName(address)), operations))
+        plan.add(
+            .change, object(address, guest), of: guest.id, fields: Self.reported(shown),
+            isCounted: isRenamed && !guest.hasEndedName(address), operations)
     }
 
     private func isMadeNow(_ interface: NetBoxReference) -> Bool {

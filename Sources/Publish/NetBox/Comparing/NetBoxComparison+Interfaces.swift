@@ -87,8 +87,7 @@ extension NetBoxComparison {
         written[NetBoxRow.keyName] = interface.key
         var operation = NetBoxOperation(.address, .interface, .change(.known(row.id)))
         operation.mark(mark(of: guest.id), written)
-        plan.steps.append(
-            Plan.Step(IPAMStep(.adopt, object(interface, guest), of: guest.id), [operation]))
+        plan.add(.adopt, object(interface, guest), of: guest.id, [operation])
         compareAddresses(of: interface, guest, .known(row.id))
     }
 
@@ -135,11 +134,9 @@ extension NetBoxComparison {
                 operations += newMAC(mac, for: .made(place), mark, interface.key)
             }
         }
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(
-                    .create, object(interface, guest), of: guest.id,
-                    fields: shown(merge.writes, from: [:])), operations))
+        plan.add(
+            .create, object(interface, guest), of: guest.id, fields: shown(merge.writes, from: [:]),
+            operations)
     }
 
     /// Creates an object for a MAC address, and has the interface refer to it.
@@ -192,10 +189,8 @@ extension NetBoxComparison {
                 operations = newMAC(mac, for: .known(row.id), mark, interface.key) + operations
             }
         }
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(
-                    .change, object(interface, guest), of: guest.id,
-                    fields: Self.reported(shown(merge.writes, from: row.fields))), operations))
+        plan.add(
+            .change, object(interface, guest), of: guest.id,
+            fields: Self.reported(shown(merge.writes, from: row.fields)), operations)
     }
 }

@@ -225,10 +225,8 @@ extension NetBoxComparison {
         _ action: IPAMStep.Action, _ object: IPAMObjectName, _ row: NetBoxRow,
         _ fields: [IPAMStep.Field], isCounted: Bool, _ operations: [NetBoxOperation]
     ) {
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(action, object, of: guest(of: row), fields: fields, isCounted: isCounted),
-                operations))
+        plan.add(
+            action, object, of: guest(of: row), fields: fields, isCounted: isCounted, operations)
     }
 
     private func removal(

@@ -93,8 +93,7 @@ extension NetBoxComparison {
         if !tags.result.isEmpty {
             fields.append(.init("tags", to: tags.result.sorted().joined(separator: " ")))
         }
-        plan.steps.append(
-            Plan.Step(IPAMStep(.create, object(guest), of: guest.id, fields: fields), operations))
+        plan.add(.create, object(guest), of: guest.id, fields: fields, operations)
     }
 
     /// Sets the primary addresses, which have to be on the VM's interfaces by then.
@@ -202,10 +201,9 @@ extension NetBoxComparison {
                     to: tags.result.sorted().joined(separator: " ")))
         }
         operation.mark(mark(of: guest.id), written)
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(.change, object(guest), of: guest.id, fields: Self.reported(shown)),
-                [preparation(merge, guest, row), operation].compactMap(\.self)))
+        plan.add(
+            .change, object(guest), of: guest.id, fields: Self.reported(shown),
+            [preparation(merge, guest, row), operation].compactMap(\.self))
     }
 
     /// The operation that has to come before all others of a change; `nil` if none has to.
@@ -244,8 +242,7 @@ extension NetBoxComparison {
         var operation = NetBoxOperation(
             .vmChange, .machine, .change(.known(row.id)), lastUpdated: row.lastUpdated)
         operation.mark(mark(of: guest.id), takenOver(row, fields, merge))
-        plan.steps.append(
-            Plan.Step(IPAMStep(.adopt, object(guest), of: guest.id), [operation]))
+        plan.add(.adopt, object(guest), of: guest.id, [operation])
     }
 
     /// What counts as written by pipam in an object that is taken over.

@@ -137,10 +137,7 @@ extension NetBoxComparison {
         cluster = found
         var operation = NetBoxOperation(.cluster, .cluster, .change(.known(found.row.id)))
         operation.body = ["custom_fields": .object([GuestMark.field: .string(mark.text)])]
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(.adopt, IPAMObjectName(kind: "cluster", name: name), of: nil), [operation]
-            ))
+        plan.add(.adopt, IPAMObjectName(kind: "cluster", name: name), of: nil, [operation])
     }
 
     private mutating func createCluster(_ name: String, _ mark: GuestMark) {
@@ -164,11 +161,9 @@ extension NetBoxComparison {
             operations.append(type)
             cluster.references["type"] = .made(.clusterType)
         }
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(
-                    .create, IPAMObjectName(kind: "cluster", name: name), of: nil,
-                    fields: [.init("type", to: "Proxmox VE")]), operations + [cluster]))
+        plan.add(
+            .create, IPAMObjectName(kind: "cluster", name: name), of: nil,
+            fields: [.init("type", to: "Proxmox VE")], operations + [cluster])
     }
 
     /// The cluster stays, without our mark, whoever made it: the agent needs the permission to
@@ -178,11 +173,9 @@ extension NetBoxComparison {
         var operation = NetBoxOperation(
             .removeCluster, .cluster, .change(.known(found.row.id)))
         operation.body = ["custom_fields": .object([GuestMark.field: .null])]
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(
-                    .change, IPAMObjectName(kind: "cluster", name: found.name), of: nil,
-                    fields: [.init(GuestMark.field, from: "ours")]), [operation]))
+        plan.add(
+            .change, IPAMObjectName(kind: "cluster", name: found.name), of: nil,
+            fields: [.init(GuestMark.field, from: "ours")], [operation])
     }
 
     /// Creates the tags for VMs and containers; all others are used if they exist.
@@ -192,10 +185,8 @@ extension NetBoxComparison {
             guard checkedGuests.contains(where: { $0.kind == kind }) else { continue }
             var operation = NetBoxOperation(.tag, .tag, .create(nil))
             operation.body = ["name": .string(kind.rawValue), "slug": .string(kind.rawValue)]
-            plan.steps.append(
-                Plan.Step(
-                    IPAMStep(.create, IPAMObjectName(kind: "tag", name: kind.rawValue), of: nil),
-                    [operation]))
+            plan.add(
+                .create, IPAMObjectName(kind: "tag", name: kind.rawValue), of: nil, [operation])
         }
     }
 }

@@ -144,7 +144,7 @@ struct NetBoxContext: Sendable {
         guard let known = prefixes[vrf ?? Self.globalTable] else { return nil }
         return (0...address.bitWidth).reversed().first { length in
             CIDR(address, prefixLength: length).map { prefix in
-                known.contains(prefix) && prefix.mayGive(address)
+                known.contains(prefix) && prefix.hostNumbers.contains(address.number)
             } ?? false
         }
     }
@@ -187,16 +187,5 @@ struct NetBoxContext: Sendable {
         return scopes.first { scope in
             own.contains(scope) || scope.kind.isAroundSites && vlansAround.contains(vlan.id)
         }?.kind
-    }
-}
-
-extension CIDR {
-    /// An interface may have the address in this network: it is neither the network address nor,
-    /// for IPv4, the broadcast address.
-    fileprivate func mayGive(_ address: IPAddress) -> Bool {
-        guard prefixLength < address.bitWidth - 1 else { return true }
-        guard case .v4(let number) = address else { return address != network }
-        let hosts = UInt32.max >> UInt32(prefixLength)
-        return number.bits & hosts != 0 && number.bits & hosts != hosts
     }
 }

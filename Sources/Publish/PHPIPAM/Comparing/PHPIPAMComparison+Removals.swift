@@ -61,15 +61,11 @@ extension PHPIPAMComparison {
         }
         let shown = guest(of: mark).flatMap { request.guests[$0] }
         let label = shown?.label ?? "\(row.fields[.hostname] ?? "") (\(mark.number))"
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(
-                    .release, IPAMObjectName(kind: "address", name: "\(label) \(row.address)"),
-                    of: guest(of: mark),
-                    fields: [.releasing(since: reason)]
-                        + self.shown(merge.writes, from: row.fields),
-                    isCounted: end == .gone && shown?.isKnownToLack(row.address) != true),
-                [operation]))
+        plan.add(
+            .release, IPAMObjectName(kind: "address", name: "\(label) \(row.address)"),
+            of: guest(of: mark),
+            fields: [.releasing(since: reason)] + self.shown(merge.writes, from: row.fields),
+            isCounted: end == .gone && shown?.isKnownToLack(row.address) != true, [operation])
     }
 
     private func guest(of mark: GuestMark) -> GuestID? {
@@ -87,31 +83,24 @@ extension PHPIPAMComparison {
 
     private mutating func remove(_ row: PHPIPAMRow, of guest: IPAMGuest) {
         let object = IPAMObjectName(kind: "address", name: "\(guest.label) \(row.address)")
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(
-                    .remove, object, of: guest.id, isCounted: !guest.isKnownToLack(row.address)),
-                [PHPIPAMOperation(action: .remove(row))]))
+        plan.add(
+            .remove, object, of: guest.id, isCounted: !guest.isKnownToLack(row.address),
+            [PHPIPAMOperation(action: .remove(row))])
     }
 
     private mutating func remove(_ rows: [PHPIPAMRow], ofGone mark: GuestMark) {
         let name = rows.lazy.compactMap { $0.fields[.hostname] }.first { !$0.isEmpty } ?? "guest"
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(
-                    .remove, IPAMObjectName(kind: "guest", name: "\(name) (\(mark.number))"),
-                    of: guest(of: mark),
-                    fields: rows.map { .init("address", from: $0.address.description) },
-                    isCounted: true), rows.map { PHPIPAMOperation(action: .remove($0)) }))
+        plan.add(
+            .remove, IPAMObjectName(kind: "guest", name: "\(name) (\(mark.number))"),
+            of: guest(of: mark),
+            fields: rows.map { .init("address", from: $0.address.description) }, isCounted: true,
+            rows.map { PHPIPAMOperation(action: .remove($0)) })
     }
 
     /// The guest still has the address, in the same VRF as far as that is known.
     private func mayBe(_ row: PHPIPAMRow, of guest: IPAMGuest) -> Bool {
-        let subnet = networks.subnets[row.subnet]
-        return guest.interfaces.flatMap(\.addresses).map(\.scoped).contains { address in
-            let vrf = networks.vrf(of: address.routingDomain)
-            return address.address == row.address
-                && (subnet == nil || vrf == nil || subnet?.vrf == vrf)
+        guest.interfaces.flatMap(\.addresses).map(\.scoped).contains {
+            $0.address == row.address && mayLie(row, in: $0.routingDomain)
         }
     }
 }

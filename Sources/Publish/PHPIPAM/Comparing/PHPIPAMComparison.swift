@@ -132,16 +132,17 @@ extension PHPIPAMComparison {
     /// Our row of an address, in any subnet of its VRF: it is not moved to a smaller subnet that
     /// somebody made since. The subnet may be one that we cannot see now.
     private func ours(among found: [PHPIPAMRow], for address: ScopedAddress) -> PHPIPAMRow? {
-        let vrf = networks.vrf(of: address.routingDomain)
-        let right = found.filter { row in
-            let subnet = networks.subnets[row.subnet]
-            return row.isOurs(settings)
-                && (subnet == nil || vrf == nil || subnet?.vrf == vrf)
-        }
+        let right = found.filter { $0.isOurs(settings) && mayLie($0, in: address.routingDomain) }
         let length = { (row: PHPIPAMRow) in
             networks.subnets[row.subnet]?.network.prefixLength ?? 0
         }
         return right.max { (length($0), $1.id) < (length($1), $0.id) }
+    }
+
+    /// The row is in the VRF of this routing domain, as far as that is known.
+    func mayLie(_ row: PHPIPAMRow, in domain: RoutingDomain) -> Bool {
+        guard let subnet = networks.subnets[row.subnet] else { return true }
+        return networks.vrf(of: domain).map { $0 == subnet.vrf } ?? true
     }
 
     /// Somebody else's row in the subnet, or else in another one of its section and VRF.
@@ -184,8 +185,7 @@ extension PHPIPAMComparison {
         let mark = AddressMark(
             mark(of: guest.id), of: row.address, written: written, isCreated: false)
         operation.mark(mark, networks)
-        plan.steps.append(
-            Plan.Step(IPAMStep(.adopt, object(address, guest), of: guest.id), [operation]))
+        plan.add(.adopt, object(address, guest), of: guest.id, [operation])
     }
 
     /// Why an address that is not ours is in the way, and what a person can do.
@@ -242,11 +242,9 @@ extension PHPIPAMComparison {
             AddressMark(
                 mark(of: guest.id), of: address.scoped.address, written: merge.written,
                 isCreated: true), networks)
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(
-                    .create, object(address, guest), of: guest.id,
-                    fields: shown(merge.writes, from: [:])), [operation]))
+        plan.add(
+            .create, object(address, guest), of: guest.id, fields: shown(merge.writes, from: [:]),
+            [operation])
     }
 
     private mutating func change(
@@ -273,12 +271,10 @@ extension PHPIPAMComparison {
         let isUnnamed = name.isEmpty || name == guest.name.lowercased() && !name.contains(".")
         let isRenamed = merge.writes[.hostname] != nil && !isUnnamed
         let fields = shown(merge.writes, from: row.fields)
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(
-                    .change, object(address, guest), of: guest.id,
-                    fields: fields.isEmpty ? [.init("mark", to: "as it stands")] : fields,
-                    isCounted: isRenamed && !guest.hasEndedName(address)), [operation]))
+        plan.add(
+            .change, object(address, guest), of: guest.id,
+            fields: fields.isEmpty ? [.init("mark", to: "as it stands")] : fields,
+            isCounted: isRenamed && !guest.hasEndedName(address), [operation])
     }
 }
 

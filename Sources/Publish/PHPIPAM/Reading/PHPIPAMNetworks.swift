@@ -40,11 +40,7 @@ package struct PHPIPAMSubnet: Hashable, Sendable {
     /// Unless it is a pool, an IPv4 subnet has neither its network nor its broadcast address.
     func mayHold(_ address: IPAddress) -> Bool {
         guard network.contains(address) else { return false }
-        guard case .v4(let number) = address, network.prefixLength < 31, !isPool else {
-            return true
-        }
-        let hosts = UInt32.max >> UInt32(network.prefixLength)
-        return number.bits & hosts != 0 && number.bits & hosts != hosts
+        return address.bitWidth != 32 || isPool || network.hostNumbers.contains(address.number)
     }
 }
 

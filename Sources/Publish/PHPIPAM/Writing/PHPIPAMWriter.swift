@@ -24,16 +24,6 @@ struct PHPIPAMWriter {
 
     private var reader: PHPIPAMReader { PHPIPAMReader(client: client) }
 
-    init(
-        client: PHPIPAMClient, networks: PHPIPAMNetworks, hasSeenMark: Bool,
-        mayWrite: @escaping Licence
-    ) {
-        self.client = client
-        self.networks = networks
-        self.hasSeenMark = hasSeenMark
-        self.mayWrite = mayWrite
-    }
-
     /// Goes on until everything is done or refused, or nothing more can be done. Removals come
     /// last, and none for a guest of which something was refused.
     mutating func run(_ steps: [Step]) async -> IPAMOutcome {
