@@ -107,17 +107,16 @@ package actor NetBoxProvider: IPAMProvider {
                 $0[GuestMark($1.id, of: settings.cluster)] = $1
             }
             var view = try await reader.part(context, marks: marks, guests: guests)
-            // If an address moves here from another guest, that guest has to be read too.
-            let isMoving = view.addresses.contains { row in
-                row.mark.map { $0.belongs(to: settings.cluster) && !marks.contains($0) } ?? false
+            let isOtherGuests = { [cluster = settings.cluster] (row: NetBoxRow) in
+                row.mark.map { $0.belongs(to: cluster) && !marks.contains($0) } ?? false
             }
+            // If an address moves here from another guest, that guest has to be read too.
+            let isMoving = view.addresses.contains(where: isOtherGuests)
             // So has a VM that a guest may inherit.
             let mayInherit =
                 !Set(guests.keys).isSubset(of: view.vms.compactMap(\.mark))
                 && view.vms.map(settings.assumingOurs).contains { row in
-                    row.releasedMark != nil || row.needsMark
-                        || row.mark.map { $0.belongs(to: settings.cluster) && !marks.contains($0) }
-                            ?? false
+                    row.releasedMark != nil || row.needsMark || isOtherGuests(row)
                 }
             if !isMoving, !mayInherit {
                 // The VLAN that a NIC moves to may be newer than the context.

@@ -74,6 +74,26 @@ final class NetBoxClient: Sendable {
         try await list(model, fields: fields, where: filters) { $0 }
     }
 
+    /// The VMs, interfaces or addresses for which a filter has one of these values.
+    func rows(_ model: NetBoxModel, where name: String, in values: [some CustomStringConvertible])
+        async throws(ProviderError) -> [NetBoxRow]
+    {
+        values.isEmpty ? [] : try await rows(model, where: values.map { (name, $0.description) })
+    }
+
+    /// The VMs, interfaces or addresses that match; all without filters.
+    func rows(_ model: NetBoxModel, where filters: [(name: String, value: String)] = [])
+        async throws(ProviderError) -> [NetBoxRow]
+    {
+        let (fields, read): (String, (JSONValue) -> NetBoxRow?) =
+            switch model {
+            case .machine: (NetBoxRow.vmFields, NetBoxRow.vm)
+            case .interface: (NetBoxRow.interfaceFields, NetBoxRow.interface)
+            default: (NetBoxRow.addressFields, NetBoxRow.address)
+            }
+        return try await list(model, fields: fields, where: filters, read: read)
+    }
+
     /// Lists the objects that match; `nil` if the token's user may not view this kind of object.
     ///
     /// - `condition`: a further part of the query, which begins with "&".
@@ -92,10 +112,7 @@ final class NetBoxClient: Sendable {
     /// Whether the token's user may view a kind of object.
     func mayView(_ model: NetBoxModel) async throws(ProviderError) -> Bool {
         let response = try await probe(model, "view")
-        guard response.status == 403, case .lacksPermission = NetBoxLogin(response) else {
-            return true
-        }
-        return false
+        return response.status != 403 || NetBoxLogin(response) != .lacksPermission
     }
 
     /// Reads each row into another value. Those of a long list take less memory than its JSON.

@@ -13,15 +13,13 @@ package struct NetBoxAddresses: AddressServer {
 
     private let client: NetBoxClient
     private let inspector: NetBoxInspector
-    private let cluster: ClusterID
-    private let defaults: NetBoxDefaults
+    private var cluster: ClusterID { inspector.settings.cluster }
+    private var defaults: NetBoxDefaults { inspector.settings.defaults }
 
     /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
     package init(_ settings: NetBoxSettings) throws(ProviderError) {
         client = try NetBoxClient(settings)
         inspector = NetBoxInspector(client: client, settings: settings)
-        cluster = settings.cluster
-        defaults = settings.defaults
     }
 
     // MARK: Others' addresses
@@ -32,9 +30,7 @@ package struct NetBoxAddresses: AddressServer {
         in place: AddressPlace
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
         let vrf = try await table(of: place)
-        let addresses = try await client.list(
-            .address, fields: NetBoxRow.addressFields, where: [("parent", "\(place.network)")]
-        ).compactMap(NetBoxRow.address)
+        let addresses = try await client.rows(.address, where: "parent", in: [place.network])
         let others = addresses.filter { row in
             row.vrf == vrf && !(row.mark?.belongs(to: cluster) ?? false)
         }.compactMap(\.host).filter(place.network.contains)
@@ -167,10 +163,7 @@ package struct NetBoxAddresses: AddressServer {
         guard response.status == 400, case .object(let own)? = body["custom_fields"] else {
             return response
         }
-        var details = NetBoxDetails(defaults)
-        for value in try await NetBoxReader(client: client).newFields(defaults) {
-            details.add(customField: value)
-        }
+        let details = try await NetBoxReader(client: client).newFields(defaults)
         guard let fields = details.newFields[.address] else { return response }
         var body = body
         body["custom_fields"] = .object(fields.merging(own) { _, own in own })
@@ -180,9 +173,8 @@ package struct NetBoxAddresses: AddressServer {
     private func rows(
         with address: IPAddress, vrf: Int?
     ) async throws(ProviderError) -> [NetBoxRow] {
-        try await client.list(
-            .address, fields: NetBoxRow.addressFields, where: [("address", "\(address)")]
-        ).compactMap(NetBoxRow.address).filter { $0.host == address && $0.vrf == vrf }
+        try await client.rows(.address, where: "address", in: [address])
+            .filter { $0.host == address && $0.vrf == vrf }
     }
 
     private func made(
@@ -253,10 +245,8 @@ package struct NetBoxAddresses: AddressServer {
 
     private func rows(made number: UInt64) async throws(ProviderError) -> [NetBoxRow] {
         let mark = GuestMark(claim: number, of: cluster)
-        return try await client.list(
-            .address, fields: NetBoxRow.addressFields,
-            where: [("cf_\(GuestMark.field)", mark.text)]
-        ).compactMap(NetBoxRow.address).filter { $0.mark == mark }
+        return try await client.rows(.address, where: "cf_\(GuestMark.field)", in: [mark.text])
+            .filter { $0.mark == mark }
     }
 }
 

@@ -148,10 +148,8 @@ extension NetBoxComparison {
                 })
         }
         let fields = fields(of: address, key, place)
-        let merge = FieldMerge(
-            current: row.fields, wanted: fields, written: row.written, isTakenOver: true)
         var operation = NetBoxOperation(.vmChange, .address, .change(.known(row.id)))
-        operation.mark(mark(of: guest.id), takenOver(row, fields, merge))
+        operation.mark(mark(of: guest.id), takenOver(row, fields))
         plan.add(.adopt, object(address, guest), of: guest.id, [operation])
     }
 

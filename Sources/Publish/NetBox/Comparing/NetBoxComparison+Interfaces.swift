@@ -48,7 +48,7 @@ extension NetBoxComparison {
     }
 
     private func has(_ row: NetBoxRow, addressOf interfaces: [IPAMGuest.Interface]) -> Bool {
-        let keys = interfaces.flatMap(\.addresses).compactMap { view.context.key(of: $0.scoped) }
+        let keys = view.context.keys(of: interfaces)
         return (index.addressesByInterface[row.id] ?? []).contains { address in
             address.host.map { keys.contains(.init(vrf: address.vrf, address: $0)) } ?? false
         }
@@ -81,9 +81,7 @@ extension NetBoxComparison {
             return
         }
         let fields = fields(of: interface, guest, in: row)
-        let merge = FieldMerge(
-            current: row.fields, wanted: fields, written: row.written, isTakenOver: true)
-        var written = takenOver(row, fields, merge)
+        var written = takenOver(row, fields)
         written[NetBoxRow.keyName] = interface.key
         var operation = NetBoxOperation(.address, .interface, .change(.known(row.id)))
         operation.mark(mark(of: guest.id), written)

@@ -13,7 +13,7 @@ extension NetBoxComparison {
             isOurs(row) && row.mark.map { asked?.contains($0) ?? true } ?? false
         }
         var (deleted, released): (Set<Int>, Set<Int>) = ([], [])
-        let vms = index.vms.values.map(\.row).filter { row in
+        let vms = index.vms.values.filter { row in
             isAsked(row) && (request.purpose != .bringIntoStep || shownGuest(of: row) == nil)
         }
         for row in vms.sorted(by: { $0.id < $1.id }) {
@@ -213,7 +213,7 @@ extension NetBoxComparison {
 
     private func label(of row: NetBoxRow) -> String {
         if let guest = shownGuest(of: row) { return guest.label }
-        let vm = row.mark.flatMap { index.vms[$0]?.row.fields[.name] }
+        let vm = row.mark.flatMap { index.vms[$0]?.fields[.name] }
         return "\(vm ?? "guest") (\(row.mark?.number ?? "?"))"
     }
 }

@@ -46,9 +46,7 @@ extension NetBoxComparison {
 
     /// Notes VMs that seem to be the guest, in another cluster or in none.
     mutating func noteOtherCluster(of guest: IPAMGuest) {
-        let keys = guest.interfaces.flatMap(\.addresses).compactMap {
-            view.context.key(of: $0.scoped)
-        }
+        let keys = view.context.keys(of: guest.interfaces)
         for row in index.foreignRows(elsewhere: guest, at: keys) {
             let other = row.fields[.cluster] ?? ""
             guard other != cluster.map({ "\($0.row.id)" }) else { continue }

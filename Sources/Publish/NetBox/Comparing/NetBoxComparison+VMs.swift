@@ -9,7 +9,7 @@ extension NetBoxComparison {
     /// Compares one guest with everything below it.
     mutating func compare(_ guest: IPAMGuest) {
         let mark = mark(of: guest.id)
-        if let vm = index.vms[mark]?.row {
+        if let vm = index.vms[mark] {
             let guest = withPrimaries(guest, in: vm)
             if request.purpose == .bringIntoStep { change(guest, vm) }
             compareInterfaces(of: guest, in: vm)
@@ -43,9 +43,7 @@ extension NetBoxComparison {
                 && !wanted.isName(row.fields[.name] ?? "", ofOtherThan: guest.id)
         }
         guard alike.isEmpty, named.isEmpty else { return alike.isEmpty ? named : alike }
-        let keys = guest.interfaces.flatMap(\.addresses).compactMap {
-            view.context.key(of: $0.scoped)
-        }
+        let keys = view.context.keys(of: guest.interfaces)
         return index.foreignRows(namedInFull: guest, at: keys, in: cluster.row.id).filter {
             !takenVMs.contains($0.id)
         }
@@ -237,19 +235,16 @@ extension NetBoxComparison {
         let fields = fields(of: guest, in: row).filter { field, value in
             !field.isPrimary || row.fields[field] == value
         }
-        let merge = FieldMerge(
-            current: row.fields, wanted: fields, written: row.written, isTakenOver: true)
         var operation = NetBoxOperation(
             .vmChange, .machine, .change(.known(row.id)), lastUpdated: row.lastUpdated)
-        operation.mark(mark(of: guest.id), takenOver(row, fields, merge))
+        operation.mark(mark(of: guest.id), takenOver(row, fields))
         plan.add(.adopt, object(guest), of: guest.id, [operation])
     }
 
     /// What counts as written by pipam in an object that is taken over.
-    func takenOver(
-        _ row: NetBoxRow, _ fields: FieldValues, _ merge: FieldMerge<NetBoxField>
-    ) -> [String: String] {
-        merge.takenOver(row.fields, wanted: fields, written: row.written).of(.adopted)
+    func takenOver(_ row: NetBoxRow, _ fields: FieldValues) -> [String: String] {
+        FieldMerge(current: row.fields, wanted: fields, written: row.written, isTakenOver: true)
+            .takenOver(row.fields, wanted: fields, written: row.written).of(.adopted)
     }
 
     /// The tag for the kind of guest, and those of Proxmox that NetBox has for VMs.

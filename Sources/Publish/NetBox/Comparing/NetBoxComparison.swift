@@ -96,6 +96,11 @@ struct NetBoxComparison {
 }
 
 extension NetBoxContext {
+    /// The keys of the addresses on these interfaces.
+    func keys(of interfaces: [IPAMGuest.Interface]) -> [NetBoxAddressKey] {
+        interfaces.flatMap(\.addresses).compactMap { key(of: $0.scoped) }
+    }
+
     /// The key of an address; `nil` if NetBox has no VRF for its routing domain, or several.
     func key(of address: ScopedAddress) -> NetBoxAddressKey? {
         guard address.routingDomain != .global else {

@@ -4,14 +4,8 @@ import Planning
 
 /// The rows that were read, indexed for the comparison.
 struct NetBoxIndex {
-    /// A VM of ours, with its interfaces, whoever made them.
-    struct VM {
-        let row: NetBoxRow
-        var interfaces: [NetBoxRow] = []
-    }
-
     /// VMs with our cluster's mark, by mark.
-    private(set) var vms: [GuestMark: VM] = [:]
+    private(set) var vms: [GuestMark: NetBoxRow] = [:]
     /// Further VMs with a mark that one has already: copies that somebody made.
     private(set) var copies: [NetBoxRow] = []
     /// VMs without mark, by cluster and name in lower case: of several with one name, each has
@@ -20,8 +14,6 @@ struct NetBoxIndex {
     /// All VMs, by cluster and name in lower case.
     private var named: [String: [Int]] = [:]
     private(set) var vmsByNumber: [Int: NetBoxRow] = [:]
-    /// VMs without mark by id.
-    private var foreignRowsByNumber: [Int: NetBoxRow] = [:]
     /// VMs without a mark, keyed by the MAC addresses of their interfaces.
     private var foreignRowsByMAC: [String: [NetBoxRow]] = [:]
     /// All interfaces, keyed by NetBox id.
@@ -50,7 +42,6 @@ struct NetBoxIndex {
             vmsByNumber[row.id] = row
             named[Self.place(row.fields[.cluster], row.fields[.name]), default: []].append(row.id)
             guard let mark = row.mark else {
-                foreignRowsByNumber[row.id] = row
                 foreignRows[Self.place(row.fields[.cluster], row.fields[.name]), default: []]
                     .append(row)
                 for mac in Set((interfacesByVM[row.id] ?? []).flatMap(\.macObjects.keys)) {
@@ -59,11 +50,7 @@ struct NetBoxIndex {
                 continue
             }
             guard mark.belongs(to: cluster) else { continue }
-            if vms[mark] != nil {
-                copies.append(row)
-            } else {
-                vms[mark] = VM(row: row, interfaces: interfacesByVM[row.id] ?? [])
-            }
+            if vms[mark] == nil { vms[mark] = row } else { copies.append(row) }
         }
     }
 
@@ -96,15 +83,14 @@ struct NetBoxIndex {
             return row.fields[.cluster] == "\(cluster)"
                 && name.hasPrefix(guest.name.lowercased() + ".")
         }
-        return Dictionary((inDNS + holders).map { ($0.id, $0) }) { first, _ in first }.values
-            .sorted { $0.id < $1.id }
+        return (inDNS + holders).distinct
     }
 
     /// Others' VMs that have one of these addresses.
     private func foreignRows(at keys: [NetBoxAddressKey]) -> [NetBoxRow] {
         keys.flatMap { addresses[$0] ?? [] }.compactMap { address in
-            address.parent.flatMap { interfaces[$0]?.parent }.flatMap { foreignRowsByNumber[$0] }
-        }
+            address.parent.flatMap { interfaces[$0]?.parent }.flatMap { vmsByNumber[$0] }
+        }.filter { $0.mark == nil }
     }
 
     /// Others' VMs that the guest seems to be, in any cluster: with its MAC address, with its name
@@ -116,28 +102,20 @@ struct NetBoxIndex {
             return other == name || other.hasPrefix("\(name).")
         }
         let free = foreignRows[Self.place(nil, guest.name)] ?? []
-        let all = foreignRows(like: guest) + named + free
-        return Dictionary(all.map { ($0.id, $0) }) { first, _ in first }.values
-            .sorted { $0.id < $1.id }
+        return (foreignRows(like: guest) + named + free).distinct
     }
 
     /// Others' VMs with a MAC address of the guest's, in any cluster, by number.
     func foreignRows(like guest: IPAMGuest) -> [NetBoxRow] {
-        let rows = guest.interfaces.compactMap(\.mac).flatMap {
-            foreignRowsByMAC[$0.description] ?? []
-        }
-        return Dictionary(rows.map { ($0.id, $0) }) { first, _ in first }.values
-            .sorted { $0.id < $1.id }
+        guest.interfaces.compactMap(\.mac).flatMap { foreignRowsByMAC[$0.description] ?? [] }
+            .distinct
     }
 }
 
 extension IPAMGuest {
     /// The DNS names of its addresses, in lower case and without a dot at the end.
     var dnsNames: [String] {
-        let names = interfaces.flatMap(\.addresses).compactMap(\.name).map { name in
-            let text = name.description.lowercased()
-            return text.hasSuffix(".") ? String(text.dropLast()) : text
-        }
-        return Set(names).sorted()
+        let names = interfaces.flatMap(\.addresses).compactMap(\.name)
+        return Set(names.map { String($0.description.lowercased().dropLast()) }).sorted()
     }
 }

@@ -101,9 +101,7 @@ extension NetBoxView {
         }
         var users: [NetBoxAddressKey: GuestMark] = [:]
         for (mark, guest) in living.sorted(by: { $0.value.id > $1.value.id }) {
-            for address in guest.interfaces.flatMap(\.addresses) {
-                if let key = context.key(of: address.scoped) { users[key] = mark }
-            }
+            for key in context.keys(of: guest.interfaces) { users[key] = mark }
         }
         for (place, row) in addresses.enumerated() {
             guard let host = row.host,

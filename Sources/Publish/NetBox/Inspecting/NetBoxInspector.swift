@@ -64,10 +64,7 @@ struct NetBoxInspector: Sendable {
     func inspect(_ objects: Set<NetBoxObject>) async throws(ProviderError) -> NetBoxInspection {
         var inspection = NetBoxInspection()
         guard !objects.isEmpty else { return inspection }
-        var details = NetBoxDetails(settings.defaults)
-        for value in try await NetBoxReader(client: client).newFields(settings.defaults) {
-            details.add(customField: value)
-        }
+        let details = try await NetBoxReader(client: client).newFields(settings.defaults)
         var found = try await read(objects, details)
         // Deleting an interface also deletes its MAC address object.
         let holders = found.reduce(into: [NetBoxObject: NetBoxObject]()) { holders, entry in
@@ -100,10 +97,8 @@ struct NetBoxInspector: Sendable {
             ).compactMap { $0["id"]?.integer }.filter(Set(ids).contains)
             if model == .machine {
                 (interfaces, addresses) = try await NetBoxReader(client: client).below(present)
-            } else if !present.isEmpty {
-                addresses = try await client.list(
-                    .address, fields: NetBoxRow.addressFields,
-                    where: present.map { ("vminterface_id", "\($0)") }, read: NetBoxRow.address)
+            } else {
+                addresses = try await client.rows(.address, where: "vminterface_id", in: present)
             }
         }
         let below =

@@ -67,7 +67,7 @@ extension NetBoxReader {
     ) async throws(ProviderError) -> NetBoxDetails {
         var details = NetBoxDetails(defaults)
         if makesObjects {
-            for value in try await newFields(defaults) { details.add(customField: value) }
+            details = try await newFields(defaults)
             let ranges = try await client.list(
                 .addressRange, fields: "id,start_address,end_address,vrf,mark_populated",
                 where: [("mark_populated", "true")])
@@ -90,16 +90,18 @@ extension NetBoxReader {
     }
 
     /// Custom fields that NetBox requires of new objects, and those that the settings name.
-    func newFields(_ defaults: NetBoxDefaults) async throws(ProviderError) -> [JSONValue] {
+    func newFields(_ defaults: NetBoxDefaults) async throws(ProviderError) -> NetBoxDetails {
         let fields = "id,name,type,object_types,required,default"
-        let required = try await client.list(
+        var found = try await client.list(
             .customField, fields: fields, where: [("required", "true")])
         let names = defaults.customFields.filter { name in
-            !required.contains { $0["name"]?.text == name }
+            !found.contains { $0["name"]?.text == name }
         }
-        guard !names.isEmpty else { return required }
-        let others = try await client.list(
-            .customField, fields: fields, where: names.map { ("name", $0) })
-        return required + others.filter { names.contains($0["name"]?.text ?? "") }
+        if !names.isEmpty {
+            found += try await client.list(
+                .customField, fields: fields, where: names.map { ("name", $0) }
+            ).filter { names.contains($0["name"]?.text ?? "") }
+        }
+        return found.reduce(into: NetBoxDetails(defaults)) { $0.add(customField: $1) }
     }
 }

@@ -32,19 +32,9 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
     /// The choice that includes the field; `nil` for fields that pipam always writes.
     var choice: Choice? {
         switch self {
-        case .name: .name
-        case .status: .status
-        case .device: .device
-        case .vcpus: .vcpus
-        case .memory: .memory
-        case .disk: .disk
-        case .tags: .tags
-        case .comments: .comments
         case .primary4, .primary6: .primaryIP
-        case .isEnabled: .enabled
         case .vlan: .vlan
-        case .dnsName: .dnsName
-        case .cluster, .mac, .address, .interface: nil
+        default: Choice(rawValue: rawValue)
         }
     }
 

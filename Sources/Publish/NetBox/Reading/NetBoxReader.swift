@@ -147,12 +147,9 @@ struct NetBoxReader: Sendable {
 
     /// Every VM, interface and address.
     func everything(_ context: NetBoxContext) async throws(ProviderError) -> NetBoxView {
-        let vms = try await client.list(
-            .machine, fields: NetBoxRow.vmFields, read: NetBoxRow.vm)
-        let interfaces = try await client.list(
-            .interface, fields: NetBoxRow.interfaceFields, read: NetBoxRow.interface)
-        let addresses = try await client.list(
-            .address, fields: NetBoxRow.addressFields, read: NetBoxRow.address)
+        let vms = try await client.rows(.machine)
+        let interfaces = try await client.rows(.interface)
+        let addresses = try await client.rows(.address)
         return NetBoxView(
             version: try version(), context: context, vms: vms, interfaces: interfaces,
             addresses: addresses)
@@ -166,10 +163,9 @@ struct NetBoxReader: Sendable {
     func part(
         _ context: NetBoxContext, marks: Set<GuestMark>, guests: [GuestMark: IPAMGuest]
     ) async throws(ProviderError) -> NetBoxView {
-        var vms = try await client.list(
-            .machine, fields: NetBoxRow.vmFields,
-            where: marks.map(\.text).sorted().map { ("cf_\(GuestMark.field)", $0) }
-        ).compactMap(NetBoxRow.vm).filter { $0.mark.map(marks.contains) ?? false }
+        var vms = try await client.rows(
+            .machine, where: "cf_\(GuestMark.field)", in: marks.map(\.text).sorted()
+        ).filter { $0.mark.map(marks.contains) ?? false }
         var (interfaces, addresses) = try await below(vms.map(\.id))
         let ours = addresses
         let present = Set(vms.compactMap(\.mark))
@@ -187,26 +183,19 @@ struct NetBoxReader: Sendable {
             return name.lowercased()
         }
         vms += try await self.vms(named: Set(renamed))
-        vms = Dictionary(vms.map { ($0.id, $0) }) { first, _ in first }.values
-            .sorted { $0.id < $1.id }
+        vms = vms.distinct
         let wanted = Set(
             guests.values.flatMap(\.interfaces).flatMap(\.addresses).map(\.scoped.address))
         let missing = wanted.subtracting(ours.compactMap(\.host))
-        if !missing.isEmpty {
-            let seen = Set(ours.map(\.id))
-            addresses += try await client.list(
-                .address, fields: NetBoxRow.addressFields,
-                where: missing.sorted().map { ("address", $0.description) }
-            ).compactMap(NetBoxRow.address).filter { row in
-                !seen.contains(row.id) && row.host.map(missing.contains) ?? false
-            }
-        }
+        let known = Set(ours.map(\.id))
+        addresses += try await client.rows(.address, where: "address", in: missing.sorted())
+            .filter { !known.contains($0.id) && $0.host.map(missing.contains) ?? false }
         if !newcomers.isEmpty {
             let seen = Set(interfaces.map(\.id))
-            let holders = try await holders(
-                of: Set(addresses.compactMap(\.parent)).subtracting(seen), but: vms)
-            vms += holders.vms
-            interfaces += holders.interfaces
+            let holders = try await rows(
+                .interface, Set(addresses.compactMap(\.parent)).subtracting(seen))
+            vms += try await self.vms(of: holders, but: vms).filter { $0.mark == nil }
+            interfaces += holders
         }
         return NetBoxView(
             version: try version(), context: context, vms: vms, interfaces: interfaces,
@@ -219,70 +208,43 @@ struct NetBoxReader: Sendable {
         like guests: [IPAMGuest]
     ) async throws(ProviderError) -> (vms: [NetBoxRow], interfaces: [NetBoxRow]) {
         let macs = Set(guests.flatMap(\.interfaces).compactMap(\.mac).map(\.description))
-        var interfaces: [NetBoxRow] = []
-        if !macs.isEmpty {
-            interfaces = try await client.list(
-                .interface, fields: NetBoxRow.interfaceFields,
-                where: macs.sorted().map { ("mac_address", $0) }
-            ).compactMap(NetBoxRow.interface).filter {
-                !macs.isDisjoint(with: $0.macObjects.keys)
-            }
-        }
+        let interfaces = try await client.rows(.interface, where: "mac_address", in: macs.sorted())
+            .filter { !macs.isDisjoint(with: $0.macObjects.keys) }
         let names = Set(guests.flatMap { [$0.name.lowercased()] + $0.dnsNames })
-        var vms = try await vms(named: names)
-        let others = Set(interfaces.compactMap(\.parent)).subtracting(vms.map(\.id))
-        if !others.isEmpty {
-            vms += try await client.list(
-                .machine, fields: NetBoxRow.vmFields,
-                where: others.sorted().map { ("id", "\($0)") }
-            ).compactMap(NetBoxRow.vm).filter { others.contains($0.id) }
-        }
-        return (vms, interfaces)
+        let named = try await vms(named: names)
+        return (try await named + vms(of: interfaces, but: named), interfaces)
     }
 
     /// - `names`: in lower case.
     private func vms(named names: Set<String>) async throws(ProviderError) -> [NetBoxRow] {
-        guard !names.isEmpty else { return [] }
-        return try await client.list(
-            .machine, fields: NetBoxRow.vmFields,
-            where: names.sorted().map { ("name__ie", $0) }
-        ).compactMap(NetBoxRow.vm).filter {
+        try await client.rows(.machine, where: "name__ie", in: names.sorted()).filter {
             names.contains($0.fields[.name]?.lowercased() ?? "")
         }
     }
 
-    /// The interfaces with these ids, and their VMs that have no mark.
-    private func holders(
-        of numbers: Set<Int>, but known: [NetBoxRow]
-    ) async throws(ProviderError) -> (vms: [NetBoxRow], interfaces: [NetBoxRow]) {
-        guard !numbers.isEmpty else { return ([], []) }
-        let interfaces = try await client.list(
-            .interface, fields: NetBoxRow.interfaceFields,
-            where: numbers.sorted().map { ("id", "\($0)") }
-        ).compactMap(NetBoxRow.interface).filter { numbers.contains($0.id) }
-        let others = Set(interfaces.compactMap(\.parent)).subtracting(known.map(\.id))
-        guard !others.isEmpty else { return ([], interfaces) }
-        let vms = try await client.list(
-            .machine, fields: NetBoxRow.vmFields,
-            where: others.sorted().map { ("id", "\($0)") }
-        ).compactMap(NetBoxRow.vm).filter { others.contains($0.id) && $0.mark == nil }
-        return (vms, interfaces)
+    /// The VMs of these interfaces, without those that are known.
+    private func vms(of interfaces: [NetBoxRow], but known: [NetBoxRow]) async throws(ProviderError)
+        -> [NetBoxRow]
+    {
+        try await rows(.machine, Set(interfaces.compactMap(\.parent)).subtracting(known.map(\.id)))
+    }
+
+    private func rows(_ model: NetBoxModel, _ ids: Set<Int>) async throws(ProviderError)
+        -> [NetBoxRow]
+    {
+        try await client.rows(model, where: "id", in: ids.sorted()).filter { ids.contains($0.id) }
     }
 
     /// Interfaces and addresses of VMs.
     func below(
         _ vms: [Int]
     ) async throws(ProviderError) -> (interfaces: [NetBoxRow], addresses: [NetBoxRow]) {
-        guard !vms.isEmpty else { return ([], []) }
-        let filters = vms.map { (name: "virtual_machine_id", value: "\($0)") }
         let known = Set(vms)
-        let interfaces = try await client.list(
-            .interface, fields: NetBoxRow.interfaceFields, where: filters
-        ).compactMap(NetBoxRow.interface).filter { $0.parent.map(known.contains) ?? false }
+        let interfaces = try await client.rows(.interface, where: "virtual_machine_id", in: vms)
+            .filter { $0.parent.map(known.contains) ?? false }
         let places = Set(interfaces.map(\.id))
-        let addresses = try await client.list(
-            .address, fields: NetBoxRow.addressFields, where: filters
-        ).compactMap(NetBoxRow.address).filter { $0.parent.map(places.contains) ?? false }
+        let addresses = try await client.rows(.address, where: "virtual_machine_id", in: vms)
+            .filter { $0.parent.map(places.contains) ?? false }
         return (interfaces, addresses)
     }
 

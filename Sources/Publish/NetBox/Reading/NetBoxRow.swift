@@ -77,6 +77,13 @@ struct NetBoxRow: Sendable {
     static let keyName = "key"
 }
 
+extension [NetBoxRow] {
+    /// The first row of each id, sorted by id.
+    var distinct: Self {
+        Dictionary(map { ($0.id, $0) }) { first, _ in first }.values.sorted { $0.id < $1.id }
+    }
+}
+
 extension NetBoxRow {
     static let vmFields =
         "id,name,status,cluster,device,vcpus,memory,disk,tags,comments,primary_ip4,primary_ip6,"

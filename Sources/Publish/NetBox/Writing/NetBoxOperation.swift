@@ -28,7 +28,7 @@ enum NetBoxReference: Hashable, Sendable {
 /// A write to one NetBox object, sent as part of a bulk request.
 package struct NetBoxOperation: Sendable {
     /// The order of operations: an object's dependencies are created first, removals come last.
-    enum Stage: Int, Comparable, Sendable, CaseIterable {
+    enum Stage: Sendable, CaseIterable {
         case clusterType, cluster, tag
         /// Frees names and primary addresses that other VMs get.
         case release
@@ -37,8 +37,6 @@ package struct NetBoxOperation: Sendable {
         case vmChange
         /// Removals and releases.
         case removeAddress, removeInterface, removeVM, removeCluster
-
-        static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
     }
 
     enum Action: Hashable, Sendable {

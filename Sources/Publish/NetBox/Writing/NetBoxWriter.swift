@@ -20,7 +20,7 @@ struct NetBoxWriter {
         let operation: NetBoxOperation
         let body: JSONValue
         /// The object's id; `nil` if there is none yet.
-        let id: Int?
+        var id: Int? { body["id"]?.integer }
     }
 
     private let client: NetBoxClient
@@ -126,7 +126,7 @@ struct NetBoxWriter {
             .vmChange, item.operation.model, .change(.known(id)))
         guard !isDenied(operation) else { return nil }
         body["id"] = .integer(id)
-        return Item(step: item.step, operation: operation, body: .object(body), id: id)
+        return Item(step: item.step, operation: operation, body: .object(body))
     }
 
     /// VMs are removed one by one if the server can check that nobody changed them meanwhile.
@@ -160,15 +160,13 @@ struct NetBoxWriter {
             body.remember("\(id)", as: field)
         }
         switch operation.action {
-        case .create: return Item(step: step, operation: operation, body: .object(body), id: nil)
+        case .create: break
         case .change(let reference):
             guard let id = number(of: reference) else { return nil }
             body["id"] = .integer(id)
-            return Item(step: step, operation: operation, body: .object(body), id: id)
-        case .remove(let id):
-            return Item(
-                step: step, operation: operation, body: .object(["id": .integer(id)]), id: id)
+        case .remove(let id): body = ["id": .integer(id)]
         }
+        return Item(step: step, operation: operation, body: .object(body))
     }
 
     /// The token's user was refused the same for other objects.
