@@ -74,15 +74,15 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
 extension GuestReconciler {
     /// The guests to compare, with what the state says about them.
     private struct Work: Sendable {
-        var term: UInt64 = 0
+        let term: UInt64
         /// The index of the state from which the guests were taken.
-        var index: UInt64 = 0
-        var planRequest = IPAMPlanRequest(.bringIntoStep, guests: [:])
-        var pending: [GuestID: UInt64] = [:]
-        var isApproved = false
-        var brake = Brake()
+        let index: UInt64
+        let planRequest: IPAMPlanRequest
+        let pending: [GuestID: UInt64]
+        var isApproved: Bool
+        let brake: Brake
         /// How many removals and changes the brake counts within the last hour.
-        var recent = 0
+        let recent: Int
 
         var guests: [GuestID: IPAMGuest] { planRequest.guests }
     }
@@ -90,27 +90,19 @@ extension GuestReconciler {
     private func work(under term: UInt64) async -> Work {
         let name = name
         return await stateStore.read { state in
-            var work = Work()
-            work.term = term
-            work.index = state.index
-            work.planRequest = state.ipamPlanRequest
-            work.pending = state.guestLedgers[name]?.pending ?? [:]
-            work.isApproved = state.isApproved(ipamServer: name)
-            work.brake = state.settings.brake
-            work.recent =
-                state.guestLedgers[name]?.zone.recentCount(
-                    atSeconds: WallClock.nowSeconds()) ?? 0
-            return work
+            let ledger = state.guestLedgers[name]
+            return Work(
+                term: term, index: state.index, planRequest: state.ipamPlanRequest,
+                pending: ledger?.pending ?? [:], isApproved: state.isApproved(ipamServer: name),
+                brake: state.settings.brake,
+                recent: ledger?.zone.recentCount(atSeconds: WallClock.nowSeconds()) ?? 0)
         }
     }
 
     private func perform(
         _ request: PublishingRequest, _ report: inout PublishingReport
     ) async throws(ProviderError) {
-        // Only the leader writes, since two writers would undo each other's changes.
-        guard let term = await stateStore.confirmedTerm(settling: settling) else {
-            throw ProviderError(.cancelled, reason: "another node leads")
-        }
+        let term = try await stateStore.writingTerm(settling: settling)
         if request.depth == .everything { parked = [:] }
         var work = await work(under: term)
         let planRequest = planRequest(request, work)
@@ -273,13 +265,10 @@ extension GuestReconciler {
         guard !pending.isEmpty || counted > 0 else { return }
         for start in stride(from: 0, to: max(1, pending.count), by: Self.portionGuests) {
             let part = Array(pending.dropFirst(start).prefix(Self.portionGuests))
-            try await propose(
-                [
-                    .recordGuests(
-                        GuestWriteReport(
-                            server: name, plannedAtIndex: work.index, done: part,
-                            counted: start == 0 ? counted : 0))
-                ], work)
+            let report = GuestWriteReport(
+                server: name, plannedAtIndex: work.index, done: part,
+                counted: start == 0 ? counted : 0)
+            try await propose([.recordGuests(report)], work)
         }
     }
 

@@ -24,64 +24,47 @@ extension Configuration {
         onReport: @escaping PublishingListener
     ) throws -> [(any Reconciler, ReconcilerLoop.Schedule)] {
         var reconcilers: [(any Reconciler, ReconcilerLoop.Schedule)] = []
+        func add<P: Provider>(_ provider: P, delay: Duration, timeout: Duration)
+        where P.Key == RecordSetKey, P.Content == RecordSet {
+            let reconciler = RecordReconciler(
+                provider: provider, stateStore: stateStore, onReport: onReport,
+                settling: max(timeout, .seconds(4)))
+            reconcilers.append((reconciler, schedule(delay: delay)))
+        }
+        func add(_ provider: some IPAMProvider, delay: Duration, timeout: Duration) {
+            let reconciler = GuestReconciler(
+                provider: provider, stateStore: stateStore, onReport: onReport, settling: timeout)
+            reconcilers.append((reconciler, schedule(delay: delay)))
+        }
         if let powerDNS, var settings = PowerDNSSettings(self, cluster: cluster) {
             settings.interim = interim
-            reconcilers.append(
-                reconciler(
-                    try PowerDNSProvider(settings), delay: powerDNS.delay,
-                    timeout: powerDNS.timeout, stateStore, onReport))
+            add(try PowerDNSProvider(settings), delay: powerDNS.delay, timeout: powerDNS.timeout)
         }
         if let dynamicUpdate, var settings = DynamicUpdateSettings(self, cluster: cluster) {
             settings.interim = interim
-            reconcilers.append(
-                reconciler(
-                    DynamicUpdateProvider(settings), delay: dynamicUpdate.delay,
-                    timeout: dynamicUpdate.timeout, stateStore, onReport))
+            let provider = DynamicUpdateProvider(settings)
+            add(provider, delay: dynamicUpdate.delay, timeout: dynamicUpdate.timeout)
         }
         for webhook in webhooks {
             var settings = WebhookSettings(webhook, cluster: cluster)
             settings.interim = interim
-            let provider = try WebhookProvider(
-                settings,
-                store: ReplicatedMarks(provider: webhook.providerName, stateStore: stateStore))
-            reconcilers.append(
-                reconciler(
-                    provider, delay: webhook.delay, timeout: webhook.timeout, stateStore, onReport))
+            let marks = ReplicatedMarks(provider: webhook.providerName, stateStore: stateStore)
+            let provider = try WebhookProvider(settings, store: marks)
+            add(provider, delay: webhook.delay, timeout: webhook.timeout)
         }
 
         if let netBox, var settings = NetBoxSettings(self, cluster: cluster) {
             settings.interim = interim
-            let reconciler = GuestReconciler(
-                provider: try NetBoxProvider(settings), stateStore: stateStore, onReport: onReport,
-                settling: netBox.timeout)
-            reconcilers.append((reconciler, schedule(delay: netBox.delay)))
+            add(try NetBoxProvider(settings), delay: netBox.delay, timeout: netBox.timeout)
         }
         if let phpIPAM, var settings = PHPIPAMSettings(self, cluster: cluster) {
             settings.interim = interim
-            let reconciler = GuestReconciler(
-                provider: try PHPIPAMProvider(settings), stateStore: stateStore, onReport: onReport,
-                settling: phpIPAM.timeout)
-            reconcilers.append((reconciler, schedule(delay: phpIPAM.delay)))
+            add(try PHPIPAMProvider(settings), delay: phpIPAM.delay, timeout: phpIPAM.timeout)
         }
         return reconcilers
     }
 
-    private func reconciler<P: Provider>(
-        _ provider: P, delay: Duration, timeout: Duration, _ stateStore: StateStore,
-        _ onReport: @escaping PublishingListener
-    ) -> (any Reconciler, ReconcilerLoop.Schedule)
-    where P.Key == RecordSetKey, P.Content == RecordSet {
-        let reconciler = RecordReconciler(
-            provider: provider, stateStore: stateStore, onReport: onReport,
-            settling: max(timeout, .seconds(4)))
-        return (reconciler, schedule(delay: delay))
-    }
-
     private func schedule(delay: Duration) -> ReconcilerLoop.Schedule {
-        var schedule = ReconcilerLoop.Schedule()
-        schedule.delay = delay
-        schedule.driftCheck = driftCheckInterval
-        schedule.fullReconcile = fullReconcileInterval
-        return schedule
+        .init(delay: delay, driftCheck: driftCheckInterval, fullReconcile: fullReconcileInterval)
     }
 }

@@ -83,17 +83,15 @@ extension RecordReconciler {
     private func perform(
         _ request: PublishingRequest, _ report: inout PublishingReport
     ) async throws(ProviderError) {
-        if request.depth == .everything {
-            parked = [:]
-            refusals = [:]
-        }
+        if request.depth == .everything { retryEverything() }
         // Removals may have made room for what was refused.
         defer {
             if !refusals.isEmpty, report.zones.contains(where: { $0.growth < 0 }) {
                 retryEverything()
             }
         }
-        let work = await work(for: request, under: try await term())
+        let term = try await stateStore.writingTerm(settling: settling)
+        let work = await work(for: request, under: term)
         await (provider as? any ZoneListing)?.list(added: work.addedZones)
         let survey = try await provider.survey(work.keys)
         report.server = survey.server
@@ -216,9 +214,9 @@ extension RecordReconciler {
     /// The records to compare, with what the state says about them.
     struct Work: Sendable {
         /// The term in which this node leads.
-        var term: UInt64 = 0
+        let term: UInt64
         /// The index of the state from which the records were taken.
-        var index: UInt64 = 0
+        let index: UInt64
         /// The compared record sets that the provider should have.
         var wanted: [RecordSetKey: RecordSet] = [:]
         /// Those of `wanted` for which the provider needs no zone.
@@ -239,22 +237,11 @@ extension RecordReconciler {
         var sdnPublishing = SDNPublishing()
     }
 
-    /// The term in which this node leads. Throws on other nodes: two writers would undo each
-    /// other's changes.
-    private func term() async throws(ProviderError) -> UInt64 {
-        guard let term = await stateStore.confirmedTerm(settling: settling) else {
-            throw ProviderError(.cancelled, reason: "another node leads")
-        }
-        return term
-    }
-
     private func work(for request: PublishingRequest, under term: UInt64) async -> Work {
         let name = provider.name
         let parked = parked
         return await stateStore.read { state in
-            var work = Work()
-            work.term = term
-            work.index = state.index
+            var work = Work(term: term, index: state.index)
             work.addedZones = state.addedZones(at: name)
             work.sdnPublishing = state.sdnPublishing
             // Our records can still be removed from a provider that left the settings.

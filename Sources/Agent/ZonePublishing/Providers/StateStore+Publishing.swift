@@ -6,6 +6,15 @@ import Threads
 
 /// What reconcilers need from the cluster.
 extension StateStore {
+    /// The term in which this node leads. Throws on other nodes: two writers would undo each
+    /// other's changes.
+    func writingTerm(settling: Duration) async throws(ProviderError) -> UInt64 {
+        guard let term = await confirmedTerm(settling: settling) else {
+            throw ProviderError(.cancelled, reason: "another node leads")
+        }
+        return term
+    }
+
     /// Called before each portion is written. Throws if another node leads now, or if publishing is
     /// paused.
     func checkMayWrite(

@@ -30,11 +30,13 @@ final class CachedZoneSigner: Sendable {
     /// The next publication; `nil` if there is nothing to sign now.
     func publication(
         of apex: DomainName, in zones: ZoneSet, atSeconds seconds: UInt64
-    ) throws(SigningError) -> ZonePublication? {
-        guard let zone = zones.zones[apex], let signed = zones.signed[apex] else { return nil }
+    ) -> Result<ZonePublication?, SigningError> {
+        guard let zone = zones.zones[apex], let signed = zones.signed[apex] else {
+            return .success(nil)
+        }
         let content = ZoneSigner.Content(
             plain: { zone.set($0) }, published: { signed.sets[$0] })
-        let found: Result<ZonePublication?, SigningError> = signer.withLock { signer in
+        return signer.withLock { signer in
             do throws(SigningError) {
                 return .success(
                     try signer.publication(
@@ -45,7 +47,6 @@ final class CachedZoneSigner: Sendable {
                 return .failure(error)
             }
         }
-        return try found.get()
     }
 
     /// When something has to be signed next even without a change, in seconds since 1970.

@@ -106,13 +106,9 @@ package struct SigningService: Service {
             view.policy, view.keys, facts: view.isServed ? signer.facts : nil,
             atSeconds: now)
         if try await carryOut(plan, apex, view, under: term, atSeconds: now) { return nil }
-        let found: Result<ZonePublication?, SigningError> = await stateStore.read { state in
+        let found = await stateStore.read { state in
             let zones = state.zones
-            do throws(SigningError) {
-                return .success(try signer.publication(of: apex, in: zones, atSeconds: now))
-            } catch {
-                return .failure(error)
-            }
+            return signer.publication(of: apex, in: zones, atSeconds: now)
         }
         guard let publication = try found.get() else {
             return SigningResults.ZoneResult(

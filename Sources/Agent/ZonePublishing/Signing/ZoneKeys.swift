@@ -38,10 +38,7 @@ package struct ZoneKeys: Sendable {
         guard keys.contains(where: { ClusterSecret.id(of: $0.sealedPrivateKey) != latest }) else {
             return nil
         }
-        return try keys.map { key in
-            let octets = try secrets.open(key.sealedPrivateKey, for: Self.purpose(apex))
-            return key.sealed(as: try secrets.seal(octets, for: Self.purpose(apex)))
-        }
+        return try takenOver(keys, of: apex, from: secrets)
     }
 
     /// Re-encrypts another cluster's keys, whose secrets are `others`, with our latest secret.
