@@ -23,9 +23,7 @@ struct CertificateStore: ~Copyable, Sendable {
         var count = 0
         do throws(OpenSSLError) {
             try PEMText.readCertificates(text) { ca throws(OpenSSLError) in
-                guard X509_STORE_add_cert(target, ca) == 1 else {
-                    throw .unavailable(what: "certificate store", reason: lastErrorText())
-                }
+                try require(X509_STORE_add_cert(target, ca) == 1, for: "certificate store")
                 count += 1
             }
         } catch {

@@ -42,3 +42,8 @@ func lastErrorText() -> String {
     guard code != 0, let text = ERR_reason_error_string(code) else { return "no reason given" }
     return String(cString: text)
 }
+
+/// Throws OpenSSL's reason if a call failed that should always succeed. `what` was to be made.
+func require(_ hasSucceeded: Bool, for what: String) throws(OpenSSLError) {
+    guard hasSucceeded else { throw .unavailable(what: what, reason: lastErrorText()) }
+}

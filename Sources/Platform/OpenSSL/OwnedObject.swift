@@ -30,6 +30,41 @@ extension OwnedObject {
         try OwnedObject(pointer, "key") { EVP_PKEY_free($0) }
     }
 
+    /// A new key from the system's random numbers.
+    static func newKey(_ kind: KeyPair.Kind) throws(OpenSSLError) -> OwnedObject {
+        let type = kind == .p256 ? EVP_PKEY_EC : EVP_PKEY_ED25519
+        let context = try OwnedObject(EVP_PKEY_CTX_new_id(type, nil), "key generator") {
+            EVP_PKEY_CTX_free($0)
+        }
+        var generated: OpaquePointer?
+        guard EVP_PKEY_keygen_init(context.pointer) == 1,
+            kind != .p256
+                || EVP_PKEY_CTX_set_ec_paramgen_curve_nid(context.pointer, NID_X9_62_prime256v1)
+                    == 1,
+            EVP_PKEY_keygen(context.pointer, &generated) == 1
+        else { throw .unavailable(what: "key", reason: lastErrorText()) }
+        return try .key(generated)
+    }
+
+    /// Runs one of OpenSSL's decoders. Throws if `der` is damaged, or if anything follows it.
+    static func decoded(
+        _ der: [UInt8], as what: String,
+        by decode: (inout UnsafePointer<UInt8>?, Int) -> OpaquePointer?,
+        free: @escaping @Sendable (OpaquePointer) -> Void
+    ) throws(OpenSSLError) -> OwnedObject {
+        var end: Int?
+        let read = readDER(der) { place, count in
+            let start = place
+            let object = decode(&place, count)
+            if let start, let place { end = place - start }
+            return object
+        }
+        guard let read else { throw .unusable(what: what, reason: lastErrorText()) }
+        let object = try OwnedObject(read, what, free: free)
+        guard end == der.count else { throw .unusable(what: what, reason: "something follows it") }
+        return object
+    }
+
     /// A request for a certificate, an `X509_REQ`.
     static func request(_ pointer: OpaquePointer?) throws(OpenSSLError) -> OwnedObject {
         try OwnedObject(pointer, "certificate request") { X509_REQ_free($0) }

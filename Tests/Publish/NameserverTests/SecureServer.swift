@@ -81,7 +81,7 @@ extension MadeCertificate {
             let texts = try texts
             return try OpenSSL.ServerIdentity(
                 chain: Certificate.chain(pem: texts.certificate),
-                key: PrivateKey(anyKindPEM: texts.key))
+                key: PrivateKey(anyKindIn: Array(texts.key.utf8)))
         }
     }
 }

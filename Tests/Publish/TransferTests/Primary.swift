@@ -44,7 +44,7 @@ final class Primary: Sendable {
             try identity.replace(
                 with: ServerIdentity(
                     chain: Certificate.chain(pem: texts.certificate),
-                    key: PrivateKey(anyKindPEM: texts.key)))
+                    key: PrivateKey(anyKindIn: Array(texts.key.utf8))))
             settings.tls = .init(
                 endpoints: [Endpoint(address: loopback, port: securePort)])
         }

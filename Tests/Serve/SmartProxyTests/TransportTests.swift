@@ -136,7 +136,7 @@ import Testing
         let texts = try server.texts
         let identity = try ServerIdentity(
             chain: try Certificate.chain(pem: texts.certificate),
-            key: try PrivateKey(anyKindPEM: texts.key))
+            key: try PrivateKey(anyKindIn: Array(texts.key.utf8)))
         let context = try identity.context(
             protocols: [ListenerTLS.httpProtocol],
             caCertificates: try Certificate.chain(pem: try client.texts.certificate))

@@ -98,19 +98,8 @@ package struct Certificate: Hashable, Sendable {
     }
 
     private static func decoded(_ der: [UInt8]) throws(OpenSSLError) -> OwnedObject {
-        var end: Int?
-        let read = readDER(der) { place, count in
-            let start = place
-            let certificate = d2i_X509(nil, &place, count)
-            if let start, let place { end = place - start }
-            return certificate
-        }
-        guard let read else { throw .unusable(what: "certificate", reason: lastErrorText()) }
-        let handle = try OwnedObject.certificate(read)
-        guard end == der.count else {
-            throw .unusable(what: "certificate", reason: "something follows it")
-        }
-        return handle
+        try .decoded(
+            der, as: "certificate", by: { d2i_X509(nil, &$0, $1) }, free: { X509_free($0) })
     }
 
     private static func commonName(of certificate: OpaquePointer) -> String? {
@@ -186,9 +175,7 @@ enum AlternativeNames {
         }
         // From here on the name owns the text, and the stack owns the name.
         GENERAL_NAME_set0_value(name, GEN_URI, text)
-        guard ASN1_STRING_set(text, uri, Int32(uri.utf8.count)) == 1 else {
-            throw .unavailable(what: "text", reason: lastErrorText())
-        }
+        try require(ASN1_STRING_set(text, uri, Int32(uri.utf8.count)) == 1, for: "text")
         return names
     }
 

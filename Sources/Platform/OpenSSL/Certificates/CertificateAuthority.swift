@@ -131,18 +131,6 @@ struct CertificateDraft {
     /// letter by letter, since that notation can name files.
     var extensions: [(identifier: Int32, value: String)]
 
-    init(
-        name: String, publicKey: PublicKey, uri: String? = nil, notBeforeSeconds: Int64,
-        notAfterSeconds: Int64, extensions: [(identifier: Int32, value: String)]
-    ) {
-        self.name = name
-        self.publicKey = publicKey
-        self.uri = uri
-        self.notBeforeSeconds = notBeforeSeconds
-        self.notAfterSeconds = notAfterSeconds
-        self.extensions = extensions
-    }
-
     /// The signed certificate. Without an issuer it is self-signed.
     func signed(by key: PrivateKey, issuer: Certificate?) throws(OpenSSLError) -> Certificate {
         guard notBeforeSeconds < notAfterSeconds else {
@@ -173,13 +161,9 @@ struct CertificateDraft {
             let status = X509_add1_ext_i2d(
                 draft.pointer, NID_subject_alt_name, UnsafeMutableRawPointer(names.pointer), 0,
                 UInt(X509V3_ADD_DEFAULT))
-            guard status == 1 else {
-                throw .unavailable(what: "certificate", reason: lastErrorText())
-            }
+            try require(status == 1, for: "certificate")
         }
-        guard X509_sign(draft.pointer, secret.pointer, EVP_sha256()) > 0 else {
-            throw .unavailable(what: "signature", reason: lastErrorText())
-        }
+        try require(X509_sign(draft.pointer, secret.pointer, EVP_sha256()) > 0, for: "signature")
         let der = try { () throws(OpenSSLError) in
             let pointer = draft.pointer
             return try derOctets("certificate") { i2d_X509(pointer, $0) }
@@ -216,18 +200,15 @@ struct CertificateDraft {
         _ extensions: [(identifier: Int32, value: String)], to draft: OpaquePointer,
         issuer: OpaquePointer
     ) throws(OpenSSLError) {
-        guard X509_set_issuer_name(draft, X509_get_subject_name(issuer)) == 1 else {
-            throw .unavailable(what: "certificate", reason: lastErrorText())
-        }
+        try require(
+            X509_set_issuer_name(draft, X509_get_subject_name(issuer)) == 1, for: "certificate")
         for (identifier, value) in extensions {
             var context = X509V3_CTX()
             X509V3_set_ctx(&context, issuer, draft, nil, nil, 0)
             let made = try OwnedObject(
                 X509V3_EXT_conf_nid(nil, &context, identifier, value), "extension"
             ) { X509_EXTENSION_free($0) }
-            guard X509_add_ext(draft, made.pointer, -1) == 1 else {
-                throw .unavailable(what: "extension", reason: lastErrorText())
-            }
+            try require(X509_add_ext(draft, made.pointer, -1) == 1, for: "extension")
         }
     }
 }

@@ -47,7 +47,9 @@ package struct CertificateRequest: Hashable, Sendable {
         guard der.count <= Self.maximumOctets else {
             throw .unusable(what: "certificate request", reason: "it is too long")
         }
-        let request = try Self.decoded(der)
+        let request = try OwnedObject.decoded(
+            der, as: "certificate request", by: { d2i_X509_REQ(nil, &$0, $1) },
+            free: { X509_REQ_free($0) })
         guard let key = X509_REQ_get0_pubkey(request.pointer),
             X509_REQ_verify(request.pointer, key) == 1
         else {
@@ -62,24 +64,6 @@ package struct CertificateRequest: Hashable, Sendable {
         publicKey = try PublicKey(der: encoded.der)
         uri = names[0]
         self.der = der
-    }
-
-    private static func decoded(_ der: [UInt8]) throws(OpenSSLError) -> OwnedObject {
-        var end: Int?
-        let read = readDER(der) { place, count in
-            let start = place
-            let request = d2i_X509_REQ(nil, &place, count)
-            if let start, let place { end = place - start }
-            return request
-        }
-        guard let read else {
-            throw .unusable(what: "certificate request", reason: lastErrorText())
-        }
-        let request = try OwnedObject.request(read)
-        guard end == der.count else {
-            throw .unusable(what: "certificate request", reason: "something follows it")
-        }
-        return request
     }
 
     private static func names(in request: OpaquePointer) throws(OpenSSLError) -> [String] {

@@ -13,14 +13,10 @@ enum PEMText {
         _ what: String, by write: (OpaquePointer) -> Int32
     ) throws(OpenSSLError) -> String {
         let memory = try OwnedObject.memory()
-        guard write(memory.pointer) == 1 else {
-            throw .unavailable(what: what, reason: lastErrorText())
-        }
+        try require(write(memory.pointer) == 1, for: what)
         var text = [UInt8](repeating: 0, count: Int(BIO_ctrl_pending(memory.pointer)))
         let count = BIO_read(memory.pointer, &text, Int32(text.count))
-        guard count == text.count else {
-            throw .unavailable(what: what, reason: lastErrorText())
-        }
+        try require(count == text.count, for: what)
         return String(decoding: text, as: UTF8.self)
     }
 
@@ -169,8 +165,6 @@ extension PEMText {
         guard let read = readDER(octets, { d2i_AutoPrivateKey(nil, &$0, $1) }),
             let key = try? OwnedObject.key(read)
         else { return nil }
-        return try? written("key") {
-            PEM_write_bio_PKCS8PrivateKey($0, key.pointer, nil, nil, 0, nil, nil)
-        }
+        return try? PrivateKey(key).pem
     }
 }

@@ -5,28 +5,21 @@ import COpenSSL
 ///
 /// It is kept as text and decoded for each use, so that tasks can pass it on.
 package struct PrivateKey: Hashable, Sendable {
-    /// PKCS #8 without a passphrase.
-    private let text: String
+    /// The secret itself, as PKCS #8 without a passphrase: only for a file that its owner alone can
+    /// read, never for a log.
+    package let pem: String
 
-    private init(text: String) {
-        self.text = text
+    /// Copies an `EVP_PKEY`.
+    init(_ key: borrowing OwnedObject) throws(OpenSSLError) {
+        let pointer = key.pointer
+        pem = try PEMText.written("key") {
+            PEM_write_bio_PKCS8PrivateKey($0, pointer, nil, nil, 0, nil, nil)
+        }
     }
 
     /// A new key from the system's random numbers.
     package static func generate() throws(OpenSSLError) -> PrivateKey {
-        let context = try OwnedObject(EVP_PKEY_CTX_new_id(EVP_PKEY_EC, nil), "key generator") {
-            EVP_PKEY_CTX_free($0)
-        }
-        var generated: OpaquePointer?
-        guard EVP_PKEY_keygen_init(context.pointer) == 1,
-            EVP_PKEY_CTX_set_ec_paramgen_curve_nid(context.pointer, NID_X9_62_prime256v1) == 1,
-            EVP_PKEY_keygen(context.pointer, &generated) == 1
-        else { throw .unavailable(what: "key", reason: lastErrorText()) }
-        let key = try OwnedObject.key(generated)
-        let text = try PEMText.written("key") {
-            PEM_write_bio_PKCS8PrivateKey($0, key.pointer, nil, nil, 0, nil, nil)
-        }
-        return PrivateKey(text: text)
+        try PrivateKey(.newKey(.p256))
     }
 
     /// Reads a P-256 key in PEM form without a passphrase. Other kinds of key are refused.
@@ -35,27 +28,14 @@ package struct PrivateKey: Hashable, Sendable {
         guard EVP_PKEY_get_base_id(key.pointer) == EVP_PKEY_EC,
             EVP_PKEY_get_bits(key.pointer) == 256
         else { throw .unusable(what: "key", reason: "it is not on the curve P-256") }
-        text = try PEMText.written("key") {
-            PEM_write_bio_PKCS8PrivateKey($0, key.pointer, nil, nil, 0, nil, nil)
-        }
-    }
-
-    /// Reads an operator's key, of any kind, in PEM form without a passphrase.
-    package init(anyKindPEM pem: String) throws(OpenSSLError) {
-        try self.init(anyKindIn: Array(pem.utf8))
+        try self.init(key)
     }
 
     /// Reads an operator's key, of any kind, from a file's content in PEM or DER form.
     package init(anyKindIn octets: [UInt8]) throws(OpenSSLError) {
         let key = try Self.decoded(octets)
-        text = try PEMText.written("key") {
-            PEM_write_bio_PKCS8PrivateKey($0, key.pointer, nil, nil, 0, nil, nil)
-        }
+        try self.init(key)
     }
-
-    /// The secret itself, in PEM form: only for a file that its owner alone can read, never for a
-    /// log.
-    package var pem: String { text }
 
     /// The public half of the key.
     package var publicKey: PublicKey {
@@ -67,7 +47,7 @@ package struct PrivateKey: Hashable, Sendable {
 
     /// The key as an `EVP_PKEY` of OpenSSL.
     func handle() throws(OpenSSLError) -> OwnedObject {
-        try Self.decoded(Array(text.utf8))
+        try Self.decoded(Array(pem.utf8))
     }
 
     private static func decoded(_ octets: [UInt8]) throws(OpenSSLError) -> OwnedObject {
@@ -134,13 +114,13 @@ func derOctets(
     _ what: String, _ encode: (UnsafeMutablePointer<UnsafeMutablePointer<UInt8>?>?) -> Int32
 ) throws(OpenSSLError) -> [UInt8] {
     let size = encode(nil)
-    guard size > 0 else { throw .unavailable(what: what, reason: lastErrorText()) }
+    try require(size > 0, for: what)
     var octets = [UInt8](repeating: 0, count: Int(size))
     let written = octets.withUnsafeMutableBufferPointer { buffer in
         var place = buffer.baseAddress
         return encode(&place)
     }
-    guard written == size else { throw .unavailable(what: what, reason: lastErrorText()) }
+    try require(written == size, for: what)
     return octets
 }
 

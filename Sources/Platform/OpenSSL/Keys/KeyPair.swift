@@ -58,18 +58,7 @@ package final class KeyPair: Sendable {
 
     /// A new pair from the system's random numbers.
     package static func generate(_ kind: Kind) throws(OpenSSLError) -> KeyPair {
-        let type = kind == .p256 ? EVP_PKEY_EC : EVP_PKEY_ED25519
-        let context = try OwnedObject(EVP_PKEY_CTX_new_id(type, nil), "key generator") {
-            EVP_PKEY_CTX_free($0)
-        }
-        var generated: OpaquePointer?
-        guard EVP_PKEY_keygen_init(context.pointer) == 1,
-            kind != .p256
-                || EVP_PKEY_CTX_set_ec_paramgen_curve_nid(context.pointer, NID_X9_62_prime256v1)
-                    == 1,
-            EVP_PKEY_keygen(context.pointer, &generated) == 1
-        else { throw .unavailable(what: "key", reason: lastErrorText()) }
-        return try KeyPair(kind, key: .key(generated))
+        try KeyPair(kind, key: .newKey(kind))
     }
 
     /// A pair from its private key of 32 octets. Throws if that is not a valid key.
@@ -99,13 +88,13 @@ package final class KeyPair: Sendable {
         switch kind {
         case .p256:
             var number: OpaquePointer?
-            guard EVP_PKEY_get_bn_param(key.pointer, OSSL_PKEY_PARAM_PRIV_KEY, &number) == 1 else {
-                throw .unavailable(what: "private key", reason: lastErrorText())
-            }
+            try require(
+                EVP_PKEY_get_bn_param(key.pointer, OSSL_PKEY_PARAM_PRIV_KEY, &number) == 1,
+                for: "private key")
             let secret = try OwnedObject(number, "private key") { BN_clear_free($0) }
-            guard BN_bn2binpad(secret.pointer, &octets, Int32(octets.count)) == octets.count else {
-                throw .unavailable(what: "private key", reason: lastErrorText())
-            }
+            try require(
+                BN_bn2binpad(secret.pointer, &octets, Int32(octets.count)) == octets.count,
+                for: "private key")
         case .ed25519:
             var count = octets.count
             guard EVP_PKEY_get_raw_private_key(key.pointer, &octets, &count) == 1,
@@ -151,9 +140,9 @@ package final class KeyPair: Sendable {
         let key = try publicHandle(publicKey, kind)
         let context = try OwnedObject(EVP_MD_CTX_new(), "signature context") { EVP_MD_CTX_free($0) }
         let digest = kind == .p256 ? EVP_sha256() : nil
-        guard EVP_DigestVerifyInit(context.pointer, nil, digest, nil, key.pointer) == 1 else {
-            throw .unavailable(what: "signature context", reason: lastErrorText())
-        }
+        try require(
+            EVP_DigestVerifyInit(context.pointer, nil, digest, nil, key.pointer) == 1,
+            for: "signature context")
         let form = kind == .p256 ? try der(ofNumbers: signature) : signature
         let status = EVP_DigestVerify(
             context.pointer, form, form.count, message, message.count)
@@ -182,9 +171,9 @@ extension KeyPair {
     ) throws(OpenSSLError) -> OwnedObject {
         let context = try OwnedObject(EVP_MD_CTX_new(), "signature context") { EVP_MD_CTX_free($0) }
         let digest = kind == .p256 ? EVP_sha256() : nil
-        guard EVP_DigestSignInit(context.pointer, nil, digest, nil, key) == 1 else {
-            throw .unavailable(what: "signature context", reason: lastErrorText())
-        }
+        try require(
+            EVP_DigestSignInit(context.pointer, nil, digest, nil, key) == 1,
+            for: "signature context")
         return context
     }
 
@@ -237,7 +226,7 @@ extension KeyPair {
                 && BN_bn2binpad(ECDSA_SIG_get0_s(signature.pointer), start + Int(half), half)
                     == half
         }
-        guard status else { throw .unavailable(what: "signature", reason: lastErrorText()) }
+        try require(status, for: "signature")
         return octets
     }
 

@@ -34,7 +34,7 @@ package enum AuthenticatedCipher {
                     work.pointer, EVP_CTRL_AEAD_GET_TAG, Int32(tagOctets), place + octets.count)
                     == 1
         }
-        guard isDone else { throw .unavailable(what: "cipher", reason: lastErrorText()) }
+        try require(isDone, for: "cipher")
         return result
     }
 
@@ -77,8 +77,9 @@ package enum AuthenticatedCipher {
                 what: "key", reason: "\(key.count) bytes, and \(nonce.count) of a nonce")
         }
         let work = try OwnedObject(EVP_CIPHER_CTX_new(), "cipher") { EVP_CIPHER_CTX_free($0) }
-        guard EVP_CipherInit_ex(work.pointer, EVP_aes_256_gcm(), nil, key, nonce, isEncrypting) == 1
-        else { throw .unavailable(what: "cipher", reason: lastErrorText()) }
+        try require(
+            EVP_CipherInit_ex(work.pointer, EVP_aes_256_gcm(), nil, key, nonce, isEncrypting) == 1,
+            for: "cipher")
         return work
     }
 }

@@ -172,8 +172,9 @@ package final class TLSContext: Sendable {
         switch role {
         case .client:
             // Unlike OpenSSL's other functions, this one returns 0 for success.
-            guard SSL_CTX_set_alpn_protos(context, offer.wire, UInt32(offer.wire.count)) == 0
-            else { throw .unavailable(what: "list of protocols", reason: lastErrorText()) }
+            try require(
+                SSL_CTX_set_alpn_protos(context, offer.wire, UInt32(offer.wire.count)) == 0,
+                for: "list of protocols")
         case .server:
             // `TLSHandler` keeps this object as long as its session, and with it the offer.
             SSL_CTX_set_alpn_select_cb(

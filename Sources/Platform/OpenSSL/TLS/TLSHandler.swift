@@ -208,10 +208,8 @@ package final class TLSHandler: ChannelDuplexHandler {
     private func sendCiphertext(_ context: ChannelHandlerContext) {
         guard ciphertext.readableBytes > 0 || promise != nil else { return }
         let sent = ciphertext
-        let waiting = promise
         ciphertext = ByteBuffer()
-        promise = nil
-        context.write(wrapOutboundOut(sent), promise: waiting)
+        context.write(wrapOutboundOut(sent), promise: promise.take())
     }
 
     private func fail(_ context: ChannelHandlerContext, _ error: TLSError) {
@@ -228,8 +226,6 @@ package final class TLSHandler: ChannelDuplexHandler {
         state = .closed
         clock?.cancel()
         ciphertext = ByteBuffer()
-        let waiting = promise
-        promise = nil
-        waiting?.fail(TLSError.notOpen)
+        promise.take()?.fail(TLSError.notOpen)
     }
 }

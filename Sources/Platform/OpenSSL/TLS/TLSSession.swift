@@ -106,8 +106,7 @@ struct TLSSession: ~Copyable {
     func read(into plaintext: inout ByteBuffer) throws(TLSError) -> Progress {
         while true {
             ERR_clear_error()
-            var count = 0
-            let status = unsafeRead(into: &plaintext, &count)
+            let status = unsafeRead(into: &plaintext)
             if status == 1 { continue }
             switch SSL_get_error(session.pointer, status) {
             case SSL_ERROR_WANT_READ: return .wantsMore
@@ -162,7 +161,8 @@ struct TLSSession: ~Copyable {
             certificate: try certificate(), protocolName: protocolName(), channelBinding: binding)
     }
 
-    private func unsafeRead(into plaintext: inout ByteBuffer, _ count: inout Int) -> Int32 {
+    private func unsafeRead(into plaintext: inout ByteBuffer) -> Int32 {
+        var count = 0
         var status: Int32 = 0
         plaintext.writeWithUnsafeMutableBytes(minimumWritableBytes: 1024) { room in
             status = SSL_read_ex(session.pointer, room.baseAddress, room.count, &count)

@@ -1,5 +1,4 @@
 import COpenSSL
-import Glibc
 import Synchronization
 
 /// Remembers for a minute which clients' certificates were verified, since some clients, such as
@@ -10,15 +9,15 @@ final class VerifiedCertificates: Sendable {
     /// When there are more, all are forgotten and verified again.
     private static let limit = 1_000
 
-    /// When each has to be verified again, in seconds of the monotonic clock.
-    private let verified = Mutex<[CertificateFingerprint: Int]>([:])
+    /// When each has to be verified again.
+    private let verified = Mutex<[CertificateFingerprint: SuspendingClock.Instant]>([:])
 
     /// Whether the client of a handshake is accepted; if not, the context has the reason.
     func accepts(_ context: OpaquePointer) -> Bool {
         guard let leaf = X509_STORE_CTX_get0_cert(context),
             let fingerprint = CertificateFingerprint(ofCertificate: leaf)
         else { return X509_verify_cert(context) == 1 }
-        let now = Self.seconds()
+        let now = SuspendingClock.now
         if verified.withLock({ $0[fingerprint] }).map({ $0 > now }) ?? false, Self.holds(leaf) {
             X509_STORE_CTX_set_error(context, X509_V_OK)
             return true
@@ -26,7 +25,7 @@ final class VerifiedCertificates: Sendable {
         guard X509_verify_cert(context) == 1 else { return false }
         verified.withLock { verified in
             if verified.count >= Self.limit { verified = [:] }
-            verified[fingerprint] = now + Self.keptSeconds
+            verified[fingerprint] = now + .seconds(Self.keptSeconds)
         }
         return true
     }
@@ -35,12 +34,6 @@ final class VerifiedCertificates: Sendable {
     private static func holds(_ certificate: OpaquePointer) -> Bool {
         X509_cmp_current_time(X509_get0_notBefore(certificate)) < 0
             && X509_cmp_current_time(X509_get0_notAfter(certificate)) > 0
-    }
-
-    private static func seconds() -> Int {
-        var now = timespec()
-        clock_gettime(CLOCK_MONOTONIC, &now)
-        return now.tv_sec
     }
 }
 
