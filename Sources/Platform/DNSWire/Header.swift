@@ -59,8 +59,6 @@ package struct Flags: OptionSet, Sendable, BitwiseCopyable {
     @inlinable package static var authoritative: Flags { Flags(rawValue: 0x0400) }
     /// TC: the answer was cut short; the client asks again over TCP.
     @inlinable package static var truncated: Flags { Flags(rawValue: 0x0200) }
-    /// RD: the client would like recursion; copied into the answer.
-    @inlinable package static var recursionDesired: Flags { Flags(rawValue: 0x0100) }
 
     /// The kind of message, 0...15: 0 is a query (RFC 1035), 4 NOTIFY (RFC 1996), 5 UPDATE (RFC
     /// 2136).

@@ -2,8 +2,8 @@
 package struct TSIGRecord: Equatable, Sendable {
     static let timeOctets = 6
 
-    /// Where the record begins.
-    package let offset: Int
+    /// Where the record begins; 0 in one that is yet to be appended.
+    package private(set) var offset = 0
     /// The key's name in wire form, in lower case.
     package let keyName: [UInt8]
     /// The algorithm's name in wire form, in lower case.
@@ -13,14 +13,16 @@ package struct TSIGRecord: Equatable, Sendable {
     /// How far the clocks may differ, in seconds.
     package let fudgeSeconds: UInt16
     /// The signature; shorter than the algorithm makes it if it was truncated.
-    package let code: [UInt8]
+    package internal(set) var code: [UInt8]
     /// The message's id when it was signed.
     package let originalID: UInt16
     /// The error that the server found in the request's signature; 0 if none.
     package let error: UInt16
     /// With BADTIME, the server's time in six octets.
     package let other: [UInt8]
+}
 
+extension TSIGRecord {
     /// Reads the record at an offset. `nil` if it is not a TSIG record, is not the last one, or has
     /// a compressed name: the signature covers the names as they are, so nobody compresses them.
     package init?(_ message: Span<UInt8>, at offset: Int) {
@@ -45,22 +47,6 @@ package struct TSIGRecord: Equatable, Sendable {
         self.algorithmName = algorithmName
         timeSeconds = UInt64(timeHigh) << 32 | UInt64(timeMiddle) << 16 | UInt64(timeLow)
         fudgeSeconds = fudge
-        self.code = code
-        self.originalID = originalID
-        self.error = error
-        self.other = other
-    }
-
-    /// A record to be appended to a message of ours.
-    init(
-        keyName: [UInt8], algorithmName: [UInt8], timeSeconds: UInt64, fudgeSeconds: UInt16,
-        code: [UInt8], originalID: UInt16, error: UInt16, other: [UInt8]
-    ) {
-        offset = 0
-        self.keyName = keyName
-        self.algorithmName = algorithmName
-        self.timeSeconds = timeSeconds
-        self.fudgeSeconds = fudgeSeconds
         self.code = code
         self.originalID = originalID
         self.error = error

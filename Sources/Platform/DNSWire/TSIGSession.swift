@@ -29,30 +29,16 @@ package struct TSIGSession: Sendable {
         sign(&message, timeSeconds: seconds, error: 0, other: [])
     }
 
-    /// Signs an answer with BADTIME: it has the client's time, so that the client can verify it,
-    /// and our time beside it.
-    mutating func signBadTime(
-        _ message: inout [UInt8], request: TSIGRecord, atSeconds seconds: UInt64
-    ) {
-        sign(
-            &message, timeSeconds: request.timeSeconds, error: TSIGError.badTime.rawValue,
-            other: TSIGRecord.time(seconds))
-    }
-
     mutating func sign(
         _ message: inout [UInt8], timeSeconds: UInt64, error: UInt16, other: [UInt8]
     ) {
         let id = UInt16(message[0]) << 8 | UInt16(message[1])
-        let unsigned = TSIGRecord(
+        var record = TSIGRecord(
             keyName: key.name, algorithmName: key.algorithm.wire, timeSeconds: timeSeconds,
             fudgeSeconds: Self.fudgeSeconds, code: [], originalID: id, error: error, other: other)
-        let code = code(over: message, unsigned)
-        TSIGRecord(
-            keyName: unsigned.keyName, algorithmName: unsigned.algorithmName,
-            timeSeconds: timeSeconds, fudgeSeconds: Self.fudgeSeconds, code: code,
-            originalID: id, error: error, other: other
-        ).append(to: &message)
-        lastCode = code
+        lastCode = code(over: message, record)
+        record.code = lastCode
+        record.append(to: &message)
         isFirst = false
     }
 
@@ -104,7 +90,11 @@ package struct TSIGRefusal: Sendable {
             return
         }
         switch error {
-        case .badTime: session.signBadTime(&answer, request: record, atSeconds: seconds)
+        case .badTime:
+            // The answer has the client's time, so that the client can verify it, and ours beside.
+            session.sign(
+                &answer, timeSeconds: record.timeSeconds, error: error.rawValue,
+                other: TSIGRecord.time(seconds))
         case .badKey, .badSignature, .badTruncation:
             session.sign(&answer, timeSeconds: seconds, error: error.rawValue, other: [])
         }

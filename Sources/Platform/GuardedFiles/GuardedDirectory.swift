@@ -181,11 +181,7 @@ extension GuardedDirectory {
         // Removes what an earlier crash left: a new file has our mode and no other hard link.
         unlinkat(descriptor, temporary, 0)
         try write(octets, to: temporary, mode: mode)
-        try manner.step("renaming \(path)/\(temporary)")
-        guard renameat(descriptor, temporary, descriptor, name) == 0 else {
-            throw OperationError("rename", "\(path)/\(temporary)")
-        }
-        try synchronise()
+        try rename(temporary, to: name)
     }
 
     /// Renames a file, and replaces the one that has the new name.

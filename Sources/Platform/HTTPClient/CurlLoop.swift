@@ -103,11 +103,7 @@ final class CurlLoop: Sendable {
             inbox.isClosed = true
             multi.wakeUp()
         }
-        let running = thread.withLock { thread in
-            defer { thread = nil }
-            return thread
-        }
-        guard let running else { return }
+        guard let running = thread.withLock({ $0.take() }) else { return }
         if running.isCurrent { running.detach() } else { running.join() }
     }
 

@@ -15,7 +15,7 @@ final class CurlTransfer {
 
     private let url: ParsedURL
     private var lines = HeaderLines()
-    private let verification: PeerVerification
+    fileprivate let verification: PeerVerification
     private var received = ReceivedHead()
     private var body: [UInt8] = []
     private var isTooLarge = false
@@ -39,7 +39,10 @@ final class CurlTransfer {
         self.handles = handles
         dueBy = .now + request.deadline
         verification = PeerVerification(verifier: verifier, host: url.host)
-        try prepare(settings)
+        try prepareConnection(settings)
+        try prepareCallbacks()
+        try prepareHeaders()
+        try prepareBody()
     }
 
     deinit { handles.giveBack(easy) }
@@ -108,10 +111,6 @@ extension CurlTransfer {
         return true
     }
 
-    fileprivate func receive(tlsContext context: UnsafeMutableRawPointer) -> Bool {
-        verification.install(in: context)
-    }
-
     fileprivate static func from(_ pointer: UnsafeMutableRawPointer?) -> CurlTransfer? {
         guard let pointer else { return nil }
         return Unmanaged<CurlTransfer>.fromOpaque(pointer).takeUnretainedValue()
@@ -121,13 +120,6 @@ extension CurlTransfer {
 // MARK: Options
 
 extension CurlTransfer {
-    private func prepare(_ settings: HTTPClient.Settings) throws(HTTPError) {
-        try prepareConnection(settings)
-        try prepareCallbacks()
-        try prepareHeaders()
-        try prepareBody()
-    }
-
     private func prepareConnection(_ settings: HTTPClient.Settings) throws(HTTPError) {
         let request = submission.request
         try set(CURLOPT_URL, request.url)
@@ -139,7 +131,8 @@ extension CurlTransfer {
         // all other transfers wait with it, for as long as the name server is silent.
         try set(CURLOPT_QUICK_EXIT, 1)
         try set(CURLOPT_TCP_KEEPALIVE, 1)
-        if !settings.usesProxyFromEnvironment { try set(CURLOPT_PROXY, "") }
+        // Otherwise http_proxy and similar variables of the environment would apply.
+        try set(CURLOPT_PROXY, "")
         if let path = request.unixSocket { try set(CURLOPT_UNIX_SOCKET_PATH, path) }
         try set(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2)
         // `PeerVerification` checks chain, names and pins together; libcurl's own checks would
@@ -235,7 +228,7 @@ private func receiveTLSContext(
     owner: UnsafeMutableRawPointer?
 ) -> CURLcode {
     guard let transfer = CurlTransfer.from(owner), let context,
-        transfer.receive(tlsContext: context)
+        transfer.verification.install(in: context)
     else { return CURLE_SSL_CERTPROBLEM }
     return CURLE_OK
 }

@@ -15,8 +15,6 @@ package final class HTTPClient: Sendable {
         package var maximumConnections = 16
         /// The maximum number of requests under way or waiting; one more is refused. Default 4,096.
         package var maximumRequests = 4096
-        /// Whether http_proxy and similar variables of the environment apply. Default no.
-        package var usesProxyFromEnvironment = false
         /// How long it may take to set up a connection, TLS included. Default 5 s.
         package var connectTimeout: Duration = .seconds(5)
 

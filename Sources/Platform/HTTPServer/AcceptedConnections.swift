@@ -72,9 +72,7 @@ final class AcceptedConnections: Sendable {
         let end = state.withLock { state in
             change(&state)
             state.coming -= 1
-            guard state.coming == 0 else { return CheckedContinuation<Void, Never>?.none }
-            defer { state.end = nil }
-            return state.end
+            return state.coming == 0 ? state.end.take() : nil
         }
         end?.resume()
     }

@@ -193,7 +193,7 @@ package struct HTTPListener: Sendable {
                     client.hasCertificate = true
                     client.commonName = shown.commonName
                 }
-                let served = ServedRequest(request, from: client)
+                let served = ServedRequest(request: request, client: client)
                 let isPlain = peer.tls.map { $0.isPlain.load(ordering: .acquiring) } ?? false
                 let answer = isPlain ? ServedResponse(redirecting: served) : await respond(served)
                 try await write(answer.response(to: served), to: writer, of: request, on: channel)

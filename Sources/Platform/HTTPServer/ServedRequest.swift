@@ -22,11 +22,6 @@ package struct ServedRequest: Sendable {
     let request: Request
     package let client: Client
 
-    init(_ request: Request, from client: Client) {
-        self.request = request
-        self.client = client
-    }
-
     /// "GET", "POST" and so on.
     package var method: String { request.head.method.rawValue }
 

@@ -17,8 +17,7 @@ package final class Signal: Sendable {
     package func send() {
         let waiter = state.withLock { state in
             state.isPending = state.waiter == nil
-            defer { state.waiter = nil }
-            return state.waiter
+            return state.waiter.take()
         }
         waiter?.resume()
     }
@@ -57,11 +56,7 @@ package final class Signal: Sendable {
                 if isAwake { continuation.resume() }
             }
         } onCancel: {
-            let waiter = state.withLock { state in
-                defer { state.waiter = nil }
-                return state.waiter
-            }
-            waiter?.resume()
+            state.withLock { $0.waiter.take() }?.resume()
         }
     }
 }
