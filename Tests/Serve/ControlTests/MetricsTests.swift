@@ -44,12 +44,6 @@ import control_fixture
                 # HELP pipam_commands_total Commands applied \\ since\nthe start.
                 # TYPE pipam_commands_total counter
                 pipam_commands_total 42
-                # HELP pipam_plan_duration_seconds How long a plan takes.
-                # TYPE pipam_plan_duration_seconds histogram
-                pipam_plan_duration_seconds_bucket{le="0.1"} 2
-                pipam_plan_duration_seconds_bucket{le="+Inf"} 3
-                pipam_plan_duration_seconds_sum 0.25
-                pipam_plan_duration_seconds_count 3
 
                 """#
             #expect(String(decoding: response.body, as: UTF8.self) == expected)

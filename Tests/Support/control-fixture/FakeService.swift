@@ -233,19 +233,12 @@ package final class FakeService: ControlHost {
             MetricFamily(
                 "pipam_guests", help: "Guests by what they are.", kind: .gauge,
                 samples: [
-                    .init(3, labels: [.init("type", "qemu")]),
-                    .init(1.5, labels: [.init("type", "a\"b\\c\nd")]),
+                    .init(3, labels: ["type": "qemu"]),
+                    .init(1.5, labels: ["type": "a\"b\\c\nd"]),
                 ]),
             MetricFamily(
                 "pipam_commands_total", help: "Commands applied \\ since\nthe start.",
                 kind: .counter, samples: [.init(42)]),
-            MetricFamily(
-                "pipam_plan_duration_seconds", help: "How long a plan takes.", kind: .histogram,
-                samples: [
-                    .init(2, labels: [.init("le", "0.1")], suffix: "_bucket"),
-                    .init(3, labels: [.init("le", "+Inf")], suffix: "_bucket"),
-                    .init(0.25, suffix: "_sum"), .init(3, suffix: "_count"),
-                ]),
         ]
     }
 

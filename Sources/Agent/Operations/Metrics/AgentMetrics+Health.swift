@@ -13,8 +13,7 @@ extension AgentMetrics {
         let problems = ProblemCode.all.compactMap { code in
             counts[code].map { count in
                 MetricFamily.Sample(
-                    Double(count),
-                    labels: [.init("code", code.name), .init("severity", code.severity.rawValue)])
+                    Double(count), labels: ["code": code.name, "severity": code.severity.rawValue])
             }
         }
         let guests = overview.parts.guests?.count ?? .init()
@@ -22,17 +21,13 @@ extension AgentMetrics {
             MetricFamily(
                 "pipam_problems", help: "The problems that pipamctl status lists, by their code.",
                 kind: .gauge, samples: problems),
-            MetricFamily(
-                "pipam_check_healthy",
-                help: "1 if this check of pipam health passes.",
-                kind: .gauge,
-                samples: health.checks(overview).map {
-                    .init($0.isHealthy ? 1 : 0, labels: [.init("check", $0.name)])
-                }),
+            .gauge(
+                "pipam_check_healthy", "1 if this check of pipam health passes.", by: "check",
+                health.checks(overview).map { ($0.name, $0.isHealthy ? 1 : 0) }),
             .gauge(
                 "pipam_guests_without_name",
                 "Running guests that should have a name, and have none.",
-                Double(guests.running - guests.named - guests.leftOut)),
+                guests.running - guests.named - guests.leftOut),
         ] + (await clusterMetrics())
     }
 
@@ -52,8 +47,7 @@ extension AgentMetrics {
             families.append(
                 .gauge(
                     "pipam_cluster_certificate_expiry_timestamp_seconds",
-                    "When this host's member certificate expires, in seconds since 1970.",
-                    Double(expiry)))
+                    "When this host's member certificate expires, in seconds since 1970.", expiry))
         }
         return families
     }

@@ -9,36 +9,33 @@ extension AgentMetrics {
     /// Metrics of signed zones. They are the same on every node, except for the signatures, which
     /// are counted since the agent's start.
     func signingMetrics(_ signingHealth: SigningHealth) -> [MetricFamily] {
+        let zones = signingHealth.zones.map { ("\($0.apex)", $0) }
         let made = signing.results.signaturesPublished.sorted { $0.key < $1.key }
         return [
             .gauge(
                 "pipam_signed_zones", "Zones that are served signed.",
-                Double(signingHealth.zones.count(where: \.isServed))),
-            Self.family(
-                "pipam_zone_signatures", "Signatures that a zone has.", signingHealth.zones
-            ) { Double($0.signatures) },
-            Self.family(
+                signingHealth.zones.count(where: \.isServed)),
+            .gauge(
+                "pipam_zone_signatures", "Signatures that a zone has.", by: "zone",
+                zones.map { ($0, $1.signatures) }),
+            .gauge(
                 "pipam_zone_unsigned_sets", "Record sets that changed and are not signed yet.",
-                signingHealth.zones
-            ) { Double($0.waiting) },
-            Self.family(
+                by: "zone", zones.map { ($0, $1.waiting) }),
+            .gauge(
                 "pipam_zone_signature_expiry_timestamp_seconds",
                 "When a zone's first signature expires, to the hour, in seconds since 1970.",
-                signingHealth.zones
-            ) { $0.expiresSeconds.map { Double($0) } },
-            Self.family(
+                by: "zone",
+                zones.compactMap { name, zone in zone.expiresSeconds.map { (name, $0) } }),
+            .gauge(
                 "pipam_zone_key_rollover",
                 "1 while a key of a zone is replaced, 2 while that waits for the parent zone.",
-                signingHealth.zones
-            ) { $0.parentTag != nil ? 2 : $0.isChangingKeys ? 1 : 0 },
+                by: "zone",
+                zones.map { ($0, $1.parentTag != nil ? 2 : $1.isChangingKeys ? 1 : 0) }),
             Self.keyFamily(signingHealth.zones),
-            MetricFamily(
+            .counter(
                 "pipam_zone_signatures_made_total",
-                help: "Signatures that were made of a zone, on whichever host, since the start.",
-                kind: .counter,
-                samples: made.map {
-                    .init(Double($0.value), labels: [.init("zone", "\($0.key)")])
-                }),
+                "Signatures that were made of a zone, on whichever host, since the start.",
+                by: "zone", made.map { ("\($0.key)", $0.value) }),
         ]
     }
 
@@ -49,27 +46,16 @@ extension AgentMetrics {
             .gauge(
                 "pipam_zones_confirmed",
                 "Zones that matched those of most voters at the last comparison.",
-                Double(comparison.confirmed)),
+                comparison.confirmed),
             .gauge(
                 "pipam_zones_withheld",
                 "Zones kept from secondaries here, since most voters have something else.",
-                Double(results.count { $0.withheldSerial != nil })),
+                results.count { $0.withheldSerial != nil }),
             .gauge(
                 "pipam_zones_disputed",
                 "Zones that differ between hosts without a majority for either.",
-                Double(results.count { $0.disputedSerial != nil })),
+                results.count { $0.disputedSerial != nil }),
         ]
-    }
-
-    private static func family(
-        _ name: String, _ help: String, _ zones: [SigningHealth.Zone],
-        _ value: (SigningHealth.Zone) -> Double?
-    ) -> MetricFamily {
-        MetricFamily(
-            name, help: help, kind: .gauge,
-            samples: zones.compactMap { zone in
-                value(zone).map { .init($0, labels: [.init("zone", "\(zone.apex)")]) }
-            })
     }
 
     private static func keyFamily(_ zones: [SigningHealth.Zone]) -> MetricFamily {
@@ -80,10 +66,8 @@ extension AgentMetrics {
                     .init(
                         1,
                         labels: [
-                            .init("zone", "\(zone.apex)"), .init("tag", "\(key.tag)"),
-                            .init("role", key.role.rawValue),
-                            .init("algorithm", key.algorithm.rawValue),
-                            .init("stage", key.stage.rawValue),
+                            "zone": "\(zone.apex)", "tag": "\(key.tag)", "role": key.role.rawValue,
+                            "algorithm": key.algorithm.rawValue, "stage": key.stage.rawValue,
                         ])
                 }
             })
@@ -97,17 +81,16 @@ extension AgentMetrics {
         return [
             .gauge(
                 "pipam_provisioned_record_sets", "Record sets that Foreman's hosts were given.",
-                Double(records)),
+                records),
             .gauge(
                 "pipam_reserved_addresses", "Addresses reserved for Foreman's hosts.",
-                Double(reservations)),
+                reservations),
             MetricFamily(
                 "pipam_smart_proxy_requests_total",
                 help: "Requests to the Smart Proxy, by module and status.", kind: .counter,
                 samples: proxyLog.counts.sorted { $0.key < $1.key }.map { kind, count in
                     .init(
-                        Double(count),
-                        labels: [.init("module", kind.module), .init("status", "\(kind.status)")])
+                        Double(count), labels: ["module": kind.module, "status": "\(kind.status)"])
                 }),
         ]
     }

@@ -1,5 +1,5 @@
 /// All samples of one metric, in the terms of Prometheus' text exposition format 0.0.4.
-package struct MetricFamily: Hashable, Sendable {
+package struct MetricFamily: Sendable {
     /// The metric's type.
     package enum Kind: String, Hashable, Sendable {
         /// A number that only grows, from 0 at the agent's start. The metric's name ends in
@@ -7,45 +7,27 @@ package struct MetricFamily: Hashable, Sendable {
         case counter
         /// A number that goes up and down.
         case gauge
-        /// Counts by upper bounds: samples with the suffixes `_bucket`, `_sum` and `_count`.
-        case histogram
     }
 
     /// One number with its labels.
-    package struct Sample: Hashable, Sendable {
+    package struct Sample: Sendable {
         /// Names and values in the order in which they are written; no name occurs twice.
-        package let labels: [Label]
-        /// Appended to the metric's name; empty except for histograms.
-        package let suffix: String
+        package let labels: KeyValuePairs<String, String>
         package let value: Double
 
-        package init(_ value: Double, labels: [Label] = [], suffix: String = "") {
+        package init(_ value: Double, labels: KeyValuePairs<String, String> = [:]) {
             self.value = value
             self.labels = labels
-            self.suffix = suffix
         }
     }
 
-    /// Distinguishes a sample from others of the same metric.
-    package struct Label: Hashable, Sendable {
-        /// Letters, digits and underscores, not beginning with a digit.
-        package let name: String
-        /// Any text.
-        package let value: String
-
-        package init(_ name: String, _ value: String) {
-            self.name = name
-            self.value = value
-        }
-    }
-
-    /// Begins with `pipam_` and ends with the base unit: `pipam_plan_duration_seconds`.
+    /// Begins with `pipam_` and ends with the base unit: `pipam_start_time_seconds`.
     package let name: String
     /// A description in one sentence.
     package let help: String
     /// Written in the TYPE line above the samples.
     package let kind: Kind
-    /// No two samples have equal labels and suffix.
+    /// No two samples have equal labels.
     package let samples: [Sample]
 
     package init(_ name: String, help: String, kind: Kind, samples: [Sample]) {

@@ -10,13 +10,13 @@ extension MetricFamily {
     private var text: String {
         "# HELP \(name) \(help.escaped(quote: false))\n# TYPE \(name) \(kind.rawValue)\n"
             + samples.map { sample in
-                "\(name)\(sample.suffix)\(Self.text(sample.labels)) \(Self.text(sample.value))\n"
+                "\(name)\(Self.text(sample.labels)) \(Self.text(sample.value))\n"
             }.joined()
     }
 
-    private static func text(_ labels: [Label]) -> String {
+    private static func text(_ labels: KeyValuePairs<String, String>) -> String {
         guard !labels.isEmpty else { return "" }
-        let pairs = labels.map { "\($0.name)=\"\($0.value.escaped(quote: true))\"" }
+        let pairs = labels.map { "\($0.key)=\"\($0.value.escaped(quote: true))\"" }
         return "{\(pairs.joined(separator: ","))}"
     }
 
