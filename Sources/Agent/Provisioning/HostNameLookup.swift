@@ -40,14 +40,7 @@ enum HostNameLookup {
     private static func onThread<Value: Sendable>(
         _ body: @escaping @Sendable () -> Value?
     ) async -> Value? {
-        await withCheckedContinuation { continuation in
-            do {
-                let thread = try OwnThread("pipam-names") { continuation.resume(returning: body()) }
-                thread.detach()
-            } catch {
-                continuation.resume(returning: nil)
-            }
-        }
+        try? await OwnThread.run("pipam-names", body)
     }
 }
 

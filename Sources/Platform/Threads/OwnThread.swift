@@ -34,6 +34,20 @@ package final class OwnThread: Sendable {
         self.thread = thread
     }
 
+    /// Runs a blocking call on a new thread, and waits for its value.
+    package static func run<Value: Sendable>(
+        _ name: String, _ body: @escaping @Sendable () -> Value
+    ) async throws(OwnThreadError) -> Value {
+        let result: Result<Value, OwnThreadError> = await withCheckedContinuation { continuation in
+            do throws(OwnThreadError) {
+                try OwnThread(name) { continuation.resume(returning: .success(body())) }.detach()
+            } catch {
+                continuation.resume(returning: .failure(error))
+            }
+        }
+        return try result.get()
+    }
+
     /// Whether the caller runs on this thread.
     package var isCurrent: Bool { pthread_equal(thread, pthread_self()) != 0 }
 

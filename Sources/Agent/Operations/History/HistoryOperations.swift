@@ -78,26 +78,13 @@ struct HistoryOperations: Sendable {
         }
         var reader = HistoryReader(segments: segments, query: query, subject: subject)
         reader.unwritten = unwritten
-        let found = try await Self.onOwnThread { [reader] in reader.read() }
-        let first = segments.first
-        return HistoryAnswer(
-            index: seen, items: found.items, isCut: found.isCut,
-            begins: first.flatMap { $0.after == 0 ? nil : $0.time }, gaps: found.gaps)
-    }
-
-    /// Reads on a thread of its own: many files on a slow disk would block Swift's few threads.
-    private static func onOwnThread<Value: Sendable>(
-        _ body: @escaping @Sendable () -> Value
-    ) async throws(ControlError) -> Value {
-        let result: Result<Value, OwnThreadError> = await withCheckedContinuation { continuation in
-            do throws(OwnThreadError) {
-                try OwnThread("pipam-read") { continuation.resume(returning: .success(body())) }
-                    .detach()
-            } catch {
-                continuation.resume(returning: .failure(error))
-            }
-        }
-        do { return try result.get() } catch {
+        do throws(OwnThreadError) {
+            // Many files on a slow disk would block Swift's few threads.
+            let found = try await OwnThread.run("pipam-read") { [reader] in reader.read() }
+            return HistoryAnswer(
+                index: seen, items: found.items, isCut: found.isCut,
+                begins: segments.first.flatMap { $0.after == 0 ? nil : $0.time }, gaps: found.gaps)
+        } catch {
             throw .unavailable("the history cannot be read: \(error.reason)", remedy: "try again")
         }
     }

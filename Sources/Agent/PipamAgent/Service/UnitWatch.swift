@@ -88,14 +88,9 @@ struct UnitWatch: Service {
         let arguments =
             ["show", "--property=Id,LoadState,ActiveState,UnitFileState,Result,Job,MainPID"]
             + ["pipam.service", "pve-cluster.service"] + purposes.keys
-        let result: ChildProgram.Result? = await withCheckedContinuation { continuation in
-            let thread = try? OwnThread("pipam-units") {
-                // With NOTIFY_SOCKET, systemctl would report to systemd in the agent's name.
-                continuation.resume(
-                    returning: try? program.execute(
-                        arguments, deadline: .seconds(2), inheritsEnvironment: false))
-            }
-            if let thread { thread.detach() } else { continuation.resume(returning: nil) }
+        let result = try? await OwnThread.run("pipam-units") {
+            // With NOTIFY_SOCKET, systemctl would report to systemd in the agent's name.
+            try? program.execute(arguments, deadline: .seconds(2), inheritsEnvironment: false)
         }
         guard let result, result.status == 0 else { return nil }
         var units: [String: Unit] = [:]

@@ -89,17 +89,12 @@ final class AgentConnection: Sendable {
         _ body: @escaping @Sendable (AgentConnection) throws(BrokenExchange) -> Value
     ) async throws(BrokenExchange) -> Value {
         let result: Result<Value, BrokenExchange> = await withTaskCancellationHandler {
-            await withCheckedContinuation { continuation in
-                do throws(OwnThreadError) {
-                    try OwnThread("pipamctl") {
-                        continuation.resume(
-                            returning: Result { () throws(BrokenExchange) in try body(self) })
-                    }.detach()
-                } catch {
-                    continuation.resume(
-                        returning: .failure(
-                            BrokenExchange("cannot start a thread: \(error.reason)")))
+            do throws(OwnThreadError) {
+                return try await OwnThread.run("pipamctl") {
+                    Result { () throws(BrokenExchange) in try body(self) }
                 }
+            } catch {
+                return .failure(BrokenExchange("cannot start a thread: \(error.reason)"))
             }
         } onCancel: {
             // This wakes a call that waits for the socket.

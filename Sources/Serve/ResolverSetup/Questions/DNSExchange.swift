@@ -31,19 +31,14 @@ enum DNSExchange {
         _ questions: [(server: NameServerEndpoint, question: DNSQuestion)],
         timeout: Duration = timeout
     ) async -> [Outcome] {
-        await withCheckedContinuation { continuation in
-            do throws(OwnThreadError) {
-                try OwnThread("pipamctl-dns") {
-                    let inquiries = questions.map { Inquiry($0.question, to: $0.server) }
-                    wait(for: inquiries, until: .now + timeout)
-                    continuation.resume(returning: inquiries.map { $0.outcome ?? .silence })
-                }.detach()
-            } catch {
-                continuation.resume(
-                    returning: questions.map { _ in
-                        .unreachable("cannot start a thread: \(error.reason)")
-                    })
+        do throws(OwnThreadError) {
+            return try await OwnThread.run("pipamctl-dns") {
+                let inquiries = questions.map { Inquiry($0.question, to: $0.server) }
+                wait(for: inquiries, until: .now + timeout)
+                return inquiries.map { $0.outcome ?? .silence }
             }
+        } catch {
+            return questions.map { _ in .unreachable("cannot start a thread: \(error.reason)") }
         }
     }
 
