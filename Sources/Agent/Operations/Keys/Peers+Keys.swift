@@ -15,10 +15,7 @@ extension Peers {
     func awaitKeys() async -> [String] {
         guard let own = cluster?.identity.node else { return [] }
         let others = await store.read(\.memberList).filter { $0.kind == .full && $0.node != own }
-        return await withTaskGroup(of: [String].self) { group in
-            for member in others { group.addTask { await hasKeys(member) ? [] : [member.name] } }
-            return await group.reduce([], +).sorted()
-        }
+        return await others.concurrentMap { await hasKeys($0) ? [] : [$0.name] }.joined().sorted()
     }
 
     private func hasKeys(_ member: Member) async -> Bool {

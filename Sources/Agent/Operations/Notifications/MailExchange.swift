@@ -72,14 +72,8 @@ package actor MailExchange {
         self.isSending = isSending
         let (cluster, request) = (cluster, PeerRequest.mail(report).octets)
         let members = await cluster.stateStore.read(\.memberList)
-        let answers = await withTaskGroup(of: [UInt8].self) { group in
-            for member in members where member.node != cluster.identity.node {
-                group.addTask { await cluster.answer(of: member, to: request) ?? [] }
-            }
-            var answers: [[UInt8]] = []
-            for await answer in group { answers.append(answer) }
-            return answers
-        }
+        let answers = await members.filter { $0.node != cluster.identity.node }
+            .concurrentMap { await cluster.answer(of: $0, to: request) ?? [] }
         return answers.compactMap(merge)
     }
 

@@ -1,3 +1,4 @@
+import Threads
 import AgentStatus
 import ClusterMembership
 import ClusterState
@@ -17,16 +18,12 @@ extension ProblemSurvey {
             parts.set([], of: .digests)
             return nil
         }
-        let others = view.list.filter { $0.node != own.node }
-        let answers = await withTaskGroup(of: (NodeID, StateReply?).self) { group in
-            for member in others {
-                group.addTask { (member.node, await Self.ask(member, cluster)) }
-            }
-            return await group.reduce(into: [NodeID: StateReply]()) { $0[$1.0] = $1.1 }
+        let answers = await view.list.concurrentMap {
+            $0.node == own.node ? nil : await Self.ask($0, cluster)
         }
         let mine = await store.read { StateReply($0) }
-        let nodes = view.list.map { member in
-            let reported = member.node == own.node ? mine : answers[member.node]
+        let nodes = zip(view.list, answers).map { member, answer in
+            let reported = member.node == own.node ? mine : answer
             return ClusterStatusAnswer.NodeDigest(
                 node: ClusterNode(member),
                 digest: reported?.index == mine.index ? reported?.digest : nil)

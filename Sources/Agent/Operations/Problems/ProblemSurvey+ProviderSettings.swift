@@ -32,20 +32,15 @@ extension ProblemSurvey {
         let others = await store.read(\.memberList).filter {
             $0.kind == .full && $0.node != cluster.identity.node && silent[$0.node] == nil
         }
-        return await withTaskGroup(of: Problem?.self) { group in
-            for member in others {
-                group.addTask {
-                    let keys = await cluster.answer(of: member, to: PeerRequest.providers.octets)
-                        .flatMap { PeerJSON.decode(ProviderDigests.self, $0) }?
-                        .differences(from: own)
-                    guard let keys, !keys.isEmpty else { return nil }
-                    return Problem(
-                        .providersDiffer, .host(member.name),
-                        "\(member.name) and the leader \(cluster.nodeName) differ in the settings "
-                            + keys.prefix(3).joined(separator: ", "))
-                }
-            }
-            return await group.reduce(into: [Problem]()) { $0 += [$1].compactMap(\.self) }.sorted()
-        }
+        return await others.concurrentMap { member -> Problem? in
+            let keys = await cluster.answer(of: member, to: PeerRequest.providers.octets)
+                .flatMap { PeerJSON.decode(ProviderDigests.self, $0) }?
+                .differences(from: own)
+            guard let keys, !keys.isEmpty else { return nil }
+            return Problem(
+                .providersDiffer, .host(member.name),
+                "\(member.name) and the leader \(cluster.nodeName) differ in the settings "
+                    + keys.prefix(3).joined(separator: ", "))
+        }.compactMap(\.self).sorted()
     }
 }

@@ -116,12 +116,8 @@ package struct ProblemSurvey: Sendable {
     /// registry gets none of this, but the leader's status of a provider says whether it answered.
     func probeProviders() async -> [Problem] {
         guard cluster?.wasRemoved != true else { return [] }
-        return await withTaskGroup(of: Problem?.self) { group in
-            for reconciler in reconcilers.current {
-                group.addTask { await probe(reconciler) }
-            }
-            return await group.reduce(into: [Problem]()) { $0 += [$1].compactMap(\.self) }.sorted()
-        }
+        return await reconcilers.current.concurrentMap { await probe($0) }.compactMap(\.self)
+            .sorted()
     }
 
     private func probe(_ reconciler: any Reconciler) async -> Problem? {

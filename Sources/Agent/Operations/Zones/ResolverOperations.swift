@@ -1,3 +1,4 @@
+import Threads
 import AgentStatus
 import ClusterMembership
 import ClusterState
@@ -39,19 +40,12 @@ struct ResolverOperations: Sendable {
             return own.isEmpty
                 ? [] : [ForwardingServer(node: peers.host, endpoints: own, isAnswering: true)]
         }
-        let servers = await withTaskGroup(of: ForwardingServer?.self) { group in
-            for member in members {
-                group.addTask {
-                    let isOwn = member.node == cluster.identity.node
-                    let reported = isOwn ? own : await endpoints(of: member)
-                    return ForwardingServer(member, reported: reported, port: ownPort, isOwn: isOwn)
-                }
-            }
-            return await group.reduce(into: [ForwardingServer]()) { list, server in
-                if let server { list.append(server) }
-            }
+        let servers = await members.concurrentMap { member in
+            let isOwn = member.node == cluster.identity.node
+            let reported = isOwn ? own : await endpoints(of: member)
+            return ForwardingServer(member, reported: reported, port: ownPort, isOwn: isOwn)
         }
-        return servers.sorted { $0.node < $1.node }
+        return servers.compactMap(\.self).sorted { $0.node < $1.node }
     }
 
     /// The addresses that a member's name server listens on; `nil` if it does not answer in time.

@@ -1,3 +1,4 @@
+import Threads
 package import Control
 
 /// Queries agents and resolvers for a guest's records.
@@ -32,19 +33,13 @@ package struct ResolverCheck: Sendable {
         async let agentSteps = askAgents()
         let primaries = await primaries()
         let asked = wanted.flatMap { record in resolvers.map { (record, $0) } }
-        let found = await withTaskGroup(of: (Int, ResolverFindings).self) { group in
-            for (place, (record, resolver)) in asked.enumerated() {
-                group.addTask {
-                    (place, await Self.ask(resolver, for: record, primaries[record.zone]))
-                }
-            }
-            return await group.reduce(into: [Int: ResolverFindings]()) { $0[$1.0] = $1.1 }
+        let found = await asked.concurrentMap { record, resolver in
+            await Self.ask(resolver, for: record, primaries[record.zone])
         }
         var steps = await agentSteps
         var knowing: Set<NameServerEndpoint> = []
         // The name comes before the reverse name.
-        for (place, (record, resolver)) in asked.enumerated() {
-            guard let findings = found[place] else { continue }
+        for ((record, resolver), findings) in zip(asked, found) {
             steps.append(Step(resolver, findings, knowsName: knowing.contains(resolver)))
             guard findings.state == .answers else { continue }
             knowing.insert(resolver)
