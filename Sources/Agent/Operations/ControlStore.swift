@@ -81,6 +81,13 @@ extension ControlError {
             problem,
             remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
     }
+
+    /// The same for what the cluster cannot do, such as "hide guests".
+    static func cannotYet(_ task: String) -> Self {
+        .unavailable(
+            "this cluster cannot \(task) yet, since a member runs an older version",
+            remedy: "upgrade every member: pipamctl cluster members shows them")
+    }
 }
 
 extension DerivationRules {

@@ -72,7 +72,8 @@ package struct Subjects: Sendable {
         .init(store: store, editor: editor, claims: claims)
     }
     var claims: ClaimOperations {
-        .init(store: store, files: files, addressServers: addressServers, network: network)
+        let claims = AddressClaims(stateStore: store.stateStore, servers: addressServers)
+        return .init(store: store, files: files, addressClaims: claims, network: network)
     }
     var addresses: AddressListOperations { .init(store: store) }
     var networks: NetworkOperations {

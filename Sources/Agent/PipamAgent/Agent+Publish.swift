@@ -68,8 +68,7 @@ extension Agent {
         let now = WallClock.nowSeconds()
         let before = parts.current.providers[report.provider]
         parts.update { $0.providers[report.provider]?.record(report, for: request, atSeconds: now) }
-        feed.record(
-            report, request, before: before, after: parts.current.providers[report.provider])
+        feed.record(report, before: before, after: parts.current.providers[report.provider])
         problemsChanged.send()
     }
 

@@ -22,7 +22,7 @@ struct BackupOperations: Sendable {
     }
 
     func backup(_ request: BackupRequest) async throws(ControlError) -> String {
-        let isCurrent = await isCaughtUp()
+        let isCurrent = (try? await store.catchUp()) != nil
         let reader = try request.recipient.map { text throws(ControlError) in
             guard let key = BackupKey.publicKey(text) else {
                 throw .invalid(
@@ -62,16 +62,6 @@ struct BackupOperations: Sendable {
         }
     }
 
-    /// Whether a majority has confirmed that this host's state is the latest.
-    private func isCaughtUp() async -> Bool {
-        do throws(ControlError) {
-            try await store.catchUp()
-            return true
-        } catch {
-            return false
-        }
-    }
-
     func restore(_ request: RestoreRequest) async throws(ControlError) -> RestoreAnswer {
         try await store.catchUp()
         let content = try Self.content(of: request.text)
@@ -82,19 +72,12 @@ struct BackupOperations: Sendable {
                 state.objection(toRestoring: backup), state.settings, state.members.count
             )
         }
-        guard let cluster else {
-            throw .unavailable(
-                "this cluster cannot restore backups yet, since a member runs an older version",
-                remedy: "upgrade every member: pipamctl cluster members shows them")
-        }
+        guard let cluster else { throw .cannotYet("restore backups") }
         if let refusal { throw Self.restoreError(refusal) }
         var index = await store.read(\.index)
         let displaced = await store.read { $0.claimsDisplaced(in: backup) }
         if !request.dryRun {
-            var handed = backup
-            handed.handOver(
-                to: cluster, keys: try resealedKeys(of: content),
-                updateSecrets: try resealedUpdateSecrets(of: content))
+            let handed = try handedOver(content, to: cluster)
             for command in handed.restoringCommands(as: .random(in: 1 ... .max)) {
                 let receipt = try await store.submit(command)
                 if let refusal = receipt.outcomes.first?.refusal {
@@ -114,10 +97,10 @@ struct BackupOperations: Sendable {
             isDryRun: request.dryRun)
     }
 
-    /// The keys of the backup's zones, sealed with this cluster's secret.
-    private func resealedKeys(
-        of content: BackupContent
-    ) throws(ControlError) -> [DomainName: [ZoneKey]] {
+    /// The backup's state with all its keys sealed with this cluster's secret.
+    private func handedOver(_ content: BackupContent, to cluster: ClusterID) throws(ControlError)
+        -> ReplicatedState
+    {
         let others = SecretStore()
         for secret in content.secrets { others.add(secret) }
         var keys: [DomainName: [ZoneKey]] = [:]
@@ -128,15 +111,6 @@ struct BackupOperations: Sendable {
                 throw .unavailable("the keys of \(apex): \(error)", remedy: "try again in a minute")
             }
         }
-        return keys
-    }
-
-    /// The secrets of the backup's update keys, sealed with this cluster's secret.
-    private func resealedUpdateSecrets(
-        of content: BackupContent
-    ) throws(ControlError) -> [String: [UInt8]] {
-        let others = SecretStore()
-        for secret in content.secrets { others.add(secret) }
         var sealed: [String: [UInt8]] = [:]
         for (name, key) in content.state.updateKeys {
             do throws(SecretError) {
@@ -145,7 +119,9 @@ struct BackupOperations: Sendable {
                 throw .unavailable("the key \(name): \(error)", remedy: "try again in a minute")
             }
         }
-        return sealed
+        var state = content.state
+        state.handOver(to: cluster, keys: keys, updateSecrets: sealed)
+        return state
     }
 
     private static func restoreError(_ refusal: Refusal) -> ControlError {

@@ -11,12 +11,8 @@ import StateStorage
 struct ClaimOperations: Sendable {
     let store: ControlStore
     let files: SettingsProposer?
-    let addressServers: AddressServers
+    let addressClaims: AddressClaims
     let network: LocalNetwork
-
-    var addressClaims: AddressClaims {
-        .init(stateStore: store.stateStore, servers: addressServers)
-    }
 
     var routes: [Route] {
         [

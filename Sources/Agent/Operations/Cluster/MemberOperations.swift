@@ -34,7 +34,44 @@ struct MemberOperations: Sendable {
     func remove(
         _ request: ClusterRemoveRequest
     ) async throws(ControlError) -> MembershipAnswer {
-        try await remove(try await member(called: request.node), isForced: request.force)
+        let member = try await member(called: request.node)
+        let (_, membership) = try peers.member()
+        func remaining(_ voters: [ReplicaID]) -> Int {
+            voters.count { $0.number != member.replica }
+        }
+        func isAllowed(_ status: ReplicaStatus) -> Bool {
+            request.force
+                || remaining(status.activeVoters) > remaining(status.configuration.voters) / 2
+        }
+        let status = await membership.host.currentStatus(
+            timeout: Self.removalTimeout, hasHeardEnough: isAllowed)
+        guard let status, let id = ReplicaID(member.replica) else {
+            throw .unavailable("the cluster's log is not open", remedy: "try again")
+        }
+        guard status.role == .leader else { throw Self.leadLost }
+        guard id != status.id else {
+            throw .conflict(
+                "\(member.name) leads; it cannot take itself out",
+                remedy: """
+                    run pipamctl cluster leave on that host, or pipamctl cluster transfer first
+                    """)
+        }
+        guard isAllowed(status) else {
+            let alive = remaining(status.activeVoters)
+            let left = remaining(status.configuration.voters)
+            throw .conflict(
+                """
+                only \(alive) of the \(left) remaining voters answer, so the cluster would \
+                lose its quorum
+                """, remedy: "bring one back first, or add --force")
+        }
+        try await change(.remove(id), membership.host) { !$0.members.keys.contains(member.node) }
+        let view = await store.read { ClusterFacts($0) }
+        return MembershipAnswer(
+            index: view.index, node: ClusterNode(member),
+            leader: membership.host.status?.leader.flatMap { view.node(of: $0.number) },
+            voters: view.list.count(where: \.isVoter),
+            learners: view.list.count { !$0.isVoter })
     }
 
     func leave(
@@ -42,11 +79,7 @@ struct MemberOperations: Sendable {
     ) async throws(ControlError) -> MembershipAnswer {
         let (cluster, membership) = try peers.member()
         let view = await store.read { ClusterFacts($0) }
-        guard let own = view.members[cluster.identity.node] else {
-            throw .conflict(
-                "this host is not a member of the pipam cluster",
-                remedy: "run this on a host that is; pipamctl status says why this one is not")
-        }
+        let own = try Self.ownMember(in: view, cluster)
         guard view.list.count > 1 else {
             throw .conflict(
                 "this host is the last member: there is nothing to leave",
@@ -126,12 +159,7 @@ struct MemberOperations: Sendable {
     ) async throws(ControlError) -> ClusterTransferAnswer {
         let (cluster, membership) = try peers.member()
         let view = await store.read { ClusterFacts($0) }
-        guard let own = view.members[cluster.identity.node] else {
-            throw .conflict(
-                "this host is not a member of the pipam cluster",
-                remedy: "run this on a host that is; pipamctl status says why this one is "
-                    + "not")
-        }
+        let own = try Self.ownMember(in: view, cluster)
         var wanted: ReplicaID?
         if let text = request.node {
             let target = try await self.member(called: text)
@@ -174,6 +202,15 @@ struct MemberOperations: Sendable {
 
     // MARK: Helpers
 
+    private static func ownMember(in view: ClusterFacts, _ cluster: ClusterRuntime)
+        throws(ControlError) -> Member
+    {
+        if let own = view.members[cluster.identity.node] { return own }
+        throw .conflict(
+            "this host is not a member of the pipam cluster",
+            remedy: "run this on a host that is; pipamctl status says why this one is not")
+    }
+
     /// The error with recovery as its remedy, if no majority is possible without the lost member.
     private func withRecoveryRemedy(_ error: ControlError, lost: String) async -> ControlError {
         let facts = await store.read { ClusterFacts($0) }
@@ -188,47 +225,6 @@ struct MemberOperations: Sendable {
         if case .unavailable(let reason, _) = error { return .unavailable(reason, remedy: remedy) }
         guard case .unknownOutcome(let reason, _) = error else { return error }
         return .unknownOutcome(reason, remedy: remedy)
-    }
-
-    private func remove(
-        _ member: Member, isForced: Bool
-    ) async throws(ControlError) -> MembershipAnswer {
-        let (_, membership) = try peers.member()
-        func remaining(_ voters: [ReplicaID]) -> Int {
-            voters.count { $0.number != member.replica }
-        }
-        func isAllowed(_ status: ReplicaStatus) -> Bool {
-            isForced || remaining(status.activeVoters) > remaining(status.configuration.voters) / 2
-        }
-        let status = await membership.host.currentStatus(
-            timeout: Self.removalTimeout, hasHeardEnough: isAllowed)
-        guard let status, let id = ReplicaID(member.replica) else {
-            throw .unavailable("the cluster's log is not open", remedy: "try again")
-        }
-        guard status.role == .leader else { throw Self.leadLost }
-        guard id != status.id else {
-            throw .conflict(
-                "\(member.name) leads; it cannot take itself out",
-                remedy: """
-                    run pipamctl cluster leave on that host, or pipamctl cluster transfer first
-                    """)
-        }
-        guard isAllowed(status) else {
-            let alive = remaining(status.activeVoters)
-            let left = remaining(status.configuration.voters)
-            throw .conflict(
-                """
-                only \(alive) of the \(left) remaining voters answer, so the cluster would \
-                lose its quorum
-                """, remedy: "bring one back first, or add --force")
-        }
-        try await change(.remove(id), membership.host) { !$0.members.keys.contains(member.node) }
-        let view = await store.read { ClusterFacts($0) }
-        return MembershipAnswer(
-            index: view.index, node: ClusterNode(member),
-            leader: membership.host.status?.leader.flatMap { view.node(of: $0.number) },
-            voters: view.list.count(where: \.isVoter),
-            learners: view.list.count { !$0.isVoter })
     }
 
     /// Proposes a change of the configuration, and waits until the state shows it.
@@ -305,11 +301,7 @@ struct MemberOperations: Sendable {
     {
         let (cluster, membership) = try peers.member()
         let view = await store.read { ClusterFacts($0) }
-        guard let own = view.members[cluster.identity.node] else {
-            throw .conflict(
-                "this host is not a member of the pipam cluster",
-                remedy: "run this on a host that is; pipamctl status says why this one is not")
-        }
+        let own = try Self.ownMember(in: view, cluster)
         if let leader = await store.lead.leader, let node = view.node(of: leader.number) {
             throw .conflict(
                 "no recovery is needed: \(node.name) leads, so the cluster still has its majority",

@@ -113,11 +113,7 @@ struct GuestEditOperations: Sendable {
         throws(ControlError) -> PlannedEdit<GuestHideAnswer>
     {
         let (vmid, comment) = (request.vmid, request.comment ?? "")
-        guard state.rules.keepsHistory else {
-            throw .unavailable(
-                "this cluster cannot hide guests yet, since a member runs an older version",
-                remedy: "upgrade every member: pipamctl cluster members shows them")
-        }
+        guard state.rules.keepsHistory else { throw .cannotYet("hide guests") }
         guard let id = state.guests.keys.filter({ $0.vmid == vmid }).max() else {
             throw .notFound(
                 "no guest \(vmid) is known",

@@ -83,17 +83,12 @@ struct GuestView {
     private func alias(_ name: DomainName) -> GuestAnswer.Item {
         let key = RecordSetKey(owner: name, type: .cname)
         let (set, note) = (state.zones.set(key), state.staticNote(of: key))
-        let records = set.map { set in
-            set.presentations.map {
-                GuestAnswer.Record(name: "\(name)", type: "CNAME", ttl: set.ttlSeconds, data: $0)
-            }
-        }
         return GuestAnswer.Item(
             value: name.description,
             origin: note == nil ? "Foreman's CNAME record" : "your own CNAME record",
             since: note?.seconds, ageSeconds: note.map { nowSeconds - min($0.seconds, nowSeconds) },
             isPublished: set != nil, reason: set == nil ? "it is in none of pipam's zones" : nil,
-            zone: state.zones.apex(of: name)?.description, records: records ?? [],
+            zone: state.zones.apex(of: name)?.description, records: set?.shown ?? [],
             providers: providers.states(of: key))
     }
 
@@ -121,13 +116,7 @@ struct GuestView {
                 reason: "the brake keeps it as it was: \(brake.reason?.description ?? ""); "
                     + "see pipamctl plan show",
                 zone: apex.description,
-                records: sets.flatMap { set in
-                    set.presentations.map {
-                        GuestAnswer.Record(
-                            name: name.description, type: set.key.type.description,
-                            ttl: set.ttlSeconds, data: $0)
-                    }
-                }, providers: providers.states(ofAll: keys))
+                records: sets.flatMap(\.shown), providers: providers.states(ofAll: keys))
         }
     }
 
@@ -242,6 +231,14 @@ struct GuestView {
     private var guestReason: String {
         status.findings.first { $0.subject == "guest" }?.reason.description
             ?? "no name points to it"
+    }
+}
+
+extension RecordSet {
+    fileprivate var shown: [GuestAnswer.Record] {
+        presentations.map {
+            .init(name: "\(key.owner)", type: "\(key.type)", ttl: ttlSeconds, data: $0)
+        }
     }
 }
 

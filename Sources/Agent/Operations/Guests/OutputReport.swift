@@ -1,3 +1,4 @@
+import Control
 package import ClusterState
 import Inventory
 package import Problems
@@ -18,20 +19,13 @@ package struct OutputReport: Encodable, Sendable {
         let isTemplate: Bool
         let pool: String?
         let tags: [String]
-        let virtualCPUs: Int
+        /// Spelled so that its key is not `virtual_cp_us`.
+        let virtualCpus: Int
         let memoryBytes: UInt64
         let diskBytes: UInt64
         let interfaces: [InterfaceLine]
         let records: [RecordLine]
         let unpublished: [FindingLine]
-
-        /// The encoder converts camel case to snake case, and would turn `virtualCPUs` into
-        /// `virtual_cp_us`.
-        private enum CodingKeys: String, CodingKey {
-            case vmid, type, node, status, name, hostName, isTemplate, pool, tags
-            case virtualCPUs = "virtualCpus"
-            case memoryBytes, diskBytes, interfaces, records, unpublished
-        }
     }
 
     /// One interface of a guest.
@@ -85,19 +79,12 @@ package struct OutputReport: Encodable, Sendable {
         let records: [RecordLine]
     }
 
-    /// A problem that occurred while reading guests, with its remedy.
-    package struct ProblemLine: Encodable, Sendable {
-        let about: String
-        let message: String
-        let remedy: String
-    }
-
     /// All guests, sorted by VMID.
     let guests: [GuestLine]
     /// All zones, sorted by name.
     let zones: [ZoneLine]
     /// What could not be read; if empty, the report is complete.
-    let problems: [ProblemLine]
+    let problems: [ReportedProblem]
 
     /// Reports the whole state. `problems` were found while reading it.
     package init(_ state: ReplicatedState, problems: [Problem]) {
@@ -114,7 +101,7 @@ package struct OutputReport: Encodable, Sendable {
                 name: zone.apex.description, records: zone.allSets.flatMap(RecordLine.lines))
         }
         self.problems = problems.map {
-            ProblemLine(about: "\($0.subject)", message: $0.message, remedy: $0.remedy)
+            ReportedProblem(about: "\($0.subject)", message: $0.message, remedy: $0.remedy)
         }
     }
 }
@@ -132,7 +119,7 @@ extension OutputReport.GuestLine {
         isTemplate = guest.isTemplate
         pool = guest.pool
         tags = guest.tags
-        virtualCPUs = guest.virtualCPUs
+        virtualCpus = guest.virtualCPUs
         memoryBytes = guest.memoryBytes
         diskBytes = guest.diskBytes
         interfaces = guest.interfaces.map(OutputReport.InterfaceLine.init)

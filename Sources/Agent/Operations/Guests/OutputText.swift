@@ -1,3 +1,4 @@
+import Control
 import FoundationEssentials
 import TerminalText
 
@@ -36,13 +37,8 @@ extension OutputReport {
         }
     }
 
-    private static func line(_ problem: ProblemLine) -> String {
+    private static func line(_ problem: ReportedProblem) -> String {
         "\(problem.about): \(problem.message)"
             + (problem.remedy.isEmpty ? "" : " (\(problem.remedy))")
-    }
-
-    private func section(_ title: String, _ lines: [String]) -> String {
-        guard !lines.isEmpty else { return "" }
-        return "\n\(title):\n" + lines.map { "  \($0.printable)\n" }.joined()
     }
 }

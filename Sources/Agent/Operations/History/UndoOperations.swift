@@ -46,16 +46,18 @@ struct UndoOperations: Sendable {
     }
 }
 
-extension [DomainName] {
-    /// The first few names, and the number of the others.
-    var sample: String {
-        prefix(3).map(\.description).joined(separator: ", ")
-            + (count > 3 ? " and \(count - 3) more" : "")
+extension Array where Element: CustomStringConvertible {
+    /// The first few elements, and the number of the others: "a, b, c and 3 more".
+    func sample(_ shown: Int = 3) -> String {
+        prefix(shown).map(\.description).joined(separator: ", ")
+            + (count > shown ? " and \(count - shown) more" : "")
     }
+}
 
+extension [DomainName] {
     /// Says that an undo leaves these names to their key; empty if there are none.
     var keptWarnings: [String] {
-        isEmpty ? [] : ["not undone, since the key or its records changed later: \(sample)"]
+        isEmpty ? [] : ["not undone, since the key or its records changed later: \(sample())"]
     }
 }
 

@@ -92,7 +92,8 @@ extension TopologyAnswer.Link {
 extension TopologyAnswer.Interface {
     fileprivate init(_ interface: GuestInterface, of guest: Guest, _ drift: NetworkDrift?) {
         // Where Open vSwitch's state is uncertain, the configured values are shown.
-        let live = guest.runState == .stopped ? nil : interface.certainAttachment
+        let isLive = guest.runState != .stopped && interface.attachment?.doubt == nil
+        let live = isLive ? interface.attachment : nil
         self.init(
             vmid: guest.id.vmid, name: guest.name, status: guest.runState.rawValue,
             key: interface.key, bridge: live.map(\.bridge) ?? interface.bridge,
@@ -101,12 +102,6 @@ extension TopologyAnswer.Interface {
             addresses: Set(interface.addresses.map(\.address.address)).filter { !$0.isLinkLocal }
                 .sorted().map(\.description),
             drift: drift?.description)
-    }
-}
-
-extension GuestInterface {
-    fileprivate var certainAttachment: Attachment? {
-        attachment.flatMap { $0.doubt == nil ? $0 : nil }
     }
 }
 

@@ -94,7 +94,7 @@ struct KeyOperations: Sendable {
     private func planAdd(_ request: UpdateKeyRequest, _ state: ReplicatedState) throws(ControlError)
         -> PlannedEdit<UpdateKeyAnswer>
     {
-        try Self.requireKeys(in: state)
+        guard state.rules.acceptsUpdates else { throw .cannotYet("have keys") }
         var key = try UpdateKey(name: request.name).changed(by: request, in: state)
         // Each plan has another secret, so the editor could not tell these refusals from a race.
         if state.updateKeys[key.name] != nil {
@@ -145,18 +145,10 @@ struct KeyOperations: Sendable {
         return PlannedEdit(command: .keyed(.remove(request.name))) { _, _ in .init(key: item) }
     }
 
-    private static func requireKeys(in state: ReplicatedState) throws(ControlError) {
-        guard state.rules.acceptsUpdates else {
-            throw .unavailable(
-                "this cluster cannot have keys yet, since a member runs an older version",
-                remedy: "upgrade every member: pipamctl cluster members shows them")
-        }
-    }
-
     private static func updateKey(
         _ name: String, in state: ReplicatedState
     ) throws(ControlError) -> UpdateKey {
-        try requireKeys(in: state)
+        guard state.rules.acceptsUpdates else { throw .cannotYet("have keys") }
         guard let key = state.updateKeys[name] else {
             throw .notFound("there is no key \(name)", remedy: "pipamctl key list shows them")
         }

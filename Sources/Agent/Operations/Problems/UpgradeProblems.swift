@@ -3,17 +3,14 @@ import Inventory
 import Problems
 
 extension Problem {
-    private static let shownGuests = 3
     private static let upgradeRemedy =
         "upgrade the other hosts; pipamctl cluster members shows their versions"
 
     /// The notice about guests that get their names when the last host is upgraded.
     init(awaitingUpgrade ids: [GuestID]) {
-        let shown = ids.prefix(Self.shownGuests).map { "\($0)" }.joined(separator: ", ")
-        let more = ids.count > Self.shownGuests ? " and \(ids.count - Self.shownGuests) more" : ""
         self.init(
             .guestNameWithheld, .guests,
-            "\(ids.count) without a name until every host is upgraded: \(shown)\(more)",
+            "\(ids.count) without a name until every host is upgraded: \(ids.sample())",
             remedy: Self.upgradeRemedy, items: ids.map(\.description))
     }
 

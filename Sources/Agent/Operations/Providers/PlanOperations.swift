@@ -107,13 +107,7 @@ struct PlanOperations: Sendable {
     ) async throws(ControlError) -> AppliedSettings? {
         let isMeant = request.provider == PlanQuery.settingsProvider
         guard isMeant || (request.provider == nil && request.zone == nil) else { return nil }
-        guard await store.read({ $0.pendingSettings != nil }) else {
-            guard isMeant else { return nil }
-            throw .conflict(
-                "no settings are waiting for approval",
-                remedy: "pipamctl config diff shows whether this host's file differs from the "
-                    + "settings in force")
-        }
+        if !isMeant, await store.read({ $0.pendingSettings == nil }) { return nil }
         let held = try await settings.settle(isApproved: true)
         return AppliedSettings(version: held.version, names: held.names)
     }

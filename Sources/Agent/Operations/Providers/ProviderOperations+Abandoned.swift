@@ -28,11 +28,7 @@ extension ProviderOperations {
         }
         // A member of version 0.1.0 would stop at the command that forgets a provider.
         let canForget = await store.read(\.rules.givesViews)
-        guard request.dryRun || canForget else {
-            throw .unavailable(
-                "this cluster cannot forget providers yet, since a member runs an older version",
-                remedy: "upgrade every member: pipamctl cluster members shows them")
-        }
+        guard request.dryRun || canForget else { throw .cannotYet("forget providers") }
         var cleaning = Cleaning(request)
         if !request.forget {
             await cleaning.clean(try reconciler(for: name, ledger, cluster, interim: interim))

@@ -121,14 +121,9 @@ package struct ProviderOperations: Sendable {
 
     /// Removes our entries from the providers, and pauses publishing.
     package func clean(_ request: CleanRequest) async throws(ControlError) -> CleanAnswer {
-        guard let name = request.provider,
-            !reconcilers.current.contains(where: { $0.name == name })
-        else { return try await removePublished(request) }
-        return try await removePublished(request, fromAbandoned: name)
-    }
-
-    private func removePublished(_ request: CleanRequest) async throws(ControlError) -> CleanAnswer
-    {
+        if let name = request.provider, !reconcilers.current.contains(where: { $0.name == name }) {
+            return try await removePublished(request, fromAbandoned: name)
+        }
         guard !request.forget else {
             throw .invalid(
                 "--forget needs --provider with a provider that is no longer in the "

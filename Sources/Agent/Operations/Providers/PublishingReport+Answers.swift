@@ -1,3 +1,4 @@
+import TerminalText
 import AgentStatus
 import Control
 import Inventory
@@ -49,11 +50,7 @@ extension PublishingReport {
             return (failure.reason, failure.remedy)
         }
         let conflicts = zone.conflictCount + zone.refused.count
-        if conflicts > 0 {
-            return (
-                conflicts == 1 ? "1 conflict" : "\(conflicts) conflicts", "see pipamctl conflicts"
-            )
-        }
+        if conflicts > 0 { return (Wording.count(conflicts, "conflict"), "see pipamctl conflicts") }
         return zone.brake.map { reason in
             (reason.description, "if it is right, run pipamctl plan apply --force")
         }
@@ -87,11 +84,8 @@ extension PublishingReport {
         return [
             ZonePlan(
                 provider: provider, zone: "-", isApproved: false,
-                conflicts: withoutZone.sorted { $0.key < $1.key }.map { key, reason in
-                    Conflict(
-                        provider: provider, zone: "-", name: key.owner.description,
-                        type: key.type.description, reason: reason, isAdoptable: false)
-                }, settled: 0, problem: failure?.description)
+                conflicts: conflicts(withoutZone, in: "-"), settled: 0,
+                problem: failure?.description)
         ]
     }
 
@@ -104,12 +98,15 @@ extension PublishingReport {
                 isAdoptable: conflict.reason == .unmarked(isEqual: true), standing: current,
                 wanted: wanted)
         }
-        let refused = zone.refused.sorted { $0.key < $1.key }.map { key, reason in
+        return planned + conflicts(zone.refused, in: zone.zone)
+    }
+
+    private func conflicts(_ reasons: [RecordSetKey: String], in zone: String) -> [Conflict] {
+        reasons.sorted { $0.key < $1.key }.map { key, reason in
             Conflict(
-                provider: provider, zone: zone.zone, name: key.owner.description,
+                provider: provider, zone: zone, name: key.owner.description,
                 type: key.type.description, reason: reason, isAdoptable: false)
         }
-        return planned + refused
     }
 
     /// The report's failure, blocked and unapproved zones, and record sets without a zone.

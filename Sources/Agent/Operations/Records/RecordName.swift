@@ -56,9 +56,7 @@ struct RecordName {
         if let address = IPAddress(String("\(name)".dropLast())) {
             return "put the name first, as in printer.example.com A \(address)"
         }
-        let zones = state.zones.zones.keys.filter { zone in
-            !zone.isAtOrBelow(.inAddrArpa) && !zone.isAtOrBelow(.ip6Arpa)
-        }
+        let zones = state.zones.zones.keys.filter { !$0.isReverse }
         let zone = state.mainDomain.flatMap(state.zones.apex) ?? zones.min()
         guard name.labelCount == 1, let zone else {
             return "pipamctl zone list shows them; pipamctl zone add makes one"

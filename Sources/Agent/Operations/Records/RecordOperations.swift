@@ -142,16 +142,11 @@ struct RecordOperations: Sendable {
                 guard let data = try record(of: request, in: set, of: apex) else { continue }
                 rest = set.data.filter { $0 != data }
             }
-            let left =
-                rest.isEmpty
-                ? nil
-                : RecordSet(
-                    owner: set.key.owner, type: set.key.type, ttlSeconds: set.ttlSeconds,
-                    data: rest)
             let version = request.version ?? note?.version ?? 0
             changes.append(
-                RecordEdit.Change(
-                    set.key, left, comment: note?.comment ?? "", expecting: .version(version)))
+                .init(
+                    set.key, set.keeping(rest), comment: note?.comment ?? "",
+                    expecting: .version(version)))
         }
         return changes
     }

@@ -130,17 +130,9 @@ extension StaticReview {
     func takesNames(replace: Bool, isDryRun: Bool) throws(ControlError) -> Bool {
         if replace || isDryRun { return true }
         if guests.isEmpty { return false }
-        let numbers = list(guests.map(String.init))
-        let sets = taken.isEmpty ? "" : " (\(list(taken.map(\.description))))"
+        let sets = taken.isEmpty ? "" : " (\(taken.sample(10)))"
         throw .conflict(
-            "guests have these names: \(numbers)\(sets)",
+            "guests have these names: \(guests.sample(10))\(sets)",
             remedy: "use --replace to override the guest's record")
-    }
-
-    /// A text such as "a, b and 3 more".
-    private func list(_ items: [String]) -> String {
-        let shown = 10
-        let rest = items.count > shown ? " and \(items.count - shown) more" : ""
-        return items.prefix(shown).joined(separator: ", ") + rest
     }
 }

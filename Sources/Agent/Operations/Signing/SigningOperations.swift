@@ -65,11 +65,13 @@ struct SigningOperations: Sendable {
             keys.append(
                 try key(role, policy, of: apex, beside: keys, stage: .active, now))
         }
-        try await propose(
-            SigningOrder(apex, policy: policy, keys: keys, base: 0),
-            ifSigned: .conflict(
+        let order = SigningOrder(apex, policy: policy, keys: keys, base: 0)
+        if let refusal = try await store.submit(.signZone(order)).outcomes.first?.refusal {
+            guard refusal.reason == .signingChanged else { throw Self.signingError(refusal) }
+            throw .conflict(
                 "\(apex) is signed already",
-                remedy: "pipamctl zone dnssec roll replaces a key, with --algorithm all keys"))
+                remedy: "pipamctl zone dnssec roll replaces a key, with --algorithm all keys")
+        }
         return try await list(of: request.zone)
     }
 
@@ -210,14 +212,6 @@ extension SigningOperations {
             }
         }
         return try await list(of: zone)
-    }
-
-    private func propose(
-        _ order: SigningOrder, ifSigned conflict: ControlError
-    ) async throws(ControlError) {
-        let receipt = try await store.submit(.signZone(order))
-        guard let refusal = receipt.outcomes.first?.refusal else { return }
-        throw refusal.reason == .signingChanged ? conflict : Self.signingError(refusal)
     }
 
     private static func signingError(_ refusal: Refusal) -> ControlError {

@@ -202,8 +202,7 @@ extension ZoneChange {
 extension EventFeed {
     /// Records a provider's plans and writes, and logs the conflicts that are new since `before`.
     package func record(
-        _ report: PublishingReport, _ request: PublishingRequest, before: ProviderStatus?,
-        after: ProviderStatus?
+        _ report: PublishingReport, before: ProviderStatus?, after: ProviderStatus?
     ) {
         for zone in report.zones { record(zone, provider: report.provider) }
         logConflicts(before, after, report.provider)

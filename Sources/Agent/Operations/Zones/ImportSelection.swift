@@ -105,7 +105,7 @@ struct ImportSelection {
             }
         }
         guard !copies.isEmpty else { return }
-        let names = Set(copies.map(\.key.owner)).sorted().sample
+        let names = Set(copies.map(\.key.owner)).sorted().sample()
         remarks.append(
             RecordRemark(
                 .warning,
@@ -116,7 +116,8 @@ struct ImportSelection {
     private mutating func warn(of leases: [DomainName], _ fate: String) {
         guard !leases.isEmpty else { return }
         let count = Wording.count(leases.count, "name")
-        remarks.append(RecordRemark(.warning, "DHCP leases at \(count) (\(leases.sample)) \(fate)"))
+        remarks.append(
+            RecordRemark(.warning, "DHCP leases at \(count) (\(leases.sample())) \(fate)"))
     }
 
     /// Leaves out records of zones inside this one, except delegations and glue.

@@ -18,7 +18,17 @@ struct RecordView {
     let providers: [Provider]
     let isPaused: Bool
     /// Record sets of the hosts, which are kept from providers although their type is not.
-    var hostsOwn: Set<RecordSetKey> = []
+    let hostsOwn: Set<RecordSetKey>
+
+    init(_ state: ReplicatedState, _ statuses: [String: ProviderStatus]) {
+        providers = state.providers.sorted { $0.key < $1.key }.map { name, ledger in
+            let hasView = state.settings.providers[name]?.view != nil
+            return Provider(
+                name: name, pending: ledger.pending, status: statuses[name],
+                wanted: hasView ? Set(state.wantedSets(for: name).keys) : nil)
+        }
+        (isPaused, hostsOwn) = (state.isPublishingPaused, state.zones.hostsOwnSets)
+    }
 
     /// The state of one record set at each provider; empty if it does not go to providers.
     func states(of key: RecordSetKey) -> [EntryState] {
@@ -72,18 +82,5 @@ extension ProviderStatus.OpenEntry {
         case .unapproved: .awaitingApproval
         case .drifted: .behind
         }
-    }
-}
-
-extension RecordView {
-    init(_ state: ReplicatedState, _ statuses: [String: ProviderStatus]) {
-        self.init(
-            providers: state.providers.keys.sorted().map { name in
-                let hasView = state.settings.providers[name]?.view != nil
-                return RecordView.Provider(
-                    name: name, pending: state.providers[name]?.pending ?? [:],
-                    status: statuses[name],
-                    wanted: hasView ? Set(state.wantedSets(for: name).keys) : nil)
-            }, isPaused: state.isPublishingPaused, hostsOwn: state.zones.hostsOwnSets)
     }
 }
