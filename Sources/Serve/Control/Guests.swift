@@ -97,15 +97,9 @@ package struct GuestChoice: Hashable, Sendable {
     /// A pool, with those below it.
     package var pool: String?
     /// Guests without a name in DNS are wanted too.
-    package var includesUnnamed: Bool
+    package var includesUnnamed = false
     /// The port of the guests' exporter, for Prometheus's targets.
     package var port: UInt16 = 0
-
-    package init(tag: String? = nil, pool: String? = nil, includesUnnamed: Bool = false) {
-        self.includesUnnamed = includesUnnamed
-        self.tag = tag
-        self.pool = pool
-    }
 }
 
 /// The body of `POST /v1/guests/{vmid}/set`. What it does not name stays as it is.

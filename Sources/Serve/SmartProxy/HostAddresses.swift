@@ -72,23 +72,9 @@ package struct AddressRequest: Hashable, Sendable {
     /// The MAC address of the NIC that will get the address; `nil` if it is not known yet.
     package let mac: MACAddress?
     /// The lowest address allowed; `nil` for no limit.
-    package let from: IPAddress?
+    package var from: IPAddress?
     /// The highest address allowed; `nil` for no limit.
-    package let to: IPAddress?
+    package var to: IPAddress?
     /// Choose the lowest free address; otherwise any free one.
-    package let isLowest: Bool
-    /// The name in the client's certificate, or else the client's address.
-    package let requester: String
-
-    package init(
-        in network: HostNetwork, for mac: MACAddress?, from: IPAddress? = nil, to: IPAddress? = nil,
-        isLowest: Bool = false, requester: String
-    ) {
-        self.isLowest = isLowest
-        self.network = network
-        self.mac = mac
-        self.from = from
-        self.to = to
-        self.requester = requester
-    }
+    package var isLowest = false
 }

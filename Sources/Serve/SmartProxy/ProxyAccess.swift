@@ -55,16 +55,16 @@ extension ProvisioningError {
         }
     }
 
-    /// The usual HTTP status for the error.
-    var status: Int {
+    /// The usual answer to the error.
+    var failure: ProxyFailure {
         switch self {
-        case .taken, .interfaceTaken: 409
-        case .notFound: 404
-        case .unknownZone, .unusable: 400
-        case .unsupported: 501
-        case .unavailable: 503
+        case .taken, .interfaceTaken: ProxyFailure(409, text)
+        case .notFound: ProxyFailure(404, text)
+        case .unusable: ProxyFailure(400, text)
+        case .unknownZone:
+            ProxyFailure(400, "Unable to determine zone for \(text). Zone must exist in pipam.")
+        case .unsupported: ProxyFailure(501, text)
+        case .unavailable: ProxyFailure(503, text)
         }
     }
-
-    var failure: ProxyFailure { ProxyFailure(status, text) }
 }

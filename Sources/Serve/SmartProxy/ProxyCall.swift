@@ -3,7 +3,7 @@ import HTTPServer
 /// A request with its fields: those of the path, of the query, and of the body if it is a form.
 struct ProxyCall: Sendable {
     /// The values of the names in the path's template.
-    let path: [String: String]
+    var path: [String: String] = [:]
     /// The fields of the query, followed by those of the form.
     let fields: [(name: String, value: String)]
     /// The name in the client's certificate, or else the client's address.
@@ -19,7 +19,7 @@ struct ProxyCall: Sendable {
 }
 
 /// The answer to a request.
-enum ProxyReply: Hashable, Sendable {
+enum ProxyReply: Sendable {
     /// 200 without a body.
     case done
     /// 200 with JSON.

@@ -1,19 +1,14 @@
 /// JSON for Foreman, with members in a given order.
-enum ProxyJSON: Hashable, Sendable {
+enum ProxyJSON: Sendable {
     case null
     case bool(Bool)
     case number(String)
     case text(String)
     case list([ProxyJSON])
-    case object([Member])
-
-    struct Member: Hashable, Sendable {
-        let name: String
-        let value: ProxyJSON
-    }
+    case object([(name: String, value: ProxyJSON)])
 
     static func members(_ members: KeyValuePairs<String, ProxyJSON?>) -> Self {
-        .object(members.compactMap { name, value in value.map { Member(name: name, value: $0) } })
+        .object(members.compactMap { name, value in value.map { (name, $0) } })
     }
 
     static func integer(_ number: some BinaryInteger) -> Self { .number("\(number)") }

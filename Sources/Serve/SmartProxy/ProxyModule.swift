@@ -16,14 +16,7 @@ package enum ProxyModule: String, Hashable, Sendable, CaseIterable {
     }
 
     /// The name of the module's provider in Foreman; `nil` for a module without providers.
-    var provider: String? {
-        switch self {
-        case .dns: "dns_pipam"
-        case .dhcp: "dhcp_pipam"
-        case .externalIPAM: "externalipam_pipam"
-        case .logs: nil
-        }
-    }
+    var provider: String? { self == .logs ? nil : "\(rawValue)_pipam" }
 
     /// The features that later versions of Foreman's interface added.
     var capabilities: [String] {

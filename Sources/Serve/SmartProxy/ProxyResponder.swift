@@ -53,25 +53,17 @@ struct ProxyResponder: Sendable {
         guard let module, settings.modules.contains(module) else { throw .unknownPath }
         let inner = path.dropFirst(module.path.count)
         try await access.check(request.client, path: inner)
-        let call = try await call(of: request)
+        var call = try await call(of: request)
         if module == .logs, isRead, inner.isEmpty || inner == "/" { return try logs(call) }
         // HTML forms cannot send DELETE, so the method is in a field.
         let isDelete = module == .dhcp && call.field("_method") == "DELETE"
         let verb = isRead ? "GET" : isDelete ? "DELETE" : request.method
-        return try await answer(call, module, verb, path)
-    }
-
-    private func answer(
-        _ call: ProxyCall, _ module: ProxyModule, _ verb: String, _ path: Substring
-    ) async throws(ProxyFailure) -> ProxyReply {
         for route in ProxyRoute.all(of: module) where route.method == verb {
             guard let values = route.template.match(path, isForm: module == .externalIPAM),
                 !values.values.contains("")
             else { continue }
-            return try await route.handler(
-                ProxyCall(
-                    path: values, fields: call.fields, requester: call.requester,
-                    settings: settings, service: service))
+            call.path = values
+            return try await route.handler(call)
         }
         throw .unknownPath
     }
@@ -100,9 +92,8 @@ struct ProxyResponder: Sendable {
         }
         let client = request.client
         return ProxyCall(
-            path: [:], fields: fields,
-            requester: client.commonName ?? client.address ?? "somebody", settings: settings,
-            service: service)
+            fields: fields, requester: client.commonName ?? client.address ?? "somebody",
+            settings: settings, service: service)
     }
 
     // MARK: Responses

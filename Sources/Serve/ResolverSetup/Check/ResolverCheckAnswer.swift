@@ -5,11 +5,6 @@ package struct ResolverCheckAnswer: Codable, Hashable, Sendable {
     package let guest: String
     /// One step for each server and query.
     package let steps: [Step]
-
-    package init(guest: String, steps: [Step]) {
-        self.guest = guest
-        self.steps = steps
-    }
 }
 
 extension ResolverCheckAnswer {
@@ -72,18 +67,5 @@ extension ResolverCheckAnswer {
         package let message: String?
         /// The remedy; missing if there is none, or if nothing is wrong.
         package let remedy: String?
-
-        package init(
-            role: Role, name: String, server: String, question: String, state: State,
-            message: String? = nil, remedy: String? = nil
-        ) {
-            self.role = role
-            self.name = name
-            self.server = server
-            self.question = question
-            self.state = state
-            self.message = message
-            self.remedy = remedy
-        }
     }
 }

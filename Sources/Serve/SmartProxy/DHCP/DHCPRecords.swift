@@ -29,21 +29,21 @@ extension HostNetwork {
 extension HostReservation {
     /// Encodes the reservation. `isMadeHere`: a Smart Proxy made it, so one can release it.
     func json(in network: HostNetwork, isMadeHere: Bool = true) -> ProxyJSON {
-        var members = [
-            ProxyJSON.Member(name: "name", value: .text(options["name"] ?? "")),
-            ProxyJSON.Member(name: "ip", value: .text("\(address)")),
-            ProxyJSON.Member(name: "mac", value: .text("\(mac)")),
-            ProxyJSON.Member(name: "subnet", value: network.subnet),
-            ProxyJSON.Member(name: "type", value: .text("reservation")),
-            ProxyJSON.Member(name: "deleteable", value: .bool(isMadeHere)),
-            ProxyJSON.Member(name: "hardware_type", value: .text("ethernet")),
+        var members: [(name: String, value: ProxyJSON)] = [
+            ("name", .text(options["name"] ?? "")),
+            ("ip", .text("\(address)")),
+            ("mac", .text("\(mac)")),
+            ("subnet", network.subnet),
+            ("type", .text("reservation")),
+            ("deleteable", .bool(isMadeHere)),
+            ("hardware_type", .text("ethernet")),
         ]
         for (name, value) in options.sorted(by: { $0.key < $1.key }) where name != "name" {
-            members.append(ProxyJSON.Member(name: name, value: .text(value)))
+            members.append((name, .text(value)))
         }
         if !relatedMACs.isEmpty {
             let macs = relatedMACs.sorted().map { ProxyJSON.text("\($0)") }
-            members.append(ProxyJSON.Member(name: "related_macs", value: .list(macs)))
+            members.append(("related_macs", .list(macs)))
         }
         return .object(members)
     }

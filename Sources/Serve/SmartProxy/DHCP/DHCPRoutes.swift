@@ -41,8 +41,7 @@ extension ProxyRoute {
                     400, "\(from) can't be lower IP address than \(to) - change the order?")
             }
         }
-        let addressRequest = AddressRequest(
-            in: network, for: mac ?? nil, from: from, to: to, requester: call.requester)
+        let addressRequest = AddressRequest(network: network, mac: mac ?? nil, from: from, to: to)
         do throws(ProvisioningError) {
             let address = try await call.service.offer(addressRequest)
             return .json(.members(["ip": address.map { .text("\($0)") } ?? .null]))

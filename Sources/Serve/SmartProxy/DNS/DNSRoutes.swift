@@ -20,24 +20,12 @@ extension ProxyRoute {
         do throws(ProvisioningError) {
             try await call.service.make(record, for: call.requester)
         } catch {
-            throw failure(error, record, name: name, value: value)
+            guard error.failure.status == 409 else { throw error.failure }
+            if case .pointer = record { throw ProxyFailure(409, "'\(value)' is already in use") }
+            // The blank before the quote is that of Foreman's own Smart Proxy.
+            throw ProxyFailure(409, "'\(name) 'is already in use")
         }
         return .done
-    }
-
-    private static func failure(
-        _ error: ProvisioningError, _ record: HostRecord, name: String, value: String
-    ) -> ProxyFailure {
-        switch error {
-        case .taken, .interfaceTaken:
-            // The blank before the quote is that of Foreman's own Smart Proxy.
-            if case .pointer = record { return ProxyFailure(409, "'\(value)' is already in use") }
-            return ProxyFailure(409, "'\(name) 'is already in use")
-        case .unknownZone(let name):
-            return ProxyFailure(
-                400, "Unable to determine zone for \(name). Zone must exist in pipam.")
-        case .notFound, .unusable, .unsupported, .unavailable: return error.failure
-        }
     }
 
     private static let removeRecords: Handler = { call throws(ProxyFailure) in
@@ -54,9 +42,7 @@ extension ProxyRoute {
         do throws(ProvisioningError) {
             try await call.service.remove(kind, of: subject, for: call.requester)
         } catch {
-            guard case .unknownZone(let name) = error else { throw error.failure }
-            throw ProxyFailure(
-                400, "Unable to determine zone for \(name). Zone must exist in pipam.")
+            throw error.failure
         }
         return .done
     }
@@ -67,7 +53,8 @@ extension ProxyRoute {
 extension HostRecord {
     /// The record that a form describes.
     init(name: String, value: String, type: String) throws(ProxyFailure) {
-        guard let kind = Kind(rawValue: type.asciiUppercased) else {
+        let wanted = type.asciiLowercased
+        guard let kind = Kind.allCases.first(where: { $0.rawValue.lowercased() == wanted }) else {
             throw ProxyFailure(400, "unrecognized 'type' parameter: \(type)")
         }
         let owner = try Self.name(name, isService: kind == .srv)
@@ -144,14 +131,5 @@ extension IPAddress {
                 octets: stride(from: 0, to: 32, by: 2).map { nibbles[$0] << 4 | nibbles[$0 + 1] })
         default: return nil
         }
-    }
-}
-
-extension String {
-    /// The text with a-z as A-Z and nothing else changed.
-    fileprivate var asciiUppercased: String {
-        let small = UInt8(ascii: "a")...UInt8(ascii: "z")
-        return String(
-            decoding: utf8.map { small.contains($0) ? $0 & 0xDF : $0 }, as: UTF8.self)
     }
 }

@@ -45,8 +45,7 @@ extension ProxyRoute {
             throw error.status == 404 ? ProxyFailure(500, error.text) : error
         }
         let mac = try call.ipamMAC()
-        let addressRequest = AddressRequest(
-            in: network, for: mac, isLowest: true, requester: call.requester)
+        let addressRequest = AddressRequest(network: network, mac: mac, isLowest: true)
         do throws(ProvisioningError) {
             guard let address = try await call.service.offer(addressRequest) else {
                 // This is not an error status, so that Foreman shows the text.

@@ -13,10 +13,8 @@ extension ProxyResponder {
 
     /// All modules with their state, for later versions of Foreman.
     var detailedFeatures: ProxyJSON {
-        .object(
-            ProxyModule.allCases.sorted { $0.rawValue < $1.rawValue }.map { module in
-                ProxyJSON.Member(name: module.rawValue, value: details(of: module))
-            })
+        let modules = ProxyModule.allCases.sorted { $0.rawValue < $1.rawValue }
+        return .object(modules.map { ($0.rawValue, details(of: $0)) })
     }
 
     private func details(of module: ProxyModule) -> ProxyJSON {
@@ -36,8 +34,7 @@ extension ProxyResponder {
         let version = ProxyJSON.text(settings.version)
         return .members([
             "version": version,
-            "modules": .object(
-                running.map { ProxyJSON.Member(name: $0.rawValue, value: version) }),
+            "modules": .object(running.map { ($0.rawValue, version) }),
         ])
     }
 
