@@ -58,7 +58,7 @@ extension Cluster {
         var node: String
 
         func run() async throws {
-            try await common.show(ClusterAPI.replace(.init(node: node)), text: \.text)
+            try await common.show(ClusterAPI.replace(node), text: \.text)
         }
     }
 
@@ -75,7 +75,7 @@ extension Cluster {
         var node: String?
 
         func run() async throws {
-            try await common.show(ClusterAPI.transfer(.init(node: node)), text: \.text)
+            try await common.show(ClusterAPI.transfer(node), text: \.text)
         }
     }
 

@@ -42,15 +42,15 @@ package enum ClusterAPI {
             Field("force", \.force, .flag),
         ])
 
-    /// Let a reinstalled host join in place of its earlier node.
-    package static let replace = ControlOperation<ClusterReplaceRequest, ClusterReplaceAnswer>(
-        .post("/v1/cluster/replace", membersMayAsk: true), defaults: .init(node: ""),
-        fields: [Field("node", \.node, .node).required()])
+    /// Let the reinstalled host of this name join in place of its earlier node.
+    package static let replace = ControlOperation<String, ClusterReplaceAnswer>(
+        .post("/v1/cluster/replace", membersMayAsk: true), defaults: "",
+        fields: [Field("node", \.self, .node).required()])
 
-    /// Make another voter the leader.
-    package static let transfer = ControlOperation<ClusterTransferRequest, ClusterTransferAnswer>(
-        .post("/v1/cluster/transfer", membersMayAsk: true, answeredBy: .leader), defaults: .init(),
-        fields: [Field("node", \.node, .node)])
+    /// Make the voter with this name or id the leader; by default the one that is most up to date.
+    package static let transfer = ControlOperation<String?, ClusterTransferAnswer>(
+        .post("/v1/cluster/transfer", membersMayAsk: true, answeredBy: .leader), defaults: nil,
+        fields: [Field("node", \.self, .node)])
 
     /// Make this node a cluster of one, when the majority is lost for good.
     package static let recover = ControlOperation<ClusterRecoverRequest, ClusterRecoverAnswer>(
@@ -120,26 +120,6 @@ package struct ClusterRemoveRequest: Hashable, Sendable {
     package init(node: String, force: Bool = false) {
         self.node = node
         self.force = force
-    }
-}
-
-/// The body of `POST /v1/cluster/replace`.
-package struct ClusterReplaceRequest: Hashable, Sendable {
-    /// The name of both the old and the reinstalled host.
-    package var node: String
-
-    package init(node: String) {
-        self.node = node
-    }
-}
-
-/// The body of `POST /v1/cluster/transfer`.
-package struct ClusterTransferRequest: Hashable, Sendable {
-    /// The new leader's name or id; missing for the voter that is most up to date.
-    package var node: String?
-
-    package init(node: String? = nil) {
-        self.node = node
     }
 }
 

@@ -67,7 +67,7 @@ extension GuestAnswer {
         if let pool { parts.append("pool \(pool)") }
         if !tags.isEmpty { parts.append("tags \(tags.joined(separator: " "))") }
         // 0 means that the configuration does not say.
-        if virtualCPUs > 0 { parts.append(Wording.count(virtualCPUs, "processor")) }
+        if virtualCpus > 0 { parts.append(Wording.count(virtualCpus, "processor")) }
         if memoryBytes > 0 { parts.append("\(Wording.size(memoryBytes)) memory") }
         if diskBytes > 0 { parts.append("\(Wording.size(diskBytes)) disk") }
         return parts.joined(separator: ", ")

@@ -184,12 +184,12 @@ import control_fixture
                 It was the last one; the cluster has ended.
 
                 """)
-        let replaced = try await service.replace(.init(node: "pve3")).text
+        let replaced = try await service.replace("pve3").text
         #expect(
             replaced
                 == "pve3 (91111111-2222-4333-8444-555555555559) takes the place of "
                 + "31111111-2222-4333-8444-555555555553.\n")
-        let transferred = try await service.transfer(.init()).text
+        let transferred = try await service.transfer(nil).text
         #expect(transferred == "pve2 leads in term 8; before it was pve1.\n")
         let recovered = try await cutOff.recover(.init(majorityIsLost: true)).text
         #expect(

@@ -278,10 +278,10 @@ import control_fixture
             try await expect(client.answer(to: ClusterAPI.leave(leave)), service.leave(leave))
             let remove = ClusterRemoveRequest(node: "pve2", force: true)
             try await expect(client.answer(to: ClusterAPI.remove(remove)), service.remove(remove))
-            let replace = ClusterReplaceRequest(node: "pve3")
+            let replace = "pve3"
             try await expect(
                 client.answer(to: ClusterAPI.replace(replace)), service.replace(replace))
-            let transfer = ClusterTransferRequest(node: "pve2")
+            let transfer = "pve2"
             try await expect(
                 client.answer(to: ClusterAPI.transfer(transfer)), service.transfer(transfer))
             try await expect(

@@ -72,18 +72,14 @@ extension FakeService {
             learners: 0)
     }
 
-    package func replace(
-        _ request: ClusterReplaceRequest
-    ) async throws(ControlError) -> ClusterReplaceAnswer {
-        try Self.requireMember(request.node)
+    package func replace(_ name: String) async throws(ControlError) -> ClusterReplaceAnswer {
+        try Self.requireMember(name)
         return ClusterReplaceAnswer(
             index: 44, old: SampleCluster.pve3, new: SampleCluster.pve3Reinstalled)
     }
 
-    package func transfer(
-        _ request: ClusterTransferRequest
-    ) async throws(ControlError) -> ClusterTransferAnswer {
-        if let node = request.node { try Self.requireMember(node) }
+    package func transfer(_ name: String?) async throws(ControlError) -> ClusterTransferAnswer {
+        if let node = name { try Self.requireMember(node) }
         return ClusterTransferAnswer(
             previous: SampleCluster.pve1, leader: SampleCluster.pve2, term: 8)
     }

@@ -113,22 +113,20 @@ struct MemberOperations: Sendable {
         }
     }
 
-    func replace(
-        _ request: ClusterReplaceRequest
-    ) async throws(ControlError) -> ClusterReplaceAnswer {
+    func replace(_ name: String) async throws(ControlError) -> ClusterReplaceAnswer {
         let before = await store.read { ClusterFacts($0) }
-        guard let old = before.list.first(where: { $0.name == request.node && $0.successor == nil })
+        guard let old = before.list.first(where: { $0.name == name && $0.successor == nil })
         else {
             throw .notFound(
-                "no member is called \(request.node)",
+                "no member is called \(name)",
                 remedy: "pipamctl cluster members lists the names")
         }
         let refusal: Refusal?
         do {
-            refusal = try await store.submit(.allowReplacement(name: request.node)).outcomes.first?
+            refusal = try await store.submit(.allowReplacement(name: name)).outcomes.first?
                 .refusal
         } catch {
-            throw await withRecoveryRemedy(error, lost: request.node)
+            throw await withRecoveryRemedy(error, lost: name)
         }
         if let refusal {
             throw .conflict(
@@ -139,7 +137,7 @@ struct MemberOperations: Sendable {
         while ContinuousClock.now < deadline {
             let successor = await store.read { state in
                 state.members.values.first {
-                    $0.name == request.node && $0.node != old.node && $0.successor == nil
+                    $0.name == name && $0.node != old.node && $0.successor == nil
                 }
             }
             if let successor {
@@ -150,18 +148,16 @@ struct MemberOperations: Sendable {
             try await pause()
         }
         throw .unavailable(
-            "no host called \(request.node) has asked to join yet; it takes the place when it does",
+            "no host called \(name) has asked to join yet; it takes the place when it does",
             remedy: "start the agent there")
     }
 
-    func transfer(
-        _ request: ClusterTransferRequest
-    ) async throws(ControlError) -> ClusterTransferAnswer {
+    func transfer(_ name: String?) async throws(ControlError) -> ClusterTransferAnswer {
         let (cluster, membership) = try peers.member()
         let view = await store.read { ClusterFacts($0) }
         let own = try Self.ownMember(in: view, cluster)
         var wanted: ReplicaID?
-        if let text = request.node {
+        if let text = name {
             let target = try await self.member(called: text)
             guard target.isVoter, target.kind == .full, let id = ReplicaID(target.replica)
             else {
@@ -196,7 +192,7 @@ struct MemberOperations: Sendable {
             try await pause()
         }
         throw .unavailable(
-            "\(request.node ?? "another member") did not take over",
+            "\(name ?? "another member") did not take over",
             remedy: "pipamctl cluster members shows which host leads, and which are down")
     }
 

@@ -28,8 +28,8 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package var isHidden: Bool?
     package let pool: String?
     package let tags: [String]
-    /// The number of virtual processors.
-    package let virtualCPUs: Int
+    /// The number of virtual processors; spelled so that its key is not `virtual_cp_us`.
+    package let virtualCpus: Int
     package let memoryBytes: UInt64
     package let diskBytes: UInt64
     package let interfaces: [Interface]
@@ -61,7 +61,7 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
         self.isGone = isGone
         self.pool = pool
         self.tags = tags
-        self.virtualCPUs = virtualCPUs
+        virtualCpus = virtualCPUs
         self.memoryBytes = memoryBytes
         self.diskBytes = diskBytes
         self.interfaces = interfaces
@@ -69,15 +69,6 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
         self.addresses = addresses
         self.duplicates = duplicates
         self.problem = problem
-    }
-
-    /// Names that survive the conversion between camel case and snake case.
-    private enum CodingKeys: String, CodingKey {
-        case index, vmid, type, node, status, name, hostName, isTemplate, isGone, isHidden, pool,
-            tags
-        case virtualCPUs = "virtualCpus"
-        case memoryBytes, diskBytes, interfaces, names, addresses, duplicates, problem
-        case overrides, note, link, fingerprint
     }
 }
 
