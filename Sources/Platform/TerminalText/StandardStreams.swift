@@ -20,13 +20,8 @@ package enum StandardStreams {
 
     /// Writes octets to standard output. Throws unless all of them were written.
     package static func emit(_ octets: [UInt8]) throws {
-        var rest = octets[...]
-        while !rest.isEmpty {
-            let count = rest.withUnsafeBytes { write(STDOUT_FILENO, $0.baseAddress, $0.count) }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else { throw OutputError(reason: String(cString: strerror(errno))) }
-            rest = rest.dropFirst(count)
-        }
+        if OpenFile.write(octets, to: STDOUT_FILENO) { return }
+        throw OutputError(reason: String(cString: strerror(errno)))
     }
 
     /// Writes a text to standard output as UTF-8. Throws unless all of it was written.

@@ -33,29 +33,13 @@ enum BackupFiles {
         let file = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         guard file >= 0 else { throw failure("writing", temporary) }
         defer { close(file) }
-        do throws(ControlError) {
-            try fill(file, with: octets, path)
-            guard rename(temporary, path) == 0 else { throw failure("writing", path) }
-        } catch {
+        guard OpenFile.write(octets, to: file), fsync(file) == 0, rename(temporary, path) == 0
+        else {
+            let error = failure("writing", path)
             // An incomplete file is useless, and takes space that the next one needs.
             unlink(temporary)
             throw error
         }
-    }
-
-    private static func fill(
-        _ file: Int32, with octets: [UInt8], _ path: String
-    ) throws(ControlError) {
-        var done = 0
-        while done < octets.count {
-            let count = octets.withUnsafeBytes {
-                Glibc.write(file, $0.baseAddress?.advanced(by: done), octets.count - done)
-            }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else { throw failure("writing", path) }
-            done += count
-        }
-        guard fsync(file) == 0 else { throw failure("writing", path) }
     }
 
     /// The whole content of a file, or of standard input for "-".
@@ -63,15 +47,9 @@ enum BackupFiles {
         let file = path == "-" ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { throw failure("reading", path) }
         defer { close(file) }
-        var octets: [UInt8] = []
-        var part = [UInt8](repeating: 0, count: 1 << 20)
-        while octets.count <= RestoreRequest.maximumOctets {
-            let count = Glibc.read(file, &part, part.count)
-            if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw failure("reading", path) }
-            guard count > 0 else { return octets }
-            octets += part[..<count]
-        }
+        let limit = RestoreRequest.maximumOctets
+        guard let octets = OpenFile.read(file, limit: limit) else { throw failure("reading", path) }
+        if octets.count <= limit { return octets }
         throw .tooLarge("\(path) is larger than any backup", remedy: "name the right file")
     }
 

@@ -139,12 +139,8 @@ struct Cluster: AsyncParsableCommand {
         }
 
         private func readToken() throws -> String {
-            switch (token, tokenFile) {
-            case ("-", _): try SecretInput.read(.standardInput)
-            case (let token?, _): token
-            case (nil, let path?): try SecretInput.read(.file(path))
-            case (nil, nil): throw ValidationError("Give the token.")
-            }
+            if let token, token != "-" { return token }
+            return try SecretInput.read(tokenFile)
         }
     }
 }

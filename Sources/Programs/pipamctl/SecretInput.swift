@@ -3,51 +3,33 @@ import Glibc
 
 /// Reads a secret that must not be on a command line. No error quotes it.
 enum SecretInput {
-    /// Where the secret is.
-    enum Place {
-        case standardInput
-        case file(String)
-
-        fileprivate var name: String {
-            switch self {
-            case .standardInput: "standard input"
-            case .file(let path): path
-            }
-        }
-    }
-
     /// Enough for a secret with some empty lines before it.
     private static let maximumOctets = 4096
 
-    /// The first line that is not empty, without any white space.
-    static func read(_ place: Place) throws(ControlError) -> String {
-        let octets: [UInt8]
-        switch place {
-        case .standardInput: octets = try read(STDIN_FILENO, of: place)
-        case .file(let path):
-            let file = open(path, O_RDONLY | O_CLOEXEC)
-            guard file >= 0 else { throw failure(place, errno) }
-            defer { close(file) }
-            octets = try read(file, of: place)
-        }
-        let lines = octets.split(whereSeparator: { $0 == UInt8(ascii: "\n") })
+    /// The first line that is not empty, without any white space; for `nil`, of standard input.
+    static func read(_ path: String?) throws(ControlError) -> String {
+        let place = path ?? "standard input"
+        let file = path.map { open($0, O_RDONLY | O_CLOEXEC) } ?? STDIN_FILENO
+        guard file >= 0 else { throw failure(place, errno) }
+        defer { if path != nil { close(file) } }
+        let lines = try read(file, of: place).split(whereSeparator: { $0 == UInt8(ascii: "\n") })
             .map { $0.filter { $0 > UInt8(ascii: " ") } }
         guard let line = lines.first(where: { !$0.isEmpty }) else {
             throw .invalid(
-                "there is no token in \(place.name)", remedy: "put the token on its first line")
+                "there is no token in \(place)", remedy: "put the token on its first line")
         }
         guard line.count <= ClusterTokenAnswer.maximumOctets,
             let text = String(validating: line, as: UTF8.self)
         else {
             throw .invalid(
-                "\(place.name) does not hold a token",
+                "\(place) does not hold a token",
                 remedy: "check that its first line is the token and nothing else")
         }
         return text
     }
 
     /// Reads until the end of the input, the end of a line with text, or `maximumOctets`.
-    private static func read(_ file: Int32, of place: Place) throws(ControlError) -> [UInt8] {
+    private static func read(_ file: Int32, of place: String) throws(ControlError) -> [UInt8] {
         var octets: [UInt8] = []
         var part = [UInt8](repeating: 0, count: maximumOctets)
         while octets.count < maximumOctets {
@@ -65,9 +47,9 @@ enum SecretInput {
         return octets
     }
 
-    private static func failure(_ place: Place, _ code: Int32) -> ControlError {
+    private static func failure(_ place: String, _ code: Int32) -> ControlError {
         .invalid(
-            "reading \(place.name): \(String(cString: strerror(code)))",
+            "reading \(place): \(String(cString: strerror(code)))",
             remedy: "check that it can be read")
     }
 }

@@ -194,8 +194,7 @@ struct Setup: AsyncParsableCommand {
     private func given() throws -> SetupQuestions.Given {
         var given = try options()
         given.token = try tokenFile.map { path in
-            let place: SecretInput.Place = path == "-" ? .standardInput : .file(path)
-            return try RemoteAccess.token(try SecretInput.read(place))
+            try RemoteAccess.token(try SecretInput.read(path == "-" ? nil : path))
         }
         return given
     }

@@ -1,3 +1,4 @@
+import TerminalText
 import Control
 import FoundationEssentials
 import Glibc
@@ -150,15 +151,10 @@ struct SettingsFile {
             throw failure("reading", path)
         }
         defer { close(file) }
-        var octets: [UInt8] = []
-        var part = [UInt8](repeating: 0, count: 65_536)
-        while octets.count <= maximumOctets {
-            let count = Glibc.read(file, &part, part.count)
-            if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw failure("reading", path) }
-            if count == 0 { return octets }
-            octets += part[..<count]
+        guard let octets = OpenFile.read(file, limit: maximumOctets) else {
+            throw failure("reading", path)
         }
+        if octets.count <= maximumOctets { return octets }
         throw .conflict(
             "\(path) is longer than \(maximumOctets) bytes",
             remedy: "check that it is the right file")
@@ -203,13 +199,7 @@ struct SettingsFile {
         guard file >= 0 else { throw failure("making", temporary) }
         defer { close(file) }
         do throws(ControlError) {
-            var rest = octets[...]
-            while !rest.isEmpty {
-                let count = rest.withUnsafeBytes { Glibc.write(file, $0.baseAddress, $0.count) }
-                if count < 0, errno == EINTR { continue }
-                guard count > 0 else { throw failure("writing", temporary) }
-                rest = rest.dropFirst(count)
-            }
+            guard OpenFile.write(octets, to: file) else { throw failure("writing", temporary) }
             // Errors are ignored, since Proxmox's file system sets owner and mode itself.
             var old = stat()
             if stat(path, &old) == 0 {

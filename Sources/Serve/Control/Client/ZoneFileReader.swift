@@ -1,3 +1,4 @@
+import TerminalText
 import Inventory
 import CSystemCalls
 import Glibc
@@ -18,7 +19,6 @@ package struct ZoneFileReader {
     package static let zoneComment = "; Zone file for "
     private static let fileLimit = 1_000
     private static let depthLimit = 10
-    private static let portionOctets = 1 << 20
     private static let directive = "$INCLUDE"
     /// A workbook begins so, and is sent as it is.
     private static let archiveMark = Array("PK\u{3}\u{4}".utf8)
@@ -128,25 +128,20 @@ package struct ZoneFileReader {
         let file = path == "-" ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { throw Self.failure(path, errno) }
         defer { if file != STDIN_FILENO { close(file) } }
-        var text: [UInt8] = []
-        var part = [UInt8](repeating: 0, count: Self.portionOctets)
-        filesLeft -= 1
-        while true {
-            let count = Glibc.read(file, &part, Self.portionOctets)
-            if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw Self.failure(path, errno) }
-            guard count > 0 else { return text }
-            text += part[..<count]
-            octetsLeft -= count
-            guard octetsLeft >= 0, filesLeft >= 0 else {
-                throw .tooLarge(
-                    """
-                    \(path) and what it includes are more than \(Self.fileLimit) files or \
-                    \(ZoneImportRequest.maximumOctets) bytes
-                    """,
-                    remedy: "split the zone into several zones")
-            }
+        guard let text = OpenFile.read(file, limit: octetsLeft) else {
+            throw Self.failure(path, errno)
         }
+        filesLeft -= 1
+        octetsLeft -= text.count
+        guard text.isEmpty || (octetsLeft >= 0 && filesLeft >= 0) else {
+            throw .tooLarge(
+                """
+                \(path) and what it includes are more than \(Self.fileLimit) files or \
+                \(ZoneImportRequest.maximumOctets) bytes
+                """,
+                remedy: "split the zone into several zones")
+        }
+        return text
     }
 
     private static func failure(_ path: String, _ code: Int32) -> ControlError {
