@@ -35,9 +35,9 @@ package struct TextTable: Sendable {
         self.message = message
     }
 
-    /// Adds a row, with as many cells as the head.
-    package mutating func append(_ cells: String...) {
-        append(cells)
+    /// Adds a row, with as many cells as the head; `nil` is a cell without a value.
+    package mutating func append(_ cells: String?...) {
+        append(cells.map { $0 ?? Wording.nothing })
     }
 
     /// Adds a row from an array with one cell for each column.

@@ -100,7 +100,7 @@ extension ClusterStatusAnswer {
         guard let digests, !digests.isEqual else { return "" }
         var table = TextTable("  NODE", "DIGEST")
         for node in digests.nodes {
-            table.append("  \(node.node.name)", node.digest ?? Wording.nothing)
+            table.append("  \(node.node.name)", node.digest)
         }
         return table.text
     }
@@ -131,8 +131,7 @@ extension ClusterMembersAnswer: TabularAnswer {
                 member.isVoter ? "voter" : "learner", member.stateText(now: time),
                 Wording.list(member.addresses),
                 member.version.isEmpty ? Wording.nothing : member.version, "\(member.level)",
-                member.matchIndex.map(String.init) ?? Wording.nothing,
-                member.lag.map(String.init) ?? Wording.nothing)
+                member.matchIndex.map(String.init), member.lag.map(String.init))
         }
         return table.text + "\nAs of log entry \(index).\n"
     }

@@ -12,7 +12,7 @@ extension HeldSettings {
         if !first.isEmpty {
             var table = TextTable("  NAME", "BECOMES", whole: ["  NAME", "BECOMES"])
             for name in first {
-                table.append("  \(name.name)", name.becomes ?? Wording.nothing)
+                table.append("  \(name.name)", name.becomes)
             }
             text += table.wholeText
         }
@@ -36,9 +36,7 @@ extension ConfigDifferenceAnswer {
         guard !differences.isEmpty else { return "\(head): no difference\n" + waiting }
         var table = TextTable("SETTING", "CLUSTER", "FILE", whole: ["SETTING", "CLUSTER", "FILE"])
         for difference in differences {
-            table.append(
-                difference.key, difference.cluster ?? Wording.nothing,
-                difference.file ?? Wording.nothing)
+            table.append(difference.key, difference.cluster, difference.file)
         }
         let count = Wording.count(differences.count, "difference")
         return "\(head): \(count)\n\n" + table.text

@@ -12,19 +12,14 @@ extension GuestListAnswer: TabularAnswer {
             Self.headings, minor: ["TYPE", "NODE", "STATUS", "UNPUBLISHED"],
             whole: ["VMID", "NAME", "PUBLISHED NAME", "ADDRESS"])
         for guest in guests {
-            let names = guest.allNames
-            for line in 0..<max(1, names.count, guest.addresses.count) {
-                let isFirst = line == 0
+            let (names, addresses) = (guest.allNames, guest.addresses)
+            table.append(
+                "\(guest.vmid)", guest.type, guest.node, guest.state, guest.name, names.first,
+                addresses.first, guest.reason)
+            for line in 1..<max(1, names.count, addresses.count) {
                 let name = line < names.count ? names[line] : ""
-                let address = line < guest.addresses.count ? guest.addresses[line] : ""
-                table.append(
-                    isFirst ? "\(guest.vmid)" : "", isFirst ? guest.type : "",
-                    isFirst ? guest.node : "",
-                    isFirst ? guest.state : "",
-                    isFirst ? guest.name ?? Wording.nothing : "",
-                    name.isEmpty && isFirst ? Wording.nothing : name,
-                    address.isEmpty && isFirst ? Wording.nothing : address,
-                    isFirst ? guest.reason ?? Wording.nothing : "")
+                let address = line < addresses.count ? addresses[line] : ""
+                table.append("", "", "", "", "", name, address, "")
             }
         }
         return guests.isEmpty ? "No guest is known yet; see pipamctl status.\n" : table.text
@@ -103,10 +98,8 @@ extension GuestAnswer {
             whole: ["INTERFACE", "MAC"])
         for interface in interfaces {
             table.append(
-                interface.key, interface.name ?? Wording.nothing, interface.mac ?? Wording.nothing,
-                interface.bridge ?? Wording.nothing,
-                interface.vlan.map(String.init) ?? Wording.nothing,
-                interface.routingDomain)
+                interface.key, interface.name, interface.mac, interface.bridge,
+                interface.vlan.map(String.init), interface.routingDomain)
         }
         let paths = interfaces.compactMap { interface in
             interface.path.map { path in

@@ -23,10 +23,10 @@ extension NetworkSummary {
             whole: ["PREFIX", "NAME"])
         for network in networks {
             table.append(
-                network.place, network.name ?? Wording.nothing,
-                network.vlan.map(String.init) ?? Wording.nothing, Wording.list(network.bridges),
-                network.noNames ?? false ? "no names" : network.domain ?? Wording.nothing,
-                "\(network.used)", amount(network.available))
+                network.place, network.name, network.vlan.map(String.init),
+                Wording.list(network.bridges),
+                network.noNames ?? false ? "no names" : network.domain, "\(network.used)",
+                amount(network.available))
         }
         let conflicts = networks.filter { $0.conflicts > 0 }.map { network in
             "\(Wording.count(network.conflicts, "conflict")): "
@@ -125,8 +125,8 @@ extension AddressRow {
                     ? "1 address"
                     : "\(amount(row.count))\(row.count > 1 << 32 ? " of" : "") addresses"
                 table.append(
-                    row.place, row.holder.map { Wording.words($0.kind) } ?? Wording.nothing,
-                    "\(count), \(unused)", Wording.nothing, Wording.nothing)
+                    row.place, row.holder.map { Wording.words($0.kind) }, "\(count), \(unused)",
+                    Wording.nothing, Wording.nothing)
                 continue
             }
             for (line, use) in uses.enumerated() {

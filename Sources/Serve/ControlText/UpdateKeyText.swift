@@ -13,8 +13,7 @@ extension UpdateKeyListAnswer: TabularAnswer {
         for key in keys {
             table.append(
                 key.name, key.client, Wording.list(key.zones), Wording.list(key.networks),
-                Wording.list(key.types),
-                "\(key.sets)", key.lastSuccessAt.map(Wording.time) ?? Wording.nothing)
+                Wording.list(key.types), "\(key.sets)", key.lastSuccessAt.map(Wording.time))
         }
         return table.text
     }
