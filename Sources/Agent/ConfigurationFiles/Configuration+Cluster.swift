@@ -44,7 +44,5 @@ extension Configuration {
         package var electionTimeout = Duration.seconds(5)
         /// How many members vote, odd; `nil`: 3, and 5 from five hosts up.
         package var voters: Int?
-
-        package init() {}
     }
 }

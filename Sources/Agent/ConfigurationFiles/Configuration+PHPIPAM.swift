@@ -38,11 +38,5 @@ extension Configuration {
         package var delay = Duration.seconds(5)
         /// Networks in which phpIPAM chooses the addresses for claims.
         package var claimNetworks: [CIDR] = []
-
-        /// Creates the settings from the required values, with defaults for the rest.
-        package init(url: String, access: Access) {
-            self.url = url
-            self.access = access
-        }
     }
 }

@@ -40,7 +40,5 @@ extension Configuration {
 
         /// The names that `modules` may have.
         package static let moduleNames: Set<String> = ["dns", "dhcp", "externalipam", "logs"]
-
-        package init() {}
     }
 }

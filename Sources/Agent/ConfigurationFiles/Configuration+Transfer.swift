@@ -50,7 +50,5 @@ extension Configuration {
         package var timeout = Duration.seconds(600)
         /// How long changes are collected before secondaries are notified.
         package var notifyDelay = Duration.seconds(2)
-
-        package init() {}
     }
 }

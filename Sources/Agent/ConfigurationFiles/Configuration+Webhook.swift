@@ -15,11 +15,5 @@ extension Configuration {
         package var timeout = Duration.seconds(10)
         /// How long changes are collected before they are written together.
         package var delay = Duration.seconds(5)
-
-        /// Creates the settings from the required values, with defaults for the rest.
-        package init(name: String, view: ZoneView) {
-            self.name = name
-            self.view = view
-        }
     }
 }

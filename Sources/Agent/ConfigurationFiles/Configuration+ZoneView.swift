@@ -13,11 +13,5 @@ extension Configuration {
         package var addressTranslations: [AddressTranslation] = []
         /// Whether the provider gets private addresses too (RFC 1918 and unique local ones).
         package var hasPrivateAddresses: Bool
-
-        /// Creates an unfiltered view of these zones.
-        package init(zones: [DomainName], hasPrivateAddresses: Bool) {
-            self.zones = zones
-            self.hasPrivateAddresses = hasPrivateAddresses
-        }
     }
 }

@@ -24,8 +24,6 @@ extension Configuration {
         package var nameServers: [NameServer] = []
         /// Names that no guest gets; sorted.
         package var reservedNames: [ZoneName] = []
-
-        package init() {}
     }
 
     /// A name server of all our zones.
@@ -34,11 +32,6 @@ extension Configuration {
         package var name: ZoneName
         /// The name server's addresses, sorted. Empty only for a name outside our zones.
         package var addresses: [IPAddress]
-
-        package init(name: ZoneName, addresses: [IPAddress]) {
-            self.name = name
-            self.addresses = addresses
-        }
     }
 
     /// A name that may have been given without its domain.

@@ -141,8 +141,6 @@ extension Configuration {
         package var concurrency = 8
         /// Routing domain by name of a bridge, vnet or SDN zone; all others are `global`.
         package var routingDomains: [String: RoutingDomain] = [:]
-
-        package init() {}
     }
 
     /// A domain, and the networks whose addresses get names in it.
@@ -177,12 +175,6 @@ extension Configuration {
         package var services: [String] = []
         /// Which guests get names in the domain.
         package var guestFilter = GuestFilter()
-
-        /// Creates the settings from the required values, with defaults for the rest.
-        package init(domain: DomainName, networks: [CIDR]) {
-            self.domain = domain
-            self.networks = networks
-        }
     }
 
     /// pipam's name server on this host.
@@ -227,8 +219,6 @@ extension Configuration {
         static let maximumTextOctets = 64
         /// Who may transfer whole zones, and who is notified of changes.
         package var transfer = Transfer()
-
-        package init() {}
     }
 
     /// A program that reads queries and answers in dnstap's format.
@@ -242,11 +232,6 @@ extension Configuration {
         package var sampleInterval = 1
         /// The kinds of messages that are sent to the collector; at least one.
         package var messages = Set(Message.allCases)
-
-        /// Creates the settings from the required values, with defaults for the rest.
-        package init(socket: String) {
-            self.socket = socket
-        }
 
         /// The longest path of a unix socket (unix(7)).
         static let maximumPathOctets = 107
@@ -264,12 +249,6 @@ extension Configuration {
         package var connections = 256
         /// The time limit for a TLS handshake.
         package var handshakeTimeout = Duration.seconds(5)
-
-        /// Creates the settings from the required values, with defaults for the rest.
-        package init(certificateFile: String, keyFile: String) {
-            self.certificateFile = certificateFile
-            self.keyFile = keyFile
-        }
     }
 
     /// Where metrics are served unless the configuration says otherwise.
@@ -281,8 +260,6 @@ extension Configuration {
         package var count = 100
         /// The largest share of a zone that may be removed or changed within an hour, in percent.
         package var percent = 10
-
-        package init() {}
     }
 
     /// A PowerDNS server that records are written to.
@@ -309,12 +286,6 @@ extension Configuration {
         package var timeout = Duration.seconds(4)
         /// How long changes are collected before they are written together.
         package var delay = Duration.seconds(5)
-
-        /// Creates the settings from the required values, with defaults for the rest.
-        package init(url: String, key: Secret?) {
-            self.url = url
-            self.key = key
-        }
     }
 
     /// A server that records are written to by dynamic updates (RFC 2136).
@@ -333,11 +304,6 @@ extension Configuration {
         package var timeout = Duration.seconds(4)
         /// How long changes are collected before they are written together.
         package var delay = Duration.seconds(5)
-
-        /// Creates the settings from the required values, with defaults for the rest.
-        package init(host: String) {
-            self.host = host
-        }
     }
 
     /// The unix socket through which `pipamctl` talks to the agent.
@@ -347,8 +313,6 @@ extension Configuration {
         /// The group that may use the socket; `nil`: the one that the package creates, if it
         /// exists.
         package var group: String?
-
-        package init() {}
     }
 
     /// The settings for a NetBox server that guests are written to.
@@ -383,12 +347,6 @@ extension Configuration {
         package var delay = Duration.seconds(5)
         /// Networks in which NetBox chooses the addresses for claims.
         package var claimNetworks: [CIDR] = []
-
-        /// Creates the settings from the required values, with defaults for the rest.
-        package init(url: String, token: Secret) {
-            self.url = url
-            self.token = token
-        }
     }
 }
 

@@ -50,13 +50,6 @@ package struct ConfigurationProblem: Hashable, Sendable {
     package let key: String?
     /// What was found, and what is wanted.
     package let message: String
-
-    package init(path: String, line: Int?, key: String?, message: String) {
-        self.path = path
-        self.line = line
-        self.key = key
-        self.message = message
-    }
 }
 
 extension ConfigurationProblem: CustomStringConvertible {

@@ -1,8 +1,8 @@
-import ConfigurationFiles
 import Inventory
 import Testing
 
 @testable import AgentTestSupport
+@testable import ConfigurationFiles
 
 /// What the keys of NetBox take and refuse.
 @Suite struct NetBoxValueTests {

@@ -1,8 +1,8 @@
-import ConfigurationFiles
 import Inventory
 import Testing
 
 @testable import AgentTestSupport
+@testable import ConfigurationFiles
 
 /// What the keys of phpIPAM take and refuse.
 @Suite struct PHPIPAMValueTests {

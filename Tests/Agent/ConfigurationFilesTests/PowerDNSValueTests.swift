@@ -1,7 +1,7 @@
-import ConfigurationFiles
 import Testing
 
 @testable import AgentTestSupport
+@testable import ConfigurationFiles
 
 /// What the keys of PowerDNS take and refuse.
 @Suite struct PowerDNSValueTests {

@@ -1,10 +1,10 @@
-import ConfigurationFiles
 import Documents
 import Inventory
 import NodeEnrolment
 import Testing
 
 @testable import AgentTestSupport
+@testable import ConfigurationFiles
 
 /// `[cluster]`: a host's part in the cluster.
 @Suite struct ClusterConfigurationTests {

@@ -1,10 +1,10 @@
 import ClusterMembership
 import ClusterState
-import ConfigurationFiles
 import Inventory
 import Testing
 
 @testable import AgentTestSupport
+@testable import ConfigurationFiles
 
 /// Which values the keys of external-dns providers accept.
 @Suite struct WebhookValueTests {
