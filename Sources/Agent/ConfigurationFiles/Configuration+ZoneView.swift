@@ -10,7 +10,7 @@ extension Configuration {
         /// Selects the guests whose names the provider gets.
         package var guestFilter = GuestFilter()
         /// Address rewrites for this provider. No two entries have the same `seen`.
-        package var addressTranslations: [AddressTranslation] = []
+        package var addressTranslations: [SelectionRules.Translation] = []
         /// Whether the provider gets private addresses too (RFC 1918 and unique local ones).
         package var hasPrivateAddresses: Bool
     }

@@ -11,20 +11,6 @@ package struct Configuration: Equatable, Sendable {
         case withdraw
     }
 
-    /// An address or network and what is published in place of it. Both have the same family and
-    /// prefix length; the host bits are carried over.
-    package struct AddressTranslation: Equatable, Sendable {
-        /// The address or network that guests have.
-        package var seen: CIDR
-        /// The address or network that is published.
-        package var published: CIDR
-
-        package init(seen: CIDR, published: CIDR) {
-            self.seen = seen
-            self.published = published
-        }
-    }
-
     /// The lowest level that is logged.
     package enum LogLevel: String, CaseIterable, Equatable, Sendable {
         case trace, debug, info, notice, warning, error, critical
@@ -72,7 +58,7 @@ package struct Configuration: Equatable, Sendable {
     /// Which guests are published at all.
     package var guestFilter = GuestFilter()
     /// Address rewrites for publishing; the longest prefix wins. No two have the same `seen`.
-    package var addressTranslations: [AddressTranslation] = []
+    package var addressTranslations: [SelectionRules.Translation] = []
     /// What happens to the records of stopped guests; by default they stay.
     package var stoppedGuests = StoppedGuests.keep
     /// Whether IPv6 addresses outside the mappings get the name of their NIC's IPv4 address; `nil`:

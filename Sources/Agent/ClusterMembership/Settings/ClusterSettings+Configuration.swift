@@ -23,9 +23,7 @@ extension ClusterSettings {
         naming.usesHostNames = configuration.usesHostNames
         naming.filter = configuration.guestFilter
         naming.selection.skipped = configuration.skippedNetworks
-        naming.selection.translations = configuration.addressTranslations.compactMap {
-            SelectionRules.Translation(seen: $0.seen, published: $0.published)
-        }
+        naming.selection.translations = configuration.addressTranslations
         zones = ZoneSettings(configuration.zones)
         reverseNetworks =
             configuration.zones.reverseNetworks

@@ -20,9 +20,7 @@ extension ProviderView {
         self.init(zones: view.zones)
         mappings = Set(view.mappings)
         filter = view.guestFilter
-        selection.translations = view.addressTranslations.compactMap {
-            SelectionRules.Translation(seen: $0.seen, published: $0.published)
-        }
+        selection.translations = view.addressTranslations
         hasPrivateAddresses = view.hasPrivateAddresses
         self.hasNameServers = hasNameServers
     }

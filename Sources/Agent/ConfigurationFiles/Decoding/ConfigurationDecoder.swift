@@ -122,10 +122,8 @@ struct ConfigurationDecoder {
     }
 
     /// `ip_map` of a section, sorted.
-    mutating func translations(
-        _ section: ConfigurationSection
-    ) -> [Configuration.AddressTranslation] {
-        var translations: [Configuration.AddressTranslation] = []
+    mutating func translations(_ section: ConfigurationSection) -> [SelectionRules.Translation] {
+        var translations: [SelectionRules.Translation] = []
         for pair in section.pairs("ip_map") {
             guard let seen = Self.network(orAddress: pair.from),
                 let published = Self.network(orAddress: pair.to)
@@ -135,8 +133,7 @@ struct ConfigurationDecoder {
                     "found \"\(pair.from)\" and \"\(pair.to)\", wanted two addresses or networks")
                 continue
             }
-            guard seen.prefixLength == published.prefixLength,
-                seen.network.bitWidth == published.network.bitWidth
+            guard let translation = SelectionRules.Translation(seen: seen, published: published)
             else {
                 report(
                     section, "ip_map", line: pair.line,
@@ -148,7 +145,7 @@ struct ConfigurationDecoder {
                 report(section, "ip_map", line: pair.line, "\(seen) is listed twice")
                 continue
             }
-            translations.append(.init(seen: seen, published: published))
+            translations.append(translation)
         }
         return translations.sorted { $0.seen < $1.seen }
     }

@@ -32,10 +32,10 @@ import Testing
         view.mappings = [try #require(DomainName("example.com"))]
         view.guestFilter = GuestFilter(onlyTags: ["public"])
         view.addressTranslations = [
-            .init(
+            SelectionRules.Translation(
                 seen: try #require(CIDR("10.0.0.0/24")),
                 published: try #require(CIDR("203.0.113.0/24")))
-        ]
+        ].compactMap(\.self)
         var expected = Configuration.Webhook(name: "outside", view: view)
         expected.url = "http://127.0.0.1:8899"
         expected.listsZones = true
