@@ -24,12 +24,7 @@ extension Configuration {
         package var sections: [String]?
         /// The fields that are written; `nil` for all.
         package var fields: [String]?
-        /// PEM file of the CAs to trust; `nil`: the system's.
-        package var caFile: String?
-        /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
-        package var fingerprint: [UInt8]?
-        /// Whether verification of the server's TLS certificate is skipped.
-        package var isInsecure = false
+        package var trust = ServerTrust()
         /// Whether pipam writes to the server without an operator's approval.
         package var isAutomaticallyApproved = false
         /// The time limit for one request.

@@ -248,6 +248,16 @@ extension Configuration {
         package var percent = 10
     }
 
+    /// How the TLS certificate of a provider's server is checked.
+    package struct ServerTrust: Equatable, Sendable {
+        /// PEM file of the CAs to trust; `nil`: the system's.
+        package var caFile: String?
+        /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
+        package var fingerprint: [UInt8]?
+        /// Whether verification of the server's TLS certificate is skipped.
+        package var isInsecure = false
+    }
+
     /// A PowerDNS server that records are written to.
     package struct PowerDNS: Equatable, Sendable {
         /// Scheme, host and port of the PowerDNS API.
@@ -256,12 +266,7 @@ extension Configuration {
         package var key: Secret?
         /// The server's name in its own API.
         package var serverID = "localhost"
-        /// PEM file of the CAs to trust; `nil`: the system's.
-        package var caFile: String?
-        /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
-        package var fingerprint: [UInt8]?
-        /// Whether verification of the server's TLS certificate is skipped.
-        package var isInsecure = false
+        package var trust = ServerTrust()
         /// Whether pipam writes to the provider's zones without an operator's approval.
         package var isAutomaticallyApproved = false
         /// Zones that the server does not have are created.
@@ -319,12 +324,7 @@ extension Configuration {
         package var fields: [String]?
         /// Values for other fields of new objects, by field.
         package var defaults: [String: String] = [:]
-        /// PEM file of the CAs to trust; `nil`: the system's.
-        package var caFile: String?
-        /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
-        package var fingerprint: [UInt8]?
-        /// Whether verification of the server's TLS certificate is skipped.
-        package var isInsecure = false
+        package var trust = ServerTrust()
         /// Whether pipam writes to the server without an operator's approval.
         package var isAutomaticallyApproved = false
         /// The time limit for one request.

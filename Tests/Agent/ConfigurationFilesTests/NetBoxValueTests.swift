@@ -33,8 +33,8 @@ import Testing
         expected.cluster = "pve1"
         expected.fields = ["status", "vcpus"]
         expected.defaults = ["tenant": "sales", "cost_centre": "4=2"]
-        expected.caFile = "ca.pem"
-        expected.fingerprint = [UInt8](repeating: 0xAB, count: 32)
+        expected.trust.caFile = "ca.pem"
+        expected.trust.fingerprint = [UInt8](repeating: 0xAB, count: 32)
         expected.isAutomaticallyApproved = true
         expected.timeout = .seconds(30)
         expected.delay = .zero

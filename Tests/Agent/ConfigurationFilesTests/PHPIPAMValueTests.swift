@@ -32,7 +32,7 @@ import Testing
         expected.app = "pve"
         expected.sections = ["Labs", "Servers"]
         expected.fields = ["hostname", "mac"]
-        expected.caFile = "ca.pem"
+        expected.trust.caFile = "ca.pem"
         expected.isAutomaticallyApproved = true
         expected.timeout = .seconds(30)
         expected.delay = .zero

@@ -32,8 +32,8 @@ import Testing
         var expected = Configuration.PowerDNS(
             url: "https://pdns.example.com:8443", key: Secret("very-secret"))
         expected.serverID = "other"
-        expected.caFile = "ca.pem"
-        expected.fingerprint = [UInt8](repeating: 0xAB, count: 32)
+        expected.trust.caFile = "ca.pem"
+        expected.trust.fingerprint = [UInt8](repeating: 0xAB, count: 32)
         expected.isAutomaticallyApproved = true
         expected.createsZones = true
         expected.timeout = .seconds(3)

@@ -34,10 +34,7 @@ extension ConfigurationDecoder {
         }
         var server = Configuration.NetBox(url: url.text, token: token)
         server.cluster = section.text("cluster") ?? server.cluster
-        server.caFile = section.text("ca_file").map(absolutePath)
-        server.fingerprint = fingerprint(
-            section, shownBy: "openssl x509 -noout -fingerprint -sha256 -in CERTIFICATE")
-        server.isInsecure = section.boolean("insecure") ?? false
+        server.trust = serverTrust(section)
         server.isAutomaticallyApproved = section.boolean("auto_approve") ?? false
         server.timeout = section.seconds("timeout") ?? server.timeout
         server.delay = section.seconds("delay") ?? server.delay
@@ -90,10 +87,7 @@ extension ConfigurationDecoder {
                     + "true if the network is yours alone")
         }
         if url.isEncrypted, isInsecure {
-            warn(
-                section, "insecure",
-                "the server's certificate is not checked, so anybody on the network path can read "
-                    + "the token; give fingerprint or ca_file instead")
+            warnOfInsecure(section, exposing: "token")
         }
     }
 

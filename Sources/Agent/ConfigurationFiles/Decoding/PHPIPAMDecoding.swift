@@ -21,10 +21,7 @@ extension ConfigurationDecoder {
         server.app = app(section) ?? server.app
         server.sections = section.has("sections") ? sortedTexts(section, "sections") : nil
         server.fields = fields(section, among: Configuration.PHPIPAM.allFields)
-        server.caFile = section.text("ca_file").map(absolutePath)
-        server.fingerprint = fingerprint(
-            section, shownBy: "openssl x509 -noout -fingerprint -sha256 -in CERTIFICATE")
-        server.isInsecure = section.boolean("insecure") ?? false
+        server.trust = serverTrust(section)
         server.isAutomaticallyApproved = section.boolean("auto_approve") ?? false
         server.timeout = section.seconds("timeout") ?? server.timeout
         server.delay = section.seconds("delay") ?? server.delay

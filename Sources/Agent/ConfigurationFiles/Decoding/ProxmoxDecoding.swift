@@ -36,10 +36,7 @@ extension ConfigurationDecoder {
                     + SecretKey.proxmoxToken.credential)
         }
         if proxmox.isInsecure {
-            warn(
-                section, "insecure",
-                "the server's certificate is not checked, so anybody on the network path can read "
-                    + "the token; give fingerprint or ca_file instead")
+            warnOfInsecure(section, exposing: "token")
         }
         return proxmox
     }
@@ -153,6 +150,21 @@ extension ConfigurationDecoder {
             report(section, "fingerprint", "has no effect with insecure = true; remove one")
         }
         return octets
+    }
+
+    mutating func serverTrust(_ section: ConfigurationSection) -> Configuration.ServerTrust {
+        let pinned = fingerprint(
+            section, shownBy: "openssl x509 -noout -fingerprint -sha256 -in CERTIFICATE")
+        return Configuration.ServerTrust(
+            caFile: section.text("ca_file").map(absolutePath), fingerprint: pinned,
+            isInsecure: section.boolean("insecure") ?? false)
+    }
+
+    mutating func warnOfInsecure(_ section: ConfigurationSection, exposing secret: String) {
+        warn(
+            section, "insecure",
+            "the server's certificate is not checked, so anybody on the network path can read "
+                + "the \(secret); give fingerprint or ca_file instead")
     }
 
     private mutating func routingDomains(

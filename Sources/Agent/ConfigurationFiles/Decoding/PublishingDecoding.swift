@@ -17,10 +17,7 @@ extension ConfigurationDecoder {
         guard let url = powerDNSURL(section) else { return nil }
         var server = Configuration.PowerDNS(url: url, key: key)
         server.serverID = section.text("server_id") ?? server.serverID
-        server.caFile = section.text("ca_file").map(absolutePath)
-        server.fingerprint = fingerprint(
-            section, shownBy: "openssl x509 -noout -fingerprint -sha256 -in CERTIFICATE")
-        server.isInsecure = section.boolean("insecure") ?? false
+        server.trust = serverTrust(section)
         server.isAutomaticallyApproved = section.boolean("auto_approve") ?? false
         server.createsZones = section.boolean("create_zones") ?? false
         server.view = zoneView(section)
@@ -54,10 +51,7 @@ extension ConfigurationDecoder {
                     + "write https://, or set insecure = true if the network is yours alone")
         }
         if url.isEncrypted, section.boolean("insecure") == true {
-            warn(
-                section, "insecure",
-                "the server's certificate is not checked, so anybody on the network path can read "
-                    + "the key; give fingerprint or ca_file instead")
+            warnOfInsecure(section, exposing: "key")
         }
         return url.text
     }

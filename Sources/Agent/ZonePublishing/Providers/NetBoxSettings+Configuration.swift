@@ -15,9 +15,7 @@ extension NetBoxSettings {
             self.fields = Set(fields.compactMap(NetBoxField.Choice.init))
         }
         defaults = NetBoxDefaults(server.defaults)
-        trust = HTTPTrust(
-            caFile: server.caFile, fingerprint: server.fingerprint,
-            isInsecure: server.isInsecure)
+        trust = HTTPTrust(server.trust)
         writeDeadline = server.timeout
         readDeadline = server.timeout
     }
@@ -25,14 +23,14 @@ extension NetBoxSettings {
 
 extension HTTPTrust {
     /// Builds the TLS trust from a server's settings in the configuration.
-    init(caFile: String?, fingerprint: [UInt8]?, isInsecure: Bool) {
-        guard !isInsecure else {
+    init(_ trust: Configuration.ServerTrust) {
+        guard !trust.isInsecure else {
             self.init(acceptsAnyServer: true)
             return
         }
         self.init(
-            caFile: caFile,
-            includesSystemRoots: caFile == nil && fingerprint == nil,
-            fingerprints: fingerprint.map { [$0.hexadecimal] } ?? [])
+            caFile: trust.caFile,
+            includesSystemRoots: trust.caFile == nil && trust.fingerprint == nil,
+            fingerprints: trust.fingerprint.map { [$0.hexadecimal] } ?? [])
     }
 }

@@ -14,9 +14,7 @@ extension PHPIPAMSettings {
         sections = server.sections.map(Set.init)
         claimNetworks = server.claimNetworks
         if let fields = server.fields { self.fields = Set(fields.compactMap(PHPIPAMField.init)) }
-        trust = HTTPTrust(
-            caFile: server.caFile, fingerprint: server.fingerprint,
-            isInsecure: server.isInsecure)
+        trust = HTTPTrust(server.trust)
         deadline = server.timeout
     }
 }

@@ -16,9 +16,7 @@ extension PowerDNSSettings {
         self.init(
             baseURL: server.url, apiKey: key, cluster: cluster,
             zones: configuration.listedZones(in: server.view))
-        trust = HTTPTrust(
-            caFile: server.caFile, fingerprint: server.fingerprint,
-            isInsecure: server.isInsecure)
+        trust = HTTPTrust(server.trust)
         self.server = server.serverID
         createsZones = server.createsZones
         nameservers = configuration.zones.nameServers.compactMap { nameServer in
