@@ -109,7 +109,7 @@ package enum ConfigurationFile {
                 let shared = try ConfigurationFile.read(
                     content, DocumentFormat(path: path), path: path)
                 loaded = try ConfigurationFile.decode(
-                    try SharedSettings.merged(document, with: shared, path: path).get(),
+                    try SharedSettings.merged(document, with: shared, path: path),
                     sharedPath: path, surroundings: surroundings)
                 loaded.warnings += SharedSettings.replacements(
                     in: document, by: shared, paths: (own: surroundings.path, shared: path))

@@ -28,25 +28,21 @@ enum SharedSettings {
     /// A failure names key and line in the shared document.
     static func merged(
         _ own: DocumentNode, with shared: DocumentNode, path: String
-    ) -> Result<DocumentNode, ConfigurationError> {
+    ) throws(ConfigurationError) -> DocumentNode {
         guard case .table(let entries) = shared.value else {
-            return .failure(
-                .invalid(problems: [
-                    ConfigurationProblem(
-                        path: path, line: shared.line, key: nil,
-                        message: "found \(shared.summary), wanted a table")
-                ]))
-        }
-        var problems: [ConfigurationProblem] = []
-        for entry in entries where !keys.contains(entry.key) && !hasOnlyKeys(entry) {
-            problems.append(
+            throw .invalid(problems: [
                 ConfigurationProblem(
-                    path: path, line: entry.line, key: entry.key,
-                    message: remedy(for: entry.key)))
+                    path: path, line: shared.line, key: nil,
+                    message: "found \(shared.summary), wanted a table")
+            ])
+        }
+        var problems = entries.filter { !keys.contains($0.key) && !hasOnlyKeys($0) }.map {
+            ConfigurationProblem(
+                path: path, line: $0.line, key: $0.key, message: remedy(for: $0.key))
         }
         findSecrets(in: entries, below: "", path, &problems)
-        guard problems.isEmpty else { return .failure(.invalid(problems: problems)) }
-        return .success(overlay(moved(shared), on: own))
+        guard problems.isEmpty else { throw .invalid(problems: problems) }
+        return overlay(moved(shared), on: own)
     }
 
     private static func hasOnlyKeys(_ entry: DocumentEntry) -> Bool {

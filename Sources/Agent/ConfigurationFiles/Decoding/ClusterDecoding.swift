@@ -17,11 +17,7 @@ extension ConfigurationDecoder {
         }
         cluster.listen = peerAddresses(section)
         cluster.advertise = advertisedAddresses(section, listen: cluster.listen)
-        if let text = section.text("role")?.asciiLowercased,
-            let role = Configuration.Cluster.Role(rawValue: text)
-        {
-            cluster.role = role
-        }
+        cluster.role = section.choice("role") ?? cluster.role
         cluster.node = nodeName(section)
         cluster.heartbeatInterval =
             section.milliseconds("heartbeat_interval") ?? cluster.heartbeatInterval
@@ -55,28 +51,10 @@ extension ConfigurationDecoder {
         return .path(path)
     }
 
-    private mutating func peerAddresses(
-        _ section: ConfigurationSection
-    ) -> [Endpoint]? {
+    private mutating func peerAddresses(_ section: ConfigurationSection) -> [Endpoint]? {
         guard let elements = section.elements("listen") else { return nil }
-        var addresses: [Endpoint] = []
-        for element in elements {
-            guard let text = element.text else { continue }
-            guard
-                let address = Endpoint(
-                    text, defaultPort: Configuration.Cluster.port)
-            else {
-                report(
-                    section, "listen", line: element.line,
-                    "found \"\(text)\", wanted an address such as 192.0.2.1:8553 or "
-                        + "[2001:db8::1]:8553")
-                continue
-            }
-            if addresses.contains(address) {
-                report(section, "listen", line: element.line, "\(address) is listed twice")
-            }
-            addresses.append(address)
-        }
+        let port = Configuration.Cluster.port
+        let addresses = listenEndpoints(section, defaultPort: port).map(\.address)
         if elements.isEmpty || elements.count > Self.maximumAddresses {
             report(
                 section, "listen",
@@ -90,14 +68,8 @@ extension ConfigurationDecoder {
     ) -> [String] {
         var addresses: [String] = []
         let elements = section.elements("advertise") ?? []
-        for element in elements {
-            guard let text = element.text else { continue }
-            guard let address = MemberAddress(text) else {
-                report(
-                    section, "advertise", line: element.line,
-                    "found \"\(text)\", wanted host:port, such as pve1.example.com:8553")
-                continue
-            }
+        let wanted = "host:port, such as pve1.example.com:8553"
+        for address in values(section, "advertise", wanted: wanted, parse: { MemberAddress($0) }) {
             if !addresses.contains(address.text) { addresses.append(address.text) }
         }
         if elements.count > Self.maximumAddresses {

@@ -85,12 +85,8 @@ struct ConfigurationDecoder {
             root.seconds("collect_interval") ?? configuration.collectInterval
         configuration.quickInterval = root.seconds("quick_interval") ?? configuration.quickInterval
         configuration.agentInterval = root.seconds("agent_interval") ?? configuration.agentInterval
-        if let directory = absolutePath(root, "data_dir") {
-            configuration.dataDirectory = directory
-        }
-        if let socket = absolutePath(root, "observer_socket") {
-            configuration.observerSocket = socket
-        }
+        if let path = absolutePath(root, "data_dir") { configuration.dataDirectory = path }
+        configuration.observerSocket = absolutePath(root, "observer_socket")
         configuration.usesNeighbours = root.boolean("neighbour_hints") ?? false
         configuration.listensToGuests = root.section("listening").boolean("enabled")
         configuration.asksGuests = root.section("listening").boolean("ask")
@@ -109,16 +105,8 @@ struct ConfigurationDecoder {
         configuration.usesHostNames = root.text("name_source")?.asciiLowercased == "agent"
         configuration.guestFilter = guestFilter(root)
         configuration.addressTranslations = translations(root)
-        if let text = root.text("stopped")?.asciiLowercased,
-            let stopped = Configuration.StoppedGuests(rawValue: text)
-        {
-            configuration.stoppedGuests = stopped
-        }
-        if let text = root.section("log").text("level")?.asciiLowercased,
-            let level = Configuration.LogLevel(rawValue: text)
-        {
-            configuration.logLevel = level
-        }
+        configuration.stoppedGuests = root.choice("stopped") ?? configuration.stoppedGuests
+        configuration.logLevel = root.section("log").choice("level") ?? configuration.logLevel
     }
 
     /// `ip_map` of a section, sorted.
@@ -184,6 +172,14 @@ extension ConfigurationDecoder {
         report(section, key, line: line, "missing; \(remedy)")
     }
 
+    /// Reports a key as missing unless the section has it or one of `others`, whatever the value.
+    mutating func require(
+        _ section: ConfigurationSection, _ key: String, or others: [String] = [], _ remedy: String
+    ) {
+        guard !([key] + others).contains(where: section.has) else { return }
+        reportMissing(section, key, or: others, remedy)
+    }
+
     /// Adds a warning: something works but should be known.
     package mutating func warn(
         _ section: ConfigurationSection, _ key: String, line: Int? = nil, _ message: String
@@ -208,6 +204,21 @@ extension ConfigurationDecoder {
             return nil
         }
         return path
+    }
+
+    /// The values of a list, in its order. Texts that `parse` refuses are reported.
+    mutating func values<Value>(
+        _ section: ConfigurationSection, _ key: String, wanted: String, parse: (String) -> Value?
+    ) -> [Value] {
+        var values: [Value] = []
+        for (text, line) in section.texts(key.asciiLowercased) {
+            if let value = parse(text) {
+                values.append(value)
+            } else {
+                report(section, key, line: line, "found \"\(text)\", wanted \(wanted)")
+            }
+        }
+        return values
     }
 
     /// Networks of a list, sorted and without duplicates; `nil` without the key.

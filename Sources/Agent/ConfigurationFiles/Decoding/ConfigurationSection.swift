@@ -37,6 +37,11 @@ struct ConfigurationSection {
     /// The text of a key; `nil` for a value of another kind.
     package func text(_ key: String) -> String? { entry(key)?.node.text }
 
+    /// The case that a key names, in any letter case.
+    func choice<Choice: RawRepresentable<String>>(_ key: String) -> Choice? {
+        text(key).flatMap { Choice(rawValue: $0.asciiLowercased) }
+    }
+
     /// The boolean of a key; `nil` for a value of another kind.
     package func boolean(_ key: String) -> Bool? {
         if case .boolean(let flag) = entry(key)?.node.value { flag } else { nil }
@@ -66,6 +71,11 @@ struct ConfigurationSection {
         case .null: return nil
         case .string, .integer, .boolean, .table, .unsupported: return [node]
         }
+    }
+
+    /// The texts of a list with their lines; none without the key.
+    func texts(_ key: String) -> [(text: String, line: Int)] {
+        (elements(key) ?? []).compactMap { element in element.text.map { ($0, element.line) } }
     }
 
     /// The entries of a table of texts, or of a list of `{ from, to }`.

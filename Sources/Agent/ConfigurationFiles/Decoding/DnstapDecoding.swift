@@ -6,10 +6,7 @@ extension ConfigurationDecoder {
     /// `nil` if there is none, or if it has a problem, which was reported.
     mutating func decodeDnstap(_ section: ConfigurationSection) -> Configuration.Dnstap? {
         guard section.line != nil else { return nil }
-        guard section.has("socket") else {
-            reportMissing(section, "socket", "name the reader's socket, or remove the section")
-            return nil
-        }
+        require(section, "socket", "name the reader's socket, or remove the section")
         guard let path = absolutePath(section, "socket") else { return nil }
         let limit = Configuration.Dnstap.maximumPathOctets
         guard path.utf8.count <= limit else {
@@ -28,23 +25,14 @@ extension ConfigurationDecoder {
         _ section: ConfigurationSection
     ) -> Set<Configuration.Dnstap.Message>? {
         guard let elements = section.elements("messages") else { return nil }
-        var messages: Set<Configuration.Dnstap.Message> = []
-        for element in elements {
-            guard let text = element.text else { continue }
-            guard let message = Configuration.Dnstap.Message(rawValue: text.asciiLowercased)
-            else {
-                report(
-                    section, "messages", line: element.line,
-                    "found \"\(text)\", wanted \"query\" or \"response\"")
-                continue
-            }
-            messages.insert(message)
+        let messages = values(section, "messages", wanted: "\"query\" or \"response\"") {
+            Configuration.Dnstap.Message(rawValue: $0.asciiLowercased)
         }
         if elements.isEmpty {
             report(
                 section, "messages",
                 "found an empty list; remove it, or remove the whole section")
         }
-        return messages
+        return Set(messages)
     }
 }

@@ -59,8 +59,7 @@ extension ConfigurationDecoder {
 
     /// Reads a list of `FIELD=VALUE` into a dictionary by field.
     private mutating func defaults(_ section: ConfigurationSection) -> [String: String] {
-        guard section.has("defaults") else { return [:] }
-        return sortedTexts(section, "defaults").reduce(into: [:]) { defaults, text in
+        sortedTexts(section, "defaults").reduce(into: [:]) { defaults, text in
             let parts = text.split(separator: "=", maxSplits: 1).map { part in
                 String(part.drop { $0 == " " }.reversed().drop { $0 == " " }.reversed())
             }

@@ -7,8 +7,7 @@ extension ConfigurationDecoder {
     /// Reads sections such as `[mapping."example.com"]`, sorted by domain.
     mutating func decodeMappings(_ section: ConfigurationSection) -> [Configuration.Mapping] {
         var mappings: [Configuration.Mapping] = []
-        for entry in section.entries {
-            guard case .table = entry.node.value else { continue }
+        for entry in section.entries where entry.node.isTable {
             let path = section.path + [entry.key]
             let part = ConfigurationSection(entry.node, path: path)
             guard let domain = zoneName(entry.key) else {
@@ -40,11 +39,7 @@ extension ConfigurationDecoder {
     ) -> Configuration.Mapping {
         let given = networks(section, "networks")
         var mapping = Configuration.Mapping(domain: domain, networks: given ?? [])
-        if let text = section.text("trust")?.asciiLowercased,
-            let trust = Configuration.Mapping.Trust(rawValue: text)
-        {
-            mapping.trust = trust
-        }
+        mapping.trust = section.choice("trust") ?? mapping.trust
         mapping.trustedPools = pools(section, "trusted_pools")
         mapping.trustedTags = tags(section, "trusted_tags")
         let trustsGuests =
@@ -106,18 +101,10 @@ extension ConfigurationDecoder {
     }
 
     private mutating func services(_ section: ConfigurationSection) -> [String] {
-        var services: Set<String> = []
-        for element in section.elements("services") ?? [] {
-            guard let text = element.text else { continue }
-            if HostLabel(text) != nil {
-                services.insert(text.asciiLowercased)
-            } else {
-                report(
-                    section, "services", line: element.line,
-                    "found \"\(text)\", wanted one label of letters, digits and '-'")
-            }
+        let services = values(section, "services", wanted: "one label of letters, digits and '-'") {
+            HostLabel($0) == nil ? nil : $0.asciiLowercased
         }
-        return services.sorted()
+        return Set(services).sorted()
     }
 
     /// Reports private networks in a public domain, where each of their addresses would be refused.
@@ -125,10 +112,7 @@ extension ConfigurationDecoder {
         of mapping: Configuration.Mapping, _ section: ConfigurationSection
     ) {
         guard mapping.isPublic else { return }
-        let isPrivate = { (network: CIDR) in
-            PrivateNetworks.all.contains { $0.contains(network) }
-        }
-        for network in mapping.networks.filter(isPrivate) {
+        for network in mapping.networks.filter(PrivateNetworks.contain) {
             report(
                 section, "networks",
                 "\(network) is private and \(mapping.domain) is public; remove the network, or set "
@@ -162,6 +146,8 @@ enum PrivateNetworks {
     /// The private ranges of RFC 1918 section 3 and RFC 4193 section 3.1.
     package static let all = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"]
         .compactMap { CIDR($0) }
+
+    static func contain(_ network: CIDR) -> Bool { all.contains { $0.contains(network) } }
 }
 
 /// Names of hosts, which allow fewer characters than domain names.

@@ -50,30 +50,37 @@ extension ConfigurationDecoder {
         return text
     }
 
-    mutating func listenAddresses(
+    /// The valid addresses of `listen` with their lines. Others, and repeated ones, are reported.
+    mutating func listenEndpoints(
         _ section: ConfigurationSection, defaultPort: UInt16
-    ) -> [Endpoint]? {
-        guard let elements = section.elements("listen") else { return nil }
-        var addresses: [Endpoint] = []
-        for element in elements {
-            guard let text = element.text else { continue }
+    ) -> [(address: Endpoint, line: Int)] {
+        var found: [(address: Endpoint, line: Int)] = []
+        for (text, line) in section.texts("listen") {
             guard let address = Endpoint(text, defaultPort: defaultPort) else {
                 report(
-                    section, "listen", line: element.line,
+                    section, "listen", line: line,
                     "found \"\(text)\", wanted an address such as 192.0.2.1:\(defaultPort) or "
                         + "[2001:db8::1]:\(defaultPort)")
                 continue
             }
-            if addresses.contains(address) {
-                report(section, "listen", line: element.line, "\(address) is listed twice")
+            if found.contains(where: { $0.address == address }) {
+                report(section, "listen", line: line, "\(address) is listed twice")
             }
-            if address.isWildcard {
-                warn(
-                    section, "listen", line: element.line,
-                    "\(address) means every address of this host, guests' bridges included, and "
-                        + "conflicts with any other resolver; give the management address")
-            }
-            addresses.append(address)
+            found.append((address, line))
+        }
+        return found
+    }
+
+    mutating func listenAddresses(
+        _ section: ConfigurationSection, defaultPort: UInt16
+    ) -> [Endpoint]? {
+        guard let elements = section.elements("listen") else { return nil }
+        let found = listenEndpoints(section, defaultPort: defaultPort)
+        for (address, line) in found where address.isWildcard {
+            warn(
+                section, "listen", line: line,
+                "\(address) means every address of this host, guests' bridges included, and "
+                    + "conflicts with any other resolver; give the management address")
         }
         if elements.isEmpty {
             report(
@@ -81,7 +88,6 @@ extension ConfigurationDecoder {
                 "found an empty list; remove it, or "
                     + (defaultPort == 53 ? "set enabled = false" : "remove the whole section"))
         }
-        return addresses
+        return found.map(\.address)
     }
-
 }

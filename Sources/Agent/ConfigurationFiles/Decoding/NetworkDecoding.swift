@@ -141,18 +141,10 @@ extension ConfigurationDecoder {
     private mutating func ranges(
         _ section: ConfigurationSection, _ key: String, in prefix: CIDR
     ) -> [AddressRange] {
-        var ranges: [AddressRange] = []
-        for element in section.elements(key) ?? [] {
-            guard let text = element.text else { continue }
-            guard let range = AddressRange(text: text), prefix.contains(range.first),
-                prefix.contains(range.last)
-            else {
-                report(
-                    section, key, line: element.line,
-                    "found \"\(text)\", wanted FIRST-LAST with two whole addresses in \(prefix)")
-                continue
-            }
-            ranges.append(range)
+        let wanted = "FIRST-LAST with two whole addresses in \(prefix)"
+        let ranges = values(section, key, wanted: wanted) { text -> AddressRange? in
+            guard let range = AddressRange(text: text) else { return nil }
+            return prefix.contains(range.first) && prefix.contains(range.last) ? range : nil
         }
         if ranges.count > Network.rangeLimit {
             report(section, key, "has more than \(Network.rangeLimit) ranges; merge some")
@@ -169,18 +161,8 @@ extension ConfigurationDecoder {
     mutating func hostAddresses(
         _ section: ConfigurationSection, _ key: String, in network: CIDR?
     ) -> [IPAddress] {
-        var addresses: [IPAddress] = []
-        for element in section.elements(key) ?? [] {
-            guard let text = element.text else { continue }
-            guard let address = IPAddress(text), network?.contains(address) ?? true else {
-                report(
-                    section, key, line: element.line,
-                    "found \"\(text)\", wanted an address"
-                        + (network.map { " in \($0)" } ?? ""))
-                continue
-            }
-            addresses.append(address)
+        values(section, key, wanted: "an address" + (network.map { " in \($0)" } ?? "")) { text in
+            IPAddress(text).flatMap { network?.contains($0) ?? true ? $0 : nil }
         }
-        return addresses
     }
 }

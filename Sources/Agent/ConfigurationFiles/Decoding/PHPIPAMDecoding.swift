@@ -6,12 +6,8 @@ extension ConfigurationDecoder {
     mutating func decodePHPIPAM(_ root: ConfigurationSection) -> Configuration.PHPIPAM? {
         guard asksFor("phpipam", root) else { return nil }
         let section = root.section("ipam").section("phpipam")
-        guard let text = section.text("url") else {
-            if !section.has("url") {
-                reportMissing(section, "url", "give the base URL of phpIPAM")
-            }
-            return nil
-        }
+        require(section, "url", "give the base URL of phpIPAM")
+        guard let text = section.text("url") else { return nil }
         guard let url = Self.pathURL(text) else {
             report(section, "url", BaseURL.wanted(text, example: "https://ipam.example.com"))
             return nil
@@ -33,11 +29,7 @@ extension ConfigurationDecoder {
     /// The app's id, which becomes part of each request's path.
     private mutating func app(_ section: ConfigurationSection) -> String? {
         guard let app = section.text("app") else { return nil }
-        let isPlain = app.allSatisfy { character in
-            character.isASCII && (character.isLetter || character.isNumber)
-                || "-_".contains(character)
-        }
-        guard isPlain else {
+        guard app.utf8.allSatisfy({ $0.isLetterOrDigit || "-_".utf8.contains($0) }) else {
             report(section, "app", "found \"\(app)\", wanted an app ID of letters, digits, - and _")
             return nil
         }
@@ -65,9 +57,7 @@ extension ConfigurationDecoder {
             return nil
         }
         guard let password = secret(.phpIPAMPassword, in: section) else {
-            if !section.has("password"), !section.has("password_file") {
-                reportMissing(section, "password", or: ["password_file"], "give password_file")
-            }
+            require(section, "password", or: ["password_file"], "give password_file")
             return nil
         }
         return .user(user, password: password)

@@ -25,11 +25,9 @@ extension ConfigurationDecoder {
         proxmox.tokenID = tokenID(section, besideSecret: found?.owner) ?? ""
         proxmox.fingerprint = fingerprint(section, shownBy: "pvenode cert info")
         proxmox.hostFingerprints = followed.map(\.octets)
-        if !section.has("url") {
-            reportMissing(section, "url", "give the API's base URL, such as https://pve1:8006")
-        }
-        if proxmox.tokenSecret == nil, !section.has("token_uuid"), !section.has("token_uuid_file") {
-            reportMissing(
+        require(section, "url", "give the API's base URL, such as https://pve1:8006")
+        if proxmox.tokenSecret == nil {
+            require(
                 section, "token_uuid", or: ["token_uuid_file"],
                 "give the API token's secret in token_uuid_file, the environment variable "
                     + "\(SecretKey.proxmoxToken.variable) or the systemd credential "
@@ -45,23 +43,22 @@ extension ConfigurationDecoder {
         _ section: ConfigurationSection, isInsecure: Bool
     ) -> [String] {
         var urls: [String] = []
-        for element in section.elements("url") ?? [] {
-            guard let text = element.text else { continue }
+        for (text, line) in section.texts("url") {
             guard let url = BaseURL(text) ?? BaseURL.ofProxmox(text) else {
                 report(
-                    section, "url", line: element.line,
+                    section, "url", line: line,
                     BaseURL.wanted(text, example: "https://pve1:8006"))
                 continue
             }
             if !url.isEncrypted && !url.isLoopback && !isInsecure {
                 report(
-                    section, "url", line: element.line,
+                    section, "url", line: line,
                     "\(url.text) would carry the token in the clear; write https://, or set "
                         + "insecure = true")
             }
             if !urls.contains(url.text) { urls.append(url.text) }
         }
-        if section.has("url"), urls.isEmpty, section.elements("url")?.isEmpty == true {
+        if section.elements("url")?.isEmpty == true {
             report(section, "url", "found an empty list, wanted at least one base URL")
         }
         return urls
@@ -84,12 +81,8 @@ extension ConfigurationDecoder {
     }
 
     private mutating func tokenID(_ section: ConfigurationSection) -> String? {
-        guard let given = section.text("token_id") else {
-            if !section.has("token_id") {
-                reportMissing(section, "token_id", "give it as user@realm!name")
-            }
-            return nil
-        }
+        require(section, "token_id", "give it as user@realm!name")
+        guard let given = section.text("token_id") else { return nil }
         guard !given.contains("=") else {
             report(
                 section, "token_id",

@@ -7,8 +7,8 @@ extension ConfigurationDecoder {
         guard names("powerdns", in: dns) else { return nil }
         let section = dns.section("powerdns")
         let key = secret(.powerDNSKey, in: section)
-        if key == nil, !section.has("api_key"), !section.has("api_key_file") {
-            reportMissing(
+        if key == nil {
+            require(
                 section, "api_key", or: ["api_key_file"],
                 "give api_key_file, the environment variable "
                     + "\(SecretKey.powerDNSKey.variable) or the systemd credential "
@@ -33,13 +33,8 @@ extension ConfigurationDecoder {
     /// PowerDNS's API has no TLS of its own, so plain HTTP is allowed. If the server is another
     /// host, others can then read the key, so that is a warning.
     private mutating func powerDNSURL(_ section: ConfigurationSection) -> String? {
-        guard let text = section.text("url") else {
-            if !section.has("url") {
-                reportMissing(
-                    section, "url", "give the API's base URL, such as http://127.0.0.1:8081")
-            }
-            return nil
-        }
+        require(section, "url", "give the API's base URL, such as http://127.0.0.1:8081")
+        guard let text = section.text("url") else { return nil }
         guard let url = BaseURL(text) else {
             report(section, "url", BaseURL.wanted(text, example: "http://127.0.0.1:8081"))
             return nil
@@ -62,13 +57,8 @@ extension ConfigurationDecoder {
     ) -> Configuration.DynamicUpdate? {
         guard names("rfc2136", in: dns) else { return nil }
         let section = dns.section("rfc2136")
-        guard let text = section.text("server") else {
-            if !section.has("server") {
-                reportMissing(
-                    section, "server", "give the primary's address, such as 192.0.2.53")
-            }
-            return nil
-        }
+        require(section, "server", "give the primary's address, such as 192.0.2.53")
+        guard let text = section.text("server") else { return nil }
         guard var server = Self.updateServer(text) else {
             report(
                 section, "server",
@@ -94,16 +84,12 @@ extension ConfigurationDecoder {
     private static func updateServer(_ text: String) -> Configuration.DynamicUpdate? {
         if let address = Endpoint(text, defaultPort: 53) {
             guard !address.isWildcard, address.port != 0 else { return nil }
-            var server = Configuration.DynamicUpdate(host: "\(address.address)")
-            server.port = address.port
-            return server
+            return Configuration.DynamicUpdate(host: "\(address.address)", port: address.port)
         }
         guard let (host, port) = HostAndPort.split(text[...]), HostAndPort.isHost(host),
             port != 0
         else { return nil }
-        var server = Configuration.DynamicUpdate(host: String(host))
-        server.port = port ?? 53
-        return server
+        return Configuration.DynamicUpdate(host: String(host), port: port ?? 53)
     }
 
     /// `[brake]`.

@@ -42,15 +42,8 @@ extension ConfigurationDecoder {
     ) {
         proxy.hostsDirectory = absolutePath(section, "hosts_directory")
         proxy.optionsDirectory = absolutePath(section, "options_directory")
-        for element in section.elements("lease_files") ?? [] {
-            guard let path = element.text else { continue }
-            if path.hasPrefix("/") {
-                proxy.leaseFiles.append(path)
-            } else {
-                report(
-                    section, "lease_files", line: element.line,
-                    "found \"\(path)\", wanted an absolute path")
-            }
+        proxy.leaseFiles = values(section, "lease_files", wanted: "an absolute path") {
+            $0.hasPrefix("/") ? $0 : nil
         }
     }
 
@@ -86,19 +79,10 @@ extension ConfigurationDecoder {
     private mutating func addresses(
         _ section: ConfigurationSection, _ key: String, port: UInt16
     ) -> [Endpoint]? {
-        guard let elements = section.elements(key) else { return nil }
-        var addresses: [Endpoint] = []
-        for element in elements {
-            guard let text = element.text else { continue }
-            guard let address = Endpoint(text, defaultPort: port) else {
-                report(
-                    section, key, line: element.line,
-                    "found \"\(text)\", wanted an address such as 192.0.2.1:\(port)")
-                continue
-            }
-            addresses.append(address)
+        guard section.has(key) else { return nil }
+        return values(section, key, wanted: "an address such as 192.0.2.1:\(port)") {
+            Endpoint($0, defaultPort: port)
         }
-        return addresses
     }
 
     private mutating func networks(

@@ -33,21 +33,13 @@ extension ConfigurationDecoder {
 
     /// The SHA-256 digests of a secondary's public keys.
     package mutating func publicKeys(_ section: ConfigurationSection) -> Set<[UInt8]> {
-        var digests: Set<[UInt8]> = []
-        for element in section.elements("tls_keys") ?? [] {
-            guard let text = element.text else { continue }
+        let wanted = "the SHA-256 of a public key, in base64 or as 64 hexadecimal digits"
+        let digests = values(section, "tls_keys", wanted: wanted) { text -> [UInt8]? in
             // 64 hexadecimal digits are valid base64 too, but of more octets, so try them first.
             let octets = CertificateFingerprint(text)?.octets ?? DigitText.octets(base64: text)
-            guard let octets, octets.count == 32 else {
-                report(
-                    section, "tls_keys", line: element.line,
-                    "found \"\(text)\", wanted the SHA-256 of a public key, in base64 or as "
-                        + "64 hexadecimal digits")
-                continue
-            }
-            digests.insert(octets)
+            return octets?.count == 32 ? octets : nil
         }
-        return digests
+        return Set(digests)
     }
 
     /// Checks that secondaries that have to use TLS can do so, and that no other setting lets them

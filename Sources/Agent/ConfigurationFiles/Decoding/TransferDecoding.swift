@@ -12,8 +12,7 @@ extension ConfigurationDecoder {
         var transfer = Configuration.Transfer()
         transfer.keys = transferKeys(nameserver.section("keys"))
         transfer.networks = transferNetworks(section)
-        for element in section.elements("keys") ?? [] {
-            guard let text = element.text else { continue }
+        for (text, _) in section.texts("keys") {
             if let name = knownKey(text, among: transfer.keys, section, "keys") {
                 transfer.allowedKeys.append(name)
             }
@@ -28,17 +27,16 @@ extension ConfigurationDecoder {
 
     private mutating func transferNetworks(_ section: ConfigurationSection) -> [CIDR] {
         var networks: Set<CIDR> = []
-        for element in section.elements("allow") ?? [] {
-            guard let text = element.text else { continue }
+        for (text, line) in section.texts("allow") {
             guard let network = Self.network(orAddress: text) else {
                 report(
-                    section, "allow", line: element.line,
+                    section, "allow", line: line,
                     "found \"\(text)\", wanted a network or address such as 192.0.2.0/24")
                 continue
             }
             if network.prefixLength == 0 {
                 warn(
-                    section, "allow", line: element.line,
+                    section, "allow", line: line,
                     "anybody may transfer the zones, with every name and address; use "
                         + "nameserver.transfer.keys instead")
             }
@@ -65,12 +63,10 @@ extension ConfigurationDecoder {
             }
             let source = SecretKey.transferKey(entry.key)
             guard let found = foundSecret(source, in: own, of: entry.key) else {
-                if !own.has("secret"), !own.has("secret_file") {
-                    reportMissing(
-                        own, "secret", or: ["secret_file"],
-                        "give secret_file, the environment variable "
-                            + "\(source.variable) or the systemd credential \(source.credential)")
-                }
+                require(
+                    own, "secret", or: ["secret_file"],
+                    "give secret_file, the environment variable "
+                        + "\(source.variable) or the systemd credential \(source.credential)")
                 continue
             }
             var key = Configuration.Transfer.Key(name: name, secret: found.secret)
@@ -91,9 +87,7 @@ extension ConfigurationDecoder {
     private mutating func algorithm(
         _ found: FoundSecret, _ section: ConfigurationSection
     ) -> TSIGAlgorithm? {
-        let given = section.text("algorithm").flatMap {
-            TSIGAlgorithm(rawValue: $0.asciiLowercased)
-        }
+        let given: TSIGAlgorithm? = section.choice("algorithm")
         guard let written = found.algorithm else { return given }
         guard let algorithm = TSIGAlgorithm(rawValue: written.asciiLowercased) else {
             report(
@@ -133,12 +127,8 @@ extension ConfigurationDecoder {
         var secondaries: [Configuration.Transfer.Secondary] = []
         for entry in section.entries {
             let own = section.section(entry.key)
-            guard let text = own.text("address") else {
-                if !own.has("address") {
-                    reportMissing(own, "address", "give the server's address")
-                }
-                continue
-            }
+            require(own, "address", "give the server's address")
+            guard let text = own.text("address") else { continue }
             guard let address = Endpoint(text, defaultPort: 53), !address.isWildcard
             else {
                 report(
@@ -156,26 +146,13 @@ extension ConfigurationDecoder {
             if own.boolean("tls") == false, own.has("tls_keys") {
                 report(own, "tls", "is false, but tls_keys needs TLS; remove one of the two")
             }
-            secondary.zones = secondaryZones(own)
+            secondary.zones = listedZones(own)
             secondaries.append(secondary)
         }
         if secondaries.count > Self.maximumSecondaries {
             report(section, "", "has more than \(Self.maximumSecondaries) secondaries; remove some")
         }
         return secondaries
-    }
-
-    private mutating func secondaryZones(_ section: ConfigurationSection) -> Set<DomainName> {
-        var zones: Set<DomainName> = []
-        for element in section.elements("zones") ?? [] {
-            guard let text = element.text else { continue }
-            if let zone = zoneName(text) {
-                zones.insert(zone)
-            } else {
-                report(section, "zones", line: element.line, Self.wantedZone(text))
-            }
-        }
-        return zones
     }
 
     /// The name of a key in `[nameserver.keys]`. A missing one is reported.

@@ -10,8 +10,7 @@ extension ConfigurationDecoder {
     mutating func decodeWebhooks(_ dns: ConfigurationSection) -> [Configuration.Webhook] {
         let section = dns.section("webhook")
         var webhooks: [Configuration.Webhook] = []
-        for entry in section.entries {
-            guard case .table = entry.node.value else { continue }
+        for entry in section.entries where entry.node.isTable {
             let part = ConfigurationSection(entry.node, path: section.path + [entry.key])
             let name = entry.key.asciiLowercased
             guard Self.isPlain(name) else {
@@ -30,11 +29,7 @@ extension ConfigurationDecoder {
 
     private static func isPlain(_ name: String) -> Bool {
         (1...50).contains(name.utf8.count)
-            && name.utf8.allSatisfy { octet in
-                octet == UInt8(ascii: "-") || octet == UInt8(ascii: "_")
-                    || (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(octet)
-                    || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(octet)
-            }
+            && name.utf8.allSatisfy { $0.isLetterOrDigit || "-_".utf8.contains($0) }
     }
 
     private mutating func webhook(

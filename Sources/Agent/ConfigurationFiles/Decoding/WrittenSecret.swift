@@ -21,7 +21,9 @@ struct WrittenSecret: Equatable {
     package var owner: String?
     /// The TSIG algorithm that was written with the secret.
     package var algorithm: String?
+}
 
+extension WrittenSecret {
     /// - `owner`: if the text has several keys, the one with this name is used.
     init(_ written: String, form: Form, of owner: String? = nil) {
         let lines = written.split(whereSeparator: \.isNewline).map {
@@ -37,12 +39,6 @@ struct WrittenSecret: Equatable {
             self = Self.signingKey(text, of: owner)
             self.text = self.text.paddedBase64
         }
-    }
-
-    private init(text: String, owner: String? = nil, algorithm: String? = nil) {
-        self.text = text
-        self.owner = owner
-        self.algorithm = algorithm
     }
 
     // MARK: Tokens

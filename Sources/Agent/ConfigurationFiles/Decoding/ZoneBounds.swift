@@ -40,7 +40,7 @@ extension ConfigurationDecoder {
         }
         let mappings = configuration.mappings.filter(\.hasReverse)
         for mapping in mappings {
-            for network in mapping.networks where network.isTooWideForReverseZone {
+            for network in mapping.networks where ReverseZone.isTooWide(network) {
                 report(
                     section(of: mapping), "networks",
                     "\(network) would replace other people's reverse zones; set dns.reverse_zones "
@@ -58,7 +58,7 @@ extension ConfigurationDecoder {
     private func reverseZoneError(_ networks: [CIDR]) -> ReverseZoneError? {
         do {
             _ = try ReverseZone.covering(
-                networks.filter { !$0.isTooWideForReverseZone },
+                networks.filter { !ReverseZone.isTooWide($0) },
                 isClassless: configuration.zones.usesRFC2317)
             return nil
         } catch {
@@ -80,7 +80,4 @@ extension CIDR {
     var shortestReversePrefixLength: Int {
         network.bitWidth == 32 ? 8 : AddressClass.isUniqueLocal(network) ? 7 : 16
     }
-
-    /// Whether its reverse zones would cover names of others.
-    var isTooWideForReverseZone: Bool { ReverseZone.isTooWide(self) }
 }

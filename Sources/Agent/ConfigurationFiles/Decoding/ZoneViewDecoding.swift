@@ -34,10 +34,7 @@ extension ConfigurationDecoder {
         let networks = configuration.mappings
             .filter { view.mappings.isEmpty || view.mappings.contains($0.domain) }
             .flatMap(\.networks)
-        let isPrivate = { (network: CIDR) in
-            PrivateNetworks.all.contains { $0.contains(network) }
-        }
-        guard !networks.isEmpty, networks.allSatisfy(isPrivate) else { return }
+        guard !networks.isEmpty, networks.allSatisfy(PrivateNetworks.contain) else { return }
         warn(
             section, "private_addresses",
             "all networks are private, so no guest's name is written to this provider; map them to "
@@ -49,10 +46,9 @@ extension ConfigurationDecoder {
     private mutating func viewedZones(_ section: ConfigurationSection) -> [DomainName]? {
         guard let elements = section.elements("zones") else { return nil }
         var zones: Set<DomainName> = []
-        for element in elements {
-            guard let text = element.text else { continue }
+        for (text, line) in section.texts("zones") {
             guard let zone = zoneName(text) else {
-                report(section, "zones", line: element.line, Self.wantedZone(text))
+                report(section, "zones", line: line, Self.wantedZone(text))
                 continue
             }
             zones.insert(zone)
@@ -60,7 +56,7 @@ extension ConfigurationDecoder {
             let ours = configuration.zones.apexes
             if !isReverse, !ours.contains(where: { $0.isAtOrBelow(zone) || zone.isAtOrBelow($0) }) {
                 warn(
-                    section, "zones", line: element.line,
+                    section, "zones", line: line,
                     "no mapping has names in \(zone); unless an added network has that domain, "
                         + "add it to dns.zones with a mapping")
             }
@@ -75,8 +71,7 @@ extension ConfigurationDecoder {
 
     private mutating func viewedMappings(_ section: ConfigurationSection) -> [DomainName] {
         var domains: Set<DomainName> = []
-        for element in section.elements("mappings") ?? [] {
-            guard let text = element.text else { continue }
+        for (text, line) in section.texts("mappings") {
             if let domain = zoneName(text),
                 configuration.mappings.contains(where: { $0.domain == domain })
             {
@@ -84,7 +79,7 @@ extension ConfigurationDecoder {
             } else {
                 let known = configuration.mappings.map { "\($0.domain.description.dropLast())" }
                 report(
-                    section, "mappings", line: element.line,
+                    section, "mappings", line: line,
                     "\"\(text)\" is not the domain of a mapping; use one of: "
                         + known.joined(separator: ", "))
             }

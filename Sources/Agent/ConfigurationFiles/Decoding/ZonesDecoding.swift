@@ -7,7 +7,7 @@ extension ConfigurationDecoder {
     /// `[dns]`. Mappings must have been decoded before: they give the zones without `zones`.
     mutating func decodeZones(_ section: ConfigurationSection) -> Configuration.Zones {
         var zones = Configuration.Zones()
-        let listed = listedApexes(section)
+        let listed = listedZones(section)
         zones.areListed = !listed.isEmpty
         zones.apexes = apexes(listed: listed)
         zones.firstApex = firstWritten(of: zones.apexes, section)
@@ -24,7 +24,10 @@ extension ConfigurationDecoder {
         zones.times.negative = section.ttlSeconds("soa_minimum") ?? zones.times.negative
         zones.contact = contact(section) ?? zones.contact
         zones.nameServers = nameServers(section.section("name_servers"), in: zones.apexes)
-        zones.reservedNames = reservedNames(section)
+        let reserved = values(
+            section, "reserved_names", wanted: "a name such as www or www.example.com",
+            parse: Self.zoneRelativeName)
+        zones.reservedNames = Set(reserved).sorted()
         if zones.times.expire <= zones.times.refresh + zones.times.retry {
             report(
                 section, "soa_expire",
@@ -34,14 +37,13 @@ extension ConfigurationDecoder {
         return zones
     }
 
-    private mutating func listedApexes(_ section: ConfigurationSection) -> Set<DomainName> {
+    mutating func listedZones(_ section: ConfigurationSection) -> Set<DomainName> {
         var apexes: Set<DomainName> = []
-        for element in section.elements("zones") ?? [] {
-            guard let text = element.text else { continue }
+        for (text, line) in section.texts("zones") {
             if let apex = zoneName(text) {
                 apexes.insert(apex)
             } else {
-                report(section, "zones", line: element.line, Self.wantedZone(text))
+                report(section, "zones", line: line, Self.wantedZone(text))
             }
         }
         return apexes
@@ -76,7 +78,7 @@ extension ConfigurationDecoder {
 
     private mutating func reverseNetworks(_ section: ConfigurationSection) -> [CIDR]? {
         guard let networks = networks(section, "reverse_zones") else { return nil }
-        for network in networks where network.isTooWideForReverseZone {
+        for network in networks where ReverseZone.isTooWide(network) {
             report(
                 section, "reverse_zones",
                 "\(network) would replace other people's reverse zones; wanted at least "
@@ -133,7 +135,9 @@ extension ConfigurationDecoder {
                     "wanted the name of a host such as ns1 or ns1.example.com")
                 continue
             }
-            let addresses = addresses(section, entry)
+            let addresses = values(section, entry.key, wanted: "an IPv4 or IPv6 address") {
+                IPAddress($0)
+            }
             let isOurs = Self.needsAddress(name, in: apexes)
             if addresses.isEmpty, isOurs {
                 report(
@@ -152,26 +156,9 @@ extension ConfigurationDecoder {
                         + "the whole name, such as "
                         + "\"\(label).\(apexes[0].description.dropLast())\"")
             }
-            servers.append(.init(name: name, addresses: addresses))
+            servers.append(.init(name: name, addresses: Set(addresses).sorted()))
         }
         return servers.sorted { $0.name < $1.name }
-    }
-
-    private mutating func addresses(
-        _ section: ConfigurationSection, _ entry: DocumentEntry
-    ) -> [IPAddress] {
-        var addresses: Set<IPAddress> = []
-        for element in section.elements(entry.key.asciiLowercased) ?? [] {
-            guard let text = element.text else { continue }
-            if let address = IPAddress(text) {
-                addresses.insert(address)
-            } else {
-                report(
-                    section, entry.key, line: element.line,
-                    "found \"\(text)\", wanted an IPv4 or IPv6 address")
-            }
-        }
-        return addresses.sorted()
     }
 
     private static func needsAddress(
@@ -181,23 +168,6 @@ extension ConfigurationDecoder {
         case .inEachZone: true
         case .absolute(let name): apexes.contains(where: name.isAtOrBelow)
         }
-    }
-
-    private mutating func reservedNames(
-        _ section: ConfigurationSection
-    ) -> [Configuration.ZoneName] {
-        var names: Set<Configuration.ZoneName> = []
-        for element in section.elements("reserved_names") ?? [] {
-            guard let text = element.text else { continue }
-            if let name = Self.zoneRelativeName(text) {
-                names.insert(name)
-            } else {
-                report(
-                    section, "reserved_names", line: element.line,
-                    "found \"\(text)\", wanted a name such as www or www.example.com")
-            }
-        }
-        return names.sorted()
     }
 
     /// A single label is a name in every zone; more labels are a whole name.
