@@ -21,7 +21,7 @@ extension ClusterRuntime {
         guard let id = ReplicaID(identity.replica.number) else {
             preconditionFailure("replica 0 is nobody")
         }
-        let network = try await openNetwork(view, id)
+        let network = try openNetwork(view, id, handlers)
         let directory = try prepareLog(view, id, decision)
         let host = try ReplicaHost(
             settings: try hostSettings(view, id, directory), machine: stateStore,
@@ -29,22 +29,6 @@ extension ClusterRuntime {
             logger: logger)
         handle.attach(host)
         removals.attach(network, of: view.cluster)
-        peers.attach(
-            ClusterPeers.Parts(
-                host: host, acceptsMessages: { [handle] in handle.acceptsMessages },
-                joins: JoinHandler(
-                    cluster: view.cluster, stateStore: stateStore, replica: handle, logger: logger),
-                control: handlers.answerForwarded,
-                ask: { [self] in try? await ask($0, $1, within: .seconds(5)) },
-                introduced: { [self] in await record($0, from: $1) },
-                moved: { [self] in await reach($0, at: $1) },
-                listed: handlers.listRead, presence: { [self] in await follow($0, of: $1) },
-                providers: handlers.providers, refusals: handlers.refusals,
-                mail: handlers.answerMail,
-                membership: { [self] request, node in
-                    guard await restoration.wait(within: .seconds(3)) else { return nil }
-                    return await removals.answer(request, of: node)
-                }))
         return Membership(cluster: view.cluster, name: view.name, network: network, host: host)
     }
 
@@ -71,9 +55,9 @@ extension ClusterRuntime {
         return settings
     }
 
-    func openNetwork(
-        _ view: ClusterView, _ id: ReplicaID
-    ) async throws -> PeerNetwork {
+    private func openNetwork(_ view: ClusterView, _ id: ReplicaID, _ handlers: ClusterHandlers)
+        throws -> PeerNetwork
+    {
         let settings = PeerSettings(
             cluster: "\(view.cluster)", identity: identity.uri(in: view.cluster), replica: id,
             incarnation: identity.incarnation,
@@ -82,7 +66,7 @@ extension ClusterRuntime {
             settings: settings,
             credentials: CredentialsReader(
                 credentials: try NodeCredentials(dataDirectory: configuration.dataDirectory)),
-            handler: peers, logger: logger)
+            handler: ClusterPeers(runtime: self, handlers: handlers), logger: logger)
         if !wasRemoved {
             network.update(peers: view.nodes.compactMap { $0.peer(in: view.cluster) })
         }

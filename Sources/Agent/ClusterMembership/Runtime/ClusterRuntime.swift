@@ -58,7 +58,6 @@ package final class ClusterRuntime: Sendable {
     let sealingKey: AgreementKey?
     let logger: Logger
     private let lock: SharedLock
-    let peers: ClusterPeers
     private let begun: Mutex<ClusterStart>
     let membership = Mutex<Membership?>(nil)
     /// Why other members cannot reach this one; `nil` if they can.
@@ -126,7 +125,6 @@ package final class ClusterRuntime: Sendable {
             directory: "\(configuration.dataDirectory)/history",
             keptSeconds: UInt64(configuration.historyDays) * 86_400, logger: logger)
         enrolment = EnrolmentHandler(dataDirectory: configuration.dataDirectory)
-        peers = ClusterPeers(enrolment: enrolment, stateStore: stateStore, logger: logger)
         (joined, join) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         (memberChanges, memberChange) = AsyncStream.makeStream(
             bufferingPolicy: .bufferingNewest(1))
