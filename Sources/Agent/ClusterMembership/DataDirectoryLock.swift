@@ -2,7 +2,7 @@ import Glibc
 
 /// Allows only one process to use a data directory: two agents with the same state would undo each
 /// other's changes.
-struct DataDirectoryLock: ~Copyable, Sendable {
+final class DataDirectoryLock: Sendable {
     private let descriptor: Int32
 
     /// Acquires the lock. Throws if another process has it, or if a system call fails.

@@ -1,5 +1,6 @@
-import ClusterMembership
 import Testing
+
+@testable import ClusterMembership
 
 /// The number of voters is kept up, one step at a time.
 @Suite struct VoterSelectionTests {

@@ -16,18 +16,17 @@ struct JoinHandler: Sendable {
     /// Decides about one request. Call it only on the leader.
     func answer(_ candidate: JoinCandidate) async -> JoinReply {
         guard let request = candidate.request else {
-            return JoinReply(
-                state: .refused, reason: "the request to join is invalid", contacts: [])
+            return JoinReply(state: .refused, reason: "the request to join is invalid")
         }
         if let member = await stateStore.read({ $0.members[request.node] }) {
             guard member.replica == candidate.replica else {
                 return JoinReply(
                     state: .refused,
                     reason: "node \(request.node) is already a member with another replica ID; "
-                        + "empty its data_dir, so that it joins as a new node", contacts: [])
+                        + "empty its data_dir, so that it joins as a new node")
             }
             if member.addresses != request.addresses { await move(member, as: request) }
-            return JoinReply(state: .member, reason: "", contacts: await contacts())
+            return JoinReply(state: .member, contacts: await contacts())
         }
         let hosts = await stateStore.read { $0.guests.isEmpty ? [] : $0.hosts }
         if let foreignHost = candidate.installation?.foreignHost(among: hosts) {
@@ -37,13 +36,12 @@ struct JoinHandler: Sendable {
                     + "installation than this cluster, so guests with the same VMID would be "
                     + "confused; give each installation its own pipam cluster and domain: stop "
                     + "this agent, empty its data_dir, and remove cluster.directory from its "
-                    + "configuration",
-                contacts: [])
+                    + "configuration")
         }
         do {
             return try await admit(request, candidate)
         } catch {
-            return JoinReply(state: .leaderless, reason: "\(error)", contacts: [])
+            return JoinReply(state: .leaderless, reason: "\(error)")
         }
     }
 
@@ -65,13 +63,13 @@ struct JoinHandler: Sendable {
         case .admitted(let replaced):
             return try await add(request, candidate, replacing: replaced)
         case .refused(let refusal) where refusal.reason == .nameHeld:
-            return JoinReply(state: .waiting, reason: "\(refusal)", contacts: [])
+            return JoinReply(state: .waiting, reason: "\(refusal)")
         case .refused(let refusal) where refusal.reason == .alreadyMember:
-            return JoinReply(state: .joining, reason: "", contacts: await contacts())
+            return JoinReply(state: .joining, contacts: await contacts())
         case .refused(let refusal):
-            return JoinReply(state: .refused, reason: "\(refusal)", contacts: [])
+            return JoinReply(state: .refused, reason: "\(refusal)")
         default:
-            return JoinReply(state: .leaderless, reason: "no answer", contacts: [])
+            return JoinReply(state: .leaderless, reason: "no answer")
         }
     }
 
@@ -82,7 +80,7 @@ struct JoinHandler: Sendable {
             node: request.node, replica: candidate.replica, name: request.name, kind: request.kind,
             addresses: request.addresses, version: request.version, level: request.level)
         guard let id = ReplicaID(candidate.replica) else {
-            return JoinReply(state: .refused, reason: "replica 0 is nobody", contacts: [])
+            return JoinReply(state: .refused, reason: "replica 0 is nobody")
         }
         let keepsHistory = await stateStore.read(\.rules.keepsHistory)
         let author = candidate.author.map { CommandAuthor($0, host: request.name) }
@@ -94,7 +92,7 @@ struct JoinHandler: Sendable {
             logger.notice(
                 "a node joins", metadata: ["name": "\(request.name)", "id": "\(request.node)"])
         }
-        return JoinReply(state: .joining, reason: "", contacts: await contacts())
+        return JoinReply(state: .joining, contacts: await contacts())
     }
 
     private func contacts() async -> [JoinReply.Contact] {

@@ -14,17 +14,6 @@ package struct VoterSelection: Sendable {
         package var isCaughtUp: Bool
         /// When the member joined, in seconds since 1970. Earlier members are preferred as voters.
         package var joinedAtSeconds: UInt64
-
-        package init(
-            replica: UInt64, isVoter: Bool, isActive: Bool, isCaughtUp: Bool,
-            joinedAtSeconds: UInt64
-        ) {
-            self.replica = replica
-            self.isVoter = isVoter
-            self.isActive = isActive
-            self.isCaughtUp = isCaughtUp
-            self.joinedAtSeconds = joinedAtSeconds
-        }
     }
 
     /// The promotion or demotion of one member.

@@ -16,7 +16,9 @@ package struct WatchAssignment: Hashable, Sendable {
     /// The assignment of a node that is alone: all guests of the cluster.
     package static let everything = WatchAssignment(
         scope: .cluster, covered: [], isLeader: true, notified: [])
+}
 
+extension WatchAssignment {
     /// Divides the work between this node and the others.
     ///
     /// - `node`: this host's name among the nodes.
@@ -35,12 +37,5 @@ package struct WatchAssignment: Hashable, Sendable {
         scope = .allBut(present)
         covered = absent.sorted()
         notified = present.sorted()
-    }
-
-    private init(scope: CollectionScope, covered: [String], isLeader: Bool, notified: [String]) {
-        self.scope = scope
-        self.covered = covered
-        self.isLeader = isLeader
-        self.notified = notified
     }
 }

@@ -108,8 +108,7 @@ struct ClusterPeers: PeerHandler {
     }
 
     private func answer(_ candidate: JoinCandidate, mayAskLeader: Bool) async -> JoinReply {
-        let nobody = JoinReply(
-            state: .leaderless, reason: "the cluster has no leader", contacts: [])
+        let nobody = JoinReply(state: .leaderless, reason: "the cluster has no leader")
         guard let cluster = runtime.current?.cluster else { return nobody }
         let lead = await stateStore.lead
         if lead.isOurs {

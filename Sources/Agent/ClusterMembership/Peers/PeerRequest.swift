@@ -55,35 +55,24 @@ package enum PeerRequest: Hashable, Sendable {
     init?(_ octets: [UInt8]) {
         guard let kind = octets.first else { return nil }
         let rest = Array(octets.dropFirst())
-        switch kind {
-        case 1: self = .enrolment(rest)
-        case 2:
-            guard let candidate = PeerJSON.decode(JoinCandidate.self, rest) else { return nil }
-            self = .join(candidate)
-        case 3: self = .control(rest)
-        case 4 where rest.isEmpty: self = .stateDigest
-        case 5:
-            guard let contacts = PeerJSON.decode([JoinReply.Contact].self, rest) else {
-                return nil
+        let request: Self? =
+            switch kind {
+            case 1: .enrolment(rest)
+            case 2: PeerJSON.decode(JoinCandidate.self, rest).map(Self.join)
+            case 3: .control(rest)
+            case 4 where rest.isEmpty: .stateDigest
+            case 5: PeerJSON.decode([JoinReply.Contact].self, rest).map(Self.introduction)
+            case 6: PeerJSON.decode([DigestRequest].self, rest).map(Self.digests)
+            case 7: PeerJSON.decode(ListNotice.self, rest).map(Self.list)
+            case 8: PeerJSON.decode(Presence.self, rest).map(Self.presence)
+            case 9 where rest.isEmpty: .providers
+            case 10: PeerJSON.decode(MembershipReport.self, rest).map(Self.membership)
+            case 11: .refusals(rest)
+            case 12: .mail(rest)
+            default: nil
             }
-            self = .introduction(contacts)
-        case 6:
-            guard let requests = PeerJSON.decode([DigestRequest].self, rest) else { return nil }
-            self = .digests(requests)
-        case 7:
-            guard let notice = PeerJSON.decode(ListNotice.self, rest) else { return nil }
-            self = .list(notice)
-        case 8:
-            guard let presence = PeerJSON.decode(Presence.self, rest) else { return nil }
-            self = .presence(presence)
-        case 9 where rest.isEmpty: self = .providers
-        case 10:
-            guard let report = PeerJSON.decode(MembershipReport.self, rest) else { return nil }
-            self = .membership(report)
-        case 11: self = .refusals(rest)
-        case 12: self = .mail(rest)
-        default: return nil
-        }
+        guard let request else { return nil }
+        self = request
     }
 }
 
@@ -146,9 +135,9 @@ package struct JoinReply: Codable, Hashable, Sendable {
 
     package var state: State
     /// The reason in words; may be empty.
-    package var reason: String
+    package var reason = ""
     /// All members, if the node was let in; otherwise empty.
-    var contacts: [Contact]
+    var contacts: [Contact] = []
 
     /// Members of every version read these keys.
     private enum CodingKeys: String, CodingKey {

@@ -4,20 +4,13 @@ import GuardedFiles
 struct RemovalRecord: Equatable, Sendable {
     private static let fileName = "removed.json"
 
-    let version: Int
+    private(set) var version: Int = Self.version
     /// The number under which it was removed. A recovery gives it another, and so ends the removal.
     let replica: UInt64
     /// The name of the member that said so; `nil` if this node left by itself.
     let toldBy: String?
     /// The time of that member's last recovery, in seconds since 1970.
-    let recoveredSeconds: UInt64?
-
-    init(replica: UInt64, toldBy: String?, recoveredSeconds: UInt64? = nil) {
-        version = Self.version
-        self.replica = replica
-        self.toldBy = toldBy
-        self.recoveredSeconds = recoveredSeconds
-    }
+    var recoveredSeconds: UInt64?
 
     /// `nil` if the node was not removed under this number.
     static func read(

@@ -16,11 +16,7 @@ struct CertificateRenewal: Sendable {
     /// The time between two checks while another member still has to answer.
     static let shortInterval = Duration.seconds(10)
 
-    private let runtime: ClusterRuntime
-
-    init(_ runtime: ClusterRuntime) {
-        self.runtime = runtime
-    }
+    let runtime: ClusterRuntime
 
     /// Renews what is due, logs failures, and returns when to check again.
     func perform() async -> Duration {

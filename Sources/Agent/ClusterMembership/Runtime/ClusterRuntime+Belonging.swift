@@ -18,7 +18,7 @@ extension ClusterRuntime {
         async throws
     {
         // With a log, the node starts with the state that it has, even if no other member answers.
-        if decision == .resume { ready.yield() }
+        if decision == .resume { ready.open() }
         // An empty state would make a member ask to join, and take a refusal for its removal.
         guard await restoration.wait() else { return }
         if view.bootstrapNode == identity.node { await found(view) }
@@ -34,14 +34,14 @@ extension ClusterRuntime {
             if isDenied { current?.network.update(peers: []) }
             await Task.pause(for: .seconds(2))
         }
-        ready.yield()
+        ready.open()
         // A cluster that was recovered without knowing this node would let it in with its old log.
         _ = await removals.firstRound.wait()
         var nextRenewal = ContinuousClock.now
         while !Task.isCancelled {
             if !handle.isFenced { await reportMyself() }
             if .now >= nextRenewal, !handle.isFenced {
-                nextRenewal = .now + (await CertificateRenewal(self).perform())
+                nextRenewal = .now + (await CertificateRenewal(runtime: self).perform())
             }
             await Task.pause(untilBeat: .seconds(10))
         }
@@ -134,13 +134,9 @@ extension ClusterRuntime {
     /// its state. The founder needs the latter, since it was enrolled alone.
     private func candidates(_ view: ClusterView) async -> [Peer] {
         let members = await stateStore.read { JoinReply.everybody($0, in: view.cluster) }
-        var seen = [identity.uri(in: view.cluster)]
+        var seen: Set = [identity.uri(in: view.cluster)]
         let known = members.compactMap(\.peer) + view.nodes.compactMap { $0.peer(in: view.cluster) }
-        return known.filter { peer in
-            guard !seen.contains(peer.identity) else { return false }
-            seen.append(peer.identity)
-            return true
-        }
+        return known.filter { seen.insert($0.identity).inserted }
     }
 
     func apply(_ reply: JoinReply, _ network: PeerNetwork) {

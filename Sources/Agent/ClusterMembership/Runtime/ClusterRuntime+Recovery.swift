@@ -53,7 +53,7 @@ extension ClusterRuntime {
             to: "\(root)/log.\(status.id)-\(status.term)")
         try RecoveryFiles.rename(
             "\(root)/\(Self.newFolder)", to: ClusterStart.logDirectory(configuration))
-        endForRecovery()
+        recovery.open()
     }
 
     /// The serials that the secondaries in this host's configuration have. A lost host may have

@@ -41,7 +41,7 @@ package final class ClusterRuntime: Sendable {
     package let stateStore: StateStore
     /// The history: who changed what.
     package let history: HistoryLog
-    let handle: LogHandle
+    let handle = LogHandle()
     /// Knows whether this node was removed, and which removed hosts are back.
     package let removals: RemovalWatch
     /// Opens when the state is the cluster's: read from the disk, or received after joining.
@@ -57,7 +57,7 @@ package final class ClusterRuntime: Sendable {
     /// The key that opens this node's copies of the secrets; `nil` for a witness, which gets none.
     let sealingKey: AgreementKey?
     let logger: Logger
-    private let lock: SharedLock
+    private let lock: DataDirectoryLock
     private let begun: Mutex<ClusterStart>
     let membership = Mutex<Membership?>(nil)
     /// Why other members cannot reach this one; `nil` if they can.
@@ -75,12 +75,10 @@ package final class ClusterRuntime: Sendable {
     private let join: AsyncStream<ClusterStart>.Continuation
     private let memberChanges: AsyncStream<Void>
     private let memberChange: AsyncStream<Void>.Continuation
-    private let endings: AsyncStream<Void>
-    private let ending: AsyncStream<Void>.Continuation
-    private let recoveries: AsyncStream<Void>
-    private let recovery: AsyncStream<Void>.Continuation
-    private let readiness: AsyncStream<Void>
-    let ready: AsyncStream<Void>.Continuation
+    private let ending = Latch()
+    /// Ends the agent, which has to be started again with the new log.
+    let recovery = Latch()
+    let ready = Latch()
     /// Opens when this node has applied everything that it knew when it last ran.
     let restoration = Latch()
     /// Why no member accepted this node's request to join; `nil` if one did or none was asked.
@@ -105,7 +103,7 @@ package final class ClusterRuntime: Sendable {
         var logger = logger
         logger[metadataKey: "node"] = "\(configuration.cluster.node ?? LocalHost.name())"
         self.logger = logger
-        lock = SharedLock(try DataDirectoryLock(directory: configuration.dataDirectory))
+        lock = try DataDirectoryLock(directory: configuration.dataDirectory)
         let start = try await ClusterStart.prepare(
             configuration, nowSeconds: WallClock.nowSeconds())
         for warning in start.warnings { logger.warning("\(warning)") }
@@ -117,7 +115,6 @@ package final class ClusterRuntime: Sendable {
         stateStore = StateStore(
             node: start.identity.node, incarnation: start.identity.incarnation,
             keepJournals: keepJournals, publish: publish)
-        handle = LogHandle()
         removals = try RemovalWatch(
             identity: start.identity, configuration: configuration, stateStore: stateStore,
             handle: handle, logger: logger)
@@ -128,9 +125,6 @@ package final class ClusterRuntime: Sendable {
         (joined, join) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         (memberChanges, memberChange) = AsyncStream.makeStream(
             bufferingPolicy: .bufferingNewest(1))
-        (endings, ending) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
-        (recoveries, recovery) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
-        (readiness, ready) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         await stateStore.attach(handle)
         await stateStore.record(in: history)
     }
@@ -145,10 +139,7 @@ package final class ClusterRuntime: Sendable {
     package var silentMembers: [NodeID: Duration] { silent.withLock { $0 } }
 
     /// Waits until this node belongs to a cluster. `false` if the agent is stopped before.
-    package func isReady() async -> Bool {
-        for await _ in readiness { return true }
-        return false
-    }
+    package func isReady() async -> Bool { await ready.wait() }
 
     /// Waits until this node has applied everything that it knew when it last ran, so that DNS is
     /// not answered from an older state. Then it knows its secrets too. Returns at once on a host
@@ -173,9 +164,6 @@ package final class ClusterRuntime: Sendable {
 
     /// The replica's status; `nil` if it does not run. A removed node neither leads nor follows.
     package func replicaStatus() async -> ReplicaStatus? { try? await handle.status() }
-
-    /// Ends the agent, which has to be started again with the new log.
-    func endForRecovery() { recovery.yield() }
 
     /// The log's disk space, in octets.
     package func logOctets() -> UInt64 {
@@ -219,7 +207,7 @@ package final class ClusterRuntime: Sendable {
             try await run(from: start, handlers)
         } onGracefulShutdown: { [self] in
             // Leadership is passed on, so that the others need not wait for an election time-out.
-            ending.yield()
+            ending.open()
             join.finish()
         }
     }
@@ -252,19 +240,16 @@ package final class ClusterRuntime: Sendable {
                 try await belong(view, decision, handlers)
             }
             group.addTask { [self] in
-                for await _ in endings {
-                    await announceShutdown(of: membership.host, handsOver: handlers.handsOverVote())
-                    _ = await membership.host.handOver(within: Self.handOverTimeout)
-                    await membership.host.saveForRestart(within: Self.saveTimeout)
-                    return
-                }
+                guard await ending.wait() else { return }
+                await announceShutdown(of: membership.host, handsOver: handlers.handsOverVote())
+                _ = await membership.host.handOver(within: Self.handOverTimeout)
+                await membership.host.saveForRestart(within: Self.saveTimeout)
             }
             group.addTask { [self] in
-                for await _ in recoveries {
-                    // The answer to pipamctl has to leave before the agent ends.
-                    try await Task.sleep(for: .milliseconds(300))
-                    throw RecoveryDone()
-                }
+                guard await recovery.wait() else { return }
+                // The answer to pipamctl has to leave before the agent ends.
+                try await Task.sleep(for: .milliseconds(300))
+                throw RecoveryDone()
             }
             // The first task that ends stops all others. A task that follows the host may end
             // before it, but only the host's error gives the reason, so all are waited for.
@@ -277,11 +262,4 @@ package final class ClusterRuntime: Sendable {
             }
         }
     }
-}
-
-/// Keeps the data directory locked while any reference to it is left.
-private final class SharedLock: Sendable {
-    private let lock: DataDirectoryLock
-
-    init(_ lock: consuming DataDirectoryLock) { self.lock = lock }
 }

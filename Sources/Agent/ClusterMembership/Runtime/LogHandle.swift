@@ -14,9 +14,6 @@ final class LogHandle: CommandLog, ReplicaControl {
     /// Opens when the node has checked at its start that it is still a member.
     let clearance = Latch()
 
-    /// Without a replica, commands are dropped and requests fail.
-    init() {}
-
     /// Uses this replica from now on.
     func attach(_ new: ReplicaHost) { host.withLock { $0 = new } }
 
