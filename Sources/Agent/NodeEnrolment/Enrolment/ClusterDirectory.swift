@@ -12,15 +12,9 @@ package struct ClusterDirectory: Equatable, Sendable {
     private let owner: GuardedDirectory.Owner?
 
     /// A directory in a file system of the usual kind, or in Proxmox's, mounted at `proxmoxRoot`.
-    package init(path: String, proxmoxRoot: String? = nil) {
+    package init(path: String, proxmoxRoot: String? = nil, owner: GuardedDirectory.Owner? = nil) {
         self.path = path
         self.proxmoxRoot = proxmoxRoot
-        owner = nil
-    }
-
-    private init(own path: String, owner: GuardedDirectory.Owner) {
-        self.path = path
-        proxmoxRoot = nil
         self.owner = owner
     }
 
@@ -30,7 +24,7 @@ package struct ClusterDirectory: Equatable, Sendable {
 
     /// The cluster directory that a node keeps inside its own data directory.
     package static func own(in data: GuardedDirectory) throws(OperationError) -> Self {
-        ClusterDirectory(own: "\(data.path)/\(ownFolder)", owner: try data.ownership().owner)
+        ClusterDirectory(path: "\(data.path)/\(ownFolder)", owner: try data.ownership().owner)
     }
 
     /// Whether the directory is inside this node's data directory rather than shared.

@@ -38,8 +38,8 @@ package struct ClusterDocument: Equatable, Sendable {
     package let cluster: ClusterID
     /// The cluster's display name, after which the initial zone is named.
     package let name: String
-    /// The node that bootstraps the Raft log. Written before there is a log, and never changed.
-    package let bootstrapNode: NodeID
+    /// The node that bootstraps the Raft log. Written before there is a log.
+    package internal(set) var bootstrapNode: NodeID
     /// When the cluster was founded, in seconds since 1970.
     package let createdSeconds: Int64
     /// The feature level that the founder's program supported; `nil` before level 5.

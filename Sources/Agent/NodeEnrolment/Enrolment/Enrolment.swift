@@ -52,7 +52,7 @@ package struct Enrolment: Sendable {
             finish(&report, survey)
             return report
         }
-        let data = try openData()
+        let data = try DataDirectory.open(request.dataDirectory, step: request.step)
         let lock = DirectoryLock(on: request.place, timing: request.timing, step: request.step)
         let holder = "\(request.name), process \(getpid())"
         return try await lock.withLock(holder: holder) {
@@ -107,11 +107,8 @@ package struct Enrolment: Sendable {
     private func found(
         anewBy node: NodeID, _ survey: EnrolmentSurvey, _ shared: GuardedDirectory
     ) throws(OperationError) {
-        guard let old = survey.document else { return }
-        let document = ClusterDocument(
-            cluster: old.cluster, name: old.name, bootstrapNode: node,
-            createdSeconds: old.createdSeconds, firstLevel: old.firstLevel,
-            authorities: old.authorities, version: old.version)
+        guard var document = survey.document else { return }
+        document.bootstrapNode = node
         try shared.replace(ClusterDocument.fileName, with: document.octets)
         let folder = try shared.makeSubdirectory(PublishedNode.folder)
         for former in survey.nodes where former.node != node {
@@ -172,13 +169,5 @@ package struct Enrolment: Sendable {
                 pipamctl cluster replace \(node.name), then pipam enroll --forget \(node.node)
                 """)
         }
-    }
-
-    // MARK: The data directory
-
-    /// Opens it for writing, and creates it if it does not exist. What root writes there belongs to
-    /// the owner of the directory.
-    private func openData() throws(OperationError) -> GuardedDirectory {
-        try DataDirectory.open(request.dataDirectory, step: request.step)
     }
 }

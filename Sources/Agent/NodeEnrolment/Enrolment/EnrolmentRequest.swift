@@ -76,8 +76,8 @@ package struct ClusterView: Equatable, Sendable {
     /// All published nodes, this one included, sorted; nodes that are gone may be among them.
     package let nodes: [PublishedNode]
     /// The founder's feature level; `nil` before level 5, and on a host that joined by token.
-    package let firstLevel: UInt32?
-    package let version: Int
+    package var firstLevel: UInt32?
+    package private(set) var version: Int = Self.version
 }
 
 extension ClusterView: VersionedDocument {
@@ -86,15 +86,6 @@ extension ClusterView: VersionedDocument {
     static let fileName = "cluster.json"
 
     package var objection: String? { nodes.lazy.compactMap(\.objection).first }
-
-    init(
-        cluster: ClusterID, name: String, bootstrapNode: NodeID, nodes: [PublishedNode],
-        firstLevel: UInt32? = nil
-    ) {
-        self.init(
-            cluster: cluster, name: name, bootstrapNode: bootstrapNode, nodes: nodes,
-            firstLevel: firstLevel, version: Self.version)
-    }
 
     /// Whether the cluster may predate 0.5.0, so that scripts may rely on the earlier defaults.
     package var isUpgraded: Bool { firstLevel == nil }

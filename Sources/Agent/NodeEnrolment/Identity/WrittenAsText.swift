@@ -6,14 +6,14 @@ package import OpenSSL
 /// A value that is encoded as a single JSON string.
 package protocol WrittenAsText: Codable, CustomStringConvertible {
     /// Reads what `description` wrote; `nil` for anything else.
-    init?(written text: String)
+    init?(_ text: String)
 }
 
 extension WrittenAsText {
     /// Decodes the value from a string. Throws if the string is not valid.
     package init(from decoder: any Decoder) throws {
         let container = try decoder.singleValueContainer()
-        guard let value = Self(written: try container.decode(String.self)) else {
+        guard let value = Self(try container.decode(String.self)) else {
             throw DecodingError.dataCorruptedError(
                 in: container, debugDescription: "not a \(Self.self)")
         }
@@ -27,25 +27,10 @@ extension WrittenAsText {
     }
 }
 
-extension ClusterID: WrittenAsText {
-    /// Parses the string form used in JSON documents; `nil` if it is invalid.
-    package init?(written text: String) { self.init(text) }
-}
-
-extension NodeID: WrittenAsText {
-    /// Parses the string form used in JSON documents; `nil` if it is invalid.
-    package init?(written text: String) { self.init(text) }
-}
-
-extension CertificateFingerprint: WrittenAsText {
-    /// Parses the string form used in JSON documents; `nil` if it is invalid.
-    package init?(written text: String) { self.init(text) }
-}
-
-extension MemberAddress: WrittenAsText {
-    /// Parses the string form used in JSON documents; `nil` if it is invalid.
-    package init?(written text: String) { self.init(text) }
-}
+extension ClusterID: WrittenAsText {}
+extension NodeID: WrittenAsText {}
+extension CertificateFingerprint: WrittenAsText {}
+extension MemberAddress: WrittenAsText {}
 
 /// A Raft replica ID: never 0 and never reused. Encoded as a string, since JSON's numbers are not
 /// exact beyond 2^53.
@@ -71,7 +56,7 @@ package struct ReplicaNumber: Hashable, Sendable {
 
 extension ReplicaNumber: WrittenAsText {
     /// Parses the string form used in JSON documents; `nil` if it is invalid.
-    package init?(written text: String) {
+    package init?(_ text: String) {
         guard !text.isEmpty, text.utf8.allSatisfy(\.isDigit), let number = UInt64(text) else {
             return nil
         }

@@ -26,7 +26,7 @@ package struct AdmissionRequest: Equatable, Sendable {
     package let request: CertificateRequest
     /// The node and the cluster that the request names.
     package let uri: MemberURI
-    private let seal: [UInt8]
+    private var seal: [UInt8] = []
 
     private static let version: UInt8 = 1
     private static let sealOctets = 32
@@ -49,23 +49,16 @@ package struct AdmissionRequest: Equatable, Sendable {
         } catch {
             throw .cryptography(error)
         }
-        seal = MessageCode.make(
-            over: Self.content(
-                token.identifier, identity.replica, name, role, addresses, program, request),
-            secret: token.sealingKey)
+        seal = MessageCode.make(over: content, secret: token.sealingKey)
     }
 
     /// Whether the sender has the token.
     func isSealed(by key: [UInt8]) -> Bool {
-        let content = Self.content(
-            tokenIdentifier, replica, name, role, addresses, program, request)
-        return MessageCode.isValid(seal, over: content, secret: key)
+        MessageCode.isValid(seal, over: content, secret: key)
     }
 
     /// The request in wire format.
-    package var octets: [UInt8] {
-        Self.content(tokenIdentifier, replica, name, role, addresses, program, request) + seal
-    }
+    package var octets: [UInt8] { content + seal }
 
     /// Reads a received request; `nil` unless every field is within its bounds and nothing follows.
     package init?(octets: [UInt8]) {
@@ -103,11 +96,8 @@ package struct AdmissionRequest: Equatable, Sendable {
         self.seal = seal
     }
 
-    private static func content(
-        _ identifier: [UInt8], _ replica: ReplicaNumber, _ name: String,
-        _ role: Configuration.Cluster.Role, _ addresses: [MemberAddress], _ program: String,
-        _ request: CertificateRequest
-    ) -> [UInt8] {
+    /// What the seal covers.
+    private var content: [UInt8] {
         var writer = FieldWriter()
         writer.number(replica.number)
         writer.field(name.utf8)
@@ -116,6 +106,6 @@ package struct AdmissionRequest: Equatable, Sendable {
         addresses.forEach { writer.field($0.text.utf8) }
         writer.field(program.utf8)
         writer.field(request.der)
-        return [version] + identifier + writer.octets
+        return [Self.version] + tokenIdentifier + writer.octets
     }
 }

@@ -28,24 +28,12 @@ package struct JoinToken: Equatable, Sendable {
     package let secret: [UInt8]
 
     /// The key that requests are sealed with, derived from the secret. Members keep only this key.
-    package var sealingKey: [UInt8] { Self.sealingKey(secret) }
-
-    private static func sealingKey(_ secret: [UInt8]) -> [UInt8] {
+    package var sealingKey: [UInt8] {
         MessageCode.make(over: Array("pipam join token 1".utf8), secret: secret)
     }
+}
 
-    init(
-        cluster: ClusterID, addresses: [MemberAddress], ca: CertificateFingerprint,
-        identifier: [UInt8], expiresSeconds: UInt64, secret: [UInt8]
-    ) {
-        self.cluster = cluster
-        self.addresses = addresses
-        self.ca = ca
-        self.identifier = identifier
-        self.expiresSeconds = expiresSeconds
-        self.secret = secret
-    }
-
+extension JoinToken {
     /// Parses a pasted token. Letter case and white space do not matter. Throws, with the remedy,
     /// if the text was cut or mistyped.
     package init(_ text: String) throws(OperationError) {
