@@ -32,13 +32,7 @@ package struct ClusterStart: Sendable {
         let now = Int64(nowSeconds)
         let report = try await Enrolment.ensure(configuration, nowSeconds: now)
         let data = try DataDirectory.open(configuration.dataDirectory)
-        var identity: NodeIdentity
-        if let known = try NodeIdentity.read(in: data) {
-            identity = known
-        } else {
-            identity = .make(nowSeconds: now)
-            try identity.write(in: data)
-        }
+        var identity = try NodeIdentity.loadOrCreate(in: data, nowSeconds: now)
         let warnings = report?.warnings ?? []
         guard let view = try ClusterView.read(in: data), identity.cluster != nil else {
             try identity.beginIncarnation(in: data)

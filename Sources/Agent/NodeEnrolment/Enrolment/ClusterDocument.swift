@@ -27,6 +27,11 @@ package struct ClusterDocument: Equatable, Sendable {
         package internal(set) var state: CAState
         /// For a leaving CA: when the last of its certificates expires, in seconds since 1970.
         package internal(set) var untilSeconds: Int64?
+
+        /// Whether the CA is leaving, and all its certificates have expired.
+        func isGone(atSeconds now: Int64) -> Bool {
+            state == .leaving && untilSeconds.map { $0 < now } ?? false
+        }
     }
 
     /// One that issues, at most one that comes, and those that leave.
@@ -85,6 +90,17 @@ package struct ClusterDocument: Equatable, Sendable {
     /// The certificates of all CAs, in PEM form.
     package var bundle: String { authorities.map(\.certificate).joined() }
 
+    /// The answer to a node that has got this certificate.
+    func grant(_ certificate: Certificate, nodes: [PublishedNode]) throws(OperationError)
+        -> EnrolmentAnswer.Grant
+    {
+        let pem: String
+        do { pem = try certificate.pem } catch { throw .cryptography(error) }
+        return .init(
+            cluster: cluster, name: name, bootstrapNode: bootstrapNode, certificate: pem,
+            bundle: bundle, nodes: nodes)
+    }
+
     /// The fingerprints of all CAs.
     package var fingerprints: Set<CertificateFingerprint> { Set(authorities.map(\.fingerprint)) }
 }
@@ -113,13 +129,9 @@ extension ClusterDocument {
         authorities.sort { $0.state == .issuing && $1.state != .issuing }
     }
 
-    /// Removes leaving CAs whose certificates have all expired. True if there were any.
-    mutating func dropExpired(nowSeconds: Int64) -> Bool {
-        let before = authorities.count
-        authorities.removeAll { ca in
-            ca.state == .leaving && ca.untilSeconds.map { $0 < nowSeconds } ?? false
-        }
-        return authorities.count < before
+    /// Removes leaving CAs whose certificates have all expired.
+    mutating func dropExpired(nowSeconds: Int64) {
+        authorities.removeAll { $0.isGone(atSeconds: nowSeconds) }
     }
 }
 
@@ -132,6 +144,10 @@ extension ClusterDocument: VersionedDocument {
         "restore it from a backup of that directory (pipamctl backup does not hold it); "
         + "to start a new pipam cluster instead, empty that directory, and data_dir on "
         + "every host"
+
+    static func read(in shared: GuardedDirectory) throws(OperationError) -> ClusterDocument? {
+        try read(fileName, in: shared, remedy: remedy)
+    }
 
     enum CodingKeys: String, CodingKey {
         case version, cluster, name, bootstrapNode, firstLevel, authorities

@@ -149,8 +149,7 @@ struct EnrolmentPlan {
     }
 
     private func isGone(_ ca: ClusterDocument.CA) -> Bool {
-        ca.state == .leaving
-            && ca.untilSeconds.map { $0 < request.nowSeconds } ?? false
+        ca.isGone(atSeconds: request.nowSeconds)
     }
 
     /// Whether all nodes with a valid certificate trust the coming CA, and their agents have had

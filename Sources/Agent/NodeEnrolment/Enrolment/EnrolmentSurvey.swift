@@ -61,7 +61,7 @@ struct EnrolmentSurvey {
         _ shared: GuardedDirectory?, isReplicated: Bool
     ) throws(OperationError) {
         guard let shared else { return }
-        document = try Self.document(in: shared)
+        document = try ClusterDocument.read(in: shared)
         sharedBundle = try shared.read(Self.bundleName, maximumOctets: 65_536).map {
             String(decoding: $0.octets, as: UTF8.self)
         }
@@ -69,14 +69,7 @@ struct EnrolmentSurvey {
         (nodes, problems) = try PublishedNode.readAll(in: shared)
         guard document == nil else { return }
         // Another host may have founded the cluster meanwhile: its document came before the rest.
-        document = try Self.document(in: shared)
-    }
-
-    private static func document(
-        in shared: GuardedDirectory
-    ) throws(OperationError) -> ClusterDocument? {
-        try ClusterDocument.read(
-            ClusterDocument.fileName, in: shared, remedy: ClusterDocument.remedy)
+        document = try ClusterDocument.read(in: shared)
     }
 
     /// The bundle's name in the cluster's directory.

@@ -16,7 +16,8 @@ struct EnrolmentWork {
         case .createIdentity:
             try NodeIdentity.make(nowSeconds: request.nowSeconds).write(in: data)
         case .forget(let node):
-            try forget(node, shared)
+            try shared.makeSubdirectory(PublishedNode.folder).remove(
+                PublishedNode.fileName(of: node))
         case .foundCluster:
             try found(shared)
         case .tidyKeys:
@@ -27,15 +28,15 @@ struct EnrolmentWork {
             let until = request.nowSeconds + request.policy.leafSeconds
             try change(shared) { $0.promote(untilSeconds: until) }
         case .dropCAs:
-            try change(shared) { _ = $0.dropExpired(nowSeconds: request.nowSeconds) }
+            try change(shared) { $0.dropExpired(nowSeconds: request.nowSeconds) }
         case .writeBundle:
-            let bundle = try document().bundle
+            let bundle = document().bundle
             try shared.replace(EnrolmentSurvey.bundleName, with: Array(bundle.utf8))
         case .enterCluster:
-            var identity = try identity()
-            try identity.enter(try document().cluster, in: data)
+            var identity = identity()
+            try identity.enter(document().cluster, in: data)
         case .copyBundle:
-            try CredentialFiles.writeBundle(try document().bundle, in: data)
+            try CredentialFiles.writeBundle(document().bundle, in: data)
         case .issueCertificate:
             try issue(data)
         case .publish:
@@ -43,7 +44,7 @@ struct EnrolmentWork {
         case .sign(let name):
             return try answer(name, data: data, shared: shared)
         case .copyView:
-            let view = EnrolmentPlan(survey, request).view(try document())
+            let view = EnrolmentPlan(survey, request).view(document())
             try data.replace(ClusterView.fileName, with: view.octets)
         }
         return describe(step)
@@ -72,14 +73,14 @@ struct EnrolmentWork {
 
     // MARK: Results of earlier steps
 
-    private func identity() throws(OperationError) -> NodeIdentity {
+    private func identity() -> NodeIdentity {
         guard let identity = survey.identity else {
             preconditionFailure("a plan gives an identity first")
         }
         return identity
     }
 
-    private func document() throws(OperationError) -> ClusterDocument {
+    private func document() -> ClusterDocument {
         guard let document = survey.document else {
             preconditionFailure("a plan founds a cluster before it goes on")
         }
@@ -96,14 +97,10 @@ struct EnrolmentWork {
         let document: ClusterDocument
         do {
             document = try ClusterDocument.make(
-                name: request.clusterName, node: try identity().node,
+                name: request.clusterName, node: identity().node,
                 ca: ca.certificate, nowSeconds: request.nowSeconds)
-        } catch let error as OpenSSLError {
-            throw .cryptography(error)
-        } catch let error as OperationError {
-            throw error
         } catch {
-            preconditionFailure("nothing else is thrown here: \(error)")
+            throw .cryptography(error)
         }
         try shared.replace(ClusterDocument.fileName, with: document.octets)
     }
@@ -126,7 +123,7 @@ struct EnrolmentWork {
     private func announce(_ shared: GuardedDirectory) throws(OperationError) {
         let ca = try newCA()
         try shared.replace(CAKeys.nextName, with: Array(ca.keyPEM.utf8))
-        var document = try document()
+        var document = document()
         do { try document.announce(ca.certificate) } catch { throw .cryptography(error) }
         try shared.replace(ClusterDocument.fileName, with: document.octets)
     }
@@ -134,7 +131,7 @@ struct EnrolmentWork {
     private func change(
         _ shared: GuardedDirectory, _ body: (inout ClusterDocument) -> Void
     ) throws(OperationError) {
-        var document = try document()
+        var document = document()
         body(&document)
         try shared.replace(ClusterDocument.fileName, with: document.octets)
     }
@@ -142,25 +139,18 @@ struct EnrolmentWork {
     /// Moves the key of a new CA into place once that CA issues certificates. A key without a
     /// certificate was left by a crash, and is removed.
     private func tidyKeys(_ shared: GuardedDirectory) throws(OperationError) {
-        if CAKeys.isOf(survey.keys.next, try document().issuer) {
+        if CAKeys.isOf(survey.keys.next, document().issuer) {
             try shared.rename(CAKeys.nextName, to: CAKeys.currentName)
         } else {
             try shared.remove(CAKeys.nextName)
         }
     }
 
-    private func forget(
-        _ node: NodeID, _ shared: GuardedDirectory
-    ) throws(OperationError) {
-        let folder = try shared.makeSubdirectory(PublishedNode.folder)
-        try folder.remove(PublishedNode.fileName(of: node))
-    }
-
     // MARK: This node
 
     private func issue(_ data: GuardedDirectory) throws(OperationError) {
-        let document = try document()
-        let identity = try identity()
+        let document = document()
+        let identity = identity()
         guard let ca = survey.keys.ca(document.issuer) else {
             throw .damaged(
                 path: "\(request.place.path)/\(CAKeys.currentName)",
@@ -189,9 +179,8 @@ struct EnrolmentWork {
             preconditionFailure("a plan issues a certificate before it publishes it")
         }
         let node = EnrolmentPlan(survey, request).published(
-            try identity(), credentials, try document())
-        let folder = try shared.makeSubdirectory(PublishedNode.folder)
-        try folder.replace(PublishedNode.fileName(of: node.node), with: node.octets)
+            identity(), credentials, document())
+        try node.write(in: shared)
     }
 }
 

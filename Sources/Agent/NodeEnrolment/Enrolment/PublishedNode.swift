@@ -68,6 +68,10 @@ extension PublishedNode: VersionedDocument {
     /// The name of a node's file in `nodes`.
     package static func fileName(of node: NodeID) -> String { "\(node).json" }
 
+    func write(in shared: GuardedDirectory) throws(OperationError) {
+        try shared.makeSubdirectory(Self.folder).replace(Self.fileName(of: node), with: octets)
+    }
+
     /// All published nodes, sorted by UUID. A file that cannot be read, such as one of a newer
     /// version, becomes a problem and does not stop the others.
     static func readAll(

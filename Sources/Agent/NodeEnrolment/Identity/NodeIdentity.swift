@@ -99,6 +99,16 @@ extension NodeIdentity {
         try read(fileName, in: directory, remedy: remedy)
     }
 
+    /// Reads the node's identity, or gives the data directory a new one.
+    package static func loadOrCreate(in directory: GuardedDirectory, nowSeconds: Int64)
+        throws(OperationError) -> NodeIdentity
+    {
+        if let known = try read(in: directory) { return known }
+        let identity = make(nowSeconds: nowSeconds)
+        try identity.write(in: directory)
+        return identity
+    }
+
     /// Replaces the file; it is on the disk when this returns.
     package func write(in directory: GuardedDirectory) throws(OperationError) {
         try directory.replace(Self.fileName, with: octets)

@@ -108,15 +108,7 @@ package final class EnrolmentHandler: Sendable {
         _ request: AdmissionRequest, nowSeconds: Int64
     ) async throws -> EnrolmentAnswer.Grant {
         let seconds = UInt64(max(0, nowSeconds))
-        let refusal = tokens.withLock { issued -> TokenStore.Refusal? in
-            do throws(TokenStore.Refusal) {
-                try issued.admit(request, nowSeconds: seconds)
-                return nil
-            } catch {
-                return error
-            }
-        }
-        if let refusal { throw refusal }
+        try tokens.withLock { try $0.admit(request, nowSeconds: seconds) }
         guard let data = try GuardedDirectory(path: dataDirectory) else { throw Self.noCA }
         let newcomer = SigningRequest.Newcomer(
             replica: request.replica, name: request.name, role: request.role,
@@ -126,14 +118,8 @@ package final class EnrolmentHandler: Sendable {
         try checkNewcomer(request)
         let own = try NodeIdentity.read(in: data)?.node
         return try await sign(request.request, name: request.name, nowSeconds: nowSeconds) {
-            certificate, document in
-            PublishedNode(
-                node: request.uri.node, replica: request.replica, name: request.name,
-                role: request.role, addresses: request.addresses,
-                certificate: certificate.fingerprint, issuer: document.issuer.fingerprint,
-                expiresSeconds: certificate.notAfterSeconds,
-                authorities: document.authorities.map(\.fingerprint), program: request.program,
-                publishedSeconds: nowSeconds, vouchedBy: own, version: PublishedNode.version)
+            newcomer.published(
+                as: request.uri.node, $0, in: $1, nowSeconds: nowSeconds, vouchedBy: own)
         }
     }
 
@@ -156,10 +142,7 @@ package final class EnrolmentHandler: Sendable {
     private func renew(
         _ octets: [UInt8], of node: NodeID, nowSeconds: Int64
     ) async throws -> EnrolmentAnswer.Grant {
-        let request: CertificateRequest
-        do {
-            request = try CertificateRequest(der: octets)
-        } catch {
+        guard let request = try? CertificateRequest(der: octets) else {
             throw OperationError.refused(
                 reason: "the request is damaged", remedy: "report this as a bug in pipam")
         }
@@ -195,47 +178,32 @@ package final class EnrolmentHandler: Sendable {
         let lock = DirectoryLock(on: try ClusterDirectory.own(in: data), timing: timing)
         return try await lock.withLock(holder: "the agent") {
             (shared) throws(OperationError) -> EnrolmentAnswer.Grant in
-            guard
-                let document = try ClusterDocument.read(
-                    ClusterDocument.fileName, in: shared, remedy: ClusterDocument.remedy),
-                let ca = try CAKeys.read(in: shared, isReplicated: false)
-                    .ca(document.issuer)
+            guard let document = try ClusterDocument.read(in: shared),
+                let ca = try CAKeys.read(in: shared, isReplicated: false).ca(document.issuer)
             else { throw Self.noCA }
             guard let uri = MemberURI(request.uri), uri.cluster == document.cluster else {
                 throw .refused(
                     reason: "the request is for another cluster",
                     remedy: "report this as a bug in pipam")
             }
-            do {
+            let certificate: Certificate
+            do throws(OpenSSLError) {
                 // Clocks may differ by months, not more: earlier versions measure age from here.
-                let certificate = try ca.issue(
+                certificate = try ca.issue(
                     request, uri: uri.text, name: name, nowSeconds: nowSeconds - policy.leafSeconds,
                     notAfterSeconds: nowSeconds + policy.leafSeconds)
-                if let node = publish(certificate, document) {
-                    let folder = try shared.makeSubdirectory(PublishedNode.folder)
-                    try folder.replace(PublishedNode.fileName(of: node.node), with: node.octets)
-                }
-                return EnrolmentAnswer.Grant(
-                    cluster: document.cluster, name: document.name,
-                    bootstrapNode: document.bootstrapNode, certificate: try certificate.pem,
-                    bundle: document.bundle, nodes: try PublishedNode.readAll(in: shared).nodes)
-            } catch let error as OperationError {
-                throw error
-            } catch let error as OpenSSLError {
-                throw .cryptography(error)
             } catch {
-                preconditionFailure("nothing else is thrown here: \(error)")
+                throw .cryptography(error)
             }
+            try publish(certificate, document)?.write(in: shared)
+            return try document.grant(certificate, nodes: PublishedNode.readAll(in: shared).nodes)
         }
     }
 
     private func handOver() throws(OperationError) -> EnrolmentAnswer.Handover {
         let shared = try caDirectory()
-        guard
-            let document = try ClusterDocument.read(
-                ClusterDocument.fileName, in: shared, remedy: ClusterDocument.remedy),
-            let ca = try CAKeys.read(in: shared, isReplicated: false)
-                .ca(document.issuer)
+        guard let document = try ClusterDocument.read(in: shared),
+            let ca = try CAKeys.read(in: shared, isReplicated: false).ca(document.issuer)
         else { throw Self.noCA }
         return EnrolmentAnswer.Handover(
             document: document, key: ca.keyPEM,

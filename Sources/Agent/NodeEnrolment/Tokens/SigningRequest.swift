@@ -29,6 +29,19 @@ struct SigningRequest: Equatable, Sendable {
         let role: Configuration.Cluster.Role
         let addresses: [MemberAddress]
         let program: String
+
+        /// The node's entry in the cluster's directory, once it has its certificate.
+        func published(
+            as node: NodeID, _ certificate: Certificate, in document: ClusterDocument,
+            nowSeconds: Int64, vouchedBy: NodeID?
+        ) -> PublishedNode {
+            PublishedNode(
+                node: node, replica: replica, name: name, role: role, addresses: addresses,
+                certificate: certificate.fingerprint, issuer: document.issuer.fingerprint,
+                expiresSeconds: certificate.notAfterSeconds,
+                authorities: document.authorities.map(\.fingerprint), program: program,
+                publishedSeconds: nowSeconds, vouchedBy: vouchedBy, version: PublishedNode.version)
+        }
     }
 
     init(_ request: CertificateRequest, newcomer: Newcomer?) {
@@ -166,42 +179,31 @@ extension EnrolmentWork {
                 reason: "\(uri.node) gets its certificate from its own pipam enroll",
                 remedy: "run pipam enroll on that host")
         }
-        let newcomer = asked.newcomer
-        guard let replica = newcomer?.replica ?? known?.replica,
-            !survey.nodes.contains(where: { $0.replica == replica && $0.node != uri.node }),
-            known == nil || known?.replica == replica, let name = newcomer?.name ?? known?.name,
-            let addresses = newcomer?.addresses ?? known?.addresses
+        let renewing = known.map {
+            SigningRequest.Newcomer(
+                replica: $0.replica, name: $0.name, role: $0.role, addresses: $0.addresses,
+                program: $0.program)
+        }
+        guard let host = asked.newcomer ?? renewing, known == nil || known?.replica == host.replica,
+            !survey.nodes.contains(where: { $0.replica == host.replica && $0.node != uri.node })
         else {
             throw .refused(
                 reason: "the host is not a member, or does not match the member with its ID",
                 remedy: "join with a new token from pipamctl cluster token")
         }
+        let now = self.request.nowSeconds
+        let certificate: Certificate
         do {
-            let certificate = try ca.issue(
-                request, uri: uri.text, name: name, nowSeconds: self.request.nowSeconds,
-                notAfterSeconds: self.request.nowSeconds + self.request.policy.leafSeconds)
-            let node = PublishedNode(
-                node: uri.node, replica: replica, name: name,
-                role: newcomer?.role ?? known?.role ?? .witness, addresses: addresses,
-                certificate: certificate.fingerprint, issuer: document.issuer.fingerprint,
-                expiresSeconds: certificate.notAfterSeconds,
-                authorities: document.authorities.map(\.fingerprint),
-                program: newcomer?.program ?? known?.program ?? "",
-                publishedSeconds: self.request.nowSeconds, vouchedBy: own.node,
-                version: PublishedNode.version)
-            let folder = try shared.makeSubdirectory(PublishedNode.folder)
-            try folder.replace(PublishedNode.fileName(of: node.node), with: node.octets)
-            return EnrolmentAnswer.Grant(
-                cluster: document.cluster, name: document.name,
-                bootstrapNode: document.bootstrapNode, certificate: try certificate.pem,
-                bundle: document.bundle,
-                nodes: survey.nodes.filter { $0.node != node.node } + [node])
-        } catch let error as OperationError {
-            throw error
-        } catch let error as OpenSSLError {
-            throw .cryptography(error)
+            certificate = try ca.issue(
+                request, uri: uri.text, name: host.name, nowSeconds: now,
+                notAfterSeconds: now + self.request.policy.leafSeconds)
         } catch {
-            preconditionFailure("nothing else is thrown here: \(error)")
+            throw .cryptography(error)
         }
+        let node = host.published(
+            as: uri.node, certificate, in: document, nowSeconds: now, vouchedBy: own.node)
+        try node.write(in: shared)
+        return try document.grant(
+            certificate, nodes: survey.nodes.filter { $0.node != node.node } + [node])
     }
 }

@@ -37,13 +37,7 @@ package struct TokenEnrolment: Sendable {
                 reason: "this host has founded a cluster of its own in \(data.path)",
                 remedy: "stop the agent, empty data_dir and set cluster.directory = \"\"")
         }
-        var identity: NodeIdentity
-        if let found = try NodeIdentity.read(in: data) {
-            identity = found
-        } else {
-            identity = .make(nowSeconds: nowSeconds)
-            try identity.write(in: data)
-        }
+        let identity = try NodeIdentity.loadOrCreate(in: data, nowSeconds: nowSeconds)
         if let cluster = identity.cluster, cluster != token.cluster {
             throw NodeIdentity.foreign(cluster, token.cluster, data.path)
         }
