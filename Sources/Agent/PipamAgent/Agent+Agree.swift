@@ -17,13 +17,14 @@ import ZonePublishing
 extension Agent {
     /// The replicated log, and what lets this host join it.
     var clusterServices: [any Service] {
-        [
+        let former = FormerRecords(
+            dataDirectory: loaded.configuration.dataDirectory, parts: parts, logger: logger)
+        return [
             ClusterService(cluster: cluster, handlers: clusterHandlers),
-            LateEnrolment(cluster: cluster, logger: logger),
+            BackgroundService { await LateEnrolment(cluster: cluster, logger: logger).run() },
             ClusterChangeWatch(cluster: cluster),
             updateNotices,
-            FormerRecords(
-                dataDirectory: loaded.configuration.dataDirectory, parts: parts, logger: logger),
+            BackgroundService { await former.run() },
         ]
     }
 

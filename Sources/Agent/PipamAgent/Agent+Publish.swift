@@ -2,6 +2,7 @@ import AddressAllocation
 import AgentStatus
 import ClusterMembership
 import ConfigurationFiles
+import DNSWire
 import Inventory
 import Logging
 import Nameserver
@@ -45,10 +46,24 @@ extension Agent {
                 configuration: configuration, firstSettings: settings, store: store,
                 identity: identity, parts: parts, statistics: statistics, logger: logger,
                 restored: restored),
-            CookieService(
-                secretStore: cluster.secrets, changed: cluster.secretsChanged, store: store),
+            BackgroundService { await keepCookieKeys() },
             updates,
         ]
+    }
+
+    /// Gives the name server new cookie keys when the cluster's secret or the time of day requires
+    /// it. Until there is a secret, the name server uses a random one of its own.
+    private func keepCookieKeys() async {
+        var known: CookieSecrets?
+        while !Task.isCancelled {
+            let keys = CookieKeys.keys(from: cluster.secrets, atSeconds: WallClock.nowSeconds())
+            if let keys, keys != known {
+                store.use(keys)
+                known = keys
+            }
+            // Not longer, since the wall clock may be changed.
+            await cluster.secretsChanged.wait(until: .now + .seconds(60))
+        }
     }
 
     func publishingLoops(

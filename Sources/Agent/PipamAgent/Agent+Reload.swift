@@ -5,21 +5,39 @@ import ConfigurationFiles
 import Logging
 import Problems
 import ServiceLifecycle
+import Threads
 
 /// How the agent reads its configuration again.
 extension Agent {
     /// Reloads on SIGHUP, when this host gets access to the cluster, and after a restore.
     var reloadServices: [any Service] {
-        let readAgain: @Sendable () async throws -> Void = { try await reload(isAskedFor: false) }
+        let access = ClusterAccessWatch(
+            dataDirectory: loaded.configuration.dataDirectory, logger: logger
+        ) { await readAgain() }
         return [
             ReloadService(
                 path: loaded.path, parts: parts, manager: manager, logger: logger,
                 reload: { try await reload(isAskedFor: true) }),
-            ClusterAccessWatch(
-                dataDirectory: loaded.configuration.dataDirectory, logger: logger, reload: readAgain
-            ),
-            RestoredMarksWatch(changed: marks, logger: logger, reload: readAgain),
+            BackgroundService { await access.run() },
+            BackgroundService { await followRestoredMarks() },
         ]
+    }
+
+    /// Compares all providers again after a backup was restored: marks of the lost cluster are ours
+    /// from then on.
+    private func followRestoredMarks() async {
+        while !Task.isCancelled {
+            await marks.wait(until: .now + .seconds(86_400))
+            if !Task.isCancelled { await readAgain() }
+        }
+    }
+
+    private func readAgain() async {
+        do {
+            try await reload(isAskedFor: false)
+        } catch {
+            logger.error("cannot use the configuration, keeping the old one: \(error)")
+        }
     }
 
     private func reload(isAskedFor: Bool) async throws {

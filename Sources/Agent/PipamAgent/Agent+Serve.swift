@@ -14,19 +14,16 @@ extension Agent {
     /// The control sockets, the metrics, the watches that keep their problems up to date, and mail.
     var controlServices: [any Service] {
         let (subjects, configuration) = (subjects, loaded.configuration)
-        let listeners = ControlServices(
-            router: subjects.router, metrics: subjects.metrics, parts: parts, logger: logger)
-        return listeners.services(configuration) + [
-            ProblemWatch(survey: subjects.survey, changed: problemsChanged),
-            UnitWatch(servesPage: configuration.web != nil, parts: parts),
-            NotifierService(
-                notifier: Notifier(survey: subjects.survey, members: mail, logger: logger)),
+        let problems = ProblemWatch(survey: subjects.survey, changed: problemsChanged)
+        let units = UnitWatch(servesPage: configuration.web != nil, parts: parts)
+        return listeners(for: subjects, configuration) + [
+            BackgroundService { await problems.run() },
+            BackgroundService { await units.run() },
+            BackgroundService { [survey = subjects.survey] in
+                var notifier = Notifier(survey: survey, members: mail, logger: logger)
+                await notifier.run()
+            },
         ]
-    }
-
-    /// The Smart Proxy for Foreman, if it is configured.
-    func smartProxyServices() throws -> [any Service] {
-        try loaded.configuration.smartProxy.map(smartProxy.services) ?? []
     }
 
     var subjects: Subjects {
@@ -74,11 +71,5 @@ extension Agent {
                     }
                 }, statusLine: { await status.statusLine() })
         }
-    }
-
-    private var smartProxy: SmartProxyServices {
-        SmartProxyServices(
-            stateStore: stateStore, loading: cluster.loading, addressServers: addressServers,
-            parts: parts, log: proxyLog, reservationsChanged: reservationsChanged, logger: logger)
     }
 }

@@ -1,34 +1,25 @@
 import ConfigurationFiles
 import GuardedFiles
 import Logging
-import ServiceLifecycle
 import Threads
 
 /// Reads the configuration again when root has written new secrets, certificates or settings of
 /// pveproxy, so that no host needs a reload by hand.
-struct ClusterAccessWatch: Service {
+struct ClusterAccessWatch {
     let dataDirectory: String
     let logger: Logger
-    let reload: @Sendable () async throws -> Void
+    let reload: @Sendable () async -> Void
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var known = Self.readFiles(dataDirectory)
-            while !Task.isCancelled {
-                await Task.pause(untilBeat: Beat.interval)
-                let found = Self.readFiles(dataDirectory)
-                guard found != known, !Task.isCancelled else { continue }
-                known = found
-                logger.notice("the cluster's access to Proxmox has changed")
-                do {
-                    try await reload()
-                } catch {
-                    logger.error("cannot use the configuration, keeping the old one: \(error)")
-                }
-            }
+    func run() async {
+        var known = Self.readFiles(dataDirectory)
+        while !Task.isCancelled {
+            await Task.pause(untilBeat: Beat.interval)
+            let found = Self.readFiles(dataDirectory)
+            guard found != known, !Task.isCancelled else { continue }
+            known = found
+            logger.notice("the cluster's access to Proxmox has changed")
+            await reload()
         }
-        // A service that ends before the agent would end the agent.
-        try? await gracefulShutdown()
     }
 
     /// The contents of the files; `nil` for one that cannot be read.

@@ -39,28 +39,25 @@ struct PersistentService: Service {
 }
 
 /// Makes the listeners of the control socket, of that of the page, and of the metrics.
-struct ControlServices {
-    let router: Router
-    let metrics: AgentMetrics
-    let parts: PartStatus
-    let logger: Logger
-
-    func services(_ configuration: Configuration) -> [any Service] {
+extension Agent {
+    func listeners(for subjects: Subjects, _ configuration: Configuration) -> [any Service] {
+        let router = subjects.router
         var settings = ControlSettings()
         settings.socketPath = configuration.control.socket
         settings.group = configuration.control.group ?? ControlSettings.packageGroup
-        var services = [socketService(settings, of: .controlSocket)]
+        var services = [socketService(router, settings, of: .controlSocket)]
         if let web = configuration.web {
             (settings.socketPath, settings.isForWeb) = (web.socket, true)
             let isPackaged = web.socket == Configuration.Web().socket
             settings.group = isPackaged ? WebPreparation.user : nil
-            services.append(socketService(settings, of: .webSocket))
+            services.append(socketService(router, settings, of: .webSocket))
         }
-        return services + (configuration.metrics.map { [metricsService($0)] } ?? [])
+        return services
+            + (configuration.metrics.map { [metricsService(subjects.metrics, at: $0)] } ?? [])
     }
 
     private func socketService(
-        _ settings: ControlSettings, of owner: ProblemRegistry.Owner
+        _ router: Router, _ settings: ControlSettings, of owner: ProblemRegistry.Owner
     ) -> any Service {
         let server = ControlServer(router: router, settings: settings, logger: logger) {
             parts.set([], of: owner)
@@ -75,9 +72,7 @@ struct ControlServices {
             }, logger: logger)
     }
 
-    private func metricsService(
-        _ address: Endpoint
-    ) -> any Service {
+    private func metricsService(_ metrics: AgentMetrics, at address: Endpoint) -> any Service {
         var settings = MetricsServer.Settings()
         settings.host = address.address.description
         settings.port = address.port

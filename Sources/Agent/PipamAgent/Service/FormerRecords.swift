@@ -9,7 +9,6 @@ import Logging
 import NodeEnrolment
 import Problems
 import Records
-import ServiceLifecycle
 import StateStorage
 import TerminalText
 import Threads
@@ -17,7 +16,7 @@ import Zones
 
 /// Makes a backup of each state that was put aside when this host joined a Proxmox cluster, and
 /// lists the records that people had added there. A notice names the list until it is removed.
-struct FormerRecords: Service {
+struct FormerRecords {
     private static let backupName = "pipam.backup"
     private static let listName = "records.txt"
     /// The time between two checks whether the lists are still there.
@@ -27,27 +26,23 @@ struct FormerRecords: Service {
     let parts: PartStatus
     let logger: Logger
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            let root = "\(dataDirectory)/\(FormerCluster.folder)"
-            let folders = (FolderListing.names(in: root) ?? []).map { "\(root)/\($0)" }
-            for folder in folders where !FileContent.exists("\(folder)/\(Self.backupName)") {
-                do {
-                    try await save(folder)
-                } catch {
-                    logger.warning("cannot make a backup of the former cluster: \(error)")
-                }
-            }
-            var notices = folders.compactMap(Self.notice)
-            parts.set(notices.map(\.problem), of: .formerCluster)
-            while !Task.isCancelled, !notices.isEmpty {
-                await Task.pause(untilBeat: Self.interval)
-                notices.removeAll { !FileContent.exists($0.path) }
-                parts.set(notices.map(\.problem), of: .formerCluster)
+    func run() async {
+        let root = "\(dataDirectory)/\(FormerCluster.folder)"
+        let folders = (FolderListing.names(in: root) ?? []).map { "\(root)/\($0)" }
+        for folder in folders where !FileContent.exists("\(folder)/\(Self.backupName)") {
+            do {
+                try await save(folder)
+            } catch {
+                logger.warning("cannot make a backup of the former cluster: \(error)")
             }
         }
-        // A service that ends before the agent would end the agent.
-        try? await gracefulShutdown()
+        var notices = folders.compactMap(Self.notice)
+        parts.set(notices.map(\.problem), of: .formerCluster)
+        while !Task.isCancelled, !notices.isEmpty {
+            await Task.pause(untilBeat: Self.interval)
+            notices.removeAll { !FileContent.exists($0.path) }
+            parts.set(notices.map(\.problem), of: .formerCluster)
+        }
     }
 
     /// The backup is written last, and shows that all is done.

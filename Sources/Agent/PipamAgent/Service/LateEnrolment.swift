@@ -3,27 +3,22 @@ import ConfigurationFiles
 import GuardedFiles
 import Logging
 import NodeEnrolment
-import ServiceLifecycle
 import Threads
 
 /// Joins the cluster when the host is enrolled after its agent started. `pipam enroll` may have
 /// failed before, because there was no quorum or Proxmox's file system was missing.
-struct LateEnrolment: Service {
+struct LateEnrolment {
     let cluster: ClusterRuntime
     let logger: Logger
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            while !Task.isCancelled, cluster.start.decision == nil {
-                if let start = Self.enrolledStart(cluster.configuration, as: cluster.identity) {
-                    logger.notice("this host was enrolled")
-                    cluster.enter(start)
-                }
-                await Task.pause(untilBeat: Beat.interval)
+    func run() async {
+        while !Task.isCancelled, cluster.start.decision == nil {
+            if let start = Self.enrolledStart(cluster.configuration, as: cluster.identity) {
+                logger.notice("this host was enrolled")
+                cluster.enter(start)
             }
+            await Task.pause(untilBeat: Beat.interval)
         }
-        // A service that ends before the agent would end the agent.
-        try? await gracefulShutdown()
     }
 
     /// What the agent needs to join; `nil` until `pipam enroll` has finished.

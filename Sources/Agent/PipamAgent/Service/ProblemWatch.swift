@@ -1,10 +1,9 @@
 import Operations
-import ServiceLifecycle
 import Threads
 
 /// Keeps the registry of problems up to date while nobody asks, so that events, the log and systemd
 /// report a problem when it begins.
-struct ProblemWatch: Service {
+struct ProblemWatch {
     private static let interval = Duration.seconds(10)
     /// The least time between two checks, however often something happens.
     private static let rest = Duration.milliseconds(250)
@@ -14,21 +13,19 @@ struct ProblemWatch: Service {
     let changed: Signal
 
     func run() async {
-        await cancelWhenGracefulShutdown {
-            var nextRound = Beat.next(every: Self.interval)
-            var restEnd = ContinuousClock.now
-            while !Task.isCancelled {
-                await changed.wait(untilBeat: Self.interval)
-                if .now < restEnd { try? await Task.sleep(until: restEnd) }
-                guard !Task.isCancelled else { return }
-                if .now >= nextRound {
-                    await survey.repeatProbes()
-                    nextRound = Beat.next(every: Self.interval)
-                }
-                let woken = ContinuousClock.now
-                await survey.reviewProblems()
-                restEnd = .now + max(Self.rest, (.now - woken) * 4)
+        var nextRound = Beat.next(every: Self.interval)
+        var restEnd = ContinuousClock.now
+        while !Task.isCancelled {
+            await changed.wait(untilBeat: Self.interval)
+            if .now < restEnd { try? await Task.sleep(until: restEnd) }
+            guard !Task.isCancelled else { return }
+            if .now >= nextRound {
+                await survey.repeatProbes()
+                nextRound = Beat.next(every: Self.interval)
             }
+            let woken = ContinuousClock.now
+            await survey.reviewProblems()
+            restEnd = .now + max(Self.rest, (.now - woken) * 4)
         }
     }
 }

@@ -14,22 +14,10 @@ import StateStorage
 import Threads
 
 /// The services for Foreman on this host.
-struct SmartProxyServices {
-    let stateStore: StateStore
-    /// Opens when the state is loaded.
-    let loading: Latch
-    let addressServers: AddressServers
-    let parts: PartStatus
-    /// Counts the requests, for metrics.
-    let log: RequestLog
-    /// Sent when reservations may have changed.
-    let reservationsChanged: Signal
-    let logger: Logger
-
-    /// Throws if no address is configured and none is found for this host.
-    func services(
-        _ proxy: Configuration.SmartProxy
-    ) throws(ManagementAddressError) -> [any Service] {
+extension Agent {
+    /// None if the Smart Proxy is off. Throws if no address is configured or found for this host.
+    func smartProxyServices() throws(ManagementAddressError) -> [any Service] {
+        guard let proxy = loaded.configuration.smartProxy else { return [] }
         let provisioning = HostProvisioning(
             claims: AddressClaims(stateStore: stateStore, servers: addressServers),
             stateStore: stateStore, configured: proxy.networks,
@@ -49,7 +37,7 @@ struct SmartProxyServices {
             services.append(
                 DHCPHostFiles(
                     hostsDirectory: directory, optionsDirectory: proxy.optionsDirectory,
-                    stateStore: stateStore, loading: loading, changed: reservationsChanged,
+                    stateStore: stateStore, loading: cluster.loading, changed: reservationsChanged,
                     report: reporter(of: .dhcpFiles, "DHCP"), logger: logger))
         }
         return services
@@ -60,13 +48,13 @@ struct SmartProxyServices {
         _ provisioning: HostProvisioning, _ settings: SmartProxySettings,
         _ certificates: ProxyCertificates?
     ) -> [any Service] {
-        let (parts, logger) = (parts, logger)
         parts.update { $0.smartProxy = .init() }
         let noTLS = ListenerTLS(handshakeTimeout: .zero) { nil }
         let server = SmartProxyServer(
-            service: provisioning, settings: settings, tls: certificates?.tls ?? noTLS, log: log,
+            service: provisioning, settings: settings, tls: certificates?.tls ?? noTLS,
+            log: proxyLog,
             logger: logger,
-            isReady: { [loading] in await loading.wait(within: ClusterRuntime.loadingTimeout) },
+            isReady: { await cluster.loading.wait(within: ClusterRuntime.loadingTimeout) },
             holder: { PortHolder.name(ofTCPPort: $0) }
         ) { endpoint, isTLS in
             let place = "\(isTLS ? "https" : "http")://\(endpoint)"

@@ -2,12 +2,11 @@ import AgentStatus
 import Glibc
 import GuardedFiles
 import Problems
-import ServiceLifecycle
 import Threads
 
 /// Reports the package's units that should run and do not. The observer has a problem of its own,
 /// which also reports when it hangs.
-struct UnitWatch: Service {
+struct UnitWatch {
     /// What `systemctl show` says of a unit, by property.
     private typealias Unit = [Substring: Substring]
 
@@ -26,23 +25,19 @@ struct UnitWatch: Service {
     let servesPage: Bool
     let parts: PartStatus
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            guard FileContent.exists("/run/systemd/system"),
-                let program = ChildProgram(named: "systemctl")
-            else { return }
-            var suspects: [String: Problem] = [:]
-            while !Task.isCancelled {
-                await Task.pause(untilBeat: suspects.isEmpty ? Self.interval : Beat.interval)
-                guard !Task.isCancelled, let units = await Self.units(program) else { continue }
-                let found = problems(in: units, former: suspects)
-                // What is down at one check alone may have been restarted just then.
-                parts.set(found.filter { suspects[$0.key] != nil }.values.sorted(), of: .units)
-                suspects = found
-            }
+    func run() async {
+        guard FileContent.exists("/run/systemd/system"),
+            let program = ChildProgram(named: "systemctl")
+        else { return }
+        var suspects: [String: Problem] = [:]
+        while !Task.isCancelled {
+            await Task.pause(untilBeat: suspects.isEmpty ? Self.interval : Beat.interval)
+            guard !Task.isCancelled, let units = await Self.units(program) else { continue }
+            let found = problems(in: units, former: suspects)
+            // What is down at one check alone may have been restarted just then.
+            parts.set(found.filter { suspects[$0.key] != nil }.values.sorted(), of: .units)
+            suspects = found
         }
-        // A service that ends before the agent would end the agent.
-        try? await gracefulShutdown()
     }
 
     private func problems(in units: [String: Unit], former: [String: Problem]) -> [String: Problem]

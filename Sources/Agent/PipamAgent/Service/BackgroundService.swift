@@ -1,0 +1,12 @@
+import ServiceLifecycle
+
+/// Runs work beside the agent's other services, and cancels it when the agent stops.
+struct BackgroundService: Service {
+    let work: @Sendable () async -> Void
+
+    func run() async {
+        await cancelWhenGracefulShutdown { await work() }
+        // A service that ends before the agent would end the agent.
+        try? await gracefulShutdown()
+    }
+}
