@@ -10,7 +10,6 @@ import ServiceLifecycle
 import SmartProxy
 import StateStorage
 import Threads
-import UnixSignals
 import ZonePublishing
 
 /// The agent reads guests, agrees on the state with other members, and publishes zones.
@@ -70,12 +69,8 @@ package struct Agent: Sendable {
         addressServers = AddressServers(
             isAwaited: configuration.hasAddressServers && configuration.cluster.role == .full)
         manager = ServiceManager(environment: environment)
-        let threshold = LogThreshold(loaded.configuration.loggerLevel)
-        let isJournal = JournalStream.isStandardError(environment)
-        self.threshold = threshold
-        logger = Logger(label: "pipam") { _ in
-            StandardErrorLog(threshold: threshold, isJournal: isJournal)
-        }
+        threshold = LogThreshold(configuration.loggerLevel)
+        logger = .standardError(threshold, isJournal: JournalStream.isStandardError(environment))
         Self.log(loaded, to: logger)
         if DataDirectory.otherOwner(of: configuration.dataDirectory) != nil {
             logger.warning("root runs the agent on another user's data_dir; run it as that user")
@@ -111,10 +106,7 @@ package struct Agent: Sendable {
         logger.info("pipam runs", metadata: ["configuration": "\(loaded.path)"])
         // The last service is stopped first, so systemd is told of the stop at once.
         if let readiness { services.append(readiness) }
-        try await ServiceGroup(
-            services: services, gracefulShutdownSignals: [.sigterm, .sigint],
-            logger: Logger(label: "lifecycle") { _ in SwiftLogNoOpLogHandler() }
-        ).run()
+        try await ServiceGroup.runUntilSignal(services)
         logger.info("pipam stopped")
     }
 }

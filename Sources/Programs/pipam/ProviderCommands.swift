@@ -38,14 +38,11 @@ struct Reconcile: AsyncParsableCommand {
 
     func run() async throws {
         try await failing(asJSON: json) {
-            var options = ProviderVerbs.ReconcileOptions()
-            options.isDryRun = dryRun
-            options.approves = approve
-            options.forces = force
+            let request = ReconcileRequest(dryRun: dryRun, approve: approve, force: force)
             // A dry run changes nothing, and shows the plans of a paused cluster too.
-            options.resumes = resume && !dryRun
+            let resumes = resume && !dryRun
             let answer = try await ProviderVerbs.reconcile(
-                path: common.config, environment: common.environment, options,
+                path: common.config, environment: common.environment, request, resumes: resumes,
                 warn: StandardStreams.complain)
             try show(
                 answer, asJSON: json, text: answer.text, needsAttention: answer.needsAttention)

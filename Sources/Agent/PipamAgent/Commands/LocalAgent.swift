@@ -21,7 +21,6 @@ struct LocalAgent: Sendable {
     /// Which settings count, if those of the file were not in force before; otherwise `nil`.
     let settingsNote: String?
     private let source: ProxmoxSource
-    private let stateStore: StateStore
     private let parts: PartStatus
 
     /// Opens the log, which no agent may have open, and runs a command. Throws on a host with other
@@ -124,7 +123,6 @@ struct LocalAgent: Sendable {
         )
         self.settingsNote = settingsNote
         self.source = source
-        self.stateStore = stateStore
         self.parts = parts
         var control = Subjects(stateStore: stateStore, parts: parts, host: LocalHost.name())
         (control.cluster, control.reconcilers) = (runtime, reconcilers)

@@ -5,36 +5,22 @@ import Logging
 
 /// The commands of `pipam` about providers, which work with or without a running agent.
 package enum ProviderVerbs {
-    /// The options of `pipam reconcile`.
-    package struct ReconcileOptions: Sendable {
-        package var isDryRun = false
-        /// Approves zones that pipam has never written to.
-        package var approves = false
-        /// Releases what the brake holds back.
-        package var forces = false
-        /// Resumes publishing first.
-        package var resumes = false
-
-        /// By default, writes what is due in approved zones.
-        package init() {}
-    }
-
     /// Compares all zones with the providers and writes the differences.
+    ///
+    /// - `resumes`: resumes publishing first.
     package static func reconcile(
-        path: String?, environment: [String: String], _ options: ReconcileOptions,
+        path: String?, environment: [String: String], _ request: ReconcileRequest, resumes: Bool,
         warn: (String) -> Void
     ) async throws -> ReconcileAnswer {
-        let request = ReconcileRequest(
-            dryRun: options.isDryRun, approve: options.approves, force: options.forces)
         let loaded = try load(path, environment, warn)
         guard let client = try runningAgent(loaded) else {
             return try await runLocally(loaded, warn) { agent in
                 try await agent.collect()
-                if options.resumes { _ = try await agent.control.providers.resume() }
+                if resumes { _ = try await agent.control.providers.resume() }
                 return try await agent.control.providers.reconcile(request)
             }
         }
-        if options.resumes {
+        if resumes {
             _ = try await client.answer(to: ProviderAPI.resume())
         }
         do {
@@ -115,7 +101,5 @@ package enum ProviderVerbs {
         return try client.isAgentRunning() ? client : nil
     }
 
-    private static let logger = Logger(label: "pipam") { _ in
-        StandardErrorLog(level: .warning, isJournal: false)
-    }
+    private static let logger = Logger.standardError(LogThreshold(.warning), isJournal: false)
 }

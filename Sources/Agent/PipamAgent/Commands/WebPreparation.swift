@@ -9,7 +9,6 @@ import NodeEnrolment
 import OpenSSL
 import ServiceLifecycle
 import Threads
-import UnixSignals
 import WebServing
 
 /// `pipam web prepare`: root gives the page's server its settings and its certificate. They do not
@@ -47,7 +46,7 @@ package enum WebPreparation {
     {
         guard let renewal = try WebRenewal(path: path, environment: environment, folder: folder)
         else { return false }
-        try await run([renewal])
+        try await ServiceGroup.runUntilSignal([renewal])
         return true
     }
 
@@ -178,9 +177,7 @@ package enum WebPreparation {
         async throws
     {
         let isJournal = JournalStream.isStandardError(environment)
-        let logger = Logger(label: "pipam") { _ in
-            StandardErrorLog(level: .info, isJournal: isJournal)
-        }
+        let logger = Logger.standardError(LogThreshold(.info), isJournal: isJournal)
         var services: [any Service] = [try WebServer(directory: folder, page: page, logger: logger)]
         // Started by hand, it has no unit that prepares it again.
         if geteuid() == 0, let path = try WebSettings(in: folder).configuration,
@@ -188,15 +185,7 @@ package enum WebPreparation {
         {
             services.append(PersistentService(service: renewal, report: { _ in }, logger: logger))
         }
-        try await run(services)
-    }
-
-    private static func run(_ services: [any Service]) async throws {
-        try await ServiceGroup(
-            services: services,
-            gracefulShutdownSignals: [.sigterm, .sigint],
-            logger: Logger(label: "lifecycle") { _ in SwiftLogNoOpLogHandler() }
-        ).run()
+        try await ServiceGroup.runUntilSignal(services)
     }
 }
 

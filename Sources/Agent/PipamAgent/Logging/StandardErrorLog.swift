@@ -8,23 +8,11 @@ import TerminalText
 package struct StandardErrorLog: LogHandler {
     /// The fields of every line.
     package var metadata: Logger.Metadata = [:]
-    private let threshold: LogThreshold
+    let threshold: LogThreshold
     /// The level that was set for this logger alone.
-    private var ownLevel: Logger.Level?
-    private let isJournal: Bool
-
-    /// A logger with a level of its own.
-    ///
-    /// - `isJournal`: journald reads the lines.
-    package init(level: Logger.Level, isJournal: Bool) {
-        self.init(threshold: LogThreshold(level), isJournal: isJournal)
-    }
-
-    /// A logger whose level can be changed together with that of others.
-    package init(threshold: LogThreshold, isJournal: Bool) {
-        self.threshold = threshold
-        self.isJournal = isJournal
-    }
+    private(set) var ownLevel: Logger.Level?
+    /// Whether journald reads the lines.
+    let isJournal: Bool
 
     /// Lines below this level are not written.
     package var logLevel: Logger.Level {
@@ -90,6 +78,14 @@ package final class LogThreshold: Sendable {
     package var level: Logger.Level {
         get { current.withLock { $0 } }
         set { current.withLock { $0 = newValue } }
+    }
+}
+
+extension Logger {
+    static let silent = Logger(label: "silent") { _ in SwiftLogNoOpLogHandler() }
+
+    static func standardError(_ threshold: LogThreshold, isJournal: Bool) -> Logger {
+        Logger(label: "pipam") { _ in StandardErrorLog(threshold: threshold, isJournal: isJournal) }
     }
 }
 

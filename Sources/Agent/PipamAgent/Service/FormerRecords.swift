@@ -47,8 +47,7 @@ struct FormerRecords {
 
     /// The backup is written last, and shows that all is done.
     private func save(_ folder: String) async throws {
-        let quiet = Logger(label: "former") { _ in SwiftLogNoOpLogHandler() }
-        guard let former = try await FormerState.read(in: folder, logger: quiet) else { return }
+        guard let former = try await FormerState.read(in: folder, logger: .silent) else { return }
         let directory = try DataDirectory.open(folder)
         let lines = former.state.zones.statics.sets.sorted { $0.key < $1.key }.flatMap { key, set in
             set.presentations.map { "\(key.owner) \(set.ttlSeconds) IN \(key.type) \($0)\n" }

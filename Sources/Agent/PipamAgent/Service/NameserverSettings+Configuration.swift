@@ -57,10 +57,8 @@ extension NameserverSettings {
 
     /// The same addresses with the port of DNS over TLS (RFC 7858 section 3.1), without duplicates.
     private static func secureEndpoints(beside plain: [Endpoint]) -> [Endpoint] {
-        var addresses: [IPAddress] = []
-        for endpoint in plain where !addresses.contains(endpoint.address) {
-            addresses.append(endpoint.address)
-        }
+        var seen: Set<IPAddress> = []
+        let addresses = plain.map(\.address).filter { seen.insert($0).inserted }
         return addresses.map { Endpoint(address: $0, port: 853) }
     }
 }
@@ -69,12 +67,6 @@ extension DnstapSettings {
     fileprivate init(_ configuration: Configuration.Dnstap) {
         self.init(socketPath: configuration.socket)
         sampleInterval = configuration.sampleInterval
-        messages = Set(
-            configuration.messages.map {
-                switch $0 {
-                case .query: .query
-                case .response: .response
-                }
-            })
+        messages = Set(configuration.messages.map { $0 == .query ? .query : .response })
     }
 }
