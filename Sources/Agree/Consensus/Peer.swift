@@ -24,7 +24,4 @@ package protocol PeerTransport: Sendable {
     func sendSnapshot(
         to replica: ReplicaID, message: [UInt8], descriptor: SnapshotDescriptor, path: String
     ) async -> Bool
-
-    /// Connects to these peers, and disconnects all others.
-    func update(peers: [Peer])
 }

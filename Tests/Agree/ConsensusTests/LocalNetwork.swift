@@ -51,6 +51,4 @@ struct LocalTransport: PeerTransport {
             return false
         }
     }
-
-    func update(peers: [Peer]) {}
 }

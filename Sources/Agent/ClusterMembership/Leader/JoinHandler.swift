@@ -10,7 +10,7 @@ import Threads
 struct JoinHandler: Sendable {
     let cluster: ClusterID
     let stateStore: StateStore
-    let replica: any ReplicaControl
+    let replica: LogHandle
     let logger: Logger
 
     /// Decides about one request. Call it only on the leader.
@@ -96,7 +96,6 @@ struct JoinHandler: Sendable {
     }
 
     private func contacts() async -> [JoinReply.Contact] {
-        let cluster = cluster
-        return await stateStore.read { JoinReply.everybody($0, in: cluster) }
+        await stateStore.read { JoinReply.everybody($0, in: cluster) }
     }
 }

@@ -17,12 +17,11 @@ struct LeaderTasks: Sendable {
     private static let earliestSeconds: UInt64 = 1_767_225_600
 
     let stateStore: StateStore
-    let replica: any ReplicaControl
-    let timeout: Duration
+    let replica: LogHandle
     /// How many members should vote; `nil` lets the number of members decide.
     let voters: Int?
     /// The members that are being shut down, by their numbers in the log.
-    var leaving: @Sendable () -> Set<UInt64> = { [] }
+    let leaving: @Sendable () -> Set<UInt64>
     /// Called with the silent members and how long each has been silent.
     let report: @Sendable ([NodeID: Duration]) -> Void
     let logger: Logger
@@ -31,7 +30,7 @@ struct LeaderTasks: Sendable {
     func run() async {
         let clock = ContinuousClock()
         let started = clock.now
-        var keeping = VoterSelection(timeout: timeout, wanted: voters)
+        var keeping = VoterSelection(wanted: voters)
         var term: UInt64 = 0
         var aheadSince: ContinuousClock.Instant?
         let timer = await TaskTimer(stateStore)
@@ -44,7 +43,7 @@ struct LeaderTasks: Sendable {
             guard lead.isOurs else { continue }
             if lead.term != term {
                 (term, aheadSince) = (lead.term, nil)
-                keeping = VoterSelection(timeout: timeout, wanted: voters)
+                keeping = VoterSelection(wanted: voters)
             }
             do {
                 try await turnClockBack(&aheadSince, under: term)
@@ -209,16 +208,4 @@ struct LeaderTasks: Sendable {
         }
         logger.notice(message, metadata: ["replica": "\(change.replica)"])
     }
-}
-
-/// What the leader's tasks need of this node's replica, besides commands.
-protocol ReplicaControl: Sendable {
-    /// The replica's present status.
-    func status() async throws(ConsensusError) -> ReplicaStatus
-
-    /// Proposes a change of the configuration; only the leader accepts it.
-    func propose(_ change: ConfigurationChange, context: [UInt8]) async -> ChangeOutcome
-
-    /// On the leader: passes leadership to another voter.
-    func transferLeadership(to successor: ReplicaID)
 }

@@ -20,8 +20,7 @@ struct CertificateRenewal: Sendable {
 
     /// Renews what is due, logs failures, and returns when to check again.
     func perform() async -> Duration {
-        let isComplete = await renewWhatIsDue()
-        return isComplete ? Self.interval : Self.shortInterval
+        await renewWhatIsDue() ? Self.interval : Self.shortInterval
     }
 
     /// Returns `false` if something is missing that another member could give.

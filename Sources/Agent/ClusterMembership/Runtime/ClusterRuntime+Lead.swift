@@ -20,23 +20,19 @@ extension ClusterRuntime {
                 last = status.leader
                 leaderless.withLock { $0 = last == nil ? .now : nil }
                 await forgetIntroducedPeers(under: last)
-                let name = await leaderName(status.leader)
+                let name = await stateStore.read { state in
+                    state.members.values.first { $0.replica == status.leader?.number }?.name
+                }
+                let leader = name ?? last?.description ?? "nobody"
                 logger.notice(
                     "leader changed",
-                    metadata: ["leader": "\(name ?? "nobody")", "term": "\(status.term)"])
+                    metadata: ["leader": "\(leader)", "term": "\(status.term)"])
                 if last != nil {
                     joinObstacle.withLock { $0 = nil }
                     await stateStore.proposeAgain()
                 }
             }
             leadChanged()
-        }
-    }
-
-    func leaderName(_ leader: ReplicaID?) async -> String? {
-        guard let leader else { return nil }
-        return await stateStore.read { state in
-            state.members.values.first { $0.replica == leader.number }?.name ?? "\(leader)"
         }
     }
 
@@ -55,7 +51,7 @@ extension ClusterRuntime {
             )
         }
         return WatchAssignment(
-            node: configuration.cluster.node ?? LocalHost.name(), others: others, silent: absent,
+            node: nodeName, others: others, silent: absent,
             isLeader: isLeader)
     }
 

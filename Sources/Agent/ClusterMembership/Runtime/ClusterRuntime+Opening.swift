@@ -119,12 +119,9 @@ extension ClusterRuntime {
 
     func leaderTasks() -> LeaderTasks {
         LeaderTasks(
-            stateStore: stateStore, replica: handle, timeout: VoterSelection.timeout,
+            stateStore: stateStore, replica: handle,
             voters: configuration.cluster.voters, leaving: { [self] in leavingMembers },
-            report: { [self] in
-                let now = $0
-                silent.withLock { $0 = now }
-            }, logger: logger)
+            report: { [self] now in silent.withLock { $0 = now } }, logger: logger)
     }
 
     /// Keeps this node's copies of the cluster's secrets up to date; `nil` for a witness.

@@ -55,6 +55,4 @@ private struct NoPeers: PeerTransport {
     func sendSnapshot(
         to replica: ReplicaID, message: [UInt8], descriptor: SnapshotDescriptor, path: String
     ) async -> Bool { false }
-
-    func update(peers: [Peer]) {}
 }

@@ -7,7 +7,7 @@ import Synchronization
 ///
 /// Whatever commits or writes to a provider passes here, so this is where a node is held back that
 /// was removed, or still has to check that.
-final class LogHandle: CommandLog, ReplicaControl {
+final class LogHandle: CommandLog {
     private let host = Mutex<ReplicaHost?>(nil)
     private let last = Mutex(Lead())
     private let removed = Mutex(false)
@@ -69,7 +69,7 @@ final class LogHandle: CommandLog, ReplicaControl {
         }
     }
 
-    // MARK: ReplicaControl
+    // MARK: The leader's tasks
 
     /// How long members have to answer a new leader, before it shows and treats them as down.
     private static let firstAnswerTimeout = Duration.seconds(1)
