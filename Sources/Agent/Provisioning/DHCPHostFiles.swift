@@ -1,7 +1,6 @@
 import ClusterState
 import GuardedFiles
 import Inventory
-package import Logging
 import ServiceLifecycle
 package import StateStorage
 package import Threads
@@ -28,12 +27,11 @@ package struct DHCPHostFiles: Service {
     let changed: Signal
     /// Called with the problem after a failure, and with `nil` after a success.
     let report: @Sendable ((any Error)?) -> Void
-    let logger: Logger
 
     /// Creates the service. No file is written before `run`.
     package init(
         hostsDirectory: String, optionsDirectory: String?, stateStore: StateStore, loading: Latch,
-        changed: Signal, report: @escaping @Sendable ((any Error)?) -> Void, logger: Logger
+        changed: Signal, report: @escaping @Sendable ((any Error)?) -> Void
     ) {
         self.hostsDirectory = hostsDirectory
         self.optionsDirectory = optionsDirectory
@@ -41,7 +39,6 @@ package struct DHCPHostFiles: Service {
         self.loading = loading
         self.changed = changed
         self.report = report
-        self.logger = logger
     }
 
     package func run() async throws {

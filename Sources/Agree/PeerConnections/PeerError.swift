@@ -71,7 +71,7 @@ package enum ConnectionRefusal: UInt8, Hashable, Sendable, CaseIterable {
     case replaced = 12
 }
 
-/// Counts of messages, snapshots and connections between nodes since the start.
+/// Counts of messages and connections between nodes since the start.
 package struct PeerCounters: Hashable, Sendable {
     /// Connections refused or cut, by reason.
     package var refusals: [ConnectionRefusal: Int] = [:]
@@ -80,11 +80,6 @@ package struct PeerCounters: Hashable, Sendable {
     /// Heartbeats dropped to make room for other messages.
     package var droppedHeartbeats = 0
     package var sentMessages = 0
-    package var receivedMessages = 0
-    /// Snapshots that the other side has stored.
-    package var sentSnapshots = 0
-    /// Snapshots stored here.
-    package var receivedSnapshots = 0
     /// Connections to peers that were opened.
     package var openedLinks = 0
 }

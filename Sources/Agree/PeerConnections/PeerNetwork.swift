@@ -167,7 +167,6 @@ package final class PeerNetwork: PeerTransport {
             offer: SnapshotOffer(descriptor: descriptor, message: message))
         do throws(PeerError) {
             try await sender.send(to: replica, path: path)
-            log.count { $0.sentSnapshots += 1 }
             return true
         } catch {
             log.note("snapshot not sent: \(error)", peer: "\(replica)")
@@ -216,7 +215,7 @@ package final class PeerNetwork: PeerTransport {
 
     // MARK: Status
 
-    /// Counts of messages, snapshots and connections between nodes since the start.
+    /// Counts of messages and connections between nodes since the start.
     package var counters: PeerCounters { log.counters }
 
     /// The peers that messages can reach now, sorted.

@@ -1,4 +1,5 @@
 import ClusterState
+import ConfigurationFiles
 import Foundation
 import GuardedFiles
 import Inventory
@@ -48,14 +49,16 @@ import Testing
 
     @Test func whoStartsOverIsSomebodyElseAndIsEnrolledAgain() async throws {
         let old = try #require(try await lab.enroll("a").identity)
-        let new = try NodeIdentity.startOver(in: data(), nowSeconds: lab.now)
+        try FileManager.default.removeItem(atPath: lab.data("a"))
+        let new = try NodeIdentity.loadOrCreate(
+            in: DataDirectory.open(lab.data("a")), nowSeconds: lab.now)
         #expect(new.node != old.node)
         #expect(new.replica != old.replica)
-        #expect(new.cluster == old.cluster)
         #expect(new.incarnation == 0)
         #expect(throws: OperationError.self) { try NodeCredentials(dataDirectory: lab.data("a")) }
         let report = try await lab.enroll("a")
         #expect(report.identity?.node == new.node)
+        #expect(report.identity?.cluster == old.cluster)
         // No other host is there to admit this one.
         #expect(report.isBootstrapNode)
         #expect(report.view?.nodes.count == 1)

@@ -16,7 +16,7 @@ import Testing
     @Test func withoutASecretNothingIsSealed() throws {
         let store = SecretStore()
         #expect(throws: SecretError.none) { try store.seal([1], for: "a") }
-        #expect(throws: SecretError.none) { try store.derive("a", octets: 4) }
+        #expect(store.current == nil)
         let sealed = try ClusterSecret(id: 7, octets: secret).seal([1], for: "a")
         #expect(throws: SecretError.unknown(id: 7)) { try store.open(sealed, for: "a") }
         #expect(throws: SecretError.damaged) {

@@ -16,8 +16,6 @@ package final class NodeCredentials: Sendable {
         package let trustPEM: String
         /// The URI that names this node in the certificate.
         package let uri: String
-        /// When the node's certificate expires, in seconds since 1970.
-        package let expiresSeconds: Int64
     }
 
     /// What `refresh` found.
@@ -85,13 +83,10 @@ package final class NodeCredentials: Sendable {
 
     /// Calls `refresh` every `interval` until the task is cancelled, and `report` after each
     /// change.
-    package func watch(
-        every interval: Duration = NodeCredentials.interval,
-        report: @Sendable (Change) async -> Void
-    ) async {
+    package func watch(report: @Sendable (Change) async -> Void) async {
         while !Task.isCancelled {
             // Cancellation ends the wait, and the loop with it.
-            await Task.pause(untilBeat: interval)
+            await Task.pause(untilBeat: Self.interval)
             guard !Task.isCancelled else { return }
             let change = refresh()
             if change != .none { await report(change) }
@@ -118,7 +113,7 @@ package final class NodeCredentials: Sendable {
         do { certificate = try files.certificate.pem } catch { throw .cryptography(error) }
         let material = Material(
             certificatePEM: certificate, keyPEM: files.key.pem, trustPEM: files.bundlePEM,
-            uri: uri, expiresSeconds: files.certificate.notAfterSeconds)
+            uri: uri)
         let seen = SHA256Digest.of(Array(files.nodePEM.utf8) + [0] + Array(files.bundlePEM.utf8))
         return (material, seen)
     }

@@ -100,9 +100,6 @@ package struct ClusterDocument: Equatable, Sendable {
             cluster: cluster, name: name, bootstrapNode: bootstrapNode, certificate: pem,
             bundle: bundle, nodes: nodes)
     }
-
-    /// The fingerprints of all CAs.
-    package var fingerprints: Set<CertificateFingerprint> { Set(authorities.map(\.fingerprint)) }
 }
 
 // MARK: - CA rotation

@@ -1,4 +1,5 @@
 import ClusterState
+import Control
 import GuardedFiles
 import OpenSSL
 
@@ -219,7 +220,7 @@ struct EnrolmentPlan {
             issuer: issuer?.fingerprint ?? document.issuer.fingerprint,
             expiresSeconds: credentials.certificate.notAfterSeconds,
             authorities: bundle.sorted { $0.description < $1.description },
-            program: request.program, publishedSeconds: request.nowSeconds, vouchedBy: nil,
+            program: PipamVersion.text, publishedSeconds: request.nowSeconds, vouchedBy: nil,
             version: PublishedNode.version)
     }
 

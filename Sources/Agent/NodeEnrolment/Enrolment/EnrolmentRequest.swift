@@ -1,6 +1,5 @@
 package import ClusterState
 package import ConfigurationFiles
-import Control
 package import GuardedFiles
 package import Inventory
 
@@ -24,7 +23,6 @@ package struct EnrolmentRequest: Sendable {
     package var rotatesCA = false
     /// A node that is gone for good, to be removed from the cluster's directory.
     package var forgotten: NodeID?
-    package var program = PipamVersion.text
     /// The validity of certificates.
     package var policy = CertificatePolicy()
     /// The time limits of the lock.
@@ -58,11 +56,6 @@ package struct EnrolmentReport: Equatable, Sendable {
     package var identity: NodeIdentity?
     /// The cluster; `nil` only if a dry run found none, or if the agent enrols the host itself.
     package var view: ClusterView?
-
-    /// Whether this node bootstraps the Raft log.
-    package var isBootstrapNode: Bool {
-        identity.map { $0.node == view?.bootstrapNode } ?? false
-    }
 }
 
 /// `cluster.json` in the data directory: the agent's copy of what it needs to know of the cluster,

@@ -156,24 +156,6 @@ extension NodeIdentity {
         hasLog = true
         try write(in: directory)
     }
-
-    /// Gives this node a new identity in the same cluster, after its log was lost, or its peers saw
-    /// that its data directory is older than what it had reported to them. Its old credentials are
-    /// removed; `pipam enroll`, a token or the CA's key gives it new ones. The caller has to remove
-    /// the old log before this.
-    package static func startOver(
-        in directory: GuardedDirectory, nowSeconds: Int64
-    ) throws(OperationError) -> NodeIdentity {
-        var identity = make(nowSeconds: nowSeconds)
-        identity.cluster = try read(in: directory)?.cluster
-        // The credentials are removed last. After a crash before that, they name another node,
-        // which is noticed when they are read.
-        try identity.write(in: directory)
-        if let credentials = try directory.subdirectory(CredentialFiles.directoryName) {
-            try credentials.remove(CredentialFiles.nodeName)
-        }
-        return identity
-    }
 }
 
 /// What a node has to do about its log when it starts.
@@ -184,7 +166,7 @@ package enum StartDecision: Equatable, Sendable {
     case bootstrap
     /// Ask the members to be added.
     case join
-    /// Get a new identity with `NodeIdentity.startOver`, then join: the log was lost.
+    /// The log was lost, so the host has to join again under a new identity.
     case startOver
 
     /// Decides whether to resume, bootstrap or join the Raft log, or to start over.

@@ -57,18 +57,12 @@ package final class EnrolmentHandler: Sendable {
         let rootSigns = try entryOfRoots(in: data) != nil
         guard signsItself || rootSigns else { throw Self.noCA }
         let seconds = UInt64(max(0, nowSeconds))
-        let result = tokens.withLock { issued -> Result<JoinToken, OperationError> in
-            do throws(OperationError) {
-                return .success(
-                    try issued.issue(
-                        cluster: cluster, addresses: addresses,
-                        ca: ca.fingerprint, nowSeconds: seconds,
-                        lifetimeSeconds: lifetimeSeconds, isForWitness: isForWitness))
-            } catch {
-                return .failure(error)
-            }
+        return try tokens.withLock { issued throws(OperationError) in
+            try issued.issue(
+                cluster: cluster, addresses: addresses,
+                ca: ca.fingerprint, nowSeconds: seconds,
+                lifetimeSeconds: lifetimeSeconds, isForWitness: isForWitness)
         }
-        return try result.get()
     }
 
     /// Answers a request. Errors become refusals.

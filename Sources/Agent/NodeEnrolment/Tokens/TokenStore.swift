@@ -41,11 +41,11 @@ package struct TokenStore: Sendable {
     /// The number of issued tokens, including used ones until they expire.
     package var count: Int { entries.count }
 
-    /// Issues a token. `random` returns octets that nobody can predict.
+    /// Issues a token.
     package mutating func issue(
         cluster: ClusterID, addresses: [MemberAddress], ca: CertificateFingerprint,
         nowSeconds: UInt64, lifetimeSeconds: UInt64 = JoinToken.lifetimeSeconds,
-        isForWitness: Bool = false, random: (Int) -> [UInt8] = RandomOctets.make
+        isForWitness: Bool = false
     ) throws(OperationError) -> JoinToken {
         dropExpired(nowSeconds)
         guard entries.count < Self.maximumOpen else {
@@ -60,9 +60,9 @@ package struct TokenStore: Sendable {
         }
         let token = JoinToken(
             cluster: cluster, addresses: addresses, ca: ca,
-            identifier: random(JoinToken.identifierOctets),
+            identifier: RandomOctets.make(JoinToken.identifierOctets),
             expiresSeconds: nowSeconds + lifetimeSeconds,
-            secret: random(JoinToken.secretOctets))
+            secret: RandomOctets.make(JoinToken.secretOctets))
         entries[token.identifier] = Entry(
             cluster: cluster, sealingKey: token.sealingKey, expiresSeconds: token.expiresSeconds,
             isForWitness: isForWitness)

@@ -38,7 +38,7 @@ extension Agent {
                 DHCPHostFiles(
                     hostsDirectory: directory, optionsDirectory: proxy.optionsDirectory,
                     stateStore: stateStore, loading: cluster.loading, changed: reservationsChanged,
-                    report: reporter(of: .dhcpFiles, "DHCP"), logger: logger))
+                    report: reporter(of: .dhcpFiles, "DHCP")))
         }
         return services
     }

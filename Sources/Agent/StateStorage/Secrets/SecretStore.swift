@@ -30,12 +30,6 @@ package final class SecretStore: Sendable {
         return try secret.open(sealed, for: purpose)
     }
 
-    /// Derives octets from the latest secret and a purpose.
-    package func derive(_ purpose: String, octets: Int) throws(SecretError) -> [UInt8] {
-        guard let current else { throw .none }
-        return current.derive(purpose, octets: octets)
-    }
-
     /// Whether this node has the secret with this number.
     package func knows(_ id: UInt64) -> Bool { secrets.withLock { $0[id] != nil } }
 

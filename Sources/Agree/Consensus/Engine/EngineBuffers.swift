@@ -25,11 +25,7 @@ func decoded<Value>(
     }
 }
 
-/// Swift imports an anonymous C enumeration as a type, but the functions return `Int32`.
-extension RawRepresentable where RawValue == Int32 {
-    var code: Int32 { rawValue }
-}
-
+/// Swift imports an anonymous C enumeration as `Int`, but the functions return `Int32`.
 extension Int {
     var code: Int32 { Int32(self) }
 }

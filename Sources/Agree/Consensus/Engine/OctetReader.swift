@@ -8,8 +8,6 @@ package struct OctetReader {
     /// Thrown when the input ends before the value that is being read.
     package struct Ended: Error {}
 
-    var isAtEnd: Bool { position == octets.count }
-
     private mutating func advance(_ count: Int) throws(Ended) -> Int {
         guard count >= 0, count <= octets.count - position else { throw Ended() }
         defer { position += count }

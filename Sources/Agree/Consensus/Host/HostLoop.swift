@@ -56,12 +56,11 @@ final class HostLoop {
         while true {
             let wake = nextWake
             let inputs = mailbox.dequeue(within: wake - .now, defersResponses: isLeadingAtRest)
-            for case .stop(let cause) in inputs {
+            for case .stop in inputs {
                 // This snapshot only makes the next start faster, so an error does not matter.
                 for case .wroteSnapshot(let descriptor) in inputs { try? note(descriptor) }
                 for input in inputs { input.abandon() }
                 reads.failAll(.stopped)
-                if let cause { throw cause }
                 return
             }
             // Ticks that were put off come before the message that resets the election timer.

@@ -33,7 +33,7 @@ struct HostSupervisor {
                 outlet.halt(error)
             }
             if outlet.store == nil { try showWhatIsKnown() }
-            guard try waitForRoom() else { return }
+            guard waitForRoom() else { return }
         }
     }
 
@@ -80,16 +80,13 @@ struct HostSupervisor {
     }
 
     /// Returns `true` when the log can be opened again, and `false` when the host is told to stop.
-    private mutating func waitForRoom() throws(ConsensusError) -> Bool {
+    private mutating func waitForRoom() -> Bool {
         let earliest = ContinuousClock.now + pause
         pause = min(pause * 2, Self.longestPause)
         while true {
             let inputs = mailbox.dequeue(within: Self.shortestPause)
             for input in inputs { abandon(input) }
-            for case .stop(let cause) in inputs {
-                if let cause { throw cause }
-                return false
-            }
+            for case .stop in inputs { return false }
             let hasRoom = Files.roomOctets(at: settings.directory) >= settings.roomOctets
             if hasRoom, .now >= earliest { return true }
         }

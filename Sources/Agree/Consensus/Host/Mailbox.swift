@@ -15,7 +15,7 @@ enum Input: Sendable {
     case sentSnapshot(ReplicaID, isDelivered: Bool)
     /// A snapshot of this replica's own state is on the disk.
     case wroteSnapshot(SnapshotDescriptor)
-    case stop(ConsensusError?)
+    case stop
 
     /// Roughly the memory that the input takes.
     var octets: Int {

@@ -48,7 +48,7 @@ package final class ReplicaHost: Sendable {
                 do {
                     while try await group.next() != nil {}
                 } catch {
-                    _ = mailbox.put(.stop(nil), isUrgent: true)
+                    stop()
                     group.cancelAll()
                     while await group.nextResult() != nil {}
                     throw error
@@ -60,7 +60,7 @@ package final class ReplicaHost: Sendable {
     }
 
     /// Stops the replica, so that `run` returns.
-    package func stop() { _ = mailbox.put(.stop(nil), isUrgent: true) }
+    package func stop() { _ = mailbox.put(.stop, isUrgent: true) }
 
     private func runThread() async throws {
         let (settings, mailbox, outlet) = (settings, mailbox, outlet)

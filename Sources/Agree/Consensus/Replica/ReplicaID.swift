@@ -10,15 +10,6 @@ package struct ReplicaID: Hashable, Comparable, Sendable, CustomStringConvertibl
         self.number = number
     }
 
-    /// Generates a random ID for a new replica.
-    package static func random(
-        using generator: inout some RandomNumberGenerator
-    ) -> ReplicaID {
-        while true {
-            if let id = ReplicaID(generator.next()) { return id }
-        }
-    }
-
     package static func < (left: ReplicaID, right: ReplicaID) -> Bool {
         left.number < right.number
     }

@@ -298,7 +298,6 @@ final class AcceptedConnection: ChannelInboundHandler {
 
     private func deliver(_ message: [UInt8]) {
         guard let member else { return refuse(.membership, "it is not a member") }
-        hub.log.count { $0.receivedMessages += 1 }
         hub.handler.received(message: message, from: member)
     }
 

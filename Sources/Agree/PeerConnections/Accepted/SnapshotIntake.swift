@@ -47,8 +47,6 @@ final class SnapshotIntake {
             }
             if let reason {
                 log.note("snapshot not stored: \(reason)", peer: "\(replica)")
-            } else {
-                log.count { $0.receivedSnapshots += 1 }
             }
             loop.execute { conclude(reason == nil) }
         }
