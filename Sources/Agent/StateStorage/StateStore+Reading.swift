@@ -27,19 +27,11 @@ extension StateStore {
         let (steps, continuation) = AsyncStream.makeStream(
             of: Void.self, bufferingPolicy: .bufferingNewest(1))
         followers.append(continuation)
-        return await withTaskGroup(of: Bool.self) { group in
-            group.addTask {
-                for await _ in steps where await self.read(isReached) { return true }
-                return false
-            }
-            group.addTask {
-                // Cancelled when the condition is fulfilled.
-                try? await Task.sleep(for: timeout)
-                return false
-            }
-            defer { group.cancelAll() }
-            return await group.next() ?? false
+        let wasReached = await firstOf(within: timeout) {
+            for await _ in steps where await self.read(isReached) { return true }
+            return false
         }
+        return wasReached ?? false
     }
 
     /// The term in which this node leads, if a majority confirms it now; otherwise `nil`.

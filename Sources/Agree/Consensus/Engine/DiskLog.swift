@@ -114,23 +114,18 @@ struct DiskLog: ~Copyable {
     static func check(
         _ code: Int32, _ text: [UInt8], _ operation: String, _ directory: String
     ) throws(ConsensusError) {
+        guard code != PIPAM_RAFT_DONE.code else { return }
+        let reason = String(decoding: text, as: UTF8.self)
         switch code {
-        case PIPAM_RAFT_DONE.code: return
         case PIPAM_WAL_LOCKED.code: throw .logLocked(path: directory)
         case PIPAM_WAL_FULL.code:
-            throw .diskFull(
-                operation: operation, path: directory,
-                reason: String(decoding: text, as: UTF8.self))
+            throw .diskFull(operation: operation, path: directory, reason: reason)
         case PIPAM_WAL_FAILING.code:
-            throw .diskFailing(
-                operation: operation, path: directory,
-                reason: String(decoding: text, as: UTF8.self))
+            throw .diskFailing(operation: operation, path: directory, reason: reason)
         case PIPAM_WAL_DAMAGED.code:
-            throw .logDamaged(reason: String(decoding: text, as: UTF8.self))
+            throw .logDamaged(reason: reason)
         default:
-            throw .storageFailed(
-                operation: operation, path: directory,
-                reason: String(decoding: text, as: UTF8.self))
+            throw .storageFailed(operation: operation, path: directory, reason: reason)
         }
     }
 }

@@ -33,22 +33,17 @@ struct EngineReady {
     ) throws(OctetReader.Ended) -> [OutgoingMessage] {
         var messages: [OutgoingMessage] = []
         for _ in 0..<(try reader.count(ofAtLeast: 13)) {
-            let receiver = try reader.id()
-            let kind = try reader.u8()
+            guard let receiver = try reader.id() else { throw OctetReader.Ended() }
+            let code = try reader.u8()
             let octets = try reader.blob()
-            switch kind {
-            case 2:
-                let descriptor = SnapshotDescriptor(try reader.blob())
-                guard let receiver, let descriptor else { throw OctetReader.Ended() }
-                messages.append(
-                    .init(receiver: receiver, octets: octets, kind: .snapshot(descriptor)))
-            default:
-                guard let receiver else { throw OctetReader.Ended() }
-                messages.append(
-                    .init(
-                        receiver: receiver, octets: octets,
-                        kind: kind == 1 ? .heartbeat : .ordinary))
+            var kind: OutgoingMessage.Kind = code == 1 ? .heartbeat : .ordinary
+            if code == 2 {
+                guard let descriptor = SnapshotDescriptor(try reader.blob()) else {
+                    throw OctetReader.Ended()
+                }
+                kind = .snapshot(descriptor)
             }
+            messages.append(OutgoingMessage(receiver: receiver, octets: octets, kind: kind))
         }
         return messages
     }

@@ -21,10 +21,7 @@ struct Applier {
     let settings: HostSettings
     let machine: any StateMachine
     let store: SnapshotStore
-    let mailbox: Mailbox
-    let backlog: Backlog
-    let logger: Logger
-    private let reconsider: @Sendable () -> Void
+    let outlet: ReplicaOutput
     private var progress = Progress()
     /// The last entry that was applied. A log that is opened again also passes on older ones.
     private var applied: UInt64 = 0
@@ -40,10 +37,7 @@ struct Applier {
         self.settings = settings
         self.machine = machine
         self.store = store
-        mailbox = outlet.mailbox
-        backlog = outlet.backlog
-        logger = outlet.logger
-        reconsider = outlet.reconsider
+        self.outlet = outlet
     }
 
     /// The last applied entry, and what was applied since the last snapshot.
@@ -122,14 +116,14 @@ struct Applier {
         }
         progress.entries += entries.count
         progress.octets += octets
-        backlog.remove(octets)
+        outlet.backlog.remove(octets)
     }
 
     private mutating func restore(_ descriptor: SnapshotDescriptor) async throws {
         let reader = try store.read(descriptor)
         try await machine.restore(descriptor) { try reader.next() }
         applied = descriptor.index
-        logger.info(
+        outlet.logger.info(
             "state restored",
             metadata: ["index": "\(descriptor.index)", "bytes": "\(descriptor.sizeOctets)"])
     }
@@ -143,19 +137,19 @@ struct Applier {
         let (position, configuration) = (progress.position, progress.configuration)
         let continuation = waiting
         waiting = []
-        try OwnThread.start("pipam-snapshot") { [store, mailbox, logger, writing, reconsider] in
+        try OwnThread.start("pipam-snapshot") { [store, outlet, writing] in
             defer {
                 writing.end()
                 for one in continuation { one.finish() }
-                reconsider()
+                outlet.reconsider()
             }
             do {
                 let descriptor = try store.write(
                     capture, at: position, configuration: configuration)
-                _ = mailbox.put(.wroteSnapshot(descriptor), isUrgent: true)
+                _ = outlet.mailbox.put(.wroteSnapshot(descriptor), isUrgent: true)
             } catch {
                 // Without the snapshot the log only grows; the next one may succeed.
-                logger.error(
+                outlet.logger.error(
                     "snapshot not written, trying again later",
                     metadata: [
                         "index": "\(position.index)", "reason": "\(error)",

@@ -285,9 +285,8 @@ struct PendingReads {
 extension Logger.Level {
     init(_ level: EngineLogLevel) {
         switch level {
-        case .debug: self = .debug
         // The agent itself tells operators what they should know of these lines.
-        case .info: self = .debug
+        case .debug, .info: self = .debug
         case .warning: self = .warning
         case .error: self = .error
         }

@@ -59,12 +59,9 @@ package final class IncomingSnapshot: Sendable {
     private func access(
         _ body: @Sendable (SnapshotWriter) throws(ConsensusError) -> Void
     ) throws(ConsensusError) {
-        let result = writer.withLock { writer in
-            Result { () throws(ConsensusError) in
-                guard let writer else { throw .stopped }
-                try body(writer)
-            }
+        try writer.withLock { writer throws(ConsensusError) in
+            guard let writer else { throw .stopped }
+            try body(writer)
         }
-        try result.get()
     }
 }

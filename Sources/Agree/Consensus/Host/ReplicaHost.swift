@@ -135,7 +135,9 @@ extension ReplicaHost {
 
     /// Asks the replica's thread for its status; `nil` if it does not run.
     package func currentStatus() async -> ReplicaStatus? {
-        await ask(urgent: true) { .status($0) }
+        await withCheckedContinuation { waiter in
+            if !mailbox.put(.status(waiter), isUrgent: true) { waiter.resume(returning: nil) }
+        }
     }
 
     /// Returns the status for checking which members answer. A new leader has heard from nobody
@@ -209,20 +211,11 @@ extension ReplicaHost {
             .max { (status.progress[$0]?.match ?? 0) < (status.progress[$1]?.match ?? 0) }
         guard let successor else { return false }
         transfer(to: successor)
-        return await withTaskGroup(of: Bool.self) { group in
-            group.addTask {
-                for await status in self.statusChanges() where status.role != .leader {
-                    return true
-                }
-                return false
-            }
-            group.addTask {
-                try? await Task.sleep(until: deadline)
-                return false
-            }
-            defer { group.cancelAll() }
-            return await group.next() ?? false
+        let hasHandedOver = await firstOf(within: deadline - .now) {
+            for await status in self.statusChanges() where status.role != .leader { return true }
+            return false
         }
+        return hasHandedOver ?? false
     }
 
     /// On the leader: passes leadership to this voter.
@@ -253,14 +246,6 @@ extension ReplicaHost {
         } catch {
             isReceiving.clear()
             throw error
-        }
-    }
-
-    private func ask<Answer: Sendable>(
-        urgent: Bool, _ input: (CheckedContinuation<Answer?, Never>) -> Input
-    ) async -> Answer? {
-        await withCheckedContinuation { waiter in
-            if !mailbox.put(input(waiter), isUrgent: urgent) { waiter.resume(returning: nil) }
         }
     }
 }

@@ -25,10 +25,11 @@ struct SyncMark: Equatable {
     /// Decodes a mark; `nil` if the octets are incomplete or their checksum is wrong.
     init?(_ octets: [UInt8]) {
         var reader = OctetReader(octets)
-        guard octets.count == 48, Self.sum(Array(octets.prefix(40))) == Self.number(octets, at: 40),
+        guard octets.count == 48,
             let magic = try? reader.u64(), magic == Self.magic,
             let index = try? reader.u64(), let lastTerm = try? reader.u64(),
-            let term = try? reader.u64(), let vote = try? reader.u64()
+            let term = try? reader.u64(), let vote = try? reader.u64(),
+            let sum = try? reader.u64(), sum == Self.sum(Array(octets.prefix(40)))
         else { return nil }
         last = LogPosition(index: index, term: lastTerm)
         self.term = term
@@ -52,9 +53,5 @@ struct SyncMark: Equatable {
     /// An FNV-1a checksum.
     private static func sum(_ octets: [UInt8]) -> UInt64 {
         octets.reduce(14_695_981_039_346_656_037) { ($0 ^ UInt64($1)) &* 1_099_511_628_211 }
-    }
-
-    private static func number(_ octets: [UInt8], at start: Int) -> UInt64 {
-        (0..<8).reduce(0) { $0 | UInt64(octets[start + $1]) << UInt64(8 * $1) }
     }
 }
