@@ -60,8 +60,8 @@ final class PeerHub {
         }
         incarnations = incarnations.filter { peers[$0.key] != nil }
         for connection in accepted.values {
-            guard let identity = connection.identity, connection.isForMembersOnly,
-                identities[identity] != connection.replica
+            guard let identity = connection.identity, let member = connection.member,
+                identities[identity] != member
             else { continue }
             connection.refuse(.membership, "it is no longer a member")
         }

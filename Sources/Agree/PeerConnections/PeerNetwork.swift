@@ -186,17 +186,10 @@ package final class PeerNetwork: PeerTransport {
     }
 
     /// Sends a request to the node `identity` at `address` on a new connection. Neither side has to
-    /// be a member.
-    package func request(
-        address: String, identity: String, _ octets: [UInt8], within timeout: Duration
-    ) async throws(PeerError) -> [UInt8] {
-        try await request(address: address, identity: identity, octets, within: timeout) { _ in }
-    }
-
-    /// Sends a request to a node on a new connection. `greeted` gets the replica ID in its hello.
+    /// be a member. `greeted` gets the replica ID in its hello.
     package func request(
         address: String, identity: String, _ octets: [UInt8], within timeout: Duration,
-        greeted: @escaping @Sendable (ReplicaID?) -> Void
+        greeted: @escaping @Sendable (ReplicaID?) -> Void = { _ in }
     ) async throws(PeerError) -> [UInt8] {
         try await exchange(octets) { hub, promise in
             hub.dial(

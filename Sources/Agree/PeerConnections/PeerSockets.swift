@@ -23,13 +23,10 @@ enum PeerSockets {
         let bootstrap = options(for: ClientBootstrap(group: loop))
             .connectTimeout(limits.connectTimeout.amount)
             .channelInitializer { channel in
-                do {
+                channel.eventLoop.makeCompletedFuture {
                     let handler = try TLSHandler(
                         tls, handshakeTimeout: limits.handshakeTimeout.amount)
                     try channel.pipeline.syncOperations.addHandlers(handler, bound.value)
-                    return channel.eventLoop.makeSucceededVoidFuture()
-                } catch {
-                    return channel.eventLoop.makeFailedFuture(error)
                 }
             }
         let opening: EventLoopFuture<any Channel>

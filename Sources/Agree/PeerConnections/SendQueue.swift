@@ -95,12 +95,7 @@ struct SendQueue {
 struct Backoff {
     let shortestNanoseconds: Int64
     let longestNanoseconds: Int64
-    private var failures = 0
-
-    init(shortestNanoseconds: Int64, longestNanoseconds: Int64) {
-        self.shortestNanoseconds = shortestNanoseconds
-        self.longestNanoseconds = longestNanoseconds
-    }
+    private(set) var failures = 0
 
     /// The next pause, in nanoseconds.
     mutating func next(using generator: inout some RandomNumberGenerator) -> Int64 {
@@ -120,12 +115,8 @@ struct AddressLimiter {
     private static let maximumAddresses = 1024
     private static let minuteNanoseconds: UInt64 = 60_000_000_000
 
-    private let perMinute: Int
-    private var attempts: [String: [UInt64]] = [:]
-
-    init(perMinute: Int) {
-        self.perMinute = perMinute
-    }
+    let perMinute: Int
+    private(set) var attempts: [String: [UInt64]] = [:]
 
     /// Whether one more attempt is allowed, by any monotonic clock. If it is, it counts.
     mutating func allows(_ address: String, nowNanoseconds: UInt64) -> Bool {

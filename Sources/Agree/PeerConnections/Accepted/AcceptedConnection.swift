@@ -42,7 +42,8 @@ final class AcceptedConnection: ChannelInboundHandler {
     private var reader = FrameReader()
     private var tls: TLSPeer?
     private var hello: Hello?
-    private var member: ReplicaID?
+    /// `nil` for a node that is no member; otherwise the connection is cut when it is removed.
+    private(set) var member: ReplicaID?
     private var hasGreeted = false
     private var deadline: Scheduled<Void>?
     private var lastHeard = NIODeadline.now()
@@ -61,10 +62,7 @@ final class AcceptedConnection: ChannelInboundHandler {
     /// The name in the certificate, once the hello was accepted.
     var identity: String? { hello == nil ? nil : tls?.certificate?.uris.first }
     var certificate: Certificate? { tls?.certificate }
-    var replica: ReplicaID? { member }
     var incarnation: UInt64? { hello?.incarnation }
-    /// The connection belongs to a member, and is cut when the node is removed.
-    var isForMembersOnly: Bool { member != nil }
     var isNonMember: Bool {
         switch state {
         case .request: member == nil
@@ -387,9 +385,7 @@ final class AcceptedConnection: ChannelInboundHandler {
         _ kind: FrameKind, _ content: [UInt8] = [], left: (() -> Void)? = nil
     ) {
         guard state != .closed, let context else { return }
-        var frame = context.channel.allocator.buffer(
-            capacity: FrameHeader.octetCount + content.count)
-        frame.writeFrame(kind, content)
+        let frame = ByteBuffer(frame: kind, content)
         guard let left else {
             return context.writeAndFlush(wrapOutboundOut(frame), promise: nil)
         }

@@ -46,7 +46,9 @@ final class DialledConnection: ChannelInboundHandler {
     private var deadline: Scheduled<Void>?
     private var pings: Scheduled<Void>?
     private var lastHeard = NIODeadline.now()
-    private var requests = OpenRequests()
+    /// The requests that wait for their answers, keyed by number.
+    private var requests: [UInt32: EventLoopPromise<[UInt8]>] = [:]
+    private var lastRequest: UInt32 = 0
 
     init(target: Target, hello: Hello, limits: PeerLimits, log: PeerLog, events: Events) {
         self.target = target
@@ -83,17 +85,17 @@ final class DialledConnection: ChannelInboundHandler {
         guard requests.count < limits.requests else {
             return promise.fail(PeerError.overloaded(peer: target.address))
         }
-        let number = requests.add(promise)
+        lastRequest &+= 1
+        let number = lastRequest
+        requests[number] = promise
         let address = target.address
         let clock = context.eventLoop.assumeIsolated().scheduleTask(in: timeout) { [self] in
-            requests.remove(number)?.fail(PeerError.deadline(peer: address))
+            requests.removeValue(forKey: number)?.fail(PeerError.deadline(peer: address))
         }
         promise.futureResult.assumeIsolated().whenComplete { _ in clock.cancel() }
         let milliseconds = UInt32(clamping: timeout.nanoseconds / 1_000_000)
         let request = Exchange(number: number, word: milliseconds, octets: octets)
-        var frame = context.channel.allocator.buffer(capacity: octets.count + 16)
-        frame.writeFrame(.request, request.encoded())
-        write(frame)
+        write(ByteBuffer(frame: .request, request.encoded()))
     }
 
     /// Closes the connection. The owner is not called any more.
@@ -175,8 +177,7 @@ final class DialledConnection: ChannelInboundHandler {
             return refuse(.identity, "it is \(shown), not \(target.identity)")
         }
         state = .greeting
-        var frame = context.channel.allocator.buffer(capacity: 256)
-        frame.writeFrame(.hello, hello.encoded())
+        let frame = ByteBuffer(frame: .hello, hello.encoded())
         context.writeAndFlush(wrapOutboundOut(frame), promise: nil)
     }
 
@@ -232,7 +233,7 @@ final class DialledConnection: ChannelInboundHandler {
             return refuse(.frame, "an answer cannot be read")
         }
         // An answer after the timeout is ignored.
-        guard let promise = requests.remove(answer.number) else { return }
+        guard let promise = requests.removeValue(forKey: answer.number) else { return }
         if answer.word == 0 {
             promise.succeed(answer.octets)
         } else {
@@ -246,9 +247,7 @@ final class DialledConnection: ChannelInboundHandler {
         guard lastHeard + idleTimeout > .now() else {
             return refuse(.silence, "nothing was received from it")
         }
-        var frame = context.channel.allocator.buffer(capacity: FrameHeader.octetCount)
-        frame.writeFrame(.ping)
-        write(frame)
+        write(ByteBuffer(frame: .ping))
         pings = context.eventLoop.assumeIsolated().scheduleTask(
             in: limits.pingInterval.amount
         ) { [self] in ping() }
@@ -272,31 +271,10 @@ final class DialledConnection: ChannelInboundHandler {
         pings?.cancel()
         let reported = events
         events = Events()
-        for promise in requests.removeAll() { promise.fail(error) }
+        let open = requests.values
+        requests = [:]
+        for promise in open { promise.fail(error) }
         context?.close(promise: nil)
         reported.closed(self, error)
-    }
-}
-
-/// Requests that wait for their answers.
-struct OpenRequests {
-    private var promises: [UInt32: EventLoopPromise<[UInt8]>] = [:]
-    private var last: UInt32 = 0
-
-    var count: Int { promises.count }
-
-    mutating func add(_ promise: EventLoopPromise<[UInt8]>) -> UInt32 {
-        last &+= 1
-        promises[last] = promise
-        return last
-    }
-
-    mutating func remove(_ number: UInt32) -> EventLoopPromise<[UInt8]>? {
-        promises.removeValue(forKey: number)
-    }
-
-    mutating func removeAll() -> [EventLoopPromise<[UInt8]>] {
-        defer { promises = [:] }
-        return Array(promises.values)
     }
 }

@@ -30,15 +30,14 @@ struct SnapshotSender: Sendable {
             throw .unreachable(peer: path, reason: "\(error)")
         }
         let conduit = try await open(replica)
+        defer { conduit.channel.close(promise: nil) }
         do {
             try await send(file, over: conduit)
             let isStored = try await withinStall(conduit) { try await conduit.stored.get() }
-            conduit.channel.close(promise: nil)
             guard isStored else {
                 throw PeerError.refused(peer: "\(replica)", reason: "it did not store it")
             }
         } catch {
-            conduit.channel.close(promise: nil)
             throw error as? PeerError
                 ?? .unreachable(peer: "\(replica)", reason: "\(error)")
         }
@@ -127,11 +126,8 @@ struct SnapshotSender: Sendable {
     }
 
     private func write(_ kind: FrameKind, _ content: [UInt8], over conduit: Conduit) async throws {
-        var frame = conduit.channel.allocator.buffer(
-            capacity: FrameHeader.octetCount + content.count)
-        frame.writeFrame(kind, content)
-        let written = frame
-        try await withinStall(conduit) { try await conduit.channel.writeAndFlush(written).get() }
+        let frame = ByteBuffer(frame: kind, content)
+        try await withinStall(conduit) { try await conduit.channel.writeAndFlush(frame).get() }
     }
 
     /// Closes the connection, which ends `work`, if that takes longer than `snapshotStall`.
@@ -151,16 +147,8 @@ struct SnapshotSender: Sendable {
 final class SnapshotFile: Sendable {
     /// Why the snapshot file cannot be read.
     struct Failure: Error, CustomStringConvertible {
-        let reason: String
+        var reason = String(cString: strerror(errno))
         var description: String { reason }
-
-        init(reason: String) {
-            self.reason = reason
-        }
-
-        init() {
-            reason = String(cString: strerror(errno))
-        }
     }
 
     private let descriptor: Int32

@@ -1,6 +1,12 @@
 import NIOCore
 
 extension ByteBuffer {
+    /// One frame.
+    init(frame kind: FrameKind, _ content: [UInt8] = []) {
+        self = ByteBufferAllocator().buffer(capacity: FrameHeader.octetCount + content.count)
+        writeFrame(kind, content)
+    }
+
     /// Appends a header and the content.
     mutating func writeFrame(_ kind: FrameKind, _ content: [UInt8] = []) {
         writeInteger(

@@ -16,7 +16,7 @@ struct Hello: Hashable {
     static let versions: ClosedRange<UInt32> = 1...1
     private static let maximumTextOctets = 512
 
-    let versions: ClosedRange<UInt32>
+    var versions: ClosedRange<UInt32> = Self.versions
     let purpose: Purpose
     /// The cluster's identifier.
     let cluster: String
@@ -39,19 +39,9 @@ struct Hello: Hashable {
         writer.put(incarnation)
         return writer.octets
     }
+}
 
-    init(
-        versions: ClosedRange<UInt32> = Self.versions, purpose: Purpose, cluster: String,
-        identity: String, replica: ReplicaID?, incarnation: UInt64
-    ) {
-        self.versions = versions
-        self.purpose = purpose
-        self.cluster = cluster
-        self.identity = identity
-        self.replica = replica
-        self.incarnation = incarnation
-    }
-
+extension Hello {
     /// Decodes a hello; `nil` if malformed. A later version may append bytes.
     init?(_ octets: [UInt8]) {
         var reader = OctetReader(octets)
@@ -94,13 +84,9 @@ struct Exchange: Hashable {
         writer.put(word)
         return writer.octets + octets
     }
+}
 
-    init(number: UInt32, word: UInt32, octets: [UInt8]) {
-        self.number = number
-        self.word = word
-        self.octets = octets
-    }
-
+extension Exchange {
     init?(_ octets: [UInt8]) {
         var reader = OctetReader(octets)
         guard let number = try? reader.u32(), let word = try? reader.u32() else { return nil }
@@ -120,12 +106,9 @@ struct SnapshotOffer: Hashable {
         writer.put(message)
         return writer.octets
     }
+}
 
-    init(descriptor: SnapshotDescriptor, message: [UInt8]) {
-        self.descriptor = descriptor
-        self.message = message
-    }
-
+extension SnapshotOffer {
     init?(_ octets: [UInt8]) {
         var reader = OctetReader(octets)
         guard let blob = try? reader.blob(), let message = try? reader.blob(),

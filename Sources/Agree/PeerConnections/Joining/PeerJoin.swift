@@ -48,13 +48,10 @@ package enum PeerJoin {
         let opening = ClientBootstrap(group: loop)
             .connectTimeout(limits.connectTimeout.amount)
             .channelInitializer { channel in
-                do {
+                channel.eventLoop.makeCompletedFuture {
                     try channel.pipeline.syncOperations.addHandlers(
                         TLSHandler(tls, handshakeTimeout: limits.handshakeTimeout.amount),
                         JoinConnection(peer: text, promise: promise, request: request))
-                    return channel.eventLoop.makeSucceededVoidFuture()
-                } catch {
-                    return channel.eventLoop.makeFailedFuture(error)
                 }
             }
             .connect(host: address.host, port: Int(address.port))
@@ -112,8 +109,7 @@ private final class JoinConnection: ChannelInboundHandler {
         guard octets.count <= FrameKind.join.maximumOctets else {
             return promise.fail(PeerError.tooLarge(octets: octets.count))
         }
-        var frame = context.channel.allocator.buffer(capacity: octets.count + 8)
-        frame.writeFrame(.join, octets)
+        let frame = ByteBuffer(frame: .join, octets)
         context.writeAndFlush(wrapOutboundOut(frame), promise: nil)
     }
 
