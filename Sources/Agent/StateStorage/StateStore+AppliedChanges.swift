@@ -70,22 +70,12 @@ extension Command.Body {
         default: false
         }
     }
-}
 
-extension Command.Body {
     fileprivate var concernsReservations: Bool {
         switch self {
         case .reserveAddress, .freeAddress, .settleClaim, .restoreBackup: true
         default: false
         }
-    }
-}
-
-extension ZoneChange {
-    /// The zone was removed.
-    var isRemoval: Bool {
-        guard case .removed = self else { return false }
-        return true
     }
 }
 

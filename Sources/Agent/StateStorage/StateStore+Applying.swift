@@ -125,7 +125,7 @@ extension StateStore: StateMachine {
 
     /// Publishes all zones after a failure, since missed changes are not stored.
     private func show(_ changes: [ZoneChange]) {
-        removedZones.formUnion(changes.filter(\.isRemoval).map(\.apex))
+        for case .removed(let apex) in changes { removedZones.insert(apex) }
         guard publishingProblem == nil else { return showEverything() }
         guard !changes.isEmpty else { return }
         attempt(changes)

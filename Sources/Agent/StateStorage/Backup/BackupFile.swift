@@ -1,6 +1,7 @@
 package import Control
 import FoundationEssentials
 package import OpenSSL
+import Records
 import TerminalText
 
 /// A backup as a text file: lines for people, which name the cluster and the protection, an empty
@@ -116,7 +117,7 @@ package enum BackupFile {
     }
 
     private static func sum(_ octets: [UInt8]) -> String {
-        SHA256Digest.of(octets).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        DigitText.hexadecimal(SHA256Digest.of(octets))
     }
 
     private static var unreadable: ControlError {

@@ -38,8 +38,8 @@ extension AppliedStep {
 
     private var origin: HistoryItem.Origin {
         var origin = HistoryItem.Origin(
-            index: index, time: command.timeSeconds, host: node, cause: cause)
-        if let author = command.author { origin.record(author) }
+            index: index, time: command.timeSeconds, host: node, cause: cause,
+            author: command.author)
         origin.comment = comment
         return origin
     }
@@ -165,11 +165,9 @@ extension AppliedStep {
 
     private func claimItems(_ origin: HistoryItem.Origin) -> [HistoryItem] {
         guard case .claimed(let claim) = outcome else { return [] }
-        let isReleased =
-            if case .settleClaim(let settlement) = command.body {
-                settlement.action != .confirm
-            } else { false }
-        if isReleased { return [HistoryItem(origin, claim: claim, from: claim.holder, to: nil)] }
+        if case .settleClaim(let settlement) = command.body, settlement.action != .confirm {
+            return [HistoryItem(origin, claim: claim, from: claim.holder, to: nil)]
+        }
         var items: [HistoryItem] = []
         if let former = context.claim, former.address != claim.address {
             items.append(HistoryItem(origin, claim: former, from: former.holder, to: nil))

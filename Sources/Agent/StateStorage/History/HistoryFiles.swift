@@ -138,8 +138,7 @@ extension HistoryFiles {
     }
 
     private mutating func open(after: UInt64, atSeconds seconds: UInt64) throws(HistoryError) {
-        if file >= 0 { close(file) }
-        file = -1
+        finish()
         // A full disk or a crash may have left a file without its first line, which has its time.
         let reused = segments.last.flatMap {
             (1..<Self.segmentOctets).contains($0.octets) ? $0 : nil

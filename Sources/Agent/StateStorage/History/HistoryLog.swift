@@ -27,7 +27,7 @@ package final class HistoryLog: Sendable {
         }
     }
 
-    fileprivate struct Queue {
+    private struct Queue {
         var work: [Work] = []
         var isClosed = false
         /// The log entries that did not fit in the queue: the index before the first, and the last.
@@ -104,7 +104,7 @@ package final class HistoryLog: Sendable {
         let wasEmpty = queue.withLock { queue in
             guard !queue.isClosed, !entry.isEmpty else { return false }
             guard queue.work.count < Self.limit else {
-                for work in entry { queue.lose(work) }
+                for work in entry { queue.lost = (queue.lost?.after ?? work.index - 1, work.index) }
                 return false
             }
             let wasEmpty = queue.work.isEmpty
@@ -133,12 +133,6 @@ package final class HistoryLog: Sendable {
     private func wake() {
         var octet: UInt8 = 1
         _ = Glibc.write(ends.write, &octet, 1)
-    }
-}
-
-extension HistoryLog.Queue {
-    fileprivate mutating func lose(_ work: HistoryLog.Work) {
-        lost = (lost?.after ?? work.index - 1, work.index)
     }
 }
 

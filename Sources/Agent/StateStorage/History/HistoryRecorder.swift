@@ -24,7 +24,10 @@ struct HistoryRecorder: Sendable {
         _ applied: Applied, _ contexts: [CommandContext]?, in state: ReplicatedState
     ) {
         // Nothing was changed before the cluster was founded.
-        let before = applied.isFoundation ? 0 : applied.index - 1
+        let isFoundation = applied.steps.contains {
+            if case .found = $0.command.body { true } else { false }
+        }
+        let before = isFoundation ? 0 : applied.index - 1
         guard let contexts, begin(state, at: before), applied.index > seen ?? 0 else { return }
         seen = applied.index
         // A repeated proposal has no steps.
@@ -83,14 +86,5 @@ struct HistoryRecorder: Sendable {
             log.put(.settle(index))
         }
         return true
-    }
-}
-
-extension Applied {
-    /// The entry founded the cluster.
-    fileprivate var isFoundation: Bool {
-        steps.contains { step in
-            if case .found = step.command.body { true } else { false }
-        }
     }
 }

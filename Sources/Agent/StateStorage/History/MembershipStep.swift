@@ -10,12 +10,17 @@ struct MembershipStep: Sendable {
     init?(_ change: MembershipChange, _ effect: MembershipEffect, index: UInt64) {
         self.index = index
         let context = change.context
+        let origin = { (member: Member, cause: String) in
+            HistoryItem.Origin(
+                index: index, time: context.timeSeconds, host: member.name, cause: cause,
+                author: context.author)
+        }
         var items: [HistoryItem] = []
         if let new = effect.added {
             let cause = context.replaced == nil ? "asked to join" : "host replaced"
             items.append(
                 HistoryItem(
-                    Self.origin(context, new, cause, index), .cluster, "member \(new.name)",
+                    origin(new, cause), .cluster, "member \(new.name)",
                     from: context.replaced.map { ["node \($0)"] } ?? [],
                     to: [context.replaced == nil ? "joined" : "node \(new.node)"]))
         }
@@ -23,7 +28,7 @@ struct MembershipStep: Sendable {
         for former in effect.removed where former.successor == nil || context.author != nil {
             items.append(
                 HistoryItem(
-                    Self.origin(context, former, "removed", index), .cluster,
+                    origin(former, "removed"), .cluster,
                     "member \(former.name)", from: ["member"], to: ["removed"]))
         }
         guard !items.isEmpty else { return nil }
@@ -36,9 +41,9 @@ struct MembershipStep: Sendable {
         author: CommandAuthor?
     ) {
         self.index = index
-        var origin = HistoryItem.Origin(
-            index: index, time: seconds, host: member.name, cause: "cluster recovered")
-        if let author { origin.record(author) }
+        let origin = HistoryItem.Origin(
+            index: index, time: seconds, host: member.name, cause: "cluster recovered",
+            author: author)
         items =
             [HistoryItem(origin, .cluster, "member \(member.name)", to: ["goes on alone"])]
             + lost.map {
@@ -46,24 +51,17 @@ struct MembershipStep: Sendable {
                     origin, .cluster, "member \($0.name)", from: ["member"], to: ["removed"])
             }
     }
-
-    private static func origin(
-        _ context: MembershipContext, _ member: Member, _ cause: String, _ index: UInt64
-    ) -> HistoryItem.Origin {
-        var origin = HistoryItem.Origin(
-            index: index, time: context.timeSeconds, host: member.name, cause: cause)
-        if let author = context.author { origin.record(author) }
-        return origin
-    }
 }
 
 extension HistoryItem.Origin {
-    /// Adds the person who asked for the change.
-    mutating func record(_ author: CommandAuthor) {
+    /// - `author`: the person who asked for the change, whose host and request go first.
+    init(index: UInt64, time: UInt64, host: String, cause: String, author: CommandAuthor?) {
+        self.init(index: index, time: time, host: host, cause: cause)
+        guard let author else { return }
         user = author.user.text
         login = author.login?.text
-        if !author.host.isEmpty { host = author.host }
-        if !author.request.isEmpty { cause = author.request }
+        if !author.host.isEmpty { self.host = author.host }
+        if !author.request.isEmpty { self.cause = author.request }
     }
 }
 

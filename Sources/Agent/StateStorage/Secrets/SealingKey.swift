@@ -1,6 +1,7 @@
 package import GuardedFiles
 import NodeEnrolment
 package import OpenSSL
+import Records
 
 /// The key with which this node decrypts its copies of the cluster's secrets. The private key stays
 /// in the data directory; other members get the public one.
@@ -23,7 +24,10 @@ package enum SealingKey {
             throw .damaged(
                 path: path, reason: "users other than its owner can read the key", remedy: remedy)
         }
-        guard let secret = octets(content.octets) else {
+        let line = content.octets.dropLast(content.octets.last == 0x0A ? 1 : 0)
+        guard let secret = DigitText.octets(hexadecimal: String(decoding: line, as: UTF8.self)),
+            secret.count == AgreementKey.octets
+        else {
             throw .damaged(path: path, reason: "it is not 64 hexadecimal digits", remedy: remedy)
         }
         do {
@@ -38,19 +42,8 @@ package enum SealingKey {
     ) throws(OperationError) -> AgreementKey {
         let key: AgreementKey
         do { key = try .generate() } catch { throw .cryptography(error) }
-        let text = key.secret.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        let text = DigitText.hexadecimal(key.secret)
         try directory.replace(fileName, with: Array("\(text)\n".utf8))
         return key
-    }
-
-    private static func octets(_ text: [UInt8]) -> [UInt8]? {
-        let line = text.last == 0x0A ? text.dropLast() : text[...]
-        let digits = line.compactMap { Character(UnicodeScalar($0)).hexDigitValue }
-        guard digits.count == line.count, digits.count == 2 * AgreementKey.octets else {
-            return nil
-        }
-        return stride(from: 0, to: digits.count, by: 2).map {
-            UInt8(digits[$0] << 4 | digits[$0 + 1])
-        }
     }
 }

@@ -4,7 +4,7 @@ import Inventory
 /// core does not import Foundation.
 package enum DigitText {
     /// The octets of hexadecimal digits; `nil` unless they are whole octets.
-    static func octets(hexadecimal text: String) -> [UInt8]? {
+    package static func octets(hexadecimal text: String) -> [UInt8]? {
         var octets: [UInt8] = []
         octets.reserveCapacity(text.utf8.count / 2)
         var high: UInt8?
@@ -21,7 +21,7 @@ package enum DigitText {
     }
 
     /// Two digits for each octet, in small letters.
-    static func hexadecimal(_ octets: some Collection<UInt8>) -> String {
+    package static func hexadecimal(_ octets: some Collection<UInt8>) -> String {
         let digits = Array("0123456789abcdef".utf8)
         let text = octets.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }
         return String(decoding: text, as: UTF8.self)
