@@ -2,41 +2,27 @@ import Glibc
 import GuardedFiles
 import Inventory
 import SmartProxy
-import Synchronization
 import Threads
 
 /// The leases in dnsmasq's files. Each line has the end in seconds since 1970 or 0, the MAC
 /// address, the address, the host's name or "*", and the client's identifier.
-package final class DHCPLeaseFiles: Sendable {
-    private struct State {
-        var leases: [HostLease] = []
-        var readAt: ContinuousClock.Instant?
-    }
-
+package struct DHCPLeaseFiles: Sendable {
     /// Room for about a hundred thousand leases.
     private static let maximumOctets = 8 << 20
     /// The files are read at most this often.
     private static let timeout = Duration.milliseconds(500)
 
-    private let paths: [String]
-    private let state = Mutex(State())
+    private let recent: RecentList<HostLease>
 
     /// Creates a reader of these lease files. A missing file has no leases.
     package init(_ paths: [String]) {
-        self.paths = paths
+        recent = RecentList(keptFor: Self.timeout) { paths.flatMap(Self.read) }
     }
 
     /// The leases that have not ended.
     func current() -> [HostLease] {
-        guard !paths.isEmpty else { return [] }
         let now = WallClock.nowSeconds()
-        return state.withLock { state in
-            if state.readAt.map({ .now - $0 > Self.timeout }) ?? true {
-                state.leases = paths.flatMap(Self.read)
-                state.readAt = .now
-            }
-            return state.leases.filter { $0.endsSeconds ?? .max > now }
-        }
+        return recent.current().filter { $0.endsSeconds ?? .max > now }
     }
 
     private static func read(_ path: String) -> [HostLease] {

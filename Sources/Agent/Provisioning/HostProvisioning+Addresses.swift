@@ -40,9 +40,8 @@ extension HostProvisioning {
         }
         guard let range = request.range else { return nil }
         let excluded = await excluded(for: request)
-        let receipt: Receipt
-        do throws(ClaimFailure) {
-            receipt = try await claims.claim(probing: probe) {
+        let receipt = try await withClaims { () throws(ClaimFailure) in
+            try await claims.claim(probing: probe) {
                 ClaimRequest(
                     pool: pool, key: key,
                     range: hasRanges && request.from == nil && request.to == nil ? nil : range,
@@ -51,8 +50,6 @@ extension HostProvisioning {
                         ? .sequential : .random(seed: .random(in: .min ... .max)),
                     lifeSeconds: Self.offerSeconds, isOffer: true)
             }
-        } catch {
-            throw ProvisioningError(error)
         }
         guard case .claimed(let claim) = receipt.outcomes.first else {
             return try noOffer(receipt.outcomes.first?.refusal)
@@ -64,9 +61,11 @@ extension HostProvisioning {
     private func reserve(
         _ wanted: Reservation, acceptsOffer: Bool = false
     ) async throws(ProvisioningError) {
-        try await requireFree(wanted.address) { () throws(ClaimFailure) in
+        let isFree = try await withClaims { () throws(ClaimFailure) in
             try await claims.admit(wanted.address, for: wanted.key, in: wanted.pool)
         }
+        let taken = ProvisioningError.taken("\(wanted.address) at an IPAM server")
+        guard isFree else { throw taken }
         let receipt = try await submit([.reserveAddress(wanted, acceptsOffer: acceptsOffer)])
         if let refusal = receipt.outcomes.first?.refusal { throw Self.error(refusal) }
         // If the host's DNS records came first, only the reservation could claim their address.
@@ -75,26 +74,28 @@ extension HostProvisioning {
             claim.grantedAtIndex == receipt.index
         else { return }
         do throws(ProvisioningError) {
-            try await requireFree(wanted.address) { () throws(ClaimFailure) in
+            let isFree = try await withClaims { () throws(ClaimFailure) in
                 try await claims.allocate(claim)
             }
+            guard isFree else { throw taken }
         } catch {
             _ = try await submit(.freeAddress(ReservationEnd(.key(wanted.key), in: wanted.pool)))
             throw error
         }
     }
 
-    /// Throws if `ask` finds that others hold the address at an IPAM server.
-    private func requireFree(
-        _ address: IPAddress, _ ask: () async throws(ClaimFailure) -> Bool
-    ) async throws(ProvisioningError) {
-        let isFree: Bool
+    /// Turns failures of the cluster and of IPAM servers into errors for Foreman.
+    private func withClaims<Value>(_ ask: () async throws(ClaimFailure) -> Value)
+        async throws(ProvisioningError) -> Value
+    {
         do throws(ClaimFailure) {
-            isFree = try await ask()
+            return try await ask()
         } catch {
-            throw ProvisioningError(error)
+            switch error {
+            case .cluster(let error): throw .unavailable("\(error)")
+            case .server(let error): throw .unavailable("\(error)")
+            }
         }
-        guard isFree else { throw .taken("\(address) at an IPAM server") }
     }
 
     private func noOffer(_ refusal: Refusal?) throws(ProvisioningError) -> IPAddress? {
@@ -199,11 +200,8 @@ extension HostProvisioning {
     ) async throws(ProvisioningError) -> Bool {
         if isRouter(address, in: network) { return true }
         let lease = leases.current().first { $0.address == address }
-        let isHeld: Bool
-        do throws(ClaimFailure) {
-            isHeld = try await claims.isHeld(address, in: network.pool)
-        } catch {
-            throw ProvisioningError(error)
+        let isHeld = try await withClaims { () throws(ClaimFailure) in
+            try await claims.isHeld(address, in: network.pool)
         }
         if isHeld { return true }
         let since = WallClock.nowSeconds() - Self.offerSeconds
@@ -243,15 +241,6 @@ extension HostProvisioning {
 
     package func verifiedName(of address: String) async throws(ProvisioningError) -> String {
         try await HostNameLookup.verifiedName(of: address)
-    }
-}
-
-extension ProvisioningError {
-    fileprivate init(_ failure: ClaimFailure) {
-        switch failure {
-        case .cluster(let error): self = .unavailable("\(error)")
-        case .server(let error): self = .unavailable("\(error)")
-        }
     }
 }
 

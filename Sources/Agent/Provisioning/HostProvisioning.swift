@@ -18,7 +18,7 @@ package struct HostProvisioning: ProvisioningService {
     let leases: DHCPLeaseFiles
     /// Checks whether a device answers at an address; `nil` if that is disabled.
     let probe: DeviceProbe?
-    let routers: RecentRouters
+    let routers: RecentList<IPAddress>
 
     /// Creates the service. Its data are all replicated, since two agents may be asked at once.
     ///
@@ -34,7 +34,7 @@ package struct HostProvisioning: ProvisioningService {
         self.configured = configured
         self.leases = leases
         self.probe = probe
-        self.routers = RecentRouters(routers)
+        self.routers = RecentList(keptFor: .seconds(5), read: routers)
     }
 
     /// How long to wait until a change is signed.
