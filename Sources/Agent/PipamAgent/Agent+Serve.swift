@@ -4,6 +4,7 @@ import ConfigurationFiles
 import Consensus
 import GuestObservation
 import Logging
+import Nameserver
 import Operations
 import ServiceLifecycle
 import StateStorage
@@ -40,10 +41,10 @@ extension Agent {
         subjects.onlineHosts = {
             await presence.onlineHosts(files.loaded, cluster: cluster.current?.cluster)
         }
-        subjects.counters.statistics = { statistics.current }
-        subjects.counters.transfers = { statistics.transfers }
-        subjects.counters.transports = { statistics.transports }
-        subjects.counters.dnstap = { statistics.dnstap }
+        subjects.counters.statistics = { statistics.server?.statistics }
+        subjects.counters.transfers = { statistics.server?.transferStatistics }
+        subjects.counters.transports = { statistics.server?.transports }
+        subjects.counters.dnstap = { statistics.server?.dnstap }
         subjects.network.ownNetworks = loaded.configuration.smartProxy?.networks ?? []
         subjects.network.probe = loaded.configuration.smartProxy?.probe
         subjects.network.askNeighbour = { await devices.probe($0, in: $1) }

@@ -42,36 +42,22 @@ struct NameserverLog {
     /// Logs when a program begins to read dnstap, and when it stops.
     private func logDnstap(of server: DNSServer) async {
         guard let socket = settings.dnstap?.socketPath else { return }
-        var reported: DnstapStatus?
+        var reported: Logger.Message?
         while !Task.isCancelled {
             await Task.pause(for: Self.sampleInterval)
-            guard let status = server.dnstap.flatMap(DnstapStatus.init), status != reported
-            else { continue }
-            reported = status
-            switch status {
-            case .isRead: logger.notice("dnstap is read", metadata: ["socket": "\(socket)"])
-            case .isNotRead(let problem):
-                logger.warning(
-                    "nobody reads dnstap: \(problem), trying every second",
-                    metadata: ["socket": "\(socket)"])
+            // There is no problem before the first attempt.
+            guard let status = server.dnstap, status.isRead || status.problem != nil else {
+                continue
             }
-        }
-    }
-
-    /// Whether dnstap is read, without the counts.
-    private enum DnstapStatus: Equatable {
-        case isRead
-        case isNotRead(problem: String)
-
-        /// `nil` before the first attempt.
-        init?(_ statistics: DnstapStatistics) {
-            if statistics.isRead {
-                self = .isRead
-            } else if let problem = statistics.problem {
-                self = .isNotRead(problem: problem)
-            } else {
-                return nil
-            }
+            let message: Logger.Message =
+                status.isRead
+                ? "dnstap is read"
+                : "nobody reads dnstap: \(status.problem ?? ""), trying every second"
+            guard message != reported else { continue }
+            reported = message
+            logger.log(
+                level: status.isRead ? .notice : .warning, message,
+                metadata: ["socket": "\(socket)"])
         }
     }
 
