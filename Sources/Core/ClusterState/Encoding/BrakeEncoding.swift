@@ -58,19 +58,11 @@ extension HeldSet {
         message.key = key.message
         if let current {
             message.ttlSeconds = current.ttlSeconds
-            message.data = current.data.map(Self.bytes)
+            message.data = current.data.map(FieldReading.bytes)
         }
-        message.known = known.map(Self.bytes)
+        message.known = known.map(FieldReading.bytes)
         message.isFromSettings = isFromSettings
         return message
-    }
-
-    /// Octets in the type that generated code has for them, which is not named here: Core does not
-    /// import Foundation.
-    private static func bytes<Bytes: RangeReplaceableCollection<UInt8>>(
-        _ octets: [UInt8]
-    ) -> Bytes {
-        Bytes(octets)
     }
 }
 

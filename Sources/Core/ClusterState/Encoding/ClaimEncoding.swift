@@ -22,20 +22,13 @@ extension AddressRange {
     init(_ message: MessageAddressRange, _ field: String) throws(ClusterStateError) {
         let first = try FieldReading.address(message.first, field)
         let last = try FieldReading.address(message.last, field)
-        guard let range = AddressRange(first: first, last: last) else {
-            throw .meaningless(field: field)
-        }
-        self = range
+        self = try FieldReading.valid(AddressRange(first: first, last: last), field)
     }
 
     static func list(
         _ messages: [MessageAddressRange], _ field: String
     ) throws(ClusterStateError) -> [AddressRange] {
-        var ranges: [AddressRange] = []
-        for message in messages {
-            ranges.append(try AddressRange(message, field))
-        }
-        return ranges
+        try FieldReading.each(messages, field, AddressRange.init)
     }
 
     var message: MessageAddressRange {
@@ -98,11 +91,7 @@ extension ClaimStrategy {
         case .exactly(let text):
             self = .exactly(try FieldReading.address(text, "claim_address.exactly"))
         case .outside(let outside):
-            var candidates: [IPAddress] = []
-            for text in outside.candidates {
-                candidates.append(try FieldReading.address(text, "claim_address.outside"))
-            }
-            self = .outside(candidates)
+            self = .outside(try FieldReading.addresses(outside.candidates, "claim_address.outside"))
         case nil: throw .unknownCommand
         }
     }

@@ -53,12 +53,7 @@ extension Command.Body {
                 ConfigureTerms(
                     base: message.hasBase ? message.base : nil, isApproved: message.isApproved))
         case .advance: self = .advance
-        case .reportHosts(let report):
-            var hosts: [Host] = []
-            for host in report.hosts {
-                hosts.append(try Host(host))
-            }
-            self = .reportHosts(hosts)
+        case .reportHosts(let report): self = .reportHosts(try report.hosts.map(Host.init))
         case .reportGuests(let report):
             let cluster = try Self.founded(cluster)
             var reports: [GuestReport] = []
@@ -123,7 +118,7 @@ extension Command.Body {
             self = .hideGuest(GuestHiding(message, cluster: try Self.founded(cluster)))
         case .restoreState(let message): self = .restoreState(try Restoration(message))
         case .keepMarks(let message):
-            self = .keepMarks(provider: message.provider, try KeptMark.list(message.marks))
+            self = .keepMarks(provider: message.provider, try message.marks.map(KeptMark.init))
         case .forgetProvider(let message): self = .forgetProvider(message.provider)
         case .provisionRecord, .reserveAddress, .freeAddress:
             self = try Self.provisioning(message)
@@ -145,8 +140,7 @@ extension Command.Body {
     }
 
     private static func founded(_ cluster: ClusterID?) throws(ClusterStateError) -> ClusterID {
-        guard let cluster else { throw .meaningless(field: "guests before the cluster's id") }
-        return cluster
+        try FieldReading.valid(cluster, "guests before the cluster's id")
     }
 
     var message: MessageCommand.OneOf_Body {

@@ -54,9 +54,7 @@ extension OwnEntry {
             note: message.note)
         (sinceSeconds, order) = (message.sinceSeconds, message.order)
         link = message.hasLink ? message.link : nil
-        for alias in message.aliases {
-            aliases.append(try FieldReading.name(alias, "own_entry.aliases"))
-        }
+        aliases = try FieldReading.names(message.aliases, "own_entry.aliases")
     }
 
     var message: MessageOwnEntry {
@@ -115,7 +113,7 @@ extension Edit {
             let claim = list.hasClaim ? try ClaimKey(list.claim) : nil
             var edit = EntryEdit(changes, replaces: message.replaces, claim: claim)
             edit.expected = list.hasExpected ? list.expected : nil
-            for set in list.records { edit.records.append(try RecordSet(set, "records")) }
+            edit.records = try RecordSet.sets(list.records, "records")
             self = .entries(edit)
         case .mute(let list): self = .mute(list.mutings.map { Muting($0, cluster: cluster) })
         case .undo(let order): self = .undo(order: order)

@@ -4,49 +4,47 @@ import Records
 
 /// Reads typed values from text fields. An error names the field whose value is not valid.
 enum FieldReading {
+    /// Throws for `nil`, which is what an invalid field was read as.
+    static func valid<Value>(_ value: Value?, _ field: String) throws(ClusterStateError) -> Value {
+        guard let value else { throw .meaningless(field: field) }
+        return value
+    }
+
+    /// The case of an enum that is stored as its number.
+    static func numbered<Value: RawRepresentable<UInt8>>(
+        _ number: UInt32, _ field: String
+    ) throws(ClusterStateError) -> Value {
+        try valid(UInt8(exactly: number).flatMap(Value.init(rawValue:)), field)
+    }
+
+    /// Reads each element of a repeated field.
+    static func each<Stored, Value>(
+        _ stored: [Stored], _ field: String,
+        _ read: (Stored, String) throws(ClusterStateError) -> Value
+    ) throws(ClusterStateError) -> [Value] {
+        try stored.map { element throws(ClusterStateError) in try read(element, field) }
+    }
+
     static func name(_ text: String, _ field: String) throws(ClusterStateError) -> DomainName {
-        guard let name = DomainName(text) else { throw .meaningless(field: field) }
-        return name
+        try valid(DomainName(text), field)
     }
 
     static func address(_ text: String, _ field: String) throws(ClusterStateError) -> IPAddress {
-        guard let address = IPAddress(text) else { throw .meaningless(field: field) }
-        return address
+        try valid(IPAddress(text), field)
     }
 
     static func network(_ text: String, _ field: String) throws(ClusterStateError) -> CIDR {
-        guard let network = CIDR(text) else { throw .meaningless(field: field) }
-        return network
+        try valid(CIDR(text), field)
     }
 
-    /// Reads the same as `InterfaceAddress` does, without splitting the text: a restart reads one
-    /// for each guest and more.
     static func interfaceAddress(
         _ text: String, _ field: String
     ) throws(ClusterStateError) -> InterfaceAddress {
-        guard let slash = text.utf8.lastIndex(of: UInt8(ascii: "/")),
-            let length = prefixLength(text.utf8[slash...].dropFirst()),
-            let address = IPAddress(text[..<slash]),
-            let found = InterfaceAddress(address, prefixLength: length)
-        else { throw .meaningless(field: field) }
-        return found
-    }
-
-    /// One to three digits without a leading zero.
-    private static func prefixLength(_ digits: Substring.UTF8View) -> Int? {
-        guard (1...3).contains(digits.count), digits.count == 1 || digits.first != UInt8(ascii: "0")
-        else { return nil }
-        var length = 0
-        for digit in digits {
-            guard (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(digit) else { return nil }
-            length = length * 10 + Int(digit - UInt8(ascii: "0"))
-        }
-        return length
+        try valid(InterfaceAddress(text), field)
     }
 
     static func mac(_ bits: UInt64, _ field: String) throws(ClusterStateError) -> MACAddress {
-        guard let mac = MACAddress(bits: bits) else { throw .meaningless(field: field) }
-        return mac
+        try valid(MACAddress(bits: bits), field)
     }
 
     static func key(
@@ -57,19 +55,32 @@ enum FieldReading {
             owner: try name(message.owner, field), type: RecordType(rawValue: type))
     }
 
+    static func names(_ texts: [String], _ field: String) throws(ClusterStateError) -> [DomainName]
+    {
+        try each(texts, field, name)
+    }
+
+    static func addresses(_ texts: [String], _ field: String) throws(ClusterStateError)
+        -> [IPAddress]
+    {
+        try each(texts, field, address)
+    }
+
+    static func networks(_ texts: [String], _ field: String) throws(ClusterStateError) -> [CIDR] {
+        try each(texts, field, network)
+    }
+
     static func keys(
         _ messages: [MessageRecordSetKey], _ field: String
     ) throws(ClusterStateError) -> [RecordSetKey] {
-        var keys: [RecordSetKey] = []
-        for message in messages {
-            keys.append(try key(message, field))
-        }
-        return keys
+        try each(messages, field, key)
     }
 
     /// Octets in the type that generated code has for them, which is not named here: Core does not
     /// import Foundation.
-    static func bytes<Bytes: RangeReplaceableCollection<UInt8>>(_ octets: [UInt8]) -> Bytes {
+    static func bytes<Bytes: RangeReplaceableCollection<UInt8>>(
+        _ octets: some Sequence<UInt8>
+    ) -> Bytes {
         Bytes(octets)
     }
 
@@ -77,9 +88,7 @@ enum FieldReading {
     static func routingDomain(
         _ text: String, _ field: String
     ) throws(ClusterStateError) -> RoutingDomain {
-        guard !text.isEmpty else { return .global }
-        guard let domain = RoutingDomain(text) else { throw .meaningless(field: field) }
-        return domain
+        text.isEmpty ? .global : try valid(RoutingDomain(text), field)
     }
 }
 
@@ -112,10 +121,7 @@ extension ClusterID {
 
 extension Host {
     init(_ message: MessageHost) throws(ClusterStateError) {
-        var addresses: [IPAddress] = []
-        for text in message.addresses {
-            addresses.append(try FieldReading.address(text, "host.addresses"))
-        }
+        let addresses = try FieldReading.addresses(message.addresses, "host.addresses")
         self.init(name: message.name, addresses: addresses)
         isNameServer = !message.isNoNameServer
     }
@@ -126,13 +132,5 @@ extension Host {
         message.isNoNameServer = !isNameServer
         message.addresses = addresses.map(\.description)
         return message
-    }
-}
-
-extension FieldReading {
-    static func addresses(
-        _ texts: [String], _ field: String
-    ) throws(ClusterStateError) -> [IPAddress] {
-        try texts.map { text throws(ClusterStateError) in try address(text, field) }
     }
 }

@@ -29,13 +29,11 @@ extension HeardAddress {
 
 extension AddressQuestion {
     init(_ message: MessageAddressQuestion) throws(ClusterStateError) {
-        guard let answer = UInt8(exactly: message.answer).flatMap(Answer.init) else {
-            throw .meaningless(field: "address_question.answer")
-        }
         self.init(
             old: message.hasOld
                 ? try FieldReading.address(message.old, "address_question.old") : nil,
-            new: try FieldReading.address(message.new, "address_question.new"), answer: answer,
+            new: try FieldReading.address(message.new, "address_question.new"),
+            answer: try FieldReading.numbered(message.answer, "address_question.answer"),
             seconds: message.seconds)
     }
 
@@ -85,9 +83,7 @@ extension Lease {
 
 extension EndedAddress {
     init(_ message: MessageEndedAddress) throws(ClusterStateError) {
-        guard let cause = UInt8(exactly: message.cause).flatMap(Cause.init) else {
-            throw .meaningless(field: "ended_address.cause")
-        }
+        let cause: Cause = try FieldReading.numbered(message.cause, "ended_address.cause")
         self.init(try GuestAddress(message.found), cause)
     }
 

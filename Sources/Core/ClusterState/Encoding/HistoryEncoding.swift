@@ -55,13 +55,10 @@ extension Restoration {
             serials[try FieldReading.name(zone.apex, "restore_state.serials")] = SerialNumber(
                 zone.serial)
         }
-        var claims: [Claim] = []
-        for claim in message.claims { claims.append(try Claim(claim)) }
-        var allocations: [Allocation] = []
-        for allocation in message.allocations { allocations.append(try Allocation(allocation)) }
         self.init(
             marks: message.hasMarks ? ClusterID(message.marks) : nil, serials: serials,
-            claims: claims, allocations: allocations)
+            claims: try message.claims.map(Claim.init),
+            allocations: try message.allocations.map(Allocation.init))
     }
 
     var message: MessageRestoreState {

@@ -36,24 +36,16 @@ extension ZoneJournal {
         message.apex = apex.description
         if let start {
             message.serial = start.serial.number
-            message.authority = bytes(start.authority)
+            message.authority = FieldReading.bytes(start.authority)
         }
         message.steps = steps.map { step in
             var message = MessageZoneJournal.Step()
             message.serial = step.serial.number
-            message.authority = bytes(step.authority)
-            message.removed = bytes(step.removed)
-            message.added = bytes(step.added)
+            message.authority = FieldReading.bytes(step.authority)
+            message.removed = FieldReading.bytes(step.removed)
+            message.added = FieldReading.bytes(step.added)
             return message
         }
         return message
-    }
-
-    /// Octets in the type that generated code has for them, which is not named here: Core does not
-    /// import Foundation.
-    private static func bytes<Bytes: RangeReplaceableCollection<UInt8>>(
-        _ octets: some Sequence<UInt8>
-    ) -> Bytes {
-        Bytes(octets)
     }
 }

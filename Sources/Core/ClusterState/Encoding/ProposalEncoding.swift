@@ -41,10 +41,7 @@ extension ProposalLedger {
             throw .meaningless(field: "proposal_ledger.entries")
         }
         for entry in message.entries {
-            var outcomes: [Outcome] = []
-            for outcome in entry.outcomes {
-                outcomes.append(try Outcome(outcome))
-            }
+            let outcomes = try entry.outcomes.map(Outcome.init)
             entries[entry.sequence] = Entry(index: entry.index, outcomes: outcomes)
         }
     }
@@ -102,9 +99,7 @@ extension Outcome {
 
 extension Refusal {
     fileprivate init(_ message: MessageOutcome.Refusal) throws(ClusterStateError) {
-        guard let reason = Reason(rawValue: message.reason) else {
-            throw .meaningless(field: "refusal.reason")
-        }
+        let reason = try FieldReading.valid(Reason(rawValue: message.reason), "refusal.reason")
         switch (reason, message.value) {
         case (_, nil): self.init(reason, legacyDetail: message.detail)
         case (.excluded, .excludedAddress(let text)?):

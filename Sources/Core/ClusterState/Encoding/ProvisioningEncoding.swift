@@ -47,14 +47,12 @@ extension RecordProvision {
 
 extension Reservation {
     init(_ message: MessageReservation) throws(ClusterStateError) {
-        var macs: Set<MACAddress> = []
-        for bits in message.relatedMacs {
-            macs.insert(try FieldReading.mac(bits, "reservation.related_macs"))
-        }
+        let macs = try FieldReading.each(
+            message.relatedMacs, "reservation.related_macs", FieldReading.mac)
         self.init(
             pool: try ClaimPool(message.pool), key: try ClaimKey(message.key),
             address: try FieldReading.address(message.address, "reservation.address"),
-            options: message.options.map { Option($0.name, $0.value) }, relatedMACs: macs,
+            options: message.options.map { Option($0.name, $0.value) }, relatedMACs: Set(macs),
             requester: message.requester, sinceSeconds: message.sinceSeconds)
         guard pool.subnet.contains(address) else {
             throw .meaningless(field: "reservation.address")

@@ -54,9 +54,8 @@ extension ProviderLedger {
         for zone in message.zones {
             zones[zone.name] = ProviderZone(zone)
         }
-        for zone in message.leavingZones {
-            leavingZones.insert(try FieldReading.name(zone, "provider_ledger.leaving_zones"))
-        }
+        leavingZones = Set(
+            try FieldReading.names(message.leavingZones, "provider_ledger.leaving_zones"))
     }
 
     func message(of key: RecordSetKey) -> MessageProviderLedger.Owed {
@@ -116,10 +115,7 @@ extension Brake.Window {
 
 extension SDNPublishing {
     init(_ message: MessageReportSDN) throws(ClusterStateError) {
-        var zones: [DomainName] = []
-        for zone in message.zones {
-            zones.append(try FieldReading.name(zone, "report_sdn.zones"))
-        }
+        let zones = try FieldReading.names(message.zones, "report_sdn.zones")
         self.init(zones: zones, hasReverse: message.hasReverse_p)
     }
 

@@ -71,8 +71,7 @@ extension SDNEntry {
             try FieldReading.address(message.address, "change_sdn.address"), zone: message.zone,
             mac: message.mac == 0 ? nil : try FieldReading.mac(message.mac, "change_sdn.mac"),
             vmid: message.vmid, hostName: message.hostName)
-        guard let entry else { throw .meaningless(field: "change_sdn.zone") }
-        self = entry
+        self = try FieldReading.valid(entry, "change_sdn.zone")
     }
 
     fileprivate var message: MessageChangeSDN.Entry {

@@ -6,37 +6,34 @@ import Zones
 extension ClusterSettings {
     init(_ message: MessageSettings) throws(ClusterStateError) {
         self.init()
-        for zone in message.zones {
-            naming.zones.append(try FieldReading.name(zone, "settings.zones"))
-        }
-        for mapping in message.mappings {
-            naming.mappings.append(try NamingPolicy.Mapping(mapping))
-        }
-        for name in message.reservedNames {
-            naming.reservedNames.insert(try FieldReading.name(name, "settings.reserved_names"))
-        }
+        naming.zones = try FieldReading.names(message.zones, "settings.zones")
+        naming.mappings = try message.mappings.map(NamingPolicy.Mapping.init)
+        naming.reservedNames = Set(
+            try FieldReading.names(message.reservedNames, "settings.reserved_names"))
         naming.withdrawsStopped = message.withdrawsStopped
         naming.inheritsIPv4Names = message.hasInheritsIpv4Names ? message.inheritsIpv4Names : nil
         naming.usesHostNames = message.usesHostNames
         naming.filter = GuestFilter(message.guests)
-        naming.selection = try SelectionRules(message)
-        for network in message.reverseNetworks {
-            reverseNetworks.append(try FieldReading.network(network, "settings.reverse_networks"))
-        }
+        naming.selection.skipped = try FieldReading.networks(message.skipped, "settings.skipped")
+        naming.selection.translations = try message.translations.map(
+            SelectionRules.Translation.init)
+        reverseNetworks = try FieldReading.networks(
+            message.reverseNetworks, "settings.reverse_networks")
         isClassless = message.isClassless
         graceSeconds = message.graceSeconds
         zones.contact = try ZoneSettings.Mailbox(fieldText: message.contact)
         zones.times = ZoneSettings.Times(message.times)
-        for server in message.nameServers {
-            zones.nameServers.append(try ZoneSettings.NameServer(server))
-        }
+        zones.nameServers = try message.nameServers.map(ZoneSettings.NameServer.init)
         for provider in message.providers {
             providers[provider.name] = try ProviderSettings(provider)
         }
         for server in message.ipamServers {
             ipamServers[server.name] = try ProviderSettings(server)
         }
-        if message.hasBrake { brake = Brake(message.brake) }
+        if message.hasBrake {
+            brake.count = Int(message.brake.count)
+            brake.percent = Int(message.brake.percent)
+        }
         for subnet in message.subnets {
             networks.append(try Network(subnet))
         }
@@ -68,7 +65,8 @@ extension ClusterSettings {
         message.nameServers = zones.nameServers.map(\.message)
         message.providers = providers.sorted { $0.key < $1.key }.map { $1.message(for: $0) }
         message.ipamServers = ipamServers.sorted { $0.key < $1.key }.map { $1.message(for: $0) }
-        message.brake = brake.message
+        message.brake.count = UInt32(clamping: brake.count)
+        message.brake.percent = UInt32(clamping: brake.percent)
         message.subnets = networks.map(\.message)
         message.restrictsClaims = restrictsClaims
         if let firstZone { message.firstZone = firstZone.description }
@@ -98,41 +96,12 @@ extension ProviderSettings {
     }
 }
 
-extension Brake {
-    fileprivate init(_ message: MessageSettings.Brake) {
-        self.init()
-        count = Int(message.count)
-        percent = Int(message.percent)
-    }
-
-    fileprivate var message: MessageSettings.Brake {
-        var message = MessageSettings.Brake()
-        message.count = UInt32(clamping: count)
-        message.percent = UInt32(clamping: percent)
-        return message
-    }
-}
-
-extension SelectionRules {
-    init(_ message: MessageSettings) throws(ClusterStateError) {
-        self.init()
-        for network in message.skipped {
-            skipped.append(try FieldReading.network(network, "settings.skipped"))
-        }
-        for translation in message.translations {
-            translations.append(try Translation(translation))
-        }
-    }
-}
-
 extension SelectionRules.Translation {
     init(_ message: MessageSettings.Translation) throws(ClusterStateError) {
         let seen = try FieldReading.network(message.seen, "translation.seen")
         let published = try FieldReading.network(message.published, "translation.published")
-        guard let translation = Self(seen: seen, published: published) else {
-            throw .meaningless(field: "settings.translations")
-        }
-        self = translation
+        self = try FieldReading.valid(
+            Self(seen: seen, published: published), "settings.translations")
     }
 
     var message: MessageSettings.Translation {
@@ -145,10 +114,7 @@ extension SelectionRules.Translation {
 
 extension NamingPolicy.Mapping {
     init(_ message: MessageSettings.Mapping) throws(ClusterStateError) {
-        var networks: [CIDR] = []
-        for network in message.networks {
-            networks.append(try FieldReading.network(network, "mapping.networks"))
-        }
+        let networks = try FieldReading.networks(message.networks, "mapping.networks")
         self.init(
             domain: try FieldReading.name(message.domain, "mapping.domain"), networks: networks)
         routingDomain = try FieldReading.routingDomain(
@@ -157,10 +123,7 @@ extension NamingPolicy.Mapping {
         trustedPools = Set(message.trustedPools)
         trustedTags = Set(message.trustedTags)
         for service in message.services {
-            guard let label = HostLabel(service) else {
-                throw .meaningless(field: "mapping.services")
-            }
-            services.insert(label)
+            services.insert(try FieldReading.valid(HostLabel(service), "mapping.services"))
         }
         for record in message.serviceRecords {
             let network = try FieldReading.network(record.network, "mapping.service_records")
@@ -211,10 +174,7 @@ extension GuestFilter {
 
 extension ZoneSettings.NameServer {
     init(_ message: MessageSettings.NameServer) throws(ClusterStateError) {
-        var addresses: [IPAddress] = []
-        for address in message.addresses {
-            addresses.append(try FieldReading.address(address, "name_server.addresses"))
-        }
+        let addresses = try FieldReading.addresses(message.addresses, "name_server.addresses")
         self.init(
             name: try FieldReading.name(message.name, "name_server.name"), addresses: addresses)
     }
@@ -257,14 +217,10 @@ extension ZoneSettings.Mailbox {
     /// mailbox.
     fileprivate init?(fieldText: String) throws(ClusterStateError) {
         guard !fieldText.isEmpty else { return nil }
-        guard fieldText.hasSuffix(".") else {
-            guard let label = HostLabel(fieldText) else {
-                throw .meaningless(field: "settings.contact")
-            }
-            self = .inEachZone(label)
-            return
-        }
-        self = .name(try FieldReading.name(fieldText, "settings.contact"))
+        self =
+            fieldText.hasSuffix(".")
+            ? .name(try FieldReading.name(fieldText, "settings.contact"))
+            : .inEachZone(try FieldReading.valid(HostLabel(fieldText), "settings.contact"))
     }
 
     fileprivate var fieldText: String {

@@ -7,7 +7,7 @@ extension SigningOrder {
     init(_ message: MessageSignZone) throws(ClusterStateError) {
         self.init(
             try FieldReading.name(message.apex, "sign_zone.apex"),
-            policy: try SigningPolicy(message.policy), keys: try ZoneKey.keys(message.keys),
+            policy: try SigningPolicy(message.policy), keys: try message.keys.map(ZoneKey.init),
             base: message.base)
     }
 
@@ -23,12 +23,10 @@ extension SigningOrder {
 
 extension SigningPolicy {
     init(_ message: MessageSigningPolicy) throws(ClusterStateError) {
-        let field = "signing_policy"
-        guard let algorithm = UInt8(exactly: message.algorithm).flatMap(Algorithm.init),
-            let denial = UInt8(exactly: message.denial).flatMap(Denial.init)
-        else { throw .meaningless(field: field) }
         self.init(
-            algorithm: algorithm, denial: denial, usesSeparateKeys: message.usesSeparateKeys)
+            algorithm: try FieldReading.numbered(message.algorithm, "signing_policy"),
+            denial: try FieldReading.numbered(message.denial, "signing_policy"),
+            usesSeparateKeys: message.usesSeparateKeys)
         keyTTLSeconds = message.keyTtlSeconds
         signatureSeconds = message.signatureSeconds
         refreshSeconds = message.refreshSeconds
@@ -55,23 +53,14 @@ extension SigningPolicy {
 }
 
 extension ZoneKey {
-    static func keys(_ messages: [MessageZoneKey]) throws(ClusterStateError) -> [ZoneKey] {
-        var keys: [ZoneKey] = []
-        for message in messages { keys.append(try ZoneKey(message)) }
-        return keys
-    }
-
-    private init(_ message: MessageZoneKey) throws(ClusterStateError) {
-        guard let tag = UInt16(exactly: message.tag),
-            let role = UInt8(exactly: message.role).flatMap(Role.init),
-            let algorithm = UInt8(exactly: message.algorithm)
-                .flatMap(SigningPolicy.Algorithm.init),
-            let stage = UInt8(exactly: message.stage).flatMap(Stage.init)
-        else { throw .meaningless(field: "zone_key") }
+    fileprivate init(_ message: MessageZoneKey) throws(ClusterStateError) {
         self.init(
-            tag: tag, role: role, algorithm: algorithm, publicKey: Array(message.publicKey),
-            sealedPrivateKey: Array(message.sealedPrivateKey),
-            createdSeconds: message.createdSeconds, stage: stage)
+            tag: try FieldReading.valid(UInt16(exactly: message.tag), "zone_key"),
+            role: try FieldReading.numbered(message.role, "zone_key"),
+            algorithm: try FieldReading.numbered(message.algorithm, "zone_key"),
+            publicKey: Array(message.publicKey), sealedPrivateKey: Array(message.sealedPrivateKey),
+            createdSeconds: message.createdSeconds,
+            stage: try FieldReading.numbered(message.stage, "zone_key"))
         stageSinceSeconds = message.stageSinceSeconds
         parentSinceSeconds = message.parentSinceSeconds
     }
@@ -81,8 +70,8 @@ extension ZoneKey {
         message.tag = UInt32(tag)
         message.role = UInt32(role.rawValue)
         message.algorithm = UInt32(algorithm.rawValue)
-        message.publicKey = RecordSet.bytes(publicKey)
-        message.sealedPrivateKey = RecordSet.bytes(sealedPrivateKey)
+        message.publicKey = FieldReading.bytes(publicKey)
+        message.sealedPrivateKey = FieldReading.bytes(sealedPrivateKey)
         message.createdSeconds = createdSeconds
         message.stage = UInt32(stage.rawValue)
         message.stageSinceSeconds = stageSinceSeconds
@@ -104,17 +93,14 @@ extension RecordSet {
     var signedMessage: MessageSignedSet {
         var message = MessageSignedSet()
         message.set = self.message
-        message.signatures = signatures.map(Self.bytes)
+        message.signatures = signatures.map(FieldReading.bytes)
         return message
     }
 
     static func signedSets(
         _ messages: [MessageSignedSet], _ field: String
     ) throws(ClusterStateError) -> [RecordSet] {
-        var sets: [RecordSet] = []
-        sets.reserveCapacity(messages.count)
-        for message in messages { sets.append(try RecordSet(signed: message, field)) }
-        return sets
+        try FieldReading.each(messages, field, RecordSet.init(signed:_:))
     }
 }
 
@@ -143,7 +129,7 @@ extension ZonePublication {
 extension SignedZone {
     init(_ message: MessageSignedZone) throws(ClusterStateError) {
         self.init(
-            policy: try SigningPolicy(message.policy), keys: try ZoneKey.keys(message.keys),
+            policy: try SigningPolicy(message.policy), keys: try message.keys.map(ZoneKey.init),
             version: message.version, round: message.round, isServed: message.isServed)
     }
 

@@ -21,36 +21,24 @@ extension RecordSet {
         var message = MessageStaticSet()
         message.key = key.message
         message.ttlSeconds = ttlSeconds
-        message.data = data.map(Self.bytes)
+        message.data = data.map(FieldReading.bytes)
         return message
     }
 
     static func sets(
         _ messages: [MessageStaticSet], _ field: String
     ) throws(ClusterStateError) -> [RecordSet] {
-        var sets: [RecordSet] = []
-        sets.reserveCapacity(messages.count)
-        for message in messages { sets.append(try RecordSet(message, field)) }
-        return sets
-    }
-
-    /// The generated code's type for octets, without its name: Core knows no Foundation.
-    static func bytes<Bytes: RangeReplaceableCollection<UInt8>>(_ octets: [UInt8]) -> Bytes {
-        Bytes(octets)
+        try messages.map { message throws(ClusterStateError) in try RecordSet(message, field) }
     }
 }
 
 extension RecordEdit {
     init(_ message: MessageEditRecords) throws(ClusterStateError) {
-        var changes: [Change] = []
-        for message in message.changes {
-            changes.append(try Change(message))
-        }
         self.init(
-            changes, takesNames: message.takesNames,
+            try message.changes.map(Change.init), takesNames: message.takesNames,
             in: message.hasZone ? try FieldReading.name(message.zone, "edit_records.zone") : nil,
             isImport: message.isImport)
-        for removal in message.keyed { keyed.append(try KeyedRemoval(removal)) }
+        keyed = try message.keyed.map(KeyedRemoval.init)
     }
 
     var message: MessageEditRecords {

@@ -47,17 +47,11 @@ extension [ClosedRange<UInt16>] {
 
 extension HostLinks {
     init(_ message: MessageHostLinks) throws(ClusterStateError) {
-        var links: [HostLink] = []
-        for link in message.links {
-            links.append(try HostLink(link))
-        }
+        let links = try message.links.map(HostLink.init)
         self.init(
             node: message.node, links: links, hasPendingChanges: message.hasPendingChanges_p)
         routers = try FieldReading.addresses(message.routers, "host_links.routers")
-        guard let hearing = Hearing(rawValue: message.hearing) else {
-            throw .meaningless(field: "host_links.hearing")
-        }
-        self.hearing = hearing
+        hearing = try FieldReading.valid(Hearing(rawValue: message.hearing), "host_links.hearing")
         for prefix in message.prefixes {
             let link = LinkPrefix.Link(bridge: prefix.bridge, vlan: VLANID(Int(prefix.vlan)))
             prefixes[link, default: []].append(try LinkPrefix(prefix))
@@ -80,9 +74,7 @@ extension HostLinks {
 
 extension LinkPrefix {
     fileprivate init(_ message: MessageLinkPrefix) throws(ClusterStateError) {
-        guard let status = UInt8(exactly: message.status).flatMap(Status.init) else {
-            throw .meaningless(field: "link_prefix.status")
-        }
+        let status: Status = try FieldReading.numbered(message.status, "link_prefix.status")
         self.init(
             try FieldReading.network(message.prefix, "link_prefix.prefix"),
             router: try FieldReading.address(message.router, "link_prefix.router"), status: status)
@@ -106,10 +98,7 @@ extension HostLink {
         case .vlanBridge: kind = .bridge(hasVLANs: true)
         case .bond: kind = .bond
         case .vlan:
-            guard let id = VLANID(Int(message.number)) else {
-                throw .meaningless(field: "host_links.number")
-            }
-            kind = .vlan(id)
+            kind = .vlan(try FieldReading.valid(VLANID(Int(message.number)), "host_links.number"))
         case .vxlan: kind = .vxlan(network: message.number)
         case .other: kind = .other
         case .unspecified, .UNRECOGNIZED: throw .meaningless(field: "host_links.kind")

@@ -9,16 +9,11 @@ extension UpdateKey {
         (client, sealedSecret) = (message.client, Array(message.sealedSecret))
         (isForChallenges, apexPrefixes) = (message.isForChallenges, message.apexPrefixes)
         allowsHashLabels = message.allowsHashLabels
-        for text in message.subtrees {
-            subtrees.append(try FieldReading.name(text, "update_key.subtrees"))
-        }
-        for text in message.networks {
-            networks.append(try FieldReading.network(text, "update_key.networks"))
-        }
+        subtrees = try FieldReading.names(message.subtrees, "update_key.subtrees")
+        networks = try FieldReading.networks(message.networks, "update_key.networks")
         for number in message.types {
-            guard let type = Self.possibleTypes.first(where: { UInt64($0.rawValue) == number })
-            else { throw .meaningless(field: "update_key.types") }
-            types.append(type)
+            let type = Self.possibleTypes.first { UInt64($0.rawValue) == number }
+            types.append(try FieldReading.valid(type, "update_key.types"))
         }
     }
 
@@ -108,7 +103,7 @@ extension KeyedChange {
 extension KeyedRemoval {
     init(_ message: MessageKeyedRemoval) throws(ClusterStateError) {
         self.init(keyName: message.keyName)
-        for text in message.names { names.insert(try FieldReading.name(text, "keyed.names")) }
+        names = Set(try FieldReading.names(message.names, "keyed.names"))
         zone = try FieldReading.name(message.zone, "keyed.zone")
         records = try RecordSet.sets(message.records, "keyed.records")
         untilSeconds = message.hasUntilSeconds ? message.untilSeconds : nil
@@ -157,8 +152,7 @@ extension ReplicatedState {
     }
 
     mutating func restore(_ message: MessageRecentUpdate) throws(ClusterStateError) {
-        var names: [DomainName] = []
-        for text in message.names { names.append(try FieldReading.name(text, "recent_update")) }
+        let names = try FieldReading.names(message.names, "recent_update")
         recentUpdates.append(
             RecentUpdate(digest: Array(message.digest), seconds: message.seconds, names: names))
     }

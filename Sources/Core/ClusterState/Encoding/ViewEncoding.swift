@@ -4,18 +4,10 @@ import Records
 
 extension ProviderView {
     init(_ message: MessageProviderView) throws(ClusterStateError) {
-        var zones: [DomainName] = []
-        for zone in message.zones {
-            zones.append(try FieldReading.name(zone, "provider_view.zones"))
-        }
-        self.init(zones: zones)
-        for domain in message.mappings {
-            mappings.insert(try FieldReading.name(domain, "provider_view.mappings"))
-        }
+        self.init(zones: try FieldReading.names(message.zones, "provider_view.zones"))
+        mappings = Set(try FieldReading.names(message.mappings, "provider_view.mappings"))
         filter = GuestFilter(message.guests)
-        for translation in message.translations {
-            selection.translations.append(try SelectionRules.Translation(translation))
-        }
+        selection.translations = try message.translations.map(SelectionRules.Translation.init)
         hasPrivateAddresses = message.hasPrivateAddresses_p
         hasNameServers = message.hasNameServers_p
     }
@@ -36,13 +28,8 @@ extension KeptMark {
     /// How many marks are in one record of a snapshot.
     private static let batch = 1_000
 
-    static func list(_ messages: [MessageKeptMark]) throws(ClusterStateError) -> [KeptMark] {
-        var marks: [KeptMark] = []
-        for message in messages {
-            marks.append(
-                KeptMark(try FieldReading.key(message.key, "marks.key"), text: message.text))
-        }
-        return marks
+    init(_ message: MessageKeptMark) throws(ClusterStateError) {
+        self.init(try FieldReading.key(message.key, "marks.key"), text: message.text)
     }
 
     static func message(of marks: [KeptMark], for provider: String) -> MessageKeepMarks {
@@ -90,7 +77,7 @@ extension ReplicatedState {
         guard known[message.provider] != nil else {
             throw .meaningless(field: "provider_marks.provider")
         }
-        for mark in try KeptMark.list(message.marks) {
+        for mark in try message.marks.map(KeptMark.init) {
             if message.isFormer {
                 formerProviders[message.provider]?.marks[mark.key] = mark.text
             } else {

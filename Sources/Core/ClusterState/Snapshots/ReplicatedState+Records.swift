@@ -185,10 +185,7 @@ extension PendingSettings {
     init(_ message: MessagePendingSettings) throws(ClusterStateError) {
         var losses: [Loss] = []
         for zone in message.zones {
-            var names: [DomainName] = []
-            for name in zone.names {
-                names.append(try FieldReading.name(name, "pending_settings.names"))
-            }
+            let names = try FieldReading.names(zone.names, "pending_settings.names")
             losses.append(
                 Loss(
                     apex: try FieldReading.name(zone.apex, "pending_settings.apex"),

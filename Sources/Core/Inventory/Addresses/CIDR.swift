@@ -57,9 +57,10 @@ package struct InterfaceAddress: Hashable, Sendable {
 
     /// Reads `address/length`, the length in decimal without sign or leading zeros.
     package init?(_ text: some StringProtocol) {
-        let parts = text.split(separator: "/", omittingEmptySubsequences: false)
-        guard parts.count == 2, let address = IPAddress(parts[0]), let length = Int(parts[1]),
-            String(length) == parts[1]
+        guard let slash = text.lastIndex(of: "/") else { return nil }
+        let digits = text[slash...].dropFirst()
+        guard let address = IPAddress(text[..<slash]), let length = Int(digits),
+            String(length) == digits
         else { return nil }
         self.init(address, prefixLength: length)
     }
