@@ -1,3 +1,4 @@
+import SwiftProtobuf
 import ClusterMessages
 import Inventory
 import Records
@@ -98,19 +99,12 @@ extension ClaimStrategy {
 
     fileprivate var message: MessageClaimAddress.OneOf_Strategy {
         switch self {
-        case .onlyHeld: return .onlyHeld(MessageClaimAddress.OnlyHeld())
-        case .sequential: return .sequential(MessageClaimAddress.Sequential())
-        case .random(let seed):
-            var message = MessageClaimAddress.Random()
-            message.seed = seed
-            return .random(message)
-        case .interfaceIdentifier:
-            return .interfaceIdentifier(MessageClaimAddress.InterfaceIdentifier())
-        case .exactly(let address): return .exactly(address.description)
-        case .outside(let candidates):
-            var message = MessageClaimAddress.Outside()
-            message.candidates = candidates.map(\.description)
-            return .outside(message)
+        case .onlyHeld: .onlyHeld(.init())
+        case .sequential: .sequential(.init())
+        case .random(let seed): .random(.with { $0.seed = seed })
+        case .interfaceIdentifier: .interfaceIdentifier(.init())
+        case .exactly(let address): .exactly(address.description)
+        case .outside(let list): .outside(.with { $0.candidates = list.map(\.description) })
         }
     }
 }

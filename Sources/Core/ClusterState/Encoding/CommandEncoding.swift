@@ -109,7 +109,10 @@ extension Command.Body {
         later message: MessageCommand.OneOf_Body, cluster: ClusterID?
     ) throws(ClusterStateError) {
         switch message {
-        case .oweGuests(let message): self = .markingPending(message, in: try Self.founded(cluster))
+        case .oweGuests(let message):
+            let cluster = try Self.founded(cluster)
+            self = .markGuestsPending(
+                server: message.server, message.guests.map { GuestID($0, cluster: cluster) })
         case .recordGuests(let message):
             self = .recordGuests(GuestWriteReport(message, cluster: try Self.founded(cluster)))
         case .reportLinks(let message): self = .reportLinks(try HostLinks(message))
@@ -120,8 +123,11 @@ extension Command.Body {
         case .keepMarks(let message):
             self = .keepMarks(provider: message.provider, try message.marks.map(KeptMark.init))
         case .forgetProvider(let message): self = .forgetProvider(message.provider)
-        case .provisionRecord, .reserveAddress, .freeAddress:
-            self = try Self.provisioning(message)
+        case .provisionRecord(let message): self = .provisionRecord(try RecordProvision(message))
+        case .reserveAddress(let message):
+            self = .reserveAddress(
+                try Reservation(message.reservation), acceptsOffer: message.takesOffer)
+        case .freeAddress(let message): self = .freeAddress(try ReservationEnd(message))
         case .allocateAddress(let message): self = .allocate(try AllocationStep(message))
         case .stageBackup(let message): self = .stageBackup(BackupPart(message))
         case .restoreBackup(let message):
@@ -132,11 +138,6 @@ extension Command.Body {
         case .keyed(let message): self = .keyed(try KeyedChange(message))
         default: throw .unknownCommand
         }
-    }
-
-    private static func markingPending(_ message: MessageOweGuests, in cluster: ClusterID) -> Self {
-        .markGuestsPending(
-            server: message.server, message.guests.map { GuestID($0, cluster: cluster) })
     }
 
     private static func founded(_ cluster: ClusterID?) throws(ClusterStateError) -> ClusterID {
@@ -159,20 +160,13 @@ extension Command.Body {
         case .reportHosts(let hosts):
             return .reportHosts(.with { $0.hosts = hosts.map(\.message) })
         case .reportGuests(let reports):
-            var report = MessageReportGuests()
-            report.reports = reports.map(\.message)
-            return .reportGuests(report)
-        case .reportGone(let ids):
-            var report = MessageReportGone()
-            report.guests = ids.map(\.message)
-            return .reportGone(report)
+            return .reportGuests(.with { $0.reports = reports.map(\.message) })
+        case .reportGone(let ids): return .reportGone(.with { $0.guests = ids.map(\.message) })
         case .recordWrites(let report): return .recordWrites(report.message)
         case .markPending(let provider, let keys):
-            var message = MessageOwe()
-            message.provider = provider
-            message.keys = keys.map(\.message)
-            return .owe(message)
-        case .approve(let provider, let zone): return .approve(Self.approving(zone, at: provider))
+            return .owe(.with { ($0.provider, $0.keys) = (provider, keys.map(\.message)) })
+        case .approve(let provider, let zone):
+            return .approve(.with { ($0.provider, $0.zone) = (provider, zone) })
         case .releaseBrake(let scope): return .releaseBrake(scope.message)
         case .reportSDN(let publishing): return .reportSdn(publishing.message)
         case .changeSDN(let change): return .changeSdn(change.message)
@@ -180,37 +174,33 @@ extension Command.Body {
             return .pausePublishing(.with { $0.isPaused = isPaused })
         case .reportMember(let report): return .reportMember(report.message)
         case .requestJoin(let request): return .requestJoin(request.message)
-        case .allowReplacement(let name):
-            var message = MessageAllowReplacement()
-            message.name = name
-            return .allowReplacement(message)
+        case .allowReplacement(let name): return .allowReplacement(.with { $0.name = name })
         case .settleSettings(let version, let isApproved):
-            var message = MessageSettleSettings()
-            message.version = version
-            message.isApproved = isApproved
-            return .settleSettings(message)
-        case .raiseLevel(let level):
-            var message = MessageRaiseLevel()
-            message.level = level
-            return .raiseLevel(message)
+            return .settleSettings(.with { ($0.version, $0.isApproved) = (version, isApproved) })
+        case .raiseLevel(let level): return .raiseLevel(.with { $0.level = level })
         case .claim(let request): return .claimAddress(request.message)
         case .settleClaim(let settlement): return .settleClaim(settlement.message)
         case .editRecords(let edit): return .editRecords(edit.message)
         case .stageRecords(let number, let sets):
-            return .stageRecords(Self.staging(number, sets))
+            return .stageRecords(.with { ($0.stage, $0.sets) = (number, sets.map(\.message)) })
         case .importZone(let zoneImport): return .importZone(zoneImport.message)
         case .removeZone(let removal): return .removeZone(removal.message)
         case .reverseZone(let reversal): return .reverseZone(reversal.message)
         case .signZone(let order): return .signZone(order.message)
         case .publishZone(let publication): return .publishZone(publication.message)
-        case .unsignZone(let apex, let base): return .unsignZone(Self.unsigning(apex, base))
-        case .keepSecret(let offer): return .keepSecret(offer.keepMessage)
-        case .shareSecret(let offer): return .shareSecret(offer.shareMessage)
+        case .unsignZone(let apex, let base):
+            return .unsignZone(.with { ($0.apex, $0.base) = (apex.description, base) })
+        case .keepSecret(let offer):
+            return .keepSecret(
+                .with { ($0.id, $0.copies) = (offer.id, offer.copies.map(\.message)) })
+        case .shareSecret(let offer):
+            return .shareSecret(
+                .with { ($0.id, $0.copies) = (offer.id, offer.copies.map(\.message)) })
         case .markGuestsPending, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
             .reportDevices, .forgetProvider, .allocate, .stageBackup, .restoreBackup,
-            .turnClockBack, .changeNetwork, .edit, .keyed:
+            .turnClockBack, .changeNetwork, .edit, .keyed, .provisionRecord, .reserveAddress,
+            .freeAddress:
             return laterMessage
-        case .provisionRecord, .reserveAddress, .freeAddress: return provisioningMessage
         }
     }
 
@@ -218,15 +208,20 @@ extension Command.Body {
     private var laterMessage: MessageCommand.OneOf_Body {
         switch self {
         case .markGuestsPending(let server, let ids):
-            return .oweGuests(Self.markingPending(ids, to: server))
+            return .oweGuests(.with { ($0.server, $0.guests) = (server, ids.map(\.message)) })
         case .recordGuests(let report): return .recordGuests(report.message)
         case .reportLinks(let links): return .reportLinks(links.message)
         case .reportDevices(let report): return .reportDevices(report.message)
         case .hideGuest(let hiding): return .hideGuest(hiding.message)
         case .restoreState(let restoration): return .restoreState(restoration.message)
         case .keepMarks(let provider, let marks):
-            return .keepMarks(KeptMark.message(of: marks, for: provider))
+            return .keepMarks(.with { ($0.provider, $0.marks) = (provider, marks.map(\.message)) })
         case .forgetProvider(let name): return .forgetProvider(.with { $0.provider = name })
+        case .provisionRecord(let provision): return .provisionRecord(provision.message)
+        case .reserveAddress(let reservation, let acceptsOffer):
+            return .reserveAddress(
+                .with { ($0.reservation, $0.takesOffer) = (reservation.message, acceptsOffer) })
+        case .freeAddress(let end): return .freeAddress(end.message)
         case .allocate(let step): return .allocateAddress(step.message)
         case .stageBackup(let part): return .stageBackup(part.message)
         case .restoreBackup(let number, let parts):
@@ -237,33 +232,5 @@ extension Command.Body {
         case .keyed(let change): return .keyed(change.message)
         default: preconditionFailure("\(self) has a message of level 1")
         }
-    }
-
-    private static func approving(_ zone: String, at provider: String) -> MessageApprove {
-        var message = MessageApprove()
-        message.provider = provider
-        message.zone = zone
-        return message
-    }
-
-    private static func markingPending(_ ids: [GuestID], to server: String) -> MessageOweGuests {
-        var message = MessageOweGuests()
-        message.server = server
-        message.guests = ids.map(\.message)
-        return message
-    }
-
-    private static func unsigning(_ apex: DomainName, _ base: UInt64) -> MessageUnsignZone {
-        var message = MessageUnsignZone()
-        message.apex = apex.description
-        message.base = base
-        return message
-    }
-
-    private static func staging(_ number: UInt64, _ sets: [RecordSet]) -> MessageStageRecords {
-        var message = MessageStageRecords()
-        message.stage = number
-        message.sets = sets.map(\.message)
-        return message
     }
 }

@@ -1,3 +1,4 @@
+import SwiftProtobuf
 import ClusterMessages
 import Inventory
 
@@ -58,9 +59,7 @@ extension DeviceTable {
             message.pool = pool.message
             message.devices = network.devices.sorted { $0.key < $1.key }.map(\.value.message)
             message.proxies = network.proxies.sorted { $0.key < $1.key }.map { mac, seconds in
-                var proxy = MessageNetworkDevices.Proxy()
-                (proxy.mac, proxy.seconds) = (mac.bits, seconds)
-                return proxy
+                .with { ($0.mac, $0.seconds) = (mac.bits, seconds) }
             }
             message.arrivals = UInt32(clamping: network.arrivals)
             message.arrivalsSinceSeconds = network.arrivalsSinceSeconds

@@ -1,3 +1,4 @@
+import SwiftProtobuf
 import ClusterMessages
 import Inventory
 import Problems
@@ -22,9 +23,7 @@ extension GuestOverrides {
         message.aliases = aliases
         if let link { message.link = link }
         message.addresses = addresses.map { set in
-            var message = MessageGuestOverrides.Address()
-            (message.interface, message.address) = (set.interface, set.address.description)
-            return message
+            .with { ($0.interface, $0.address) = (set.interface, set.address.description) }
         }
         return message
     }
@@ -39,9 +38,7 @@ extension ScopedAddress {
     }
 
     fileprivate var message: MessageScopedAddress {
-        var message = MessageScopedAddress()
-        (message.address, message.routingDomain) = (address.description, routingDomain.fieldText)
-        return message
+        .with { ($0.address, $0.routingDomain) = (address.description, routingDomain.fieldText) }
     }
 }
 
@@ -73,9 +70,7 @@ extension ProblemKey {
     init(_ message: MessageProblemKey) { self.init(code: message.code, subject: message.subject) }
 
     var message: MessageProblemKey {
-        var message = MessageProblemKey()
-        (message.code, message.subject) = (code, subject)
-        return message
+        .with { ($0.code, $0.subject) = (code, subject) }
     }
 }
 
@@ -155,9 +150,7 @@ extension EditStep.Record {
     }
 
     fileprivate var message: MessageRecordChange {
-        var message = MessageRecordChange()
-        (message.set, message.comment) = (set.message, comment)
-        return message
+        .with { ($0.set, $0.comment) = (set.message, comment) }
     }
 }
 

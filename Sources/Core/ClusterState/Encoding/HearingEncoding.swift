@@ -1,3 +1,4 @@
+import SwiftProtobuf
 import ClusterMessages
 import Inventory
 
@@ -88,8 +89,6 @@ extension EndedAddress {
     }
 
     var message: MessageEndedAddress {
-        var message = MessageEndedAddress()
-        (message.found, message.cause) = (found.message, UInt32(cause.rawValue))
-        return message
+        .with { ($0.found, $0.cause) = (found.message, UInt32(cause.rawValue)) }
     }
 }

@@ -3,32 +3,6 @@ import Inventory
 import Records
 import Zones
 
-extension Command.Body {
-    /// Reads one of the commands about provisioned hosts.
-    static func provisioning(
-        _ message: MessageCommand.OneOf_Body
-    ) throws(ClusterStateError) -> Self {
-        switch message {
-        case .provisionRecord(let message): .provisionRecord(try RecordProvision(message))
-        case .reserveAddress(let message):
-            .reserveAddress(try Reservation(message.reservation), acceptsOffer: message.takesOffer)
-        case .freeAddress(let message): .freeAddress(try ReservationEnd(message))
-        default: throw .unknownCommand
-        }
-    }
-
-    /// The message of such a command.
-    var provisioningMessage: MessageCommand.OneOf_Body {
-        switch self {
-        case .provisionRecord(let provision): .provisionRecord(provision.message)
-        case .reserveAddress(let reservation, let acceptsOffer):
-            .reserveAddress(reservation.order(acceptsOffer: acceptsOffer))
-        case .freeAddress(let end): .freeAddress(end.message)
-        default: preconditionFailure("\(self) is about no host that is provisioned")
-        }
-    }
-}
-
 extension RecordProvision {
     init(_ message: MessageProvisionRecord) throws(ClusterStateError) {
         self.init(
@@ -73,13 +47,6 @@ extension Reservation {
         message.relatedMacs = relatedMACs.sorted().map(\.bits)
         message.requester = requester
         message.sinceSeconds = sinceSeconds
-        return message
-    }
-
-    func order(acceptsOffer: Bool) -> MessageReserveAddress {
-        var message = MessageReserveAddress()
-        message.reservation = self.message
-        message.takesOffer = acceptsOffer
         return message
     }
 }

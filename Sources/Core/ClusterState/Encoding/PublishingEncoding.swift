@@ -38,10 +38,8 @@ extension ReleaseScope {
         switch self {
         case .zones: message.scope = .zones(MessageReleaseBrake.Zones())
         case .provider(let provider, let zone):
-            var place = MessageReleaseBrake.AtProvider()
-            place.provider = provider
-            place.zone = zone
-            message.scope = .atProvider(place)
+            message.atProvider.provider = provider
+            message.atProvider.zone = zone
         }
         return message
     }

@@ -1,3 +1,4 @@
+import SwiftProtobuf
 import ClusterMessages
 import Inventory
 
@@ -57,9 +58,7 @@ extension SDNLayout {
             return message
         }
         message.placements = routingDomains.sorted { $0.key < $1.key }.map { name, domain in
-            var message = MessageChangeSDN.Placement()
-            (message.name, message.routingDomain) = (name, domain.fieldText)
-            return message
+            .with { ($0.name, $0.routingDomain) = (name, domain.fieldText) }
         }
         return message
     }

@@ -24,20 +24,6 @@ extension SecretOffer {
     init(_ message: MessageShareSecret) {
         self.init(id: message.id, copies: message.copies.map(SecretCopy.init))
     }
-
-    var keepMessage: MessageKeepSecret {
-        var message = MessageKeepSecret()
-        message.id = id
-        message.copies = copies.map(\.message)
-        return message
-    }
-
-    var shareMessage: MessageShareSecret {
-        var message = MessageShareSecret()
-        message.id = id
-        message.copies = copies.map(\.message)
-        return message
-    }
 }
 
 extension KeptSecret {

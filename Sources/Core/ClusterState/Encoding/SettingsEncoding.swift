@@ -1,3 +1,4 @@
+import SwiftProtobuf
 import ClusterMessages
 import Inventory
 import Planning
@@ -144,9 +145,7 @@ extension NamingPolicy.Mapping {
         message.trustedTags = trustedTags.sorted()
         message.services = services.map(\.text).sorted()
         message.serviceRecords = serviceRecords.sorted { $0.key < $1.key }.map { network, name in
-            var record = MessageSettings.ServiceRecord()
-            (record.network, record.name) = (network.description, name.description)
-            return record
+            .with { ($0.network, $0.name) = (network.description, name.description) }
         }
         message.isPublic = isPublic
         message.hasReverse_p = hasReverse

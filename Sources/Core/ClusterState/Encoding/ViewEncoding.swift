@@ -32,14 +32,7 @@ extension KeptMark {
         self.init(try FieldReading.key(message.key, "marks.key"), text: message.text)
     }
 
-    static func message(of marks: [KeptMark], for provider: String) -> MessageKeepMarks {
-        var message = MessageKeepMarks()
-        message.provider = provider
-        message.marks = marks.map(\.message)
-        return message
-    }
-
-    private var message: MessageKeptMark {
+    var message: MessageKeptMark {
         var message = MessageKeptMark()
         message.key = key.message
         message.text = text
