@@ -70,12 +70,8 @@ extension AllocationStep {
 
 extension ReplicatedState {
     /// The allocations, for a snapshot.
-    var allocationRecords: [MessageSnapshotRecord] {
-        allocationTable.allocations.sorted { $0.key < $1.key }.map { _, allocation in
-            var record = MessageSnapshotRecord()
-            record.allocation = allocation.message
-            return record
-        }
+    var allocationRecords: [SnapshotRecord] {
+        allocations.map { .allocation($0.message) }
     }
 
     /// Takes over an allocation from a snapshot.

@@ -16,13 +16,12 @@ extension BackupPart {
 
 extension ReplicatedState {
     /// The parts of a backup that is being restored, as records of a snapshot.
-    var backupPartRecords: [MessageSnapshotRecord] {
+    var backupPartRecords: [SnapshotRecord] {
         guard let stage = backupStage else { return [] }
         return stage.parts.map { part in
-            var record = MessageSnapshotRecord()
-            record.backupPart = part.message
-            record.backupPart.sinceSeconds = stage.sinceSeconds
-            return record
+            var message = part.message
+            message.sinceSeconds = stage.sinceSeconds
+            return .backupPart(message)
         }
     }
 

@@ -53,7 +53,7 @@ extension DeviceReport {
 
 extension DeviceTable {
     /// The devices of each network, for a snapshot.
-    var records: [MessageSnapshotRecord] {
+    var records: [SnapshotRecord] {
         networks.sorted { $0.key < $1.key }.map { pool, network in
             var message = MessageNetworkDevices()
             message.pool = pool.message
@@ -64,9 +64,7 @@ extension DeviceTable {
             message.arrivals = UInt32(clamping: network.arrivals)
             message.arrivalsSinceSeconds = network.arrivalsSinceSeconds
             if let seconds = network.floodSeconds { message.floodSeconds = seconds }
-            var record = MessageSnapshotRecord()
-            record.networkDevices = message
-            return record
+            return .networkDevices(message)
         }
     }
 

@@ -227,15 +227,12 @@ extension EditStep {
 
 extension ReplicatedState {
     /// The entries and the revisions, as records of a snapshot.
-    var editRecords: [MessageSnapshotRecord] {
+    var editRecords: [SnapshotRecord] {
         let sorted = entries.all.values.sorted { $0.address < $1.address }
-        let batches = stride(from: 0, to: sorted.count, by: Self.stageBatch).map { start in
-            var record = MessageSnapshotRecord()
-            record.ownEntries.entries = sorted.dropFirst(start).prefix(Self.stageBatch).map(
-                \.message)
-            return record
+        let batches = sorted.batches().map { batch in
+            SnapshotRecord.ownEntries(.with { $0.entries = batch.map(\.message) })
         }
-        return batches + revisions.map(\.record)
+        return batches + revisions.map { .revision($0.message) }
     }
 
     mutating func restore(_ message: MessageOwnEntries) throws(ClusterStateError) {
@@ -262,7 +259,7 @@ extension ReplicatedState {
 }
 
 extension Revision {
-    fileprivate var record: MessageSnapshotRecord {
+    fileprivate var message: MessageRevision {
         var message = MessageRevision()
         (message.order, message.seconds, message.isUndone) = (order, seconds, isUndone)
         if let index { message.index = index }
@@ -273,8 +270,6 @@ extension Revision {
         if let zoneChange, case .zone(let apex)? = steps.first {
             message.zoneChange = zoneChange.message(of: zoneChange.formers[...], for: apex)
         }
-        var record = MessageSnapshotRecord()
-        record.revision = message
-        return record
+        return message
     }
 }

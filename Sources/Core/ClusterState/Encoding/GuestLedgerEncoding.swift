@@ -20,35 +20,29 @@ extension GuestWriteReport {
 }
 
 extension GuestLedger {
-    /// How many pending guests are in one record of a snapshot.
-    private static let pendingBatch = 1_000
-
     /// The ledger of one server, in several records if much is pending.
-    fileprivate func records(for name: String, isFormer: Bool) -> [MessageSnapshotRecord] {
-        let pending = pending.sorted { $0.key < $1.key }
-        return stride(from: 0, to: max(1, pending.count), by: Self.pendingBatch).map { start in
+    fileprivate func records(for name: String, isFormer: Bool) -> [SnapshotRecord] {
+        pending.sorted { $0.key < $1.key }.batches(evenIfEmpty: true).map { batch in
             var message = MessageGuestLedger()
             message.name = name
             message.address = address
             message.isFormer = isFormer
             if let seconds = zone.approvedAtSeconds { message.approvedAtSeconds = seconds }
             message.recent = zone.recent.messages
-            message.owed = pending.dropFirst(start).prefix(Self.pendingBatch).map { id, index in
+            message.owed = batch.map { id, index in
                 var message = MessageGuestLedger.Owed()
                 message.guest = id.message
                 message.index = index
                 return message
             }
-            var record = MessageSnapshotRecord()
-            record.guestLedger = message
-            return record
+            return .guestLedger(message)
         }
     }
 }
 
 extension ReplicatedState {
     /// The ledgers of all IPAM servers, also of those that left the settings, for a snapshot.
-    var guestLedgerRecords: [MessageSnapshotRecord] {
+    var guestLedgerRecords: [SnapshotRecord] {
         [(guestLedgers, false), (formerGuestLedgers, true)].flatMap { ledgers, isFormer in
             ledgers.sorted { $0.key < $1.key }.flatMap { $1.records(for: $0, isFormer: isFormer) }
         }

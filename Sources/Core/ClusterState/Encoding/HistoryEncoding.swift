@@ -64,12 +64,7 @@ extension Restoration {
     var message: MessageRestoreState {
         var message = MessageRestoreState()
         if let marks { message.marks = marks.message }
-        message.serials = serials.sorted { $0.key < $1.key }.map { apex, serial in
-            var message = MessageZoneSerial()
-            message.apex = apex.description
-            message.serial = serial.number
-            return message
-        }
+        message.serials = serials.sorted { $0.key < $1.key }.map { $1.message(for: $0) }
         message.claims = claims.map(\.message)
         message.allocations = allocations.map(\.message)
         return message

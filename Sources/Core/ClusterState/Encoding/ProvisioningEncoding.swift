@@ -75,27 +75,21 @@ extension ReservationEnd {
 
 extension ReplicatedState {
     /// The records that were made for provisioned hosts, for a snapshot.
-    var provisionedRecords: [MessageSnapshotRecord] {
+    var provisionedRecords: [SnapshotRecord] {
         provisionNotes.sorted { $0.key < $1.key }.map { key, note in
-            var record = MessageSnapshotRecord()
-            record.provisionedRecords.key = key.message
-            record.provisionedRecords.data = (zones.provisioned[key] ?? []).map {
-                FieldReading.bytes($0)
-            }
-            record.provisionedRecords.requester = note.requester
-            if let mac = note.mac { record.provisionedRecords.mac = mac.bits }
-            record.provisionedRecords.sinceSeconds = note.sinceSeconds
-            return record
+            var message = MessageProvisionedRecords()
+            message.key = key.message
+            message.data = (zones.provisioned[key] ?? []).map(FieldReading.bytes)
+            message.requester = note.requester
+            if let mac = note.mac { message.mac = mac.bits }
+            message.sinceSeconds = note.sinceSeconds
+            return .provisionedRecords(message)
         }
     }
 
     /// The reservations, for a snapshot.
-    var reservationRecords: [MessageSnapshotRecord] {
-        reservationTable.reservations.sorted { $0.key < $1.key }.map { _, reservation in
-            var record = MessageSnapshotRecord()
-            record.reservation = reservation.message
-            return record
-        }
+    var reservationRecords: [SnapshotRecord] {
+        reservationTable.reservations.sorted { $0.key < $1.key }.map { .reservation($1.message) }
     }
 
     /// Takes over records that were made for a host. The zones get them later, from `records`.

@@ -137,11 +137,7 @@ extension HostLink {
 
 extension ReplicatedState {
     /// The links of hosts, for a snapshot.
-    var linkRecords: [MessageSnapshotRecord] {
-        links.sorted { $0.key < $1.key }.map { _, links in
-            var record = MessageSnapshotRecord()
-            record.hostLinks = links.message
-            return record
-        }
+    var linkRecords: [SnapshotRecord] {
+        links.sorted { $0.key < $1.key }.map { .hostLinks($1.message) }
     }
 }

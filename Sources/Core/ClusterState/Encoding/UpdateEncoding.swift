@@ -123,27 +123,21 @@ extension KeyedRemoval {
 
 extension ReplicatedState {
     /// The keys, their sets and the recent updates, for a snapshot.
-    var keyRecords: [MessageSnapshotRecord] {
-        var records: [MessageSnapshotRecord] = []
-        for (_, key) in updateKeys.sorted(by: { $0.key < $1.key }) {
-            var record = MessageSnapshotRecord()
-            record.updateKey = key.message
-            record.updateKey.successSeconds = keySuccessSeconds[key.name] ?? 0
-            records.append(record)
+    var keyRecords: [SnapshotRecord] {
+        let keys = updateKeys.sorted { $0.key < $1.key }.map { _, key in
+            var message = key.message
+            message.successSeconds = keySuccessSeconds[key.name] ?? 0
+            return SnapshotRecord.updateKey(message)
         }
-        for set in zones.provisioned.keyed.all {
-            var record = MessageSnapshotRecord()
-            record.keyedSet = set.message
-            records.append(record)
+        let sets = zones.provisioned.keyed.all.map { SnapshotRecord.keyedSet($0.message) }
+        let updates = recentUpdates.map { update in
+            var message = MessageRecentUpdate()
+            message.digest = FieldReading.bytes(update.digest)
+            message.seconds = update.seconds
+            message.names = update.names.map(\.description)
+            return SnapshotRecord.recentUpdate(message)
         }
-        for update in recentUpdates {
-            var record = MessageSnapshotRecord()
-            record.recentUpdate.digest = FieldReading.bytes(update.digest)
-            record.recentUpdate.seconds = update.seconds
-            record.recentUpdate.names = update.names.map(\.description)
-            records.append(record)
-        }
-        return records
+        return keys + sets + updates
     }
 
     mutating func restore(_ message: MessageUpdateKey) throws(ClusterStateError) {

@@ -25,9 +25,6 @@ extension ProviderView {
 }
 
 extension KeptMark {
-    /// How many marks are in one record of a snapshot.
-    private static let batch = 1_000
-
     init(_ message: MessageKeptMark) throws(ClusterStateError) {
         self.init(try FieldReading.key(message.key, "marks.key"), text: message.text)
     }
@@ -38,28 +35,20 @@ extension KeptMark {
         message.text = text
         return message
     }
-
-    /// The marks of one provider, in several records if there are many.
-    fileprivate static func records(
-        of marks: [RecordSetKey: String], for provider: String, isFormer: Bool
-    ) -> [MessageSnapshotRecord] {
-        let marks = marks.sorted { $0.key < $1.key }.map { KeptMark($0, text: $1) }
-        return stride(from: 0, to: marks.count, by: batch).map { start in
-            var record = MessageSnapshotRecord()
-            record.providerMarks.provider = provider
-            record.providerMarks.isFormer = isFormer
-            record.providerMarks.marks = marks.dropFirst(start).prefix(batch).map(\.message)
-            return record
-        }
-    }
 }
 
 extension ReplicatedState {
     /// The marks that are kept for providers, also for those that left the settings.
-    var markRecords: [MessageSnapshotRecord] {
+    var markRecords: [SnapshotRecord] {
         [(providers, false), (formerProviders, true)].flatMap { ledgers, isFormer in
             ledgers.sorted { $0.key < $1.key }.flatMap { name, ledger in
-                KeptMark.records(of: ledger.marks, for: name, isFormer: isFormer)
+                ledger.marks.sorted { $0.key < $1.key }.batches().map { batch -> SnapshotRecord in
+                    var message = MessageProviderMarks()
+                    message.provider = name
+                    message.isFormer = isFormer
+                    message.marks = batch.map { KeptMark($0, text: $1).message }
+                    return .providerMarks(message)
+                }
             }
         }
     }

@@ -1,3 +1,4 @@
+import ClusterMessages
 import SwiftProtobuf
 
 /// Encodes and decodes messages.
@@ -9,6 +10,10 @@ enum Wire {
             // A proto3 message has no required fields, and none of ours nears 2 GiB.
             preconditionFailure("encoding a message: \(error)")
         }
+    }
+
+    static func encode(_ record: SnapshotRecord) -> [UInt8] {
+        encode(MessageSnapshotRecord.with { $0.record = record })
     }
 
     /// Reads a message. Whatever this version would not write itself is refused: a field that it

@@ -1,37 +1,24 @@
+import SwiftProtobuf
 import ClusterMessages
 import Inventory
 import Problems
 import Records
 import Zones
 
+typealias SnapshotRecord = MessageSnapshotRecord.OneOf_Record
+
 // The records of a snapshot, except guests, claims and what is pending.
 
 extension ReplicatedState {
     /// The header, members, nodes that wait to join, proposals and secrets.
-    var headRecords: [MessageSnapshotRecord] {
-        var header = MessageSnapshotRecord()
-        header.header = self.header
-        return [header]
-            + members.sorted { $0.key < $1.key }.map { _, member in
-                var record = MessageSnapshotRecord()
-                record.member = member.message
-                return record
-            }
-            + pendingJoins.sorted { $0.key < $1.key }.map { _, join in
-                var record = MessageSnapshotRecord()
-                record.pendingJoin = join.message
-                return record
-            }
-            + ledgers.sorted { $0.key < $1.key }.map { node, ledger in
-                var record = MessageSnapshotRecord()
-                record.proposals = ledger.message(for: node, by: rules)
-                return record
-            }
-            + secrets.map { secret in
-                var record = MessageSnapshotRecord()
-                record.secret = secret.message
-                return record
-            }
+    var headRecords: [SnapshotRecord] {
+        var records: [SnapshotRecord] = [.header(header)]
+        records += members.sorted { $0.key < $1.key }.map { .member($1.message) }
+        records += pendingJoins.sorted { $0.key < $1.key }.map { .pendingJoin($1.message) }
+        records += ledgers.sorted { $0.key < $1.key }.map { node, ledger in
+            .proposals(ledger.message(for: node, by: rules))
+        }
+        return records + secrets.map { .secret($0.message) }
     }
 
     private var header: MessageSnapshotHeader {
@@ -64,76 +51,52 @@ extension ReplicatedState {
     }
 
     /// The serial of every zone that ever existed.
-    var serialRecords: [MessageSnapshotRecord] {
-        zones.serials.sorted { $0.key < $1.key }.map { apex, serial in
-            var record = MessageSnapshotRecord()
-            record.serial.apex = apex.description
-            record.serial.serial = serial.number
-            return record
-        }
+    var serialRecords: [SnapshotRecord] {
+        zones.serials.sorted { $0.key < $1.key }.map { .serial($1.message(for: $0)) }
     }
 
     /// What the brake counts and holds in each zone.
-    var brakeRecords: [MessageSnapshotRecord] {
-        zones.brakes.sorted { $0.key < $1.key }.map { apex, brake in
-            var record = MessageSnapshotRecord()
-            record.brake = brake.message(for: apex)
-            return record
-        }
+    var brakeRecords: [SnapshotRecord] {
+        zones.brakes.sorted { $0.key < $1.key }.map { .brake($1.message(for: $0)) }
     }
 
     /// The ledgers of providers that left the settings.
-    var formerProviderRecords: [MessageSnapshotRecord] {
-        formerProviders.sorted { $0.key < $1.key }.map { name, ledger in
-            var record = MessageSnapshotRecord()
-            record.formerProvider = ledger.message(for: name)
-            return record
-        }
+    var formerProviderRecords: [SnapshotRecord] {
+        formerProviders.sorted { $0.key < $1.key }.map { .formerProvider($1.message(for: $0)) }
     }
 
     /// The static zones.
-    var staticZoneRecords: [MessageSnapshotRecord] {
-        zones.statics.zones.sorted { $0.key < $1.key }.map { apex, zone in
-            var record = MessageSnapshotRecord()
-            record.staticZone = zone.message(for: apex)
-            return record
-        }
+    var staticZoneRecords: [SnapshotRecord] {
+        zones.statics.zones.sorted { $0.key < $1.key }.map { .staticZone($1.message(for: $0)) }
     }
 
-    /// Imports under way, each in parts of `stageBatch` record sets.
-    var stageRecords: [MessageSnapshotRecord] {
+    /// Imports under way, each in batches of record sets.
+    var stageRecords: [SnapshotRecord] {
         staticIndex.stages.sorted { $0.key < $1.key }.flatMap { number, stage in
-            stride(from: 0, to: max(1, stage.sets.count), by: Self.stageBatch).map { start in
-                var record = MessageSnapshotRecord()
-                record.stage.stage = number
-                record.stage.sinceSeconds = stage.sinceSeconds
-                record.stage.octets = UInt64(clamping: stage.octets)
-                record.stage.sets = stage.sets.dropFirst(start).prefix(Self.stageBatch)
-                    .map(\.message)
-                return record
+            stage.sets.batches(evenIfEmpty: true).map { sets in
+                var message = MessageRecordStage()
+                message.stage = number
+                message.sinceSeconds = stage.sinceSeconds
+                message.octets = UInt64(clamping: stage.octets)
+                message.sets = sets.map(\.message)
+                return SnapshotRecord.stage(message)
             }
         }
     }
 
     /// The signed zones without their record sets.
-    var signedZoneRecords: [MessageSnapshotRecord] {
-        zones.signed.sorted { $0.key < $1.key }.map { $1.record(for: $0) }
+    var signedZoneRecords: [SnapshotRecord] {
+        zones.signed.sorted { $0.key < $1.key }.map { .signedZone($1.message(for: $0)) }
     }
 
-    /// The changes of zones that can be undone, each in parts of `stageBatch` record sets.
-    var zoneChangeRecords: [MessageSnapshotRecord] {
+    /// The changes of zones that can be undone, each in batches of record sets.
+    var zoneChangeRecords: [SnapshotRecord] {
         staticIndex.zoneChanges.sorted { $0.key < $1.key }.flatMap { apex, change in
-            stride(from: 0, to: max(1, change.formers.count), by: Self.stageBatch).map { start in
-                var record = MessageSnapshotRecord()
-                let formers = change.formers.dropFirst(start).prefix(Self.stageBatch)
-                record.zoneChange = change.message(of: formers, for: apex)
-                return record
+            change.formers.batches(evenIfEmpty: true).map {
+                SnapshotRecord.zoneChange(change.message(of: $0, for: apex))
             }
         }
     }
-
-    /// How many record sets are in one record of a snapshot.
-    static let stageBatch = 1_000
 
     /// Takes over the values of a header.
     mutating func load(_ header: MessageSnapshotHeader) throws(ClusterStateError) {
@@ -172,12 +135,9 @@ extension ReplicatedState {
     }
 }
 
-extension SignedZone {
-    /// The zone without its record sets.
-    func record(for apex: DomainName) -> MessageSnapshotRecord {
-        var record = MessageSnapshotRecord()
-        record.signedZone = message(for: apex)
-        return record
+extension SerialNumber {
+    func message(for apex: DomainName) -> MessageZoneSerial {
+        .with { ($0.apex, $0.serial) = (apex.description, number) }
     }
 }
 

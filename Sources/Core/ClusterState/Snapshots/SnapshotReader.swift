@@ -203,9 +203,7 @@ extension SnapshotReader {
 
     /// Checks the order of records: the header comes first and once, the other kinds in the order
     /// of the numbers here. What is pending comes with its provider.
-    private mutating func order(
-        _ record: MessageSnapshotRecord.OneOf_Record
-    ) throws(ClusterStateError) {
+    private mutating func order(_ record: SnapshotRecord) throws(ClusterStateError) {
         let next =
             switch record {
             case .header: 1

@@ -1,3 +1,4 @@
+import SwiftProtobuf
 import ClusterMessages
 import Inventory
 import Records
@@ -11,40 +12,35 @@ import Zones
 package struct SnapshotWriter: Sendable {
     /// The longest chunk.
     package static let chunkOctets = 256 << 10
-    /// How many record sets are in one record.
-    private static let pendingBatch = 1_000
     /// How many signed record sets are in one record.
     private static let signedBatch = 500
     /// How many steps of a journal are in one record.
     private static let journalBatch = 100
 
     /// The records of one section, which are made one at a time.
-    private enum Part {
-        case records([MessageSnapshotRecord])
-        case guests([GuestID])
-        case claims([ClaimTable.Slot])
-        case endedClaims([ClaimTable.Slot])
-        case pending([RecordSetKey], provider: String)
-        case journal([ZoneJournal.Step], start: ZoneJournal.Start, apex: DomainName)
-        case statics([StaticKey])
-        case signed([RecordSetKey], apex: DomainName)
+    private struct Part {
+        /// The record at a place; `nil` after the last one.
+        let record: @Sendable (Int) -> SnapshotRecord?
+
+        init<Item: Sendable>(_ items: [Item], _ make: @escaping @Sendable (Item) -> SnapshotRecord?)
+        {
+            record = { $0 < items.count ? make(items[$0]) : nil }
+        }
     }
 
     /// The sections of a snapshot.
     private enum Section {
-        case head, serials, guests, claims, endedClaims, brakes, formerProviders
-        case staticZones, statics, stages, zoneChanges, guestLedgers, links, devices, marks
-        case provisioned, reservations, allocations, edits, backupParts, end
-        case journal(DomainName)
-        case provider(String)
-        case pending(String)
-        case signedZone(DomainName)
-        case signedSets(DomainName)
+        /// Records that are made all at once.
+        case whole(@Sendable (ReplicatedState) -> [SnapshotRecord])
+        case guests, claims, endedClaims, statics, end
+        case journal(DomainName, ZoneJournal)
+        case pending(ProviderLedger)
+        case signedSets(SignedZone)
     }
 
     private let state: ReplicatedState
     private var sections: [Section]
-    private var part = Part.records([])
+    private var part: Part?
     private var place = 0
     private var written: UInt64 = 0
     private var buffer: [UInt8] = []
@@ -52,18 +48,28 @@ package struct SnapshotWriter: Sendable {
     /// Captures the current state for encoding.
     package init(_ state: ReplicatedState) {
         self.state = state
-        let providers = state.providers.keys.sorted().flatMap {
-            [Section.provider($0), .pending($0)]
+        sections = [
+            .whole { $0.headRecords + $0.serialRecords }, .guests, .claims, .endedClaims,
+            .whole { $0.brakeRecords },
+        ]
+        sections += state.zones.journals.sorted { $0.key < $1.key }.map { .journal($0, $1) }
+        for (name, ledger) in state.providers.sorted(by: { $0.key < $1.key }) {
+            sections += [.whole { _ in [.provider(ledger.message(for: name))] }, .pending(ledger)]
         }
-        let journals = state.zones.journals.keys.sorted().map { Section.journal($0) }
-        sections =
-            [.head, .serials, .guests, .claims, .endedClaims, .brakes] + journals + providers
-        sections += [.formerProviders, .staticZones, .statics, .stages]
-        for apex in state.zones.signed.keys.sorted() {
-            sections += [.signedZone(apex), .signedSets(apex)]
+        sections += [
+            .whole { $0.formerProviderRecords + $0.staticZoneRecords }, .statics,
+            .whole { $0.stageRecords },
+        ]
+        for (apex, zone) in state.zones.signed.sorted(by: { $0.key < $1.key }) {
+            sections += [.whole { _ in [.signedZone(zone.message(for: apex))] }, .signedSets(zone)]
         }
-        sections += [.zoneChanges, .guestLedgers, .links, .devices, .marks]
-        sections += [.provisioned, .reservations, .allocations, .edits, .backupParts, .end]
+        sections += [
+            .whole { $0.zoneChangeRecords }, .whole { $0.guestLedgerRecords },
+            .whole { $0.linkRecords }, .whole { $0.devices.records }, .whole { $0.markRecords },
+            .whole { $0.provisionedRecords + $0.keyRecords }, .whole { $0.reservationRecords },
+            .whole { $0.allocationRecords }, .whole { $0.editRecords },
+            .whole { $0.backupPartRecords }, .end,
+        ]
         sections.reverse()
     }
 
@@ -79,114 +85,65 @@ package struct SnapshotWriter: Sendable {
         return chunk
     }
 
-    private mutating func nextRecord() -> MessageSnapshotRecord? {
+    private mutating func nextRecord() -> SnapshotRecord? {
         while true {
-            if let record = recordOfPart() { return record }
+            if let record = part?.record(place) {
+                place += 1
+                return record
+            }
             guard let section = sections.popLast() else { return nil }
             part = content(of: section)
             place = 0
         }
     }
 
-    private mutating func recordOfPart() -> MessageSnapshotRecord? {
-        var record = MessageSnapshotRecord()
-        switch part {
-        case .records(let records):
-            guard place < records.count else { return nil }
-            record = records[place]
-        case .guests(let ids):
-            guard place < ids.count, let entry = state.guests[ids[place]] else { return nil }
-            record.guest = entry.message
-        case .claims(let slots):
-            guard place < slots.count, let claim = state.claimTable.claims[slots[place]] else {
-                return nil
-            }
-            record.claim = claim.message
-        case .endedClaims(let slots):
-            guard place < slots.count, let claim = state.endedClaims.claims[slots[place]] else {
-                return nil
-            }
-            record.endedClaim = claim.message
-        case .statics(let keys):
-            let batch = keys.dropFirst(place * Self.pendingBatch).prefix(Self.pendingBatch)
-            guard !batch.isEmpty else { return nil }
-            record.statics.entries = batch.compactMap { place in
-                state.zones.statics[place].flatMap { set in
-                    state.staticNote(of: place)?.message(for: set, at: place)
-                }
-            }
-        case .signed(let keys, let apex):
-            let batch = keys.dropFirst(place * Self.signedBatch).prefix(Self.signedBatch)
-            guard !batch.isEmpty, let zone = state.zones.signed[apex] else { return nil }
-            record.signedSets.sets = batch.compactMap { zone.sets[$0]?.signedMessage }
-        case .pending(let keys, let provider):
-            let batch = keys.dropFirst(place * Self.pendingBatch).prefix(Self.pendingBatch)
-            guard !batch.isEmpty, let ledger = state.providers[provider] else { return nil }
-            record.owed.sets = batch.map(ledger.message)
-        case .journal(let steps, let start, let apex):
-            let batch = steps.dropFirst(place * Self.journalBatch).prefix(Self.journalBatch)
-            guard place == 0 || !batch.isEmpty else { return nil }
-            record.journal = ZoneJournal.message(
-                of: batch, from: place == 0 ? start : nil, apex: apex)
-        }
-        place += 1
-        return record
-    }
-
     private func content(of section: Section) -> Part {
         switch section {
-        case .head: return .records(state.headRecords)
-        case .serials: return .records(state.serialRecords)
-        case .guests: return .guests(state.guests.keys.sorted())
-        case .claims: return .claims(state.claimTable.claims.keys.sorted())
-        case .endedClaims: return .endedClaims(state.endedClaims.claims.keys.sorted())
-        case .brakes: return .records(state.brakeRecords)
-        case .journal(let apex):
-            guard let journal = state.zones.journals[apex] else { return .records([]) }
-            return .journal(journal.steps, start: journal.start, apex: apex)
-        case .provider(let name):
-            var record = MessageSnapshotRecord()
-            record.provider = state.providers[name]?.message(for: name) ?? .init()
-            return .records([record])
-        case .pending(let name):
-            return .pending(Self.ordered(state.providers[name]?.pending.keys), provider: name)
-        case .formerProviders: return .records(state.formerProviderRecords)
-        case .staticZones: return .records(state.staticZoneRecords)
-        case .statics:
-            let statics = state.zones.statics
-            return .statics(
-                Self.ordered(statics.sets.keys).map { StaticKey($0) }
-                    + statics.cuts.keys.sorted().flatMap { outer in
-                        Self.ordered(statics.cuts[outer]?.keys).map { StaticKey($0, outer: outer) }
-                    })
-        case .stages: return .records(state.stageRecords)
-        case .zoneChanges: return .records(state.zoneChangeRecords)
-        case .guestLedgers: return .records(state.guestLedgerRecords)
-        case .links: return .records(state.linkRecords)
-        case .devices: return .records(state.devices.records)
-        case .marks: return .records(state.markRecords)
-        case .provisioned: return .records(state.provisionedRecords + state.keyRecords)
-        case .reservations: return .records(state.reservationRecords)
-        case .allocations: return .records(state.allocationRecords)
-        case .edits: return .records(state.editRecords)
-        case .backupParts: return .records(state.backupPartRecords)
-        case .signedZone(let apex):
-            return .records(state.zones.signed[apex].map { [$0.record(for: apex)] } ?? [])
-        case .signedSets(let apex):
-            return .signed(Self.ordered(state.zones.signed[apex]?.sets.keys), apex: apex)
-        case .end:
-            var record = MessageSnapshotRecord()
-            record.end.records = written + 1
-            return .records([record])
+        case .whole(let records): return Part(records(state)) { $0 }
+        case .guests:
+            let guests = state.guests
+            return Part(guests.keys.sorted()) { guests[$0].map { .guest($0.message) } }
+        case .claims:
+            let claims = state.claimTable.claims
+            return Part(claims.keys.sorted()) { claims[$0].map { .claim($0.message) } }
+        case .endedClaims:
+            let claims = state.endedClaims.claims
+            return Part(claims.keys.sorted()) { claims[$0].map { .endedClaim($0.message) } }
+        case .journal(let apex, let journal):
+            return Part(journal.steps.batches(of: Self.journalBatch, evenIfEmpty: true)) { steps in
+                let start = steps.startIndex == 0 ? journal.start : nil
+                return .journal(ZoneJournal.message(of: steps, from: start, apex: apex))
+            }
+        case .pending(let ledger):
+            return Part(Self.ordered(ledger.pending.keys).batches()) { keys in
+                .owed(.with { $0.sets = keys.map(ledger.message) })
+            }
+        case .statics: return staticsPart
+        case .signedSets(let zone):
+            return Part(Self.ordered(zone.sets.keys).batches(of: Self.signedBatch)) { keys in
+                .signedSets(.with { $0.sets = keys.compactMap { zone.sets[$0]?.signedMessage } })
+            }
+        case .end: return Part([written + 1]) { count in .end(.with { $0.records = count }) }
         }
     }
-}
 
-extension SnapshotWriter {
+    private var staticsPart: Part {
+        let (statics, notes) = (state.zones.statics, state.staticIndex.notes)
+        var places = Self.ordered(statics.sets.keys).map { StaticKey($0) }
+        for (outer, sets) in statics.cuts.sorted(by: { $0.key < $1.key }) {
+            places += Self.ordered(sets.keys).map { StaticKey($0, outer: outer) }
+        }
+        return Part(places.batches()) { batch in
+            let entries = batch.compactMap { place in
+                statics[place].flatMap { notes[place]?.message(for: $0, at: place) }
+            }
+            return .statics(.with { $0.entries = entries })
+        }
+    }
+
     /// Any order will do that is the same each time; the canonical order of names costs more.
-    private static func ordered(_ keys: (some Collection<RecordSetKey>)?) -> [RecordSetKey] {
-        guard let keys else { return [] }
-        return keys.sorted { left, right in
+    private static func ordered(_ keys: some Collection<RecordSetKey>) -> [RecordSetKey] {
+        keys.sorted { left, right in
             left.owner == right.owner
                 ? left.type < right.type
                 : left.owner.wire.lexicographicallyPrecedes(right.owner.wire)
@@ -206,5 +163,15 @@ extension ReplicatedState {
             bytes += chunk
         }
         return bytes
+    }
+}
+
+extension Array {
+    /// Slices of at most `size` elements. The default is what one record of a snapshot holds.
+    ///
+    /// - `evenIfEmpty`: an empty list gives one empty slice, instead of none.
+    func batches(of size: Int = 1_000, evenIfEmpty: Bool = false) -> [ArraySlice<Element>] {
+        guard !isEmpty else { return evenIfEmpty ? [[]] : [] }
+        return stride(from: 0, to: count, by: size).map { self[$0...].prefix(size) }
     }
 }

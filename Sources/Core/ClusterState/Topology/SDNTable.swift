@@ -98,10 +98,7 @@ package struct SDNTable: Sendable {
     }
 
     private static func portions(_ entries: [SDNEntry]) -> [[SDNEntry]] {
-        let sorted = entries.sorted { $0.key < $1.key }
-        return stride(from: 0, to: sorted.count, by: portionEntries).map {
-            Array(sorted.dropFirst($0).prefix(portionEntries))
-        }
+        entries.sorted { $0.key < $1.key }.batches(of: portionEntries).map(Array.init)
     }
 
     /// Everything, as a change of an empty table; `nil` if there is nothing.
