@@ -148,12 +148,8 @@ package struct ReplicatedState: Sendable {
     /// The order of names and addresses that guests get by the present command.
     var order: UInt64 { index + orderOffset }
 
-    package init() {
-        self.init(knownLevels: DerivationRules.knownLevels)
-    }
-
-    /// An empty state of a program that knows these levels, for tests.
-    package init(knownLevels: ClosedRange<UInt32>) {
+    /// An empty state of a program that knows these levels.
+    package init(knownLevels: ClosedRange<UInt32> = DerivationRules.knownLevels) {
         self.knownLevels = knownLevels
         level = knownLevels.lowerBound
         zones = ZoneSet()

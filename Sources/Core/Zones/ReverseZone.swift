@@ -134,11 +134,6 @@ package struct ReverseZone: Hashable, Sendable {
         return ReverseZone(apex: DomainName([label], under: parent), network: network)
     }
 
-    private init(apex: DomainName, network: CIDR) {
-        self.apex = apex
-        self.network = network
-    }
-
     /// The name of the PTR record of an address in this zone.
     package func owner(of address: IPAddress) -> DomainName {
         let name = DomainName(reverseOf: address)

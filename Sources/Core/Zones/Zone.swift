@@ -18,12 +18,6 @@ package struct Zone: Hashable, Sendable {
         package var times: ZoneSettings.Times
         /// The SOA record's own TTL; `nil` for `times.negative`.
         package var ttlSeconds: UInt32?
-
-        package init(primary: DomainName, contact: DomainName, times: ZoneSettings.Times) {
-            self.primary = primary
-            self.contact = contact
-            self.times = times
-        }
     }
 
     init(apex: DomainName, serial: SerialNumber, authority: Authority) {

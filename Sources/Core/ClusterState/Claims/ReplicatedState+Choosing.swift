@@ -2,10 +2,7 @@ package import Inventory
 import Zones
 
 /// An address, or the reason why there is none.
-enum Choice {
-    case success(IPAddress)
-    case failure(Refusal)
-}
+typealias Choice = Result<IPAddress, Refusal>
 
 extension ReplicatedState {
     /// Why a request is not valid, or not allowed in its pool; `nil` if nothing is wrong with it.

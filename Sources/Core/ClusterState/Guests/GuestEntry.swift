@@ -10,11 +10,6 @@ package struct GuestEntry: Hashable, Sendable {
         /// The time of that command, in seconds since 1970.
         package var seconds: UInt64
 
-        package init(order: UInt64, seconds: UInt64) {
-            self.order = order
-            self.seconds = seconds
-        }
-
         func notLater(than now: UInt64) -> Stamp { Stamp(order: order, seconds: min(seconds, now)) }
     }
 

@@ -17,7 +17,7 @@ package struct Member: Hashable, Sendable {
     /// Where the others reach it, "host:port" each; at most 16.
     package internal(set) var addresses: [String]
     /// Whether the member is a Raft voter rather than a learner.
-    package internal(set) var isVoter: Bool
+    package internal(set) var isVoter = false
     /// The version of its program.
     package internal(set) var version: String
     /// The highest level of derivation that its program can follow.
@@ -55,7 +55,6 @@ package struct Member: Hashable, Sendable {
         self.version = version.cut(toOctets: Self.textLimitOctets)
         self.level = level
         self.joinedAtSeconds = joinedAtSeconds
-        isVoter = false
     }
 
     static func bounded(_ addresses: [String]) -> [String] {

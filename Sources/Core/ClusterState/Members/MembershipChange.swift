@@ -29,18 +29,13 @@ package struct MembershipChange: Hashable, Sendable {
     /// The Raft learners after the change.
     package let learners: [UInt64]
 
-    package init(context: MembershipContext, voters: [UInt64], learners: [UInt64]) {
-        self.context = context
-        self.voters = voters.sorted()
-        self.learners = learners.sorted()
-    }
-
     /// Decodes the context of the change's log entry. An entry without a context has no bytes.
     package init(
         context bytes: [UInt8], voters: [UInt64], learners: [UInt64]
     ) throws(ClusterStateError) {
-        self.init(
-            context: try MembershipContext(decoding: bytes), voters: voters, learners: learners)
+        context = try MembershipContext(decoding: bytes)
+        self.voters = voters.sorted()
+        self.learners = learners.sorted()
     }
 }
 

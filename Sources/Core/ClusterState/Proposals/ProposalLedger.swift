@@ -17,10 +17,6 @@ struct ProposalLedger: Hashable, Sendable {
     var lowestOpen: UInt64 = 1
     var entries: [UInt64: Entry] = [:]
 
-    init(incarnation: UInt64) {
-        self.incarnation = incarnation
-    }
-
     /// What to do with a proposal.
     enum Verdict {
         case apply

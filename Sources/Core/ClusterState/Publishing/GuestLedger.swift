@@ -11,8 +11,6 @@ package struct GuestLedger: Hashable, Sendable {
     /// The approval, and what the brake counts.
     package internal(set) var zone = ProviderZone()
 
-    package init() {}
-
     /// Marks a guest as pending since the command at this index.
     mutating func markPending(_ id: GuestID, since index: UInt64) { pending[id] = index }
 

@@ -48,8 +48,6 @@ package struct ProviderLedger: Hashable, Sendable {
     /// Our zones that went with an added network, as long as a removal in them is pending.
     package internal(set) var leavingZones: Set<DomainName> = []
 
-    package init() {}
-
     /// Marks a record set as pending since the command at this index. `isSighting` stays as it is
     /// if it is `nil`: marking everything again changes no record set.
     mutating func markPending(_ key: RecordSetKey, since index: UInt64, isSighting: Bool? = nil) {
@@ -90,8 +88,6 @@ package struct ProviderZone: Hashable, Sendable {
     var isEmptied = false
     /// The removals and changes that were carried out there, except forced ones.
     package internal(set) var recent = Brake.Window()
-
-    package init() {}
 
     /// How many removals and changes the brake counts at a given time.
     package func recentCount(atSeconds seconds: UInt64) -> Int {

@@ -9,11 +9,6 @@ package struct KeptSecret: Hashable, Sendable {
     package internal(set) var copies: [NodeID: SecretCopy] = [:]
     /// Whether a former member knows the secret, so that a new one is due.
     package internal(set) var isStale = false
-
-    init(id: UInt64, madeAtSeconds: UInt64) {
-        self.id = id
-        self.madeAtSeconds = madeAtSeconds
-    }
 }
 
 /// A secret, encrypted for one member.

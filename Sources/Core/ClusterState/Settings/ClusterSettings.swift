@@ -6,43 +6,32 @@ package import Zones
 /// the same zones from them.
 package struct ClusterSettings: Hashable, Sendable {
     /// Which names there are and who may have them.
-    package var naming: NamingPolicy
+    package var naming = NamingPolicy()
     /// The settings of the zones that do not follow from the others here; `resolvedZones` adds the
     /// rest.
-    package var zones: ZoneSettings
+    package var zones = ZoneSettings()
     /// The zone that the file names first; `nil` if `naming.zones` begins with it. From level 5 on.
     package var firstZone: DomainName?
     /// The networks that reverse zones are made for.
-    package var reverseNetworks: [CIDR]
+    package var reverseNetworks: [CIDR] = []
     /// IPv4 networks smaller than a /24 have a reverse zone of their own (RFC 2317).
-    package var isClassless: Bool
+    package var isClassless = false
     /// How long a guest keeps its records after it was proven to be destroyed.
-    package var graceSeconds: UInt64
+    package var graceSeconds: UInt64 = 600
     /// The providers that the zones are written to, by name ("powerdns").
-    package var providers: [String: ProviderSettings]
+    package var providers: [String: ProviderSettings] = [:]
     /// The IPAM servers that guests are documented at, by name ("netbox").
-    package var ipamServers: [String: ProviderSettings]
+    package var ipamServers: [String: ProviderSettings] = [:]
     /// How much may be removed and changed within an hour, in each zone here and at a provider.
-    package var brake: Brake
+    package var brake = Brake()
     /// The networks that the operator declared, sorted.
-    package var networks: [Network]
+    package var networks: [Network] = []
     /// Addresses are given in `networks` and nowhere else.
-    package var restrictsClaims: Bool
+    package var restrictsClaims = false
     /// The networks that commands added, sorted by name. No file has any.
     package internal(set) var addedNetworks: [AddedNetwork] = []
 
-    package init() {
-        naming = NamingPolicy()
-        zones = ZoneSettings()
-        reverseNetworks = []
-        isClassless = false
-        graceSeconds = 600
-        providers = [:]
-        ipamServers = [:]
-        brake = Brake()
-        networks = []
-        restrictsClaims = false
-    }
+    package init() {}
 
     /// The complete settings of the zones.
     ///

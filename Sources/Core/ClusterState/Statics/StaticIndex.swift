@@ -16,13 +16,6 @@ package struct StaticNote: Hashable, Sendable {
 
     /// The longest comment, in octets.
     package static let commentLimitOctets = 200
-
-    init(comment: String, node: NodeID?, seconds: UInt64, version: UInt64) {
-        self.comment = comment
-        self.node = node
-        self.seconds = seconds
-        self.version = version
-    }
 }
 
 /// The record sets of an import that has not ended.

@@ -1,5 +1,5 @@
 /// An address of either family. Ordered: IPv4 first, then by number.
-package enum IPAddress: Hashable, Sendable {
+package enum IPAddress: Hashable, Comparable, Sendable {
     case v4(IPv4Address)
     case v6(IPv6Address)
 
@@ -70,17 +70,6 @@ extension IPAddress: CustomStringConvertible {
         switch self {
         case .v4(let address): address.description
         case .v6(let address): address.description
-        }
-    }
-}
-
-extension IPAddress: Comparable {
-    package static func < (left: Self, right: Self) -> Bool {
-        switch (left, right) {
-        case (.v4(let left), .v4(let right)): left < right
-        case (.v6(let left), .v6(let right)): left < right
-        case (.v4, .v6): true
-        case (.v6, .v4): false
         }
     }
 }

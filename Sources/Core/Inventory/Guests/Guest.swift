@@ -25,34 +25,34 @@ package struct Guest: Hashable, Sendable {
     /// The host name that the guest's operating system reports; `nil` if it never reported one. The
     /// tenant chooses it.
     package var hostName: String?
-    package var runState: RunState
+    package var runState: RunState = .unknown
     /// A template never runs and is never published.
-    package var isTemplate: Bool
+    package var isTemplate = false
     /// Why Proxmox has locked the guest ("backup", "clone"); `nil` when it is not locked.
     package var lock: String?
     /// Virtual processors; 0 when not known.
-    package var virtualCPUs: Int
+    package var virtualCPUs = 0
     /// Memory in bytes; 0 when not known.
-    package var memoryBytes: UInt64
+    package var memoryBytes: UInt64 = 0
     /// Disk in bytes; 0 when not known.
-    package var diskBytes: UInt64
+    package var diskBytes: UInt64 = 0
     /// The resource pool, `nil` when in none.
     package var pool: String?
     /// The guest's tags in Proxmox; sorted, no duplicates.
-    package var tags: [String]
+    package var tags: [String] = []
     /// The notes, as Proxmox's API returns them, without white space at the end; at most 64 KiB.
-    package var comment: String
+    package var comment = ""
     /// The guest's NICs, sorted by `key`, no key twice.
-    package var interfaces: [GuestInterface]
+    package var interfaces: [GuestInterface] = []
     /// Whether the addresses in use were read, and the configuration has not replaced them since.
     /// While true, an address that is only configured does not count.
-    package var hasBeenObserved: Bool
+    package var hasBeenObserved = false
     /// The guest was read at least once while Proxmox was neither creating nor destroying it.
-    package var isSettled: Bool
+    package var isSettled = false
     /// Why the guest's addresses are unknown; `nil` when they are known.
     package var addressProblem: AddressSilence?
     /// The settings requested in the `pipam` block of the guest's notes.
-    package var settings: GuestSettings
+    package var settings = GuestSettings()
     /// What is wrong with the `pipam` block in the notes; `nil` when nothing is.
     package var settingsProblem: String?
     /// The VM was started less than two minutes ago, and has no IPv4 address yet. `false` before
@@ -69,17 +69,6 @@ package struct Guest: Hashable, Sendable {
         self.id = id
         self.kind = kind
         self.node = node
-        runState = .unknown
-        isTemplate = false
-        virtualCPUs = 0
-        memoryBytes = 0
-        diskBytes = 0
-        tags = []
-        comment = ""
-        interfaces = []
-        hasBeenObserved = false
-        isSettled = false
-        settings = GuestSettings()
     }
 
     /// "VM 103" or "CT201": what Proxmox shows for this guest when it has no name. Never published
@@ -125,13 +114,13 @@ package struct GuestInterface: Hashable, Sendable {
     /// level 5.
     package var inheritsVLAN = false
     /// The routing domain in which the NIC's addresses are unique.
-    package var routingDomain: RoutingDomain
+    package var routingDomain: RoutingDomain = .global
     /// The NIC's virtual cable is unplugged (`link_down` in Proxmox).
-    package var isLinkDown: Bool
+    package var isLinkDown = false
     /// How the NIC was last connected in its host's network; `nil` if no host has reported it.
     package var attachment: Attachment?
     /// The addresses found on the NIC; sorted, no duplicates.
-    package var addresses: [GuestAddress]
+    package var addresses: [GuestAddress] = []
     /// The gateways in its configuration, sorted. Empty before level 3.
     package var gateways: [IPAddress] = []
     /// The addresses found in traffic on the NIC's bridge port, sorted, whether they count or not.
@@ -154,9 +143,6 @@ package struct GuestInterface: Hashable, Sendable {
     /// An interface of which nothing but its key is known.
     package init(key: String) {
         self.key = key
-        routingDomain = .global
-        isLinkDown = false
-        addresses = []
     }
 
     /// Puts the NIC, as it was configured, in the VLAN that its frames are in.
@@ -220,7 +206,7 @@ package struct GuestInterface: Hashable, Sendable {
 /// An address found on an interface, and how it was found.
 package struct GuestAddress: Hashable, Sendable {
     /// How an address came to be known, the least trustworthy way first.
-    package enum Origin: UInt8, Hashable, Sendable, Comparable {
+    package enum Origin: Hashable, Sendable, Comparable {
         /// The host found the address in traffic on the NIC's bridge port.
         case heard
         /// The host's neighbour table had the address with the interface's MAC address: a hint
@@ -236,8 +222,6 @@ package struct GuestAddress: Hashable, Sendable {
         case host
         /// Set by the operator. Never in a report.
         case assigned
-
-        package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 
         /// The guest agent or the host saw the address in use, or the operator says so.
         package var isObserved: Bool { self >= .agent }

@@ -17,15 +17,6 @@ package struct AddressVerdict: Hashable, Sendable {
     package let address: ScopedAddress
     package let outcome: Outcome
 
-    package init(
-        interface: String, found: GuestAddress, address: ScopedAddress, outcome: Outcome
-    ) {
-        self.interface = interface
-        self.found = found
-        self.address = address
-        self.outcome = outcome
-    }
-
     /// The address may be published under the guest's own name.
     package var isAccepted: Bool { outcome == .accepted }
 

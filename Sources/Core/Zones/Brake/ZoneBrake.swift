@@ -16,7 +16,7 @@ package struct HeldSet: Hashable, Sendable {
     /// Changed settings are the cause, not a guest.
     package let isFromSettings: Bool
     /// The change follows from a guest seen with another address. Never true of a held set.
-    let isSighting: Bool
+    private(set) var isSighting = false
 
     /// A change that is not a sighting.
     package init(
@@ -28,16 +28,14 @@ package struct HeldSet: Hashable, Sendable {
         self.wanted = wanted
         self.known = known
         self.isFromSettings = isFromSettings
-        isSighting = false
-    }
-
-    private init(sighting set: HeldSet) {
-        (key, current, wanted) = (set.key, set.current, set.wanted)
-        (known, isFromSettings, isSighting) = ([], false, true)
     }
 
     /// The same change as a sighting, which the brake lets through.
-    var asSighting: HeldSet { HeldSet(sighting: self) }
+    var asSighting: HeldSet {
+        var set = HeldSet(key: key, current: current, wanted: wanted)
+        set.isSighting = true
+        return set
+    }
 
     /// Whether the brake counts the change: a removal or change that is not a sighting. A change of
     /// the TTL alone does not count, since only the operator can make it.

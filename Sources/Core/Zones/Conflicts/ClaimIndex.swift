@@ -2,15 +2,13 @@ package import Inventory
 
 /// Whether the guest runs, as far as it decides who gets a disputed name or address; the best
 /// first. At level 1 all count as running.
-package enum Presence: UInt8, Hashable, Sendable, Comparable {
+package enum Presence: Hashable, Sendable, Comparable {
     /// The guest runs, or was stopped less than `GuestPast.restartSeconds` ago.
     case running
     /// The guest is stopped, or its state is unknown.
     case stopped
     /// The guest was proven to be destroyed.
     case gone
-
-    package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 }
 
 /// A claim, and since when the guest has made it.

@@ -48,8 +48,6 @@ package struct KeyedRecords: Sendable {
     /// The A and AAAA sets that have each address.
     package private(set) var addresses = AddressIndex<RecordSetKey>()
 
-    package init() {}
-
     /// All sets, by name and then in the order in which they came.
     package var all: [KeyedSet] { byName.sorted { $0.key < $1.key }.flatMap(\.value) }
 

@@ -9,19 +9,26 @@ package struct SignedZone: Hashable, Sendable {
     /// The zone's DNSSEC keys, sorted by key tag.
     package internal(set) var keys: [ZoneKey]
     /// Counts changes of `policy` and `keys`.
-    package internal(set) var version: UInt64 = 1
+    package internal(set) var version: UInt64
     /// The number of `ZonePublication`s applied so far.
-    package internal(set) var round: UInt64 = 0
+    package internal(set) var round: UInt64
     /// Name servers answer with this version.
-    package internal(set) var isServed = false
+    package internal(set) var isServed: Bool
     /// Sets that differ between the zone and this version: they have yet to be signed.
     package internal(set) var open: Set<RecordSetKey> = []
     private var content = ZoneContent()
     private var calendar = SignatureCalendar()
 
-    init(policy: SigningPolicy, keys: [ZoneKey]) {
+    /// A signed zone without sets: a new one, or one from a snapshot.
+    package init(
+        policy: SigningPolicy, keys: [ZoneKey], version: UInt64 = 1, round: UInt64 = 0,
+        isServed: Bool = false
+    ) {
         self.policy = policy
         self.keys = keys.sorted { $0.tag < $1.tag }
+        self.version = version
+        self.round = round
+        self.isServed = isServed
     }
 
     /// Adds or replaces a set; `nil` removes it. Returns the former one.

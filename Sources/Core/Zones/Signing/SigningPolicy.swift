@@ -22,17 +22,17 @@ package struct SigningPolicy: Hashable, Sendable {
     /// Whether the zone has a separate KSK and ZSK; otherwise one key does both jobs.
     package var usesSeparateKeys: Bool
     /// The TTL of the DNSKEY records, in seconds.
-    package var keyTTLSeconds: UInt32
+    package var keyTTLSeconds: UInt32 = 3_600
     /// How long a signature is good for, in seconds.
-    package var signatureSeconds: UInt32
+    package var signatureSeconds: UInt32 = 14 * 86_400
     /// The remaining validity below which a signature is renewed, in seconds.
-    package var refreshSeconds: UInt32
+    package var refreshSeconds: UInt32 = 7 * 86_400
     /// How far secondaries may be behind, in seconds. Changes of keys wait for this long.
-    package var propagationSeconds: UInt32
+    package var propagationSeconds: UInt32 = 3_600
     /// The TTL of the zone's DS records at the parent, in seconds.
-    package var parentTTLSeconds: UInt32
+    package var parentTTLSeconds: UInt32 = 86_400
     /// The lifetime of a ZSK before it is rolled over, in seconds; 0 for never.
-    package var zoneKeySeconds: UInt32
+    package var zoneKeySeconds: UInt32 = 0
     /// The zone is about to be unsigned: its parent is asked to remove the DS records (RFC 8078
     /// section 4).
     package var isLeaving = false
@@ -43,11 +43,5 @@ package struct SigningPolicy: Hashable, Sendable {
         self.algorithm = algorithm
         self.denial = denial
         self.usesSeparateKeys = usesSeparateKeys
-        keyTTLSeconds = 3_600
-        signatureSeconds = 14 * 86_400
-        refreshSeconds = 7 * 86_400
-        propagationSeconds = 3_600
-        parentTTLSeconds = 86_400
-        zoneKeySeconds = 0
     }
 }

@@ -45,7 +45,7 @@ package struct ZoneKey: Hashable, Sendable {
     /// The public half as a DNSKEY record has it (RFC 6605 section 4, RFC 8080 section 3).
     package let publicKey: [UInt8]
     /// The private half, encrypted with the cluster's secret.
-    package let sealedPrivateKey: [UInt8]
+    package private(set) var sealedPrivateKey: [UInt8]
     /// When the key was made, in seconds since 1970.
     package let createdSeconds: UInt64
     package var stage: Stage
@@ -71,11 +71,8 @@ package struct ZoneKey: Hashable, Sendable {
 
     /// A copy of the key with `sealedPrivateKey` replaced, after re-encryption.
     package func sealed(as octets: [UInt8]) -> ZoneKey {
-        var key = ZoneKey(
-            tag: tag, role: role, algorithm: algorithm, publicKey: publicKey,
-            sealedPrivateKey: octets, createdSeconds: createdSeconds, stage: stage)
-        key.stageSinceSeconds = stageSinceSeconds
-        key.parentSinceSeconds = parentSinceSeconds
+        var key = self
+        key.sealedPrivateKey = octets
         return key
     }
 }

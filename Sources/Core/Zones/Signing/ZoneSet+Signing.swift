@@ -186,10 +186,9 @@ extension ZoneSet {
     /// Forgets the signatures of a zone that was removed; its keys stay.
     mutating func forgetSigned(_ apex: DomainName) {
         guard let former = signed[apex] else { return }
-        var empty = SignedZone(policy: former.policy, keys: former.keys)
-        empty.version = former.version
-        empty.round = former.round + 1
-        signed[apex] = empty
+        signed[apex] = SignedZone(
+            policy: former.policy, keys: former.keys, version: former.version,
+            round: former.round + 1)
     }
 }
 
@@ -212,16 +211,6 @@ extension ZoneSet {
 // MARK: - Snapshots
 
 extension SignedZone {
-    /// Restores a signed zone from a snapshot, without its sets.
-    package init(
-        policy: SigningPolicy, keys: [ZoneKey], version: UInt64, round: UInt64, isServed: Bool
-    ) {
-        self.init(policy: policy, keys: keys)
-        self.version = version
-        self.round = round
-        self.isServed = isServed
-    }
-
     /// Adds a set from a snapshot; `false` if it is there already, or does not lie in the zone.
     package mutating func restore(_ set: RecordSet, in apex: DomainName) -> Bool {
         guard set.key.owner.isAtOrBelow(apex) else { return false }
