@@ -119,7 +119,7 @@ extension ReplicatedState {
         case .reportDevices(let report): record(report)
         case .hideGuest(let hiding): return apply(hiding)
         case .keepMarks(let provider, let marks): keep(marks, for: provider)
-        case .forgetProvider(let name): forget(provider: name)
+        case .forgetProvider(let name): formerProviders[name] = nil
         case .provisionRecord(let provision): return apply(provision)
         case .reserveAddress(let reservation, let acceptsOffer):
             return reserve(reservation, acceptsOffer: acceptsOffer)

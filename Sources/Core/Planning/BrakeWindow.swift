@@ -21,14 +21,12 @@ extension Brake {
         }
 
         /// The counted changes in order of time, one event for each second that had any.
-        package private(set) var events: [Event] = []
+        package private(set) var events: [Event]
 
-        package init() {}
-
-        /// Restores a window.
+        /// Makes an empty window, or restores one.
         ///
         /// - `events`: the `events` of the former one, in the same order.
-        package init(events: [Event]) {
+        package init(events: [Event] = []) {
             self.events = events
         }
 

@@ -44,12 +44,7 @@ package struct Digest128: Hashable, Sendable {
 
 extension Digest128: CustomStringConvertible {
     /// 32 hexadecimal digits in lower case.
-    package var description: String {
-        [high, low].map { half in
-            let digits = String(half, radix: 16)
-            return String(repeating: "0", count: 16 - digits.count) + digits
-        }.joined()
-    }
+    package var description: String { DigitText.hexadecimal(octets) }
 }
 
 /// MurmurHash3_x64_128.

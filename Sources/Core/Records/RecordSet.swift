@@ -128,6 +128,12 @@ package struct RecordSet: Hashable, Sendable {
         RecordSet(self, signatures: signatures)
     }
 
+    /// The set with other data, and the same TTL; `nil` without any.
+    package func replacing(_ data: [[UInt8]]) -> RecordSet? {
+        guard !data.isEmpty else { return nil }
+        return RecordSet(owner: key.owner, type: key.type, ttlSeconds: ttlSeconds, data: data)
+    }
+
     /// A copy of the set without signatures.
     package var unsigned: RecordSet { signatures.isEmpty ? self : RecordSet(self, signatures: []) }
 }

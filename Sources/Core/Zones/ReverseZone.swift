@@ -119,11 +119,12 @@ package struct ReverseZone: Hashable, Sendable {
         let longest = network.network.bitWidth - bits
         let length = min((network.prefixLength + bits - 1) / bits * bits, longest)
         let count = 1 << max(0, length - network.prefixLength)
-        return (0..<count).map { index in
-            let network = network.subnet(index, prefixLength: length)
-            return ReverseZone(
-                apex: DomainName(reverseOf: network.network, labelCount: length / bits),
-                network: network)
+        let space = AddressSpace(ScopedAddress(network.network))
+        return (0..<count).compactMap { index in
+            let offset = UInt128(index) << (space.bitWidth - length)
+            let first = space.address(network.network.number + offset)
+            let apex = DomainName(reverseOf: first, labelCount: length / bits)
+            return CIDR(first, prefixLength: length).map { ReverseZone(apex: apex, network: $0) }
         }
     }
 
@@ -139,21 +140,6 @@ package struct ReverseZone: Hashable, Sendable {
         let name = DomainName(reverseOf: address)
         guard !name.isAtOrBelow(apex) else { return name }
         return DomainName([String(address.octets[3])], under: apex)
-    }
-}
-
-extension CIDR {
-    /// The network of `prefixLength` bits with a given number inside this one.
-    fileprivate func subnet(_ index: Int, prefixLength: Int) -> CIDR {
-        let shift = network.bitWidth - prefixLength
-        var octets = network.octets
-        // At most 8 bits are filled, within one octet, since zones end at octets or nibbles.
-        let last = max(0, (prefixLength - 1) / 8)
-        octets[last] |= UInt8(truncatingIfNeeded: index << (shift % 8))
-        guard let address = IPAddress(octets: octets),
-            let subnet = CIDR(address, prefixLength: prefixLength)
-        else { preconditionFailure("subnet \(index) of \(self) with \(prefixLength) bits") }
-        return subnet
     }
 }
 

@@ -63,7 +63,7 @@ package struct ZoneJournal: Hashable, Sendable {
         for (index, piece) in pieces.enumerated().reversed() {
             guard let place = piece.lastIndex(where: { $0.serial == serial }) else { continue }
             let step = piece[place]
-            let begin = Start(serial: serial, authority: Array(step.octets[..<step.removedOffset]))
+            let begin = Start(serial: serial, authority: Array(step.authority))
             return (begin, piece[(place + 1)...] + pieces[(index + 1)...].flatMap(\.self))
         }
         return nil
@@ -150,7 +150,8 @@ extension ZoneJournal {
         return data.filter { !known.contains($0) }
     }
 
-    private mutating func append(_ step: Step) {
+    /// Adds the next step, also one from a snapshot.
+    package mutating func append(_ step: Step) {
         if pieces.last.map({ $0.count < Self.pieceSteps }) ?? false {
             pieces[pieces.count - 1].append(step)
         } else {
@@ -166,8 +167,7 @@ extension ZoneJournal {
             if pieces[0].isEmpty { pieces.removeFirst() }
             stepsDigest.subtract(oldest.digest)
             sizeOctets -= oldest.sizeOctets
-            start = Start(
-                serial: oldest.serial, authority: Array(oldest.octets[..<oldest.removedOffset]))
+            start = Start(serial: oldest.serial, authority: Array(oldest.authority))
         }
     }
 }
@@ -203,9 +203,6 @@ extension ZoneJournal {
         guard TransferForm.recordEnd(authority, at: 0) == authority.count else { return nil }
         start = Start(serial: serial, authority: authority)
     }
-
-    /// Adds the next step from a snapshot.
-    package mutating func restore(_ step: Step) { append(step) }
 }
 
 // MARK: - Journals of zones

@@ -19,10 +19,7 @@ extension ZoneSet {
         let rest = set.data.filter { !own.data.contains($0) }
         // Other addresses replace a host's; name servers are added.
         guard set.key.type == .ns || rest.isEmpty else { return set }
-        return rest.isEmpty
-            ? nil
-            : RecordSet(
-                owner: set.key.owner, type: set.key.type, ttlSeconds: set.ttlSeconds, data: rest)
+        return set.replacing(rest)
     }
 
     /// The guests whose claims a set follows from, each with the data of its claim; `nil` for a set

@@ -227,7 +227,7 @@ extension ZoneSet {
 
     /// The guest whose records already have all data of a static set; `nil` if none does.
     package func guest(saying set: RecordSet) -> GuestID? {
-        guard rules.sharesNames, RecordType.ofGuests.contains(set.key.type),
+        guard rules.sharesNames, RecordType.published.contains(set.key.type),
             let current = self.set(set.key), set.data.allSatisfy({ current.data.contains($0) })
         else { return nil }
         return occupants(of: set.key.owner, losingTo: set.key.type).min()

@@ -79,10 +79,4 @@ package struct ZoneSettings: Hashable, Sendable {
     package var rules = DerivationRules.latest
 
     package init() {}
-
-    /// The reverse zone for an address: the smallest network that holds it.
-    package func reverseZone(of address: IPAddress) -> ReverseZone? {
-        reverse.filter { $0.network.contains(address) }
-            .max { $0.network.prefixLength < $1.network.prefixLength }
-    }
 }

@@ -22,27 +22,20 @@ extension ClaimRequest {
             .joined(within: wanted)
         let room = Self.excludedLimit
         guard runs.count > room else {
-            return [with(excluded: runs.compactMap { Self.range($0, space) })]
+            return [with(excluded: runs.compactMap(space.range))]
         }
         var requests: [ClaimRequest] = []
         var start = wanted.lowerBound
         for place in stride(from: 0, to: runs.count, by: room) {
             let next = place + room < runs.count ? runs[place + room].lowerBound : nil
             let end = next.map { $0 - 1 } ?? wanted.upperBound
-            let part = runs.dropFirst(place).prefix(room).compactMap { Self.range($0, space) }
-            if start <= end, let range = Self.range(start...end, space) {
+            let part = runs.dropFirst(place).prefix(room).compactMap(space.range)
+            if start <= end, let range = space.range(start...end) {
                 requests.append(with(range: range, excluded: part))
             }
             start = next ?? start
         }
         return requests
-    }
-
-    private static func range(
-        _ numbers: ClosedRange<UInt128>, _ space: AddressSpace
-    ) -> AddressRange? {
-        AddressRange(
-            first: space.address(numbers.lowerBound), last: space.address(numbers.upperBound))
     }
 
     /// The specific address that the request asks for, if any.

@@ -120,11 +120,6 @@ struct ExpiryQueue: Sendable {
 
     /// The index at which a time is in `times`, or has to be inserted.
     private func place(of seconds: UInt64) -> Int {
-        var (low, high) = (0, times.count)
-        while low < high {
-            let middle = (low + high) / 2
-            if times[middle] > seconds { low = middle + 1 } else { high = middle }
-        }
-        return low
+        times.partitionPoint { $0 > seconds }
     }
 }

@@ -109,11 +109,7 @@ extension EditPlan {
 extension GuestEntry {
     /// The addresses that the operator has set.
     var assignedAddresses: Set<ScopedAddress> {
-        Set(
-            guest.interfaces.flatMap { interface in
-                interface.addresses.filter { $0.origin == .assigned }
-                    .map { ScopedAddress($0.address.address, in: interface.routingDomain) }
-            })
+        addresses { $0.origin == .assigned ? $0.address.address : nil }
     }
 }
 

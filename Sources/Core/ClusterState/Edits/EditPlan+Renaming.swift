@@ -71,8 +71,7 @@ extension EditPlan {
     mutating func redirect(_ entry: OwnEntry, to name: DomainName) {
         for key in pointers(of: entry) + entry.aliases.map(Self.key(ofAlias:)) {
             guard let former = set(key), former.data.first == entry.name?.wire else { continue }
-            records[key] = RecordSet(
-                owner: key.owner, type: key.type, ttlSeconds: former.ttlSeconds, data: [name.wire])
+            records[key] = former.replacing([name.wire])
         }
         var renamed = entry
         renamed.name = name

@@ -23,7 +23,7 @@ extension ZoneJournal {
                     removed: Array(step.removed), added: Array(step.added)),
                 step.serial.isLater(than: journal.serial)
             else { throw .meaningless(field: "zone_journal.steps") }
-            journal.restore(step)
+            journal.append(step)
         }
         self = journal
     }

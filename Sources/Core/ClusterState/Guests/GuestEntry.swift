@@ -88,11 +88,14 @@ package struct GuestEntry: Hashable, Sendable {
     }
 
     /// The addresses on its interfaces, as the guest has them and not as they are published.
-    package var usedAddresses: Set<ScopedAddress> {
+    package var usedAddresses: Set<ScopedAddress> { addresses { $0.address.address } }
+
+    /// What `pick` makes of the addresses on its interfaces, each in its routing domain.
+    func addresses(_ pick: (GuestAddress) -> IPAddress?) -> Set<ScopedAddress> {
         guest.interfaces.reduce(into: []) { addresses, interface in
             for found in interface.addresses {
-                addresses.insert(
-                    ScopedAddress(found.address.address, in: interface.routingDomain))
+                guard let address = pick(found) else { continue }
+                addresses.insert(ScopedAddress(address, in: interface.routingDomain))
             }
         }
     }
@@ -173,13 +176,6 @@ package struct GuestEntry: Hashable, Sendable {
 
     /// The addresses on its interfaces, as they are published.
     func publishedAddresses(under policy: NamingPolicy) -> Set<ScopedAddress> {
-        guest.interfaces.reduce(into: []) { addresses, interface in
-            for found in interface.addresses {
-                addresses.insert(
-                    ScopedAddress(
-                        policy.selection.published(for: found.address.address),
-                        in: interface.routingDomain))
-            }
-        }
+        addresses { policy.selection.published(for: $0.address.address) }
     }
 }

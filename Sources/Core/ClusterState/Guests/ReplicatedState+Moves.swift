@@ -64,12 +64,9 @@ extension ReplicatedState {
 extension GuestEntry {
     /// IPv6 addresses that were seen without a prefix of their own, as they are published.
     fileprivate func singleAddresses(under policy: NamingPolicy) -> Set<ScopedAddress> {
-        guest.interfaces.reduce(into: []) { addresses, interface in
-            for found in interface.addresses
-            where found.isSingle && found.address.address.bitWidth == 128 {
-                let address = policy.selection.published(for: found.address.address)
-                addresses.insert(ScopedAddress(address, in: interface.routingDomain))
-            }
+        addresses { found in
+            guard found.isSingle, found.address.address.bitWidth == 128 else { return nil }
+            return policy.selection.published(for: found.address.address)
         }
     }
 }

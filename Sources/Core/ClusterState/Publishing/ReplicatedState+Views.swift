@@ -19,8 +19,8 @@ extension ReplicatedState {
         let data = chosenData(of: set, in: view)
         switch key.type {
         case .a, .aaaa:
-            let published = data.compactMap { publishedData($0, in: view) }
-            return published.isEmpty ? nil : set.replacing(published)
+            let addresses = data.compactMap { IPAddress(octets: $0) }
+            return set.replacing(addresses.compactMap { view.published(for: $0)?.octets })
         default:
             guard !data.isEmpty, let guestTarget = zones.aliasTarget(of: key) else {
                 return data.isEmpty ? nil : set
@@ -56,18 +56,6 @@ extension ReplicatedState {
         guard let name, let mapping = settings.naming.mapping(holding: name) else { return false }
         return view.mappings.contains(mapping.domain)
     }
-
-    /// An address in wire form as the provider gets it; `nil` if the provider does not get it.
-    private func publishedData(_ octets: [UInt8], in view: ProviderView) -> [UInt8]? {
-        IPAddress(octets: octets).flatMap(view.published(for:))?.octets
-    }
-}
-
-extension RecordSet {
-    /// A copy of the record set with other data; name, type and TTL stay.
-    fileprivate func replacing(_ data: [[UInt8]]) -> RecordSet {
-        RecordSet(owner: key.owner, type: key.type, ttlSeconds: ttlSeconds, data: data)
-    }
 }
 
 // MARK: - What is pending because of a view
@@ -97,9 +85,8 @@ extension ReplicatedState {
         let keys: [RecordSetKey]
         switch body {
         case .configure, .settleSettings, .reportHosts, .raiseLevel, .importZone, .removeZone,
-            .reverseZone, .changeNetwork:
+            .reverseZone, .changeNetwork, .edit(.undo):
             keys = zones.contents.map(\.key).filter(zones.isForProviders)
-        case .edit(.undo): keys = zones.contents.map(\.key).filter(zones.isForProviders)
         case .edit: keys = edited
         case .editRecords(let edit): keys = edit.changes.map(\.key) + edited
         default: return
@@ -182,7 +169,4 @@ extension ReplicatedState {
             !ledger.zones.isEmpty && !present.contains(ledger.address)
         }
     }
-
-    /// Forgets a former provider that has nothing of ours left.
-    mutating func forget(provider: String) { formerProviders[provider] = nil }
 }

@@ -171,10 +171,7 @@ extension ReplicatedState {
         let ended = present.endedClaims.claims.values.filter { claim(on: $0.scopedAddress) == nil }
         remember(ended: ended.sorted { $0.slot < $1.slot })
         for entry in present.entries.all.values { entries.put(entry, at: entry.address) }
-        for reservation in present.reservations {
-            reservationTable.remove(reservation.slot)
-            reservationTable.put(reservation)
-        }
+        for reservation in present.reservations { reservationTable.put(reservation) }
         for allocation in present.allocations where allocationTable[allocation.number] == nil {
             allocationTable.put(allocation)
         }

@@ -74,11 +74,9 @@ extension KeyedSet {
     fileprivate func step(removing data: [[UInt8]]) -> KeyedStep? {
         let rest = Set(records.data).subtracting(data)
         guard rest.count < records.data.count else { return nil }
-        guard !rest.isEmpty else { return KeyedStep(self) }
+        guard let kept = records.replacing(Array(rest)) else { return KeyedStep(self) }
         var new = self
-        new.records = RecordSet(
-            owner: records.key.owner, type: records.key.type, ttlSeconds: records.ttlSeconds,
-            data: records.data.filter(rest.contains))
+        new.records = kept
         return KeyedStep(self, to: new)
     }
 }

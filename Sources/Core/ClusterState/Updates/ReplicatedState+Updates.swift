@@ -137,10 +137,7 @@ extension ReplicatedState {
         case .deleteSet: sets[type] = nil
         case .deleteRecord:
             guard let set = sets[type] else { return }
-            let rest = set.data.filter { $0 != step.data }
-            sets[type] =
-                rest.isEmpty
-                ? nil : RecordSet(owner: owner, type: type, ttlSeconds: set.ttlSeconds, data: rest)
+            sets[type] = set.replacing(set.data.filter { $0 != step.data })
         case .nameInUse, .nameNotInUse, .setExists, .setMissing, .setHas: break
         }
     }

@@ -92,23 +92,13 @@ private enum IPv6Text {
                 groups.append(UInt16(truncatingIfNeeded: tail.bits >> 16))
                 groups.append(UInt16(truncatingIfNeeded: tail.bits))
             } else {
-                guard (1...4).contains(part.utf8.count), part.utf8.allSatisfy(isHexDigit),
+                guard (1...4).contains(part.utf8.count), part.utf8.allSatisfy(\.isLetterOrDigit),
                     let group = UInt16(part, radix: 16)
                 else { return nil }
                 groups.append(group)
             }
         }
         return groups.count <= 8 ? groups : nil
-    }
-
-    private static func isHexDigit(_ byte: UInt8) -> Bool {
-        switch byte {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "a")...UInt8(ascii: "f"),
-            UInt8(ascii: "A")...UInt8(ascii: "F"):
-            true
-        default:
-            false
-        }
     }
 
     /// RFC 5952: lower case, no leading zeros, the first longest run of two or more zero groups

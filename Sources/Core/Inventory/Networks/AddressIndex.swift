@@ -19,7 +19,7 @@ package struct AddressIndex<User: Comparable & Sendable>: Sendable {
     /// Adds a user, unless the address has it already.
     package mutating func insert(_ user: User, at address: ScopedAddress) {
         let count = users[address]?.count ?? 0
-        let place = self[address].firstIndex(after: { $0 < user })
+        let place = self[address].partitionPoint { $0 < user }
         guard place == count || self[address][place] != user else { return }
         users[address, default: []].insert(user, at: place)
         if count > 0 {
@@ -32,7 +32,7 @@ package struct AddressIndex<User: Comparable & Sendable>: Sendable {
     /// Removes a user, if the address has it.
     package mutating func remove(_ user: User, at address: ScopedAddress) {
         let count = users[address]?.count ?? 0
-        let place = self[address].firstIndex(after: { $0 < user })
+        let place = self[address].partitionPoint { $0 < user }
         guard place < count, self[address][place] == user else { return }
         guard count > 1 else {
             users[address] = nil

@@ -14,6 +14,11 @@ package struct AddressSpace: Hashable, Sendable {
         self.init(address.routingDomain, bitWidth: address.address.bitWidth)
     }
 
+    /// The addresses that numbers stand for.
+    package func range(_ numbers: ClosedRange<UInt128>) -> AddressRange? {
+        AddressRange(first: address(numbers.lowerBound), last: address(numbers.upperBound))
+    }
+
     /// The address that a number stands for.
     package func address(_ number: UInt128) -> IPAddress {
         bitWidth == 32

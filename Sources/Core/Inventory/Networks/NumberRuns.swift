@@ -13,22 +13,17 @@ package struct NumberRuns: Sendable {
 
     /// The place of the last run that begins at or before a number.
     private func place(of number: UInt128) -> (block: Int, run: Int)? {
-        let block = blocks.firstIndex(after: { $0[0].lowerBound <= number }) - 1
+        let block = blocks.partitionPoint { $0[0].lowerBound <= number } - 1
         guard block >= 0 else { return nil }
-        return (block, blocks[block].firstIndex(after: { $0.lowerBound <= number }) - 1)
+        return (block, blocks[block].partitionPoint { $0.lowerBound <= number } - 1)
     }
 
     /// Whether the number is in the set; costs two binary searches.
-    package func contains(_ number: UInt128) -> Bool {
-        guard let place = place(of: number) else { return false }
-        return blocks[place.block][place.run].contains(number)
-    }
+    package func contains(_ number: UInt128) -> Bool { run(containing: number) != nil }
 
     /// The first number from `number` on that is not in the set; `nil` if all to the last are.
     package func firstFree(from number: UInt128) -> UInt128? {
-        guard let place = place(of: number) else { return number }
-        let run = blocks[place.block][place.run]
-        guard run.contains(number) else { return number }
+        guard let run = run(containing: number) else { return number }
         return run.upperBound == .max ? nil : run.upperBound + 1
     }
 
@@ -80,7 +75,7 @@ package struct NumberRuns: Sendable {
             return
         }
         let block = place(of: run.lowerBound)?.block ?? 0
-        let index = blocks[block].firstIndex(after: { $0.lowerBound <= run.lowerBound })
+        let index = blocks[block].partitionPoint { $0.lowerBound <= run.lowerBound }
         blocks[block].insert(run, at: index)
         guard blocks[block].count > Self.blockSize else { return }
         let tail = Array(blocks[block][(Self.blockSize / 2)...])
@@ -98,7 +93,7 @@ package struct NumberRuns: Sendable {
 extension Array {
     /// The index of the first element that does not meet a condition, by binary search. All
     /// elements before it must meet the condition, and none after it.
-    func firstIndex(after holds: (Element) -> Bool) -> Int {
+    package func partitionPoint(_ holds: (Element) -> Bool) -> Int {
         var (low, high) = (0, count)
         while low < high {
             let middle = (low + high) / 2

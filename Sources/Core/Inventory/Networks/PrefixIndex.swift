@@ -86,7 +86,7 @@ private struct PrefixTree {
     func positions(overlapping span: Span) -> [Int] {
         guard let nodes = spaces[span.space] else { return [] }
         let (first, last) = (span.numbers.lowerBound, span.numbers.upperBound)
-        let start = nodes.firstIndex(after: { $0.first < first })
+        let start = nodes.partitionPoint { $0.first < first }
         var found = nodes[start...].prefix { $0.first <= last }.map(\.position)
         // Prefixes nest, so an earlier one that reaches this far contains all nodes in between.
         var outer = start - 1

@@ -37,7 +37,7 @@ package struct HostLinks: Hashable, Sendable {
 
     /// The link with a name; `nil` if the host has none.
     package subscript(_ name: String) -> HostLink? {
-        let place = links.firstIndex(after: { $0.name < name })
+        let place = links.partitionPoint { $0.name < name }
         return place < links.count && links[place].name == name ? links[place] : nil
     }
 }

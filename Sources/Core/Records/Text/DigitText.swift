@@ -9,7 +9,7 @@ package enum DigitText {
         octets.reserveCapacity(text.utf8.count / 2)
         var high: UInt8?
         for digit in text.utf8 {
-            guard let value = value(ofHexadecimal: digit) else { return nil }
+            guard let value = digit.hexDigitValue else { return nil }
             if let first = high {
                 octets.append(first << 4 | value)
                 high = nil
@@ -25,15 +25,6 @@ package enum DigitText {
         let digits = Array("0123456789abcdef".utf8)
         let text = octets.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }
         return String(decoding: text, as: UTF8.self)
-    }
-
-    private static func value(ofHexadecimal digit: UInt8) -> UInt8? {
-        switch digit.asciiLowercased {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): digit - UInt8(ascii: "0")
-        case UInt8(ascii: "a")...UInt8(ascii: "f"):
-            digit.asciiLowercased - UInt8(ascii: "a") + 10
-        default: nil
-        }
     }
 
     private static let alphabet = Array(

@@ -143,8 +143,3 @@ extension RecordSet {
         return data.first.flatMap { DomainName(wire: $0) } ?? key.owner
     }
 }
-
-extension RecordType {
-    /// The types of record sets that guests' claims lead to.
-    static let ofGuests: [RecordType] = [.a, .cname, .ptr, .aaaa]
-}

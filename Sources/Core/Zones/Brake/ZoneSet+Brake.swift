@@ -98,7 +98,7 @@ extension ZoneSet {
 
     /// The types of the sets that may be held. Those of keys include those of guests.
     private var heldTypes: [RecordType] {
-        rules.acceptsUpdates ? KeyedRecords.types : RecordType.ofGuests
+        rules.acceptsUpdates ? KeyedRecords.types : RecordType.published
     }
 
     /// Decides whether what is held stays held.
@@ -168,7 +168,7 @@ extension ZoneSet {
             return max(min(guestSetCount(apex), index.guestCount), brake.countedByGuest.count)
         }
         let sets = zone.sets.values.lazy.filter {
-            RecordType.ofGuests.contains($0.key.type) && !isOwn($0.key) && !isKeyed($0)
+            RecordType.published.contains($0.key.type) && !isOwn($0.key) && !isKeyed($0)
         }
         return Set(sets.map(\.hostName)).union(brake.countedByGuest.keys).count
     }

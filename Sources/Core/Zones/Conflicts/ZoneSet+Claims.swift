@@ -54,7 +54,9 @@ extension ZoneSet {
         guard let address = claim.address?.address else { return false }
         let key = RecordSetKey(owner: claim.name, type: address.recordType)
         guard let set = intendedSet(key), set.data.count >= Self.recordLimit else { return false }
-        return !set.holds(address.octets)
+        let octets = address.octets
+        let place = set.data.partitionPoint { $0.lexicographicallyPrecedes(octets) }
+        return set.data[place...].first != octets
     }
 
     /// The PTR record of an address: the name of the guest that has it, if that guest also has the
@@ -142,21 +144,5 @@ extension ZoneSet {
             }
             return nil
         }
-    }
-}
-
-extension RecordSet {
-    /// One of the records has this data: a binary search, since there may be many.
-    fileprivate func holds(_ octets: [UInt8]) -> Bool {
-        var (low, high) = (0, data.count)
-        while low < high {
-            let middle = (low + high) / 2
-            if data[middle].lexicographicallyPrecedes(octets) {
-                low = middle + 1
-            } else {
-                high = middle
-            }
-        }
-        return low < data.count && data[low] == octets
     }
 }

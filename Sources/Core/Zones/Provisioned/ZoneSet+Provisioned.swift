@@ -65,7 +65,7 @@ extension ZoneSet {
             let key = RecordSetKey(owner: name, type: type)
             guard let set = provisionedSet(key) else { continue }
             if isLeft {
-                for other in RecordType.ofGuests
+                for other in RecordType.published
                 where other == type || key.excludes(RecordSetKey(owner: name, type: other)) {
                     if !isOwn(RecordSetKey(owner: name, type: other)) { sets[other] = nil }
                 }

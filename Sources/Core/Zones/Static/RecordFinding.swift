@@ -56,9 +56,9 @@ package struct RecordFinding: Hashable, Sendable {
 
 extension RecordFinding: CustomStringConvertible {
     /// What is wrong, with the set's name and type in front.
-    package var description: String { "\(key): \(isError ? errorText : warningText)" }
+    package var description: String { "\(key): \(text)" }
 
-    private var errorText: String {
+    private var text: String {
         switch kind {
         case .outsideZones: "lies in none of the zones"
         case .aliasAtApex:
@@ -79,12 +79,6 @@ extension RecordFinding: CustomStringConvertible {
         case .forSigning: "signing makes such records itself"
         case .forMessages: "zones hold no such type"
         case .tooLarge(let octets): "\(octets) octets are more than an answer holds"
-        default: ""
-        }
-    }
-
-    private var warningText: String {
-        switch kind {
         case .targetMissing(let name): "\(name) does not exist"
         case .targetWithoutAddress(let name): "\(name) has no address"
         case .targetIsAlias(let name): "\(name) is an alias, which RFC 2181 section 10.3 forbids"
@@ -99,7 +93,6 @@ extension RecordFinding: CustomStringConvertible {
         case .askedByMulticast:
             "most computers resolve .local by multicast (mDNS), and ask no name server"
         case .belowDelegation: "is under a delegation, so it is never served"
-        default: ""
         }
     }
 }

@@ -9,7 +9,6 @@ package struct ZoneAudit: Sendable {
 
     /// The most octets of one set's records with their headers: what a TCP answer holds.
     package static let setOctetsLimit = 65_000
-    private static let recordHeaderOctets = 12
     /// No resolver follows longer chains of aliases.
     static let aliasLimit = 16
 
@@ -111,7 +110,7 @@ extension ZoneAudit {
             kinds.append(.several(key.type))
         }
         if key.type.isDivision, key.owner.isWildcard { kinds.append(.wildcardDivision) }
-        let octets = set.data.reduce(0) { $0 + $1.count + Self.recordHeaderOctets }
+        let octets = set.answerOctets
         if octets > Self.setOctetsLimit { kinds.append(.tooLarge(octets: octets)) }
         return kinds
     }
