@@ -17,9 +17,7 @@ extension ReplicatedState {
     /// Carries out one command.
     ///
     /// - `node`: who proposed it; `nil` outside a log.
-    mutating func carryOut(
-        _ command: Command, by node: NodeID?
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func carryOut(_ command: Command, by node: NodeID?) -> CommandResult {
         defer {
             settleAddresses()
             markPendingForChoosers(after: command.body)
@@ -32,9 +30,7 @@ extension ReplicatedState {
         return result
     }
 
-    private mutating func perform(
-        _ command: Command, by node: NodeID?
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    private mutating func perform(_ command: Command, by node: NodeID?) -> CommandResult {
         if let refusal = objection(to: command, by: node) { return (.refused(refusal), []) }
         leaderTerm = max(leaderTerm, command.term ?? 0)
         switch command.body {
@@ -73,14 +69,7 @@ extension ReplicatedState {
         case .stageBackup(let part): return (stage(part), [])
         case .restoreBackup(let number, let parts): return restoreBackup(number, parts: parts)
         case .turnClockBack: return (.done, turnClockBack(to: command.timeSeconds))
-        case .found, .reportGuests, .reportGone, .recordWrites, .markPending, .approve,
-            .releaseBrake(.provider), .pausePublishing, .reportSDN, .reportMember, .requestJoin,
-            .changeSDN,
-            .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords, .signZone,
-            .keepSecret, .shareSecret, .markGuestsPending, .recordGuests, .reportLinks, .hideGuest,
-            .reportDevices,
-            .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress,
-            .allocate, .keyed:
+        default:
             let outcome = changeParts(command, by: node)
             return (outcome, commitZones())
         }

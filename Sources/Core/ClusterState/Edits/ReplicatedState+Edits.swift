@@ -4,9 +4,7 @@ import Records
 import Zones
 
 extension ReplicatedState {
-    mutating func apply(
-        _ edit: Edit, of command: Command, by node: NodeID?
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func apply(_ edit: Edit, of command: Command, by node: NodeID?) -> CommandResult {
         guard rules.acceptsEdits else {
             return (.refused(.levelUnsupported(.someMember)), [])
         }

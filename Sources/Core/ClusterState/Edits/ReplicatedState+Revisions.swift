@@ -106,15 +106,13 @@ extension ReplicatedState {
     }
 
     /// Takes a revision back, unless it was already.
-    mutating func undo(
-        _ order: UInt64, by node: NodeID?
-    ) throws(Refusal) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func undo(_ order: UInt64, by node: NodeID?) throws(Refusal) -> CommandResult {
         guard let place = revisions.lastIndex(where: { $0.order == order && !$0.isFinal }) else {
             throw .unusableEdit(.revisionExpired)
         }
         let revision = revisions[place]
         guard !revision.isUndone else { return (.done, []) }
-        let result: (outcome: Outcome, changes: [ZoneChange]) =
+        let result: CommandResult =
             switch try UndoPlan(revision, in: self) {
             case .steps(let undo): (.done, carryOut(undo.steps, by: node))
             case .network(let change): undo(revision, by: change)
@@ -128,9 +126,7 @@ extension ReplicatedState {
     }
 
     /// Hosts that had to leave their domain with the change of a network return to it.
-    private mutating func undo(_ revision: Revision, by change: NetworkChange) -> (
-        outcome: Outcome, changes: [ZoneChange]
-    ) {
+    private mutating func undo(_ revision: Revision, by change: NetworkChange) -> CommandResult {
         let present = hostDomain
         if let former = revision.hostDomain, change.new?.names == .inDomain(former) {
             hostDomain = former

@@ -1,3 +1,5 @@
+import Zones
+
 /// The outcome of one command.
 package enum Outcome: Hashable, Sendable {
     /// The command was carried out.
@@ -20,3 +22,6 @@ package enum Outcome: Hashable, Sendable {
         return refusal
     }
 }
+
+/// The outcome of a command, and what happened to the zones.
+typealias CommandResult = (outcome: Outcome, changes: [ZoneChange])

@@ -54,15 +54,15 @@ package struct Applied: Sendable {
     package let incarnation: UInt64
     package let sequence: UInt64
     /// Whether the proposal had been applied before, at `firstIndex`, so that nothing changed.
-    package let isRepeat: Bool
+    package internal(set) var isRepeat = false
     /// The log index at which the proposal was first applied; 0 if it was refused.
-    package let firstIndex: UInt64
+    package internal(set) var firstIndex: UInt64 = 0
     /// The outcome of each command, also for a repeat; empty if it was refused.
-    package let outcomes: [Outcome]
+    package internal(set) var outcomes: [Outcome] = []
     /// The commands; empty for a repeat and if it was refused.
-    package let steps: [Step]
+    package internal(set) var steps: [Step] = []
     /// Why the whole proposal was refused; `nil` if it was not.
-    package let refusal: ProposalRefusal?
+    package internal(set) var refusal: ProposalRefusal?
 
     /// What happened to the zones, over all commands.
     package var changes: [ZoneChange] { steps.flatMap(\.changes) }

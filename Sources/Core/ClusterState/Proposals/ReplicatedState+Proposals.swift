@@ -17,24 +17,27 @@ extension ReplicatedState {
             try check(command)
         }
         try skip(to: index)
-        let verdict = admit(proposal)
-        guard case .apply = verdict else { return applied(proposal, verdict) }
-        var steps: [Applied.Step] = []
-        steps.reserveCapacity(proposal.commands.count)
-        for command in proposal.commands {
-            note(command, of: proposal.node)
-            let (outcome, changes) = carryOut(command, by: proposal.node)
-            steps.append(Applied.Step(command: command, outcome: outcome, changes: changes))
-        }
-        let outcomes = steps.map(\.outcome)
-        // There is no ledger if the proposer was removed meanwhile: nobody will ask for the
-        // outcome.
-        ledgers[proposal.node]?.entries[proposal.sequence] = ProposalLedger.Entry(
-            index: index, outcomes: outcomes)
-        return Applied(
+        var applied = Applied(
             index: index, node: proposal.node, incarnation: proposal.incarnation,
-            sequence: proposal.sequence, isRepeat: false, firstIndex: index, outcomes: outcomes,
-            steps: steps, refusal: nil)
+            sequence: proposal.sequence)
+        switch admit(proposal) {
+        case .refuse(let reason): applied.refusal = reason
+        case .repeated(let entry):
+            applied.isRepeat = true
+            (applied.firstIndex, applied.outcomes) = (entry.index, entry.outcomes)
+        case .apply:
+            for command in proposal.commands {
+                note(command, of: proposal.node)
+                let (outcome, changes) = carryOut(command, by: proposal.node)
+                applied.steps.append(.init(command: command, outcome: outcome, changes: changes))
+            }
+            (applied.firstIndex, applied.outcomes) = (index, applied.steps.map(\.outcome))
+            // There is no ledger if the proposer was removed meanwhile: nobody will ask for the
+            // outcome.
+            ledgers[proposal.node]?.entries[proposal.sequence] = ProposalLedger.Entry(
+                index: index, outcomes: applied.outcomes)
+        }
+        return applied
     }
 
     /// Records an entry of the log that has no commands.
@@ -58,20 +61,6 @@ extension ReplicatedState {
         return ledgers[
             proposal.node, default: ProposalLedger(incarnation: proposal.incarnation)
         ].admit(proposal)
-    }
-
-    private func applied(_ proposal: Proposal, _ verdict: ProposalLedger.Verdict) -> Applied {
-        var entry: ProposalLedger.Entry?
-        var refusal: ProposalRefusal?
-        switch verdict {
-        case .repeated(let known): entry = known
-        case .refuse(let reason): refusal = reason
-        case .apply: preconditionFailure("proposal \(proposal.sequence) is to be applied")
-        }
-        return Applied(
-            index: index, node: proposal.node, incarnation: proposal.incarnation,
-            sequence: proposal.sequence, isRepeat: entry != nil, firstIndex: entry?.index ?? 0,
-            outcomes: entry?.outcomes ?? [], steps: [], refusal: refusal)
     }
 
     /// Records when the proposer was heard, and moves the state's clock.

@@ -85,8 +85,8 @@ extension ReplicatedState {
     /// Notes the zones that go with added networks, so that their records are removed at providers.
     /// Those of the file's zones stay there. Called before `new` is put in force.
     mutating func beginLeaving(under new: ClusterSettings, _ resolved: ZoneSettings) {
-        guard rules.publishesAddedZones, case .zones(let all) = Self.resolve(settings, by: rules),
-            case .zones(let file) = Self.resolve(fileSettings, by: rules)
+        guard rules.publishesAddedZones, let all = try? settings.resolvedZones(by: rules),
+            let file = try? fileSettings.resolvedZones(by: rules)
         else { return }
         let apexes = { (zones: ZoneSettings) in Set(zones.forward + zones.reverse.map(\.apex)) }
         let staying = apexes(resolved)

@@ -55,9 +55,7 @@ extension ReplicatedState {
     }
 
     /// Continues from the backup whose parts have come.
-    mutating func restoreBackup(
-        _ number: UInt64, parts: UInt32
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func restoreBackup(_ number: UInt64, parts: UInt32) -> CommandResult {
         guard let stage = backupStage, stage.has(parts, of: number) else {
             return (.refused(.backupLost), [])
         }

@@ -124,7 +124,7 @@ extension ReplicatedState {
         for added in present.givenSettings.addedNetworks
         where !settings.networks.contains(where: added.clashes) {
             let new = givenSettings.applying(NetworkChange(from: nil, to: added))
-            if case .zones = Self.resolve(new.joined, by: rules) { givenSettings = new }
+            if (try? new.joined.resolvedZones(by: rules)) != nil { givenSettings = new }
         }
     }
 

@@ -36,9 +36,7 @@ extension Command.Body {
 
 extension ReplicatedState {
     /// Takes over what a backup has. An address that somebody holds by now stays with the holder.
-    mutating func apply(
-        _ restoration: Restoration
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func apply(_ restoration: Restoration) -> CommandResult {
         if let marks = restoration.marks { formerCluster = marks == cluster ? nil : marks }
         for claim in restoration.claims
         where self.claim(of: claim.key, in: claim.pool) == nil

@@ -13,9 +13,7 @@ extension ReplicatedState {
     package var latestSettings: ClusterSettings { pendingSettings?.settings ?? givenSettings }
 
     /// Replaces the settings of the file, or keeps them pending if published names would go.
-    mutating func configure(
-        _ file: ClusterSettings, _ terms: ConfigureTerms
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func configure(_ file: ClusterSettings, _ terms: ConfigureTerms) -> CommandResult {
         let latest = pendingSettings?.version ?? settingsVersion
         if let base = terms.base, base != latest {
             return (.refused(.settingsConflict(version: latest)), [])
@@ -28,9 +26,8 @@ extension ReplicatedState {
 
     /// Changes the added networks in the same way. A change that removes no name does not wait for
     /// other settings that do.
-    mutating func apply(_ change: NetworkChange, undoing revision: Revision? = nil) -> (
-        outcome: Outcome, changes: [ZoneChange]
-    ) {
+    mutating func apply(_ change: NetworkChange, undoing revision: Revision? = nil) -> CommandResult
+    {
         if let refusal = objection(to: change) { return (.refused(refusal), []) }
         let waiting = pendingSettings
         let result = replaceSettings(
@@ -43,9 +40,7 @@ extension ReplicatedState {
     }
 
     /// Takes the change of a network out of the settings that wait for approval.
-    mutating func withdrawWaiting(by reversal: NetworkChange) -> (
-        outcome: Outcome, changes: [ZoneChange]
-    ) {
+    mutating func withdrawWaiting(by reversal: NetworkChange) -> CommandResult {
         if let rest = pendingSettings?.settings.applying(reversal), rest != givenSettings {
             return replaceSettings(by: rest)
         }
@@ -70,11 +65,12 @@ extension ReplicatedState {
     mutating func replaceSettings(
         by new: ClusterSettings, mayWait: Bool = true, as change: SettingsChange = .unreviewed,
         undoing revision: Revision? = nil
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    ) -> CommandResult {
         let resolved: ZoneSettings
-        switch Self.resolve(new.joined, by: rules) {
-        case .refused(let refusal): return (.refused(refusal), [])
-        case .zones(let zones): resolved = zones
+        do {
+            resolved = try new.joined.resolvedZones(by: rules)
+        } catch {
+            return (.refused(.settingsUnusable(error)), [])
         }
         let losses = mayWait ? losses(under: new.joined, resolved) : [:]
         lastSettingsVersion += 1
@@ -92,18 +88,17 @@ extension ReplicatedState {
     }
 
     /// Puts the pending settings in force, or drops them.
-    mutating func settleSettings(
-        version: UInt64, isApproved: Bool
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func settleSettings(version: UInt64, isApproved: Bool) -> CommandResult {
         guard let pending = pendingSettings, pending.version == version else {
             return (.refused(.nothingPending(version: version)), [])
         }
         pendingSettings = nil
         guard isApproved else { return (.done, []) }
-        switch Self.resolve(pending.settings.joined, by: rules) {
-        case .refused(let refusal): return (.refused(refusal), [])
-        case .zones(let resolved):
+        do {
+            let resolved = try pending.settings.joined.resolvedZones(by: rules)
             return put(pending.settings, resolved, version: version, as: .approved)
+        } catch {
+            return (.refused(.settingsUnusable(error)), [])
         }
     }
 
@@ -111,7 +106,7 @@ extension ReplicatedState {
         _ new: ClusterSettings, _ resolved: ZoneSettings, version: UInt64,
         as change: SettingsChange,
         undoing revision: Revision? = nil
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    ) -> CommandResult {
         let former = settings.providers
         let pointers = pointersLeft(by: new.joined.providers)
         awaitAddedZones(under: new)
@@ -136,10 +131,7 @@ extension ReplicatedState {
     ///
     /// - `sightings`: see `ZoneSet.configure`.
     mutating func rederive(believing sightings: Set<RecordSetKey>? = nil) -> [ZoneChange] {
-        guard case .zones(let resolved) = Self.resolve(settings, by: rules) else {
-            preconditionFailure("settings in force make zones")
-        }
-        return rederive(resolved, believing: sightings)
+        rederive(resolvedSettings, believing: sightings)
     }
 
     private mutating func rederive(
@@ -294,24 +286,6 @@ extension ReplicatedState {
         let next = entry.publication(under: naming, rules).claims.filter { $0.name == name }
         let isLost = !next.isEmpty && !next.contains { $0.address?.address == address }
         return isLost ? (name, address) : nil
-    }
-}
-
-/// The settings of zones that cluster settings lead to, or why they cannot be used.
-enum Resolution {
-    case zones(ZoneSettings)
-    case refused(Refusal)
-}
-
-extension ReplicatedState {
-    static func resolve(
-        _ settings: ClusterSettings, by rules: DerivationRules
-    ) -> Resolution {
-        do {
-            return .zones(try settings.resolvedZones(by: rules))
-        } catch {
-            return .refused(.settingsUnusable(error))
-        }
     }
 }
 

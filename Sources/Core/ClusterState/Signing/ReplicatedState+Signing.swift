@@ -11,9 +11,7 @@ extension ReplicatedState {
     }
 
     /// Ends the signing of a zone.
-    mutating func unsign(
-        _ apex: DomainName, base: UInt64
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func unsign(_ apex: DomainName, base: UInt64) -> CommandResult {
         if let refusal = objection(to: apex, base: base) { return (.refused(refusal), []) }
         guard zones.signed[apex] != nil else {
             return (.refused(.notSigned(apex)), [])
@@ -30,9 +28,7 @@ extension ReplicatedState {
     }
 
     /// Publishes record sets of a zone with the signatures that the leader made.
-    mutating func apply(
-        _ publication: ZonePublication
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func apply(_ publication: ZonePublication) -> CommandResult {
         do {
             return (.done, try zones.publish(publication))
         } catch {

@@ -48,10 +48,8 @@ package struct SnapshotReader {
         guard Set(state.providers.keys) == Set(state.settings.providers.keys),
             Set(state.guestLedgers.keys) == Set(state.settings.ipamServers.keys)
         else { throw .meaningless(field: "snapshot.providers") }
-        guard case .zones(let resolved) = ReplicatedState.resolve(state.settings, by: state.rules)
-        else {
-            throw .meaningless(field: "snapshot.settings")
-        }
+        let resolved = try FieldReading.valid(
+            try? state.settings.resolvedZones(by: state.rules), "snapshot.settings")
         state.restore(statics, zones: staticZones)
         state.zones.adopt(signed)
         state.noteACMEKeys()

@@ -160,9 +160,7 @@ extension ReplicatedState {
     }
 
     /// Undoes what the last import, addition or removal of a zone did.
-    mutating func apply(
-        _ reversal: ZoneReversal, by node: NodeID?
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func apply(_ reversal: ZoneReversal, by node: NodeID?) -> CommandResult {
         let apex = reversal.apex
         guard let plan = self.reversal(of: apex, takesNames: reversal.takesNames) else {
             return (.refused(.nothingToUndo(apex)), [])
@@ -173,9 +171,9 @@ extension ReplicatedState {
         return apply(plan, takesNames: reversal.takesNames, by: node)
     }
 
-    mutating func apply(_ plan: ZoneReversalPlan, takesNames: Bool, by node: NodeID?) -> (
-        outcome: Outcome, changes: [ZoneChange]
-    ) {
+    mutating func apply(_ plan: ZoneReversalPlan, takesNames: Bool, by node: NodeID?)
+        -> CommandResult
+    {
         if let refusal = objection(to: plan.changes, plan.scope, takesNames: takesNames) {
             return (.refused(refusal), [])
         }

@@ -126,12 +126,10 @@ extension ReplicatedState {
     private func objection(to change: RecordEdit.Change, at place: StaticKey) -> Refusal? {
         let version = staticIndex.notes[place]?.version
         switch change.expectation {
-        case .any: break
         case .absent where version != nil: return .recordsExist(.recordSet(change.key))
-        case .absent: break
         case .version(let expected) where version != expected:
             return .recordsChanged(version: version ?? 0)
-        case .version: break
+        case .any, .absent, .version: break
         }
         guard change.comment.utf8.count <= StaticNote.commentLimitOctets else {
             return .unusableRecord(.commentTooLong)
@@ -175,17 +173,16 @@ extension ReplicatedState {
 
     /// Stores a part of an import.
     mutating func stage(_ sets: [RecordSet], as number: UInt64) -> Outcome {
-        var stage = staticIndex.stages.removeValue(forKey: number)
-        if stage == nil {
-            while staticIndex.stages.count >= RecordStage.countLimit {
-                let oldest = staticIndex.stages.min {
-                    ($0.value.sinceSeconds, $0.key) < ($1.value.sinceSeconds, $1.key)
-                }
-                if let oldest { staticIndex.stages[oldest.key] = nil }
+        while staticIndex.stages[number] == nil, staticIndex.stages.count >= RecordStage.countLimit
+        {
+            let oldest = staticIndex.stages.min {
+                ($0.value.sinceSeconds, $0.key) < ($1.value.sinceSeconds, $1.key)
             }
-            stage = RecordStage(sinceSeconds: clockSeconds)
+            if let oldest { staticIndex.stages[oldest.key] = nil }
         }
-        guard var stage else { return .done }
+        var stage =
+            staticIndex.stages.removeValue(forKey: number)
+            ?? RecordStage(sinceSeconds: clockSeconds)
         stage.octets += sets.reduce(0) { sum, set in
             sum + set.key.owner.wire.count + set.data.reduce(0) { $0 + $1.count + 8 }
         }
@@ -198,9 +195,7 @@ extension ReplicatedState {
     }
 
     /// Replaces the static sets of a zone by those of an import.
-    mutating func apply(
-        _ zoneImport: ZoneImport, by node: NodeID?
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func apply(_ zoneImport: ZoneImport, by node: NodeID?) -> CommandResult {
         var sets = zoneImport.sets
         if let number = zoneImport.stage {
             guard let stage = staticIndex.stages.removeValue(forKey: number) else {
@@ -229,7 +224,7 @@ extension ReplicatedState {
 
     private mutating func apply(
         _ zoneImport: ZoneImport, _ sets: [RecordSet], by node: NodeID?
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    ) -> CommandResult {
         let (apex, isNew) = (zoneImport.apex, zones.zones[zoneImport.apex] == nil)
         var handover: ImportedLeases.Handover?
         do throws(Refusal) {
@@ -272,9 +267,7 @@ extension ReplicatedState {
     }
 
     /// Removes the static sets of a zone, and the zone itself if it is static.
-    mutating func apply(
-        _ removal: ZoneRemoval, by node: NodeID?
-    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func apply(_ removal: ZoneRemoval, by node: NodeID?) -> CommandResult {
         if let base = removal.base, base < staticIndex.version {
             return (.refused(.recordsChanged(version: staticIndex.version)), [])
         }
@@ -326,7 +319,7 @@ extension ReplicatedState {
 
     /// The zones' settings in force.
     var resolvedSettings: ZoneSettings {
-        guard case .zones(let resolved) = Self.resolve(settings, by: rules) else {
+        guard let resolved = try? settings.resolvedZones(by: rules) else {
             preconditionFailure("settings in force make zones")
         }
         return resolved

@@ -15,7 +15,7 @@ extension ReplicatedState {
 
     /// Removes a zone whose end has come, as if the operator did: it can be undone. If the settings
     /// name the zone by now, it stays with its static records.
-    mutating func endZone(_ apex: DomainName) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func endZone(_ apex: DomainName) -> CommandResult {
         guard !zones.isStaticZone(apex) else {
             return apply(ZoneRemoval(apex, withRecords: true), by: nil)
         }
