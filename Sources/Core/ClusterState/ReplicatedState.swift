@@ -225,13 +225,6 @@ package struct ReplicatedState: Sendable {
         .sorted { $0.name < $1.name }
     }
 
-    /// Whether the report would change something, and the node may report about this guest.
-    package func isChange(
-        _ report: GuestReport, from node: NodeID, covering coveredNodes: [String] = []
-    ) -> Bool {
-        speaker(node, covering: coveredNodes)(report.guest.node) && isChange(report)
-    }
-
     /// Whether the report would change something.
     package func isChange(_ report: GuestReport) -> Bool {
         guard let entry = guests[report.guest.id], entry.goneAtSeconds == nil,

@@ -40,7 +40,4 @@ package struct FoundEntry<Content: Hashable & Sendable>: Hashable, Sendable {
         self.ownership = ownership
         self.label = label
     }
-
-    /// We wrote the entry and nobody else touched it: it may be changed and removed.
-    package var isOursToChange: Bool { ownership == .ours(isIntact: true) }
 }

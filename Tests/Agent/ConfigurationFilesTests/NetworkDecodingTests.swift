@@ -20,10 +20,9 @@ import Testing
         let network = try #require(configuration.networks.first)
         #expect(network.name == "lab" && network.prefix == CIDR("10.0.5.0/24"))
         #expect(network.ranges.map(\.description) == ["10.0.5.50-10.0.5.99"])
-        #expect(
-            network.excluded.map(\.description) == [
-                "10.0.5.1", "10.0.5.128-10.0.5.255", "10.0.5.60",
-            ])
+        #expect(network.gateways.map(\.description) == ["10.0.5.1"])
+        #expect(network.dhcpRanges.map(\.description) == ["10.0.5.128-10.0.5.255"])
+        #expect(network.reservedRanges.map(\.description) == ["10.0.5.60"])
         #expect(network.nameServers == [IPAddress("10.0.0.53")] && network.vlan?.number == 5)
         #expect(network.bridges == ["vnet5"] && network.zone == "inner")
         #expect(network.domain == "lab.example.com" && "\(network.routingDomain)" == "blue")

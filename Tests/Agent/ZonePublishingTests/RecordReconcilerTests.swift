@@ -61,7 +61,7 @@ import ZonePublishing
         /// Whether the provider has every wanted set with our mark, and no other set of ours.
         func isInStep() async -> Bool {
             let wanted = await stateStore.read { $0.wantedSets(for: "powerdns") }
-            let ours = await provider.entries.filter { $0.value.isOursToChange }
+            let ours = await provider.entries.filter { $0.value.ownership == .ours(isIntact: true) }
             return ours.compactMapValues(\.content) == wanted
         }
     }
@@ -267,7 +267,7 @@ import ZonePublishing
         #expect(await bench.provider.writes == 0)
         #expect(await bench.perform(.adopt(writes: true)).written == 1)
         let entries = await bench.provider.entries
-        #expect(try entries[Self.key("web1.example.com")]?.isOursToChange == true)
+        #expect(try entries[Self.key("web1.example.com")]?.ownership == .ours(isIntact: true))
         #expect(try entries[Self.key("web2.example.com")]?.ownership == .unmarked)
         #expect(entries.count == 2)
     }

@@ -91,10 +91,8 @@ import Testing
         let onTwo = try ClusterUnderTest.report(101, on: "pve2", "10.0.0.1")
         let agentless = try ClusterUnderTest.report(102, on: "pve9", "10.0.0.2")
         let own = try ClusterUnderTest.report(103, on: "pve1", "10.0.0.3")
-        let one = ClusterUnderTest.node(1)
-        #expect(!cluster.state.isChange(onTwo, from: one))
-        #expect(cluster.state.isChange(onTwo, from: one, covering: ["pve2"]))
-        #expect(cluster.state.isChange(own, from: one))
+        var covering = cluster
+        #expect(try covering.apply(.reportGuests([onTwo]), by: 1, covering: ["pve2"]) == .done)
         let outcome = try cluster.apply(.reportGuests([onTwo, agentless, own]), by: 1)
         #expect(outcome == .dropped(reports: 1))
         #expect(Set(cluster.state.guests.keys.map(\.vmid)) == [102, 103])

@@ -25,7 +25,7 @@ import Testing
             #expect(runs.firstFree(from: UInt128(probe)) == free.map { UInt128($0) })
         }
         let starts = plain.count { !plain.contains($0 - 1) }
-        #expect(runs.runCount == starts)
+        #expect(runs.runs(in: 0...UInt128.max).count == starts)
     }
 
     @Test func theEndsOfAllNumbersAreNumbersToo() {
@@ -37,6 +37,6 @@ import Testing
         #expect(runs.firstFree(from: 0) == 1)
         runs.remove(.max)
         #expect(runs.firstFree(from: .max - 1) == .max)
-        #expect(runs.runCount == 2)
+        #expect(runs.runs(in: 0...UInt128.max).count == 2)
     }
 }

@@ -79,7 +79,7 @@ import Testing
         for (key, set) in scene.desired where !conflicts.contains(key) {
             #expect(scene.provider.entries[key]?.content == set)
         }
-        for (key, entry) in scene.provider.read() where entry.isOursToChange {
+        for (key, entry) in scene.provider.read() where entry.ownership == .ours(isIntact: true) {
             #expect(scene.desired[key] != nil)
         }
     }

@@ -121,7 +121,8 @@ import Testing
         var contents = ZoneContents(cluster: Sample.cluster)
         var cuts = Cuts(apex: try Sample.name("example.net."), now: .now)
         _ = try contents.add(Array(try Self.zone().utf8), call: "", cuts: &cuts, only: nil)
-        let own = contents.entries().filter(\.value.isOursToChange).map(\.key)
+        let own = contents.entries().filter { $0.value.ownership == .ours(isIntact: true) }.map(
+            \.key)
         let gone = try Sample.key("_pipam.a.gone.example.net.", .txt)
         #expect(Set(own) == Set(try Self.ours().map(\.key)).union([gone]))
         try Self.judge(Reading(contents.entries()))

@@ -43,10 +43,4 @@ package struct Network: Hashable, Sendable {
     package func contains(_ address: ScopedAddress) -> Bool {
         address.routingDomain == routingDomain && prefix.contains(address.address)
     }
-
-    /// The addresses that no claim gets: gateways, name servers, DHCP and reserved ranges.
-    package var excluded: [AddressRange] {
-        (gateways + nameServers).filter(prefix.contains).map { AddressRange($0) } + dhcpRanges
-            + reservedRanges
-    }
 }

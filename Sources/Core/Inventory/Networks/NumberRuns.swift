@@ -8,9 +8,6 @@ package struct NumberRuns: Sendable {
 
     package init() {}
 
-    /// How many runs there are.
-    package var runCount: Int { blocks.reduce(0) { $0 + $1.count } }
-
     /// The place of the last run that begins at or before a number.
     private func place(of number: UInt128) -> (block: Int, run: Int)? {
         let block = blocks.partitionPoint { $0[0].lowerBound <= number } - 1
