@@ -24,8 +24,7 @@ extension AddressClaims {
         else { return nil }
         for server in entries.map(\.server) {
             do throws(ProviderError) {
-                let held = try await server.held(
-                    in: AddressPlace(prefix, in: address.routingDomain))
+                let held = try await server.held(in: ClaimPool(prefix, in: address.routingDomain))
                 if held.contains(where: { $0.contains(address.address) }) { return server.name }
             } catch {
                 throw .server(error)

@@ -126,7 +126,7 @@ package struct AddressClaims: Sendable {
     ) async -> Receipt {
         guard let refusal = receipt.outcomes.first?.refusal,
             refusal == .held(.othersAtServer) || refusal.reason == .subnetFull,
-            let subnets = try? await giver.nestedSubnets(in: AddressPlace(request.pool))
+            let subnets = try? await giver.nestedSubnets(in: request.pool)
         else { return receipt }
         if refusal.reason == .subnetFull, let subnet = subnets.first {
             return Self.refused(
@@ -157,7 +157,7 @@ package struct AddressClaims: Sendable {
         _ giver: any AddressServer, in pool: ClaimPool
     ) async throws(ClaimFailure) -> Bool {
         do throws(ProviderError) {
-            return try await giver.choosesFreeAddress(in: AddressPlace(pool))
+            return try await giver.choosesFreeAddress(in: pool)
         } catch {
             throw .server(error)
         }
@@ -244,8 +244,7 @@ package struct AddressClaims: Sendable {
         let made: AllocatedAddress?
         do throws(ProviderError) {
             made = try await giver.allocate(
-                address, in: AddressPlace(request.pool),
-                as: AddressLabel(allocation.number, for: request.holder))
+                address, in: request.pool, as: AddressLabel(allocation.number, for: request.holder))
         } catch {
             // `AllocationService` finds out later whether the server created the address.
             throw .server(error)
@@ -268,10 +267,7 @@ package struct AddressClaims: Sendable {
         _ made: AllocatedAddress, _ number: UInt64, _ request: ClaimRequest
     ) async throws(ClaimFailure) -> Receipt {
         try await submit(
-            .allocate(
-                .keep(
-                    number, Allocation.Made(object: made.object, address: made.address),
-                    request.with(strategy: .outside([made.address])))))
+            .allocate(.keep(number, made, request.with(strategy: .outside([made.address])))))
     }
 
     // MARK: Asking the cluster

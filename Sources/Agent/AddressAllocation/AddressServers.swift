@@ -45,47 +45,40 @@ actor HeldAddressReader {
     }
 
     private let server: any AddressServer
-    private var reads: [AddressPlace: Reads] = [:]
+    private var reads: [ClaimPool: Reads] = [:]
 
     init(_ server: any AddressServer) {
         self.server = server
     }
 
     func held(in pool: ClaimPool) async throws(ProviderError) -> [AddressRange] {
-        let place = AddressPlace(pool)
-        if let next = reads[place]?.next { return try await next.value.get() }
-        let before = reads[place]?.running
+        if let next = reads[pool]?.next { return try await next.value.get() }
+        let before = reads[pool]?.running
         let task = Task {
             _ = await before?.value
-            begin(place)
-            return await read(at: place)
+            begin(pool)
+            return await read(at: pool)
         }
-        reads[place, default: Reads()].next = task
+        reads[pool, default: Reads()].next = task
         let answer = await task.value
-        if reads[place]?.running == task, reads[place]?.next == nil { reads[place] = nil }
+        if reads[pool]?.running == task, reads[pool]?.next == nil { reads[pool] = nil }
         return try answer.get()
     }
 
     /// From now on, further callers need a new read.
-    private func begin(_ place: AddressPlace) {
-        let next = reads[place]?.next
-        reads[place] = Reads(running: next)
+    private func begin(_ pool: ClaimPool) {
+        let next = reads[pool]?.next
+        reads[pool] = Reads(running: next)
     }
 
-    private func read(at place: AddressPlace) async -> Answer {
+    private func read(at pool: ClaimPool) async -> Answer {
         do throws(ProviderError) {
             return .success(
-                try await server.held(in: place).compactMap {
+                try await server.held(in: pool).compactMap {
                     AddressRange(first: $0.lowerBound, last: $0.upperBound)
                 })
         } catch {
             return .failure(error)
         }
-    }
-}
-
-extension AddressPlace {
-    init(_ pool: ClaimPool) {
-        self.init(pool.subnet, in: pool.routingDomain)
     }
 }

@@ -30,7 +30,7 @@ actor ModelAddressServer: AddressServer {
     }
 
     func held(
-        in place: AddressPlace
+        in place: ClaimPool
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
         lookups += 1
         if let failure { throw failure }
@@ -38,7 +38,7 @@ actor ModelAddressServer: AddressServer {
     }
 
     func allocate(
-        _ address: IPAddress?, in place: AddressPlace, as label: AddressLabel
+        _ address: IPAddress?, in place: ClaimPool, as label: AddressLabel
     ) async throws(ProviderError) -> AllocatedAddress? {
         if let failure { throw failure }
         let taken = Set(entries.map(\.address))

@@ -1,5 +1,6 @@
 import ClusterState
 import Inventory
+import Planning
 import Testing
 
 /// Allocations that an IPAM server makes for claims, from the request to the removal.
@@ -13,8 +14,8 @@ import Testing
         pool = ClaimPool(try #require(CIDR("10.0.5.0/24")))
     }
 
-    private func made(_ text: String) throws -> Allocation.Made {
-        Allocation.Made(object: "17", address: try #require(IPAddress(text)))
+    private func made(_ text: String) throws -> AllocatedAddress {
+        AllocatedAddress(object: "17", address: try #require(IPAddress(text)))
     }
 
     private mutating func begin(_ number: UInt64) throws {

@@ -1,5 +1,6 @@
 import ClusterState
 import Inventory
+import Planning
 import Records
 import Testing
 import Zones
@@ -90,7 +91,7 @@ import Zones
 
     @Test func whatServersMadeForClaimsComesBackWithThem() throws {
         let pool = ClaimPool(try #require(CIDR("10.0.200.0/24")))
-        let made = Allocation.Made(object: "17", address: try #require(IPAddress("10.0.200.1")))
+        let made = AllocatedAddress(object: "17", address: try #require(IPAddress("10.0.200.1")))
         var lost = try StateUnderTest()
         let allocation = Allocation(
             number: 7, server: "netbox", pool: pool, key: .token("printer"),

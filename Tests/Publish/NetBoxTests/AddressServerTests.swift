@@ -9,17 +9,17 @@ import Testing
 
 /// Addresses that NetBox allocates for claims, and addresses of others there.
 @Suite(.serialized) struct AddressServerTests {
-    private func place(_ rig: Rig, _ length: Int = 24) throws -> AddressPlace {
-        AddressPlace(try #require(CIDR("\(rig.address(0))/\(length)")), in: .global)
+    private func place(_ rig: Rig, _ length: Int = 24) throws -> ClaimPool {
+        ClaimPool(try #require(CIDR("\(rig.address(0))/\(length)")), in: .global)
     }
 
     /// A server with a prefix of its own.
     private func start(
         _ length: Int = 24
-    ) async throws -> (rig: Rig, server: NetBoxAddresses, place: AddressPlace) {
+    ) async throws -> (rig: Rig, server: NetBoxAddresses, place: ClaimPool) {
         let rig = try await Rig()
         let place = try place(rig, length)
-        try await rig.call(.post, .prefix, nil, "{\"prefix\":\"\(place.network)\"}")
+        try await rig.call(.post, .prefix, nil, "{\"prefix\":\"\(place.subnet)\"}")
         return (rig, try NetBoxAddresses(rig.settings), place)
     }
 
@@ -59,7 +59,7 @@ import Testing
         let held = try await server.held(in: place)
         #expect(held == [try host(rig, 100)...host(rig, 120), try host(rig, 32)...host(rig, 39)])
         #expect(try await !server.choosesFreeAddress(in: place))
-        let inner = AddressPlace(try #require(CIDR("\(rig.address(32))/30")), in: .global)
+        let inner = ClaimPool(try #require(CIDR("\(rig.address(32))/30")), in: .global)
         #expect(try await server.held(in: inner) == [host(rig, 32)...host(rig, 35)])
     }
 
@@ -115,7 +115,7 @@ import Testing
         let error = await #expect(throws: ProviderError.self) {
             try await server.allocate(nil, in: other, as: AddressLabel(4, for: "a"))
         }
-        #expect(error?.reason.contains("no prefix \(other.network)") == true)
+        #expect(error?.reason.contains("no prefix \(other.subnet)") == true)
         #expect(error?.isTransient == false && error?.remedy.isEmpty == false)
     }
 
@@ -159,7 +159,7 @@ import Testing
         let network = try #require(CIDR("\(rig.address(0))/24"))
         _ = try await rig.make(
             NetBoxModel.prefix.path, ["prefix": .string("\(network)"), "vrf": .integer(vrf)])
-        let place = AddressPlace(network, in: lab)
+        let place = ClaimPool(network, in: lab)
         let server = try NetBoxAddresses(rig.settings)
         #expect(
             try await server.allocate(nil, in: place, as: AddressLabel(1, for: "a"))?.address

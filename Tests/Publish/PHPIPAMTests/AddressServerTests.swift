@@ -8,8 +8,8 @@ import Testing
 
 /// Addresses that phpIPAM allocates for claims, and addresses there that belong to others.
 @Suite(.serialized) struct AddressServerTests {
-    private func place(_ rig: Rig, _ length: Int = 24) throws -> AddressPlace {
-        AddressPlace(try #require(CIDR("\(rig.address(0))/\(length)")), in: .global)
+    private func place(_ rig: Rig, _ length: Int = 24) throws -> ClaimPool {
+        ClaimPool(try #require(CIDR("\(rig.address(0))/\(length)")), in: .global)
     }
 
     private func host(_ rig: Rig, _ number: Int) throws -> IPAddress {
@@ -57,7 +57,7 @@ import Testing
         let error = await #expect(throws: ProviderError.self) {
             try await server.allocate(nil, in: other, as: AddressLabel(1, for: "a"))
         }
-        #expect(error?.reason.contains("no subnet \(other.network)") == true)
+        #expect(error?.reason.contains("no subnet \(other.subnet)") == true)
     }
 
     /// A subnet that is marked as full offers no address, but a guest's address is still entered
@@ -70,7 +70,7 @@ import Testing
             ["masterSubnetId": .integer(rig.subnet), "isFull": .integer(1)])
         let held = try host(rig, 64)...host(rig, 127)
         #expect(try await server.held(in: place(rig)) == [held])
-        let part = AddressPlace(try #require(CIDR("\(rig.address(64))/27")), in: .global)
+        let part = ClaimPool(try #require(CIDR("\(rig.address(64))/27")), in: .global)
         #expect(try await server.held(in: part) == [held])
         try rig.add(101, host: 70)
         try await rig.run()

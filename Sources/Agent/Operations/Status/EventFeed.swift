@@ -4,6 +4,7 @@ import Control
 package import ControlServing
 import Inventory
 package import Logging
+import Planning
 package import Problems
 package import StateStorage
 import TerminalText

@@ -1,4 +1,5 @@
 package import Inventory
+package import Planning
 
 /// An address that an IPAM server makes for a claim. It is recorded before the server is asked, so
 /// that whatever the server made is found there by its number, even if the agent that asked has
@@ -7,18 +8,6 @@ package import Inventory
 ///     begin ──> (open) ──keep──> (made) ──claim ends──end──> (ending) ──forget──> gone
 ///                  └──────too old───────────────────────────────^
 package struct Allocation: Hashable, Sendable {
-    /// The address object that the IPAM server created.
-    package struct Made: Hashable, Sendable {
-        /// The server's own id of the object.
-        package let object: String
-        package let address: IPAddress
-
-        package init(object: String, address: IPAddress) {
-            self.object = object
-            self.address = address
-        }
-    }
-
     /// A random number, which the mark at the server contains.
     package let number: UInt64
     /// The server's name in the settings.
@@ -28,7 +17,7 @@ package struct Allocation: Hashable, Sendable {
     /// When the server was asked, in seconds since 1970, by the clock of the node that asked.
     package let sinceSeconds: UInt64
     /// The object that the server created; `nil` while it is not known whether there is one.
-    package internal(set) var made: Made?
+    package internal(set) var made: AllocatedAddress?
     /// Whether the address is being removed at the server, and can no longer be claimed.
     package internal(set) var isEnding = false
 
@@ -51,7 +40,7 @@ package enum AllocationStep: Hashable, Sendable {
     /// The server is about to be asked.
     case begin(Allocation)
     /// The server made an address, which the request claims.
-    case keep(UInt64, Allocation.Made, ClaimRequest)
+    case keep(UInt64, AllocatedAddress, ClaimRequest)
     /// These are about to be removed at the server, except those whose address is claimed.
     case end([UInt64])
     /// The server has nothing under these numbers, or has removed it.

@@ -1,7 +1,8 @@
 import ClusterMessages
 import Inventory
+import Planning
 
-extension Allocation.Made {
+extension AllocatedAddress {
     init(_ message: MessageAllocatedAddress) throws(ClusterStateError) {
         self.init(
             object: message.object,
@@ -21,7 +22,7 @@ extension Allocation {
         self.init(
             number: message.number, server: message.server, pool: try ClaimPool(message.pool),
             key: try ClaimKey(message.key), sinceSeconds: message.sinceSeconds)
-        made = message.hasMade ? try Made(message.made) : nil
+        made = message.hasMade ? try AllocatedAddress(message.made) : nil
         isEnding = message.isEnding
     }
 
@@ -44,7 +45,7 @@ extension AllocationStep {
         case .begin(let allocation): self = .begin(try Allocation(allocation))
         case .keep(let keep):
             self = .keep(
-                keep.number, try Allocation.Made(keep.made), try ClaimRequest(keep.request))
+                keep.number, try AllocatedAddress(keep.made), try ClaimRequest(keep.request))
         case .end(let list): self = .end(list.numbers)
         case .forget(let list): self = .forget(list.numbers)
         case nil: throw .unknownCommand

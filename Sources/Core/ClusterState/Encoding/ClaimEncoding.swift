@@ -1,7 +1,7 @@
-import SwiftProtobuf
 import ClusterMessages
 import Inventory
 import Records
+import SwiftProtobuf
 
 extension ClaimPool {
     init(_ message: MessageAddressPool) throws(ClusterStateError) {

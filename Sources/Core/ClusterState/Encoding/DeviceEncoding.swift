@@ -1,6 +1,6 @@
-import SwiftProtobuf
 import ClusterMessages
 import Inventory
+import SwiftProtobuf
 
 extension Device {
     fileprivate init(_ message: MessageDevice) throws(ClusterStateError) {

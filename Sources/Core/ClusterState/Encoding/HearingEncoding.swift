@@ -1,6 +1,6 @@
-import SwiftProtobuf
 import ClusterMessages
 import Inventory
+import SwiftProtobuf
 
 extension HeardAddress {
     init(_ message: MessageHeardAddress) throws(ClusterStateError) {

@@ -1,6 +1,6 @@
-import SwiftProtobuf
 import ClusterMessages
 import Inventory
+import SwiftProtobuf
 
 extension SDNChange {
     init(_ message: MessageChangeSDN) throws(ClusterStateError) {

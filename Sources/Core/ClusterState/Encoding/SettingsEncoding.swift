@@ -1,7 +1,7 @@
-import SwiftProtobuf
 import ClusterMessages
 import Inventory
 import Planning
+import SwiftProtobuf
 import Zones
 
 extension ClusterSettings {

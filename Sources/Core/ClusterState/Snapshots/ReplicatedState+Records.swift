@@ -1,8 +1,8 @@
-import SwiftProtobuf
 import ClusterMessages
 import Inventory
 import Problems
 import Records
+import SwiftProtobuf
 import Zones
 
 typealias SnapshotRecord = MessageSnapshotRecord.OneOf_Record

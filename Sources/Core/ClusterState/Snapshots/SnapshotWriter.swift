@@ -1,7 +1,7 @@
-import SwiftProtobuf
 import ClusterMessages
 import Inventory
 import Records
+import SwiftProtobuf
 import Zones
 
 /// Encodes a state in chunks, one after the other, never all of them at once. Lists are sorted, so

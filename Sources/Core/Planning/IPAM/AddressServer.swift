@@ -7,21 +7,21 @@ package protocol AddressServer: Sendable {
     var name: String { get }
 
     /// The addresses in a network that others have; those with our mark are left out. Reads only.
-    func held(in pool: AddressPlace) async throws(ProviderError) -> [ClosedRange<IPAddress>]
+    func held(in pool: ClaimPool) async throws(ProviderError) -> [ClosedRange<IPAddress>]
 
     /// Whether the server's own choice of the next address avoids everything that `held` returns.
-    func choosesFreeAddress(in pool: AddressPlace) async throws(ProviderError) -> Bool
+    func choosesFreeAddress(in pool: ClaimPool) async throws(ProviderError) -> Bool
 
     /// The subnets inside a network that keep their own addresses, and are therefore part of
     /// `held`; sorted.
-    func nestedSubnets(in pool: AddressPlace) async throws(ProviderError) -> [CIDR]
+    func nestedSubnets(in pool: ClaimPool) async throws(ProviderError) -> [CIDR]
 
     /// Makes an address at the server that is free there: the given one, or the next one by the
     /// server's own choice. Returns `nil` if somebody has the given one.
     ///
     /// A permanent error means that nothing was made.
     func allocate(
-        _ address: IPAddress?, in pool: AddressPlace, as label: AddressLabel
+        _ address: IPAddress?, in pool: ClaimPool, as label: AddressLabel
     ) async throws(ProviderError) -> AllocatedAddress?
 
     /// The address that was made under a number; `nil` if there is none, or a guest has it since.
@@ -33,24 +33,12 @@ package protocol AddressServer: Sendable {
 
 extension AddressServer {
     /// Defaults to `true`: most servers hold only single addresses, and never choose one in use.
-    package func choosesFreeAddress(in pool: AddressPlace) async throws(ProviderError) -> Bool {
+    package func choosesFreeAddress(in pool: ClaimPool) async throws(ProviderError) -> Bool {
         true
     }
 
     /// Defaults to none: at most servers, an address shows in every prefix around it.
-    package func nestedSubnets(in pool: AddressPlace) async throws(ProviderError) -> [CIDR] { [] }
-}
-
-/// A network in a routing domain.
-package struct AddressPlace: Hashable, Sendable {
-    package let network: CIDR
-    /// The space in which an address means one interface.
-    package let routingDomain: RoutingDomain
-
-    package init(_ network: CIDR, in routingDomain: RoutingDomain) {
-        self.network = network
-        self.routingDomain = routingDomain
-    }
+    package func nestedSubnets(in pool: ClaimPool) async throws(ProviderError) -> [CIDR] { [] }
 }
 
 /// What the server stores with an address.

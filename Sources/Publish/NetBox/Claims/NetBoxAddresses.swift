@@ -27,20 +27,20 @@ package struct NetBoxAddresses: AddressServer {
     /// Lists what cannot be claimed: addresses without our mark, ranges that are reserved or marked
     /// as populated, and ranges and prefixes that are marked as utilized.
     package func held(
-        in place: AddressPlace
+        in place: ClaimPool
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
         let vrf = try await table(of: place)
-        let addresses = try await client.rows(.address, where: "parent", in: [place.network])
+        let addresses = try await client.rows(.address, where: "parent", in: [place.subnet])
         let others = addresses.filter { row in
             row.vrf == vrf && !(row.mark?.belongs(to: cluster) ?? false)
-        }.compactMap(\.host).filter(place.network.contains)
+        }.compactMap(\.host).filter(place.subnet.contains)
         return try await others.map { $0...$0 } + ranges(in: place, vrf: vrf).map(\.addresses)
             + utilizedPrefixes(in: place, vrf: vrf)
     }
 
     /// Whether NetBox can be left to pick a free address. It skips only ranges marked as populated,
     /// so any other blocked range or prefix rules that out.
-    package func choosesFreeAddress(in place: AddressPlace) async throws(ProviderError) -> Bool {
+    package func choosesFreeAddress(in place: ClaimPool) async throws(ProviderError) -> Bool {
         let vrf = try await table(of: place)
         guard try await ranges(in: place, vrf: vrf).allSatisfy(\.isPopulated) else { return false }
         return try await utilizedPrefixes(in: place, vrf: vrf).isEmpty
@@ -48,14 +48,14 @@ package struct NetBoxAddresses: AddressServer {
 
     /// The ranges to keep away from.
     private func ranges(
-        in place: AddressPlace, vrf: Int?
+        in place: ClaimPool, vrf: Int?
     ) async throws(ProviderError) -> [(addresses: ClosedRange<IPAddress>, isPopulated: Bool)] {
         // A filter by network would leave out those that only begin or end in it.
         try await client.list(
             .addressRange,
             fields: "id,start_address,end_address,status,vrf,mark_populated,mark_utilized"
         ).compactMap { range in
-            Self.reserved(range, vrf: vrf, in: place.network).map {
+            Self.reserved(range, vrf: vrf, in: place.subnet).map {
                 ($0, range["mark_populated"]?.flag ?? false)
             }
         }
@@ -64,14 +64,14 @@ package struct NetBoxAddresses: AddressServer {
     /// A prefix around the network counts only if the network has none of its own: otherwise the
     /// mark says that the larger one was divided up.
     private func utilizedPrefixes(
-        in place: AddressPlace, vrf: Int?
+        in place: ClaimPool, vrf: Int?
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
         let marked = try await prefixes(where: ("mark_utilized", "true"), vrf: vrf)
-        let inside = marked.filter { place.network.contains($0) }.map(\.addresses)
-        guard marked.contains(where: { $0.contains(place.network) }),
-            try await prefixes(where: ("prefix", "\(place.network)"), vrf: vrf).isEmpty
+        let inside = marked.filter { place.subnet.contains($0) }.map(\.addresses)
+        guard marked.contains(where: { $0.contains(place.subnet) }),
+            try await prefixes(where: ("prefix", "\(place.subnet)"), vrf: vrf).isEmpty
         else { return inside }
-        return [place.network.addresses]
+        return [place.subnet.addresses]
     }
 
     private func prefixes(
@@ -96,7 +96,7 @@ package struct NetBoxAddresses: AddressServer {
     }
 
     /// The VRF of a routing domain; `nil` for the global table.
-    private func table(of place: AddressPlace) async throws(ProviderError) -> Int? {
+    private func table(of place: ClaimPool) async throws(ProviderError) -> Int? {
         guard place.routingDomain != .global else { return nil }
         let name = place.routingDomain.name
         var context = NetBoxContext()
@@ -119,7 +119,7 @@ package struct NetBoxAddresses: AddressServer {
 
     /// Allocates `address`, or else one that NetBox picks under its lock. `nil` if none is free.
     package func allocate(
-        _ address: IPAddress?, in place: AddressPlace, as label: AddressLabel
+        _ address: IPAddress?, in place: ClaimPool, as label: AddressLabel
     ) async throws(ProviderError) -> AllocatedAddress? {
         let vrf = try await table(of: place)
         let prefix = try await prefix(of: place, vrf: vrf)
@@ -131,7 +131,7 @@ package struct NetBoxAddresses: AddressServer {
             if response.status == 409 { return nil }
             return try made(by: response, to: "POST \(path)")
         }
-        body["address"] = .string("\(address)/\(place.network.prefixLength)")
+        body["address"] = .string("\(address)/\(place.subnet.prefixLength)")
         if let vrf { body["vrf"] = .integer(vrf) }
         let path = NetBoxModel.address.path
         let response = try await create(path, body)
@@ -196,17 +196,17 @@ package struct NetBoxAddresses: AddressServer {
     }
 
     private func prefix(
-        of place: AddressPlace, vrf: Int?
+        of place: ClaimPool, vrf: Int?
     ) async throws(ProviderError) -> Int {
         let found = try await client.list(
-            .prefix, fields: "id,prefix,vrf", where: [("prefix", "\(place.network)")]
+            .prefix, fields: "id,prefix,vrf", where: [("prefix", "\(place.subnet)")]
         ).first { row in
-            row["prefix"]?.text == "\(place.network)" && row["vrf"]?["id"]?.integer == vrf
+            row["prefix"]?.text == "\(place.subnet)" && row["vrf"]?["id"]?.integer == vrf
         }
         guard let id = found?["id"]?.integer else {
             let table = vrf == nil ? "" : " in the VRF \(place.routingDomain)"
             throw ProviderError(
-                "NetBox has no prefix \(place.network)\(table)",
+                "NetBox has no prefix \(place.subnet)\(table)",
                 remedy: "create it there, or take the network out of ipam.netbox.claim_networks")
         }
         return id

@@ -21,7 +21,7 @@ package struct PHPIPAMAddresses: AddressServer {
     /// Lists what cannot be claimed: all addresses but our own, reserved ones and gateways
     /// included, the subnets that are marked as full, and nested ones.
     package func held(
-        in place: AddressPlace
+        in place: ClaimPool
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
         let networks = try await networks(for: place)
         let rows = try await reader.everything(networks)
@@ -29,29 +29,29 @@ package struct PHPIPAMAddresses: AddressServer {
         let around = try? subnet(around: place, networks)
         let full = networks.subnets.values.filter { subnet in
             subnet.isFull && subnet.vrf == vrf
-                && (subnet.id == around?.id || place.network.contains(subnet.network))
+                && (subnet.id == around?.id || place.subnet.contains(subnet.network))
         }
         return (full + nested(in: place, networks).filter { !full.contains($0) })
             .map(\.network.addresses)
             + rows.filter { row in
-                place.network.contains(row.address) && !row.isOurs(settings)
+                place.subnet.contains(row.address) && !row.isOurs(settings)
                     && networks.subnets[row.subnet].map { $0.vrf == vrf } ?? true
             }.map { $0.address...$0.address }
     }
 
     /// phpIPAM has no `first_free` in a subnet that has other subnets in it.
-    package func choosesFreeAddress(in place: AddressPlace) async throws(ProviderError) -> Bool {
+    package func choosesFreeAddress(in place: ClaimPool) async throws(ProviderError) -> Bool {
         try await nestedSubnets(in: place).isEmpty
     }
 
     /// The subnets inside a network of `claim_networks`.
-    package func nestedSubnets(in place: AddressPlace) async throws(ProviderError) -> [CIDR] {
+    package func nestedSubnets(in place: ClaimPool) async throws(ProviderError) -> [CIDR] {
         nested(in: place, try await networks(for: place)).map(\.network)
     }
 
     /// Allocates `address`, or else phpIPAM's `first_free` in one step. `nil` if none is free.
     package func allocate(
-        _ address: IPAddress?, in place: AddressPlace, as label: AddressLabel
+        _ address: IPAddress?, in place: ClaimPool, as label: AddressLabel
     ) async throws(ProviderError) -> AllocatedAddress? {
         let networks = try await networks(for: place)
         let subnet = try subnet(of: place, networks)
@@ -117,37 +117,37 @@ package struct PHPIPAMAddresses: AddressServer {
     private static let longestText = 64
 
     private func networks(
-        for place: AddressPlace
+        for place: ClaimPool
     ) async throws(ProviderError) -> PHPIPAMNetworks {
         try await reader.networks(needsVRFs: place.routingDomain != .global)
     }
 
     /// Other networks may be divided into subnets altogether, since no claim is written there.
-    private func nested(in place: AddressPlace, _ networks: PHPIPAMNetworks) -> [PHPIPAMSubnet] {
-        guard settings.claimNetworks.contains(where: { $0.contains(place.network) }),
-            let own = try? subnet(around: place, networks), own.network == place.network
+    private func nested(in place: ClaimPool, _ networks: PHPIPAMNetworks) -> [PHPIPAMSubnet] {
+        guard settings.claimNetworks.contains(where: { $0.contains(place.subnet) }),
+            let own = try? subnet(around: place, networks), own.network == place.subnet
         else { return [] }
         return networks.subnets(inside: own)
     }
 
     private func subnet(
-        around place: AddressPlace, _ networks: PHPIPAMNetworks
+        around place: ClaimPool, _ networks: PHPIPAMNetworks
     ) throws(PHPIPAMNetworks.Obstacle) -> PHPIPAMSubnet {
         try networks.subnet(
-            around: ScopedAddress(place.network.network, in: place.routingDomain),
-            in: settings.sections, longest: place.network.prefixLength)
+            around: ScopedAddress(place.subnet.network, in: place.routingDomain),
+            in: settings.sections, longest: place.subnet.prefixLength)
     }
 
     private func subnet(
-        of place: AddressPlace, _ networks: PHPIPAMNetworks
+        of place: ClaimPool, _ networks: PHPIPAMNetworks
     ) throws(ProviderError) -> Int {
         let reason: String
         do throws(PHPIPAMNetworks.Obstacle) {
             let subnet = try subnet(around: place, networks)
-            if subnet.network == place.network { return subnet.id }
-            reason = "phpIPAM has no subnet \(place.network)"
+            if subnet.network == place.subnet { return subnet.id }
+            reason = "phpIPAM has no subnet \(place.subnet)"
         } catch {
-            reason = "\(place.network): \(error.reason)"
+            reason = "\(place.subnet): \(error.reason)"
         }
         throw ProviderError(
             reason,
