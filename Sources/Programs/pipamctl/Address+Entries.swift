@@ -1,7 +1,6 @@
 import ArgumentParser
 import Control
 import ControlText
-import TerminalText
 
 extension Address {
     /// The fields of an entry.

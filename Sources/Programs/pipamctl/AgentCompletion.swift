@@ -1,6 +1,6 @@
-import Inventory
 import ArgumentParser
 import Control
+import Inventory
 
 /// Completes words with names from the agent. If no agent answers within a second, there are no
 /// completions and no error, since somebody is typing.

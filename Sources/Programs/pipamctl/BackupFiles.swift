@@ -1,7 +1,7 @@
-import TerminalText
 import Control
 import Glibc
 import GuardedFiles
+import TerminalText
 
 /// Reads, writes and removes files with backups, and reads keys for them.
 enum BackupFiles {

@@ -1,7 +1,6 @@
 import ArgumentParser
 import Control
 import ControlText
-import TerminalText
 
 /// The option to see what an edit would do.
 struct DryRunOption: ParsableArguments {

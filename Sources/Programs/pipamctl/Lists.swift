@@ -1,6 +1,5 @@
 import ArgumentParser
 import Control
-import ControlText
 
 extension Guest {
     /// `pipamctl guest list`

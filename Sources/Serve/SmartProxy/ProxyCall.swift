@@ -1,5 +1,3 @@
-import HTTPServer
-
 /// A request with its fields: those of the path, of the query, and of the body if it is a form.
 struct ProxyCall: Sendable {
     /// The values of the names in the path's template.

@@ -1,4 +1,3 @@
-import ClusterState
 import Control
 import Inventory
 

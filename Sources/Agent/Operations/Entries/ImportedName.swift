@@ -1,5 +1,4 @@
 import ClusterState
-import Imports
 import InternationalNames
 import Inventory
 import Records

@@ -2,7 +2,6 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
-import StateStorage
 
 /// Sets guests' names and addresses, and hides and forgets guests.
 struct GuestEditOperations: Sendable {

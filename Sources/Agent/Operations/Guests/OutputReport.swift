@@ -1,5 +1,5 @@
-import Control
 package import ClusterState
+import Control
 import Inventory
 package import Problems
 import Records

@@ -1,6 +1,5 @@
 import ClusterState
 import Inventory
-import Zones
 
 /// The domains in which the client of a key should make its names.
 struct KeyDomains: Sendable {

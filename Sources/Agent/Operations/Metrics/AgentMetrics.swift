@@ -7,7 +7,6 @@ import Nameserver
 import Records
 import SmartProxy
 import ZonePublishing
-import Zones
 
 /// Collects the agent's metrics for Prometheus.
 package struct AgentMetrics: Sendable {

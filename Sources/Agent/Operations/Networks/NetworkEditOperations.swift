@@ -3,7 +3,6 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
-import StateStorage
 import Zones
 
 /// Edits the networks that are declared by command, beside those of the settings file.

@@ -2,7 +2,6 @@ package import ClusterMembership
 import ClusterState
 import ConfigurationFiles
 import GuardedFiles
-import Inventory
 package import Logging
 import NodeEnrolment
 import Problems

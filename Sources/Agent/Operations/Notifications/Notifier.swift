@@ -1,6 +1,5 @@
 import AgentStatus
 import ClusterMembership
-import ClusterState
 import ConfigurationFiles
 import Consensus
 import HTTPClient

@@ -2,7 +2,6 @@ import ClusterState
 import Inventory
 import Problems
 import TerminalText
-import Zones
 
 /// Notices about VMs whose traffic, or lack of it, speaks against what is published.
 struct HearingProblems {

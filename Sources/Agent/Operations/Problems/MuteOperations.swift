@@ -1,8 +1,6 @@
 import AgentStatus
-import ClusterState
 import Control
 import ControlServing
-import Inventory
 import Nameserver
 import Problems
 

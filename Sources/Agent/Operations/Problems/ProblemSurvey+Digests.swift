@@ -1,4 +1,3 @@
-import Threads
 import AgentStatus
 import ClusterMembership
 import ClusterState
@@ -6,6 +5,7 @@ import Consensus
 import Control
 import NodeEnrolment
 import Problems
+import Threads
 
 extension ProblemSurvey {
     /// How long the other members may take to answer.

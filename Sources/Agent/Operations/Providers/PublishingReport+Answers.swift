@@ -1,10 +1,10 @@
-import TerminalText
 import AgentStatus
 import Control
 import Inventory
 import Planning
 import Problems
 import Records
+import TerminalText
 import Zones
 
 // MARK: - Results of an approval

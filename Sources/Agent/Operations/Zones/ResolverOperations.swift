@@ -1,4 +1,3 @@
-import Threads
 import AgentStatus
 import ClusterMembership
 import ClusterState
@@ -6,6 +5,7 @@ import Control
 import ControlServing
 import Inventory
 import NodeEnrolment
+import Threads
 import Zones
 
 /// Says what resolvers need to forward queries to this cluster: its zones and name servers.

@@ -4,7 +4,6 @@ import ControlServing
 import Imports
 import Inventory
 import Records
-import StateStorage
 import TerminalText
 import Zones
 

@@ -1,8 +1,8 @@
-import ControlText
-import ResolverSetup
 import Control
+import ControlText
 import Glibc
 import Inventory
+import ResolverSetup
 
 /// Checks whether DNS answers for a guest's name: gets a name from the agent, then sends a query to
 /// the addresses that the agent listens at.

@@ -1,5 +1,5 @@
-import ResolverSetup
 import Control
+import ResolverSetup
 
 /// The resolvers that `pipamctl resolver` can configure.
 struct ResolverRecipes {

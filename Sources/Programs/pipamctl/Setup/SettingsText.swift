@@ -1,5 +1,5 @@
-import Inventory
 import Control
+import Inventory
 
 /// A configuration in TOML. Single values can be changed; everything else stays as it was written,
 /// comments and order included.

@@ -1,9 +1,9 @@
-import ResolverSetup
 import ArgumentParser
 import Control
 import Glibc
 import GuardedFiles
 import Inventory
+import ResolverSetup
 import TerminalText
 
 /// `pipamctl setup`

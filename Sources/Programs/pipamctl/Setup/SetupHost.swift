@@ -1,8 +1,8 @@
-import TerminalText
 import Control
 import FoundationEssentials
 import Glibc
 import Inventory
+import TerminalText
 
 /// This host before the setup: the paths of its files, and its name in Proxmox.
 struct SetupHost {

@@ -1,7 +1,7 @@
-import TerminalText
-import Inventory
 import CSystemCalls
 import Glibc
+import Inventory
+import TerminalText
 
 /// Reads a zone file together with the files that it includes. The client does this, since the
 /// agent never opens a file that a text names.

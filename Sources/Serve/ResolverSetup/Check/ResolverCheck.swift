@@ -1,5 +1,5 @@
-import Threads
 package import Control
+import Threads
 
 /// Queries agents and resolvers for a guest's records.
 package struct ResolverCheck: Sendable {

@@ -1,5 +1,3 @@
-import HTTPServer
-
 // Answers Foreman's requests about the modules and their versions.
 
 extension ProxyResponder {

@@ -1,5 +1,3 @@
-import Control
-
 /// Finds out whether a login may see every guest, since the page hides none. Privileges on `/vms`
 /// do not tell: a role may not propagate, and NoAccess on a guest or pool is in no answer of
 /// Proxmox but the one about that guest.
