@@ -16,7 +16,7 @@ import Zones
             var key = UpdateKey(name: name)
             key.subtrees = [try StateUnderTest.name("example.com")]
             key.networks = [try #require(CIDR("10.0.0.0/8"))]
-            key.types = [.a, .cname, .ptr, .txt]
+            key.types = [.a, .cname, .ptr, .txt, .aaaa, .dhcid]
             try lab.apply(.keyed(.add(key)))
         }
     }
@@ -75,6 +75,21 @@ import Zones
         try lab.destroy(7..<8)
         #expect(try lab.lookUp(name) == ["10.9.9.9"])
         #expect(try lab.lookUp(pointer, .ptr) == ["ubuntu.example.com."])
+    }
+
+    @Test(arguments: [UInt32(4), 5])
+    mutating func aLeaseEndsUnderAGuestFromLevelFive(level: UInt32) throws {
+        self = try Self(level: level)
+        let (name, mark) = ("web1.example.com", [0, 1, 1] + [UInt8](repeating: 7, count: 32))
+        try send(step(.add, name, .a, [10, 0, 0, 2]), step(.add, name, .dhcid, mark))
+        try lab.add(1..<2)
+        let (marked, bare) = (try step(.setHas, name, .dhcid, mark), try step(.setMissing, name))
+        #expect(try send(marked, bare, step(.deleteName, name)) == .recordsExist)
+        try send(marked, step(.deleteSet, name))
+        #expect(try send(marked, bare, step(.add, name, .a, [10, 9, 9, 9])) == .recordsExist)
+        try send(marked, bare, step(.deleteName, name))
+        #expect(try covers(name).isEmpty == (level == 5))
+        #expect(try lab.lookUp(name) == ["10.0.0.2"])
     }
 
     @Test mutating func aKeyDeletesOnlyItsOwn() throws {

@@ -65,6 +65,12 @@ package struct ZoneUpdate: Hashable, Sendable {
         (self.keyName, self.zone, self.steps) = (keyName, zone, steps)
     }
 
+    /// Whether it requires a lease's mark and adds nothing (RFC 4703 section 5.5).
+    var endsLease: Bool {
+        !steps.contains { $0.kind == .add }
+            && steps.contains { [.setHas, .setExists].contains($0.kind) && $0.record.isLeaseMark }
+    }
+
     /// The sets that it adds to, and those that it requires at their names, such as a DHCID.
     var renewedSets: Set<RecordSetKey> {
         let names = Set(steps.filter { $0.kind == .add }.map(\.key.owner))

@@ -105,6 +105,8 @@ extension ReplicatedState {
             [zones.set(key), own[key.owner]?[key.type]].compactMap(\.self)
         }
         let isInUse = { (name: DomainName) in own[name] != nil || zones.hasRecords(at: name) }
+        // Others' addresses would keep the client from removing the lease's mark and PTR record.
+        let endsLease = rules.managesLeases && update.endsLease
         var values: [RecordSetKey: Set<[UInt8]>] = [:]
         for step in update.steps {
             let key = step.key
@@ -112,6 +114,7 @@ extension ReplicatedState {
             case .nameInUse where !isInUse(key.owner): return .nameMissing(key.owner)
             case .nameNotInUse where isInUse(key.owner): return .nameInUse(key.owner)
             case .setExists where seen(key).isEmpty: return .noRecord(key)
+            case .setMissing where endsLease && own[key.owner]?[key.type] == nil: break
             case .setMissing where !seen(key).isEmpty: return .recordsExist(.recordSet(key))
             case .setHas: values[key, default: []].insert(step.data)
             default: break
