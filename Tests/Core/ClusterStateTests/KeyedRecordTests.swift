@@ -242,6 +242,7 @@ import Zones
         for (label, number) in [("tv", 1), ("radio", 2), ("phone", 3)] {
             try lease(label, UInt8(number))
         }
+        try send(step(.add, "tv.example.com", .aaaa, [UInt8](repeating: 0xFD, count: 16)))
         var edit = RecordEdit([])
         edit.keyed = [KeyedRemoval(keyName: "kea")]
         edit.keyed[0].untilSeconds = lab.state.clockSeconds + 86_400
@@ -255,7 +256,8 @@ import Zones
         try lease("phone", 4)
         try lab.restart()
         try lab.apply(.edit(.undo(order: try #require(lab.state.revisions.last).order)))
-        #expect(keyedLabels == ["1", "2", "4", "phone", "phone", "radio", "radio", "tv", "tv"])
+        #expect(
+            keyedLabels == ["1", "2", "4", "phone", "phone", "radio", "radio", "tv", "tv", "tv"])
         #expect(try lab.lookUp("phone.example.com") == ["10.0.0.4"])
     }
 

@@ -23,14 +23,16 @@ package struct KeyedRemoval: Hashable, Sendable {
             $0.keyName == keyName
         }
         let sets = Dictionary(uniqueKeysWithValues: all.map { ($0.records.key, $0) })
-        let living = livingNames(among: sets)
-        let isWhole = { (name: DomainName) in
-            !living.contains(name)
-                && (names.isEmpty && records.isEmpty
-                    ? name.isAtOrBelow(zone) : names.contains(name))
+        let outlived = Set(sets.keys.filter { isOutlived($0, among: sets) })
+        let living = livingNames(among: sets.filter { !outlived.contains($0.key) })
+        let isOld = { (key: RecordSetKey) in !living.contains(key.owner) || outlived.contains(key) }
+        let isSelected = { (name: DomainName) in
+            names.isEmpty && records.isEmpty ? name.isAtOrBelow(zone) : names.contains(name)
         }
-        var lost = sets.filter { isWhole($0.key.owner) }.mapValues(\.records.data)
-        for set in records where !living.contains(set.key.owner) {
+        let isWhole = { (name: DomainName) in !living.contains(name) && isSelected(name) }
+        var lost = sets.filter { isOld($0.key) && isSelected($0.key.owner) }
+            .mapValues(\.records.data)
+        for set in records where isOld(set.key) {
             lost[set.key, default: []] += set.data
         }
         for (key, set) in sets where key.type == .ptr && !living.contains(key.owner) {
@@ -48,13 +50,23 @@ package struct KeyedRemoval: Hashable, Sendable {
             .sorted { $0.key < $1.key }
     }
 
+    /// Whether these are old addresses beside young ones of the other family, which has its own
+    /// lease.
+    private func isOutlived(_ key: RecordSetKey, among sets: [RecordSetKey: KeyedSet]) -> Bool {
+        guard key.type == .a || key.type == .aaaa else { return false }
+        let other = RecordSetKey(owner: key.owner, type: key.type == .a ? .aaaa : .a)
+        return sets[key].map(isYoung) == false && sets[other].map(isYoung) == true
+    }
+
+    private func isYoung(_ set: KeyedSet) -> Bool {
+        set.writtenSeconds ?? .max > untilSeconds ?? .max
+    }
+
     /// Clients renew only part of a lease, so a name and the reverse names of its addresses are as
     /// young as the youngest of their sets.
     private func livingNames(among sets: [RecordSetKey: KeyedSet]) -> Set<DomainName> {
-        guard let untilSeconds else { return [] }
-        var names = Set(
-            sets.values.filter { $0.writtenSeconds ?? .max > untilSeconds }.map(\.records.key.owner)
-        )
+        guard untilSeconds != nil else { return [] }
+        var names = Set(sets.values.filter(isYoung).map(\.records.key.owner))
         let pairs = sets.flatMap { key, set -> [(name: DomainName, pointer: DomainName)] in
             guard key.type == .ptr, let address = IPAddress(reverseName: key.owner) else {
                 return []
