@@ -13,7 +13,7 @@ struct LeaseProblems {
         let zones = state.zones
         let covered = zones.provisioned.keyed.byName.values.joined().filter { keyed in
             let key = keyed.records.key
-            guard key.type == .a || key.type == .aaaa, let own = zones.statics.sets[key] else {
+            guard key.type == .a || key.type == .aaaa, let own = cover(of: key) else {
                 return false
             }
             return zones.holds(key.owner) && !Set(own.data).isSuperset(of: keyed.records.data)
@@ -24,13 +24,19 @@ struct LeaseProblems {
         }
     }
 
+    /// The operator's addresses at the name, preferably of the same family. Either covers both.
+    private func cover(of key: RecordSetKey) -> RecordSet? {
+        [key.type, .a, .aaaa].compactMap {
+            state.zones.statics.sets[RecordSetKey(owner: key.owner, type: $0)]
+        }.first
+    }
+
     private func notice(_ keyed: KeyedSet) -> Problem {
         let (key, option) = (keyed.records.key, "--key \(keyed.keyName)")
         let own = state.zones.statics.sets(at: key.owner)
-        let answered = state.zones.statics.sets[key]?.presentations ?? []
+        let answered = cover(of: key)?.presentations ?? []
         let written = keyed.records.presentations.first { !answered.contains($0) }
         let remove = "pipamctl record remove \(key.owner.shellWord)"
-        // An address of either family covers both.
         let commands = own.map(\.key.type).filter { $0 == .a || $0 == .aaaa }.map {
             "\(remove) \($0)"
         }
@@ -40,8 +46,8 @@ struct LeaseProblems {
             : "to keep yours, correct the client, and run \(remove) \(key.type) \(option)"
         return Problem(
             .updateCovered, .zone("\(state.zones.apex(of: key.owner) ?? .root)"),
-            "key \(keyed.keyName) wrote \(key) \(written ?? ""), but DNS answers with your "
-                + "record, \(answered.first ?? "")",
+            "key \(keyed.keyName) wrote \(key) \(written ?? ""), but DNS answers only with "
+                + "your record, \(answered.first ?? "")",
             remedy: "to publish the key's address, run \(commands.joined(separator: " && ")); "
                 + other)
     }

@@ -162,13 +162,14 @@ def a_key_gets_the_rights_and_secret_that_its_client_needs(lab):
 def a_record_gives_way_to_a_lease(lab):
     name, host = f'pad.{DOMAIN}', lab.leader
     write(host.path('/run/lease.key'), host.run('pipamctl key add lease --for nsupdate'), 0o600)
-    host.run(f'pipamctl record add {name} A 192.0.2.1')
     host.run(f"printf '%s\\n' 'server {host.address}' 'update add {name} 60 A 192.0.2.2' send"
              ' | nsupdate -k /run/lease.key')
-    problem = lab.see('update_covered')
-    problem.says('192.0.2.2')
-    problem.type(f'pipamctl record remove {name}. A', lab.follower)
-    problem.ends()
+    for kind, address in (('A', '192.0.2.1'), ('AAAA', '2001:db8::1')):
+        host.run(f'pipamctl record add {name} {kind} {address}')
+        problem = lab.see('update_covered')
+        problem.says('192.0.2.2')
+        problem.type(f'pipamctl record remove {name}. {kind}', lab.follower)
+        problem.ends()
     host.run('pipamctl key remove lease')
 
 
