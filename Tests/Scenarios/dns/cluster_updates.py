@@ -94,6 +94,8 @@ def proxmox_writes_only_challenges(lab: Lab) -> None:
     key, name = lab.key('acme', 'proxmox', '--zone', 'ns1.' + ZONE), '_acme-challenge.ns1.' + ZONE
     expect(lab.nsupdate(key, 1, f'update add {name} 60 in txt "token"'), '')
     lab.see(name, 'TXT', '"token"')
+    lab.control('record', 'add', name, 'TXT', 'token')
+    assert '"token"' in lab.control('undo'), 'an edit is listed although the answer stays'
     expect(lab.nsupdate(key, 1, f'update delete {name} txt'), '')
     for other in ('ns1', '_acme-challenge.app100'):
         expect(key.at[0].add(other, 'TXT', 'token'), 'REFUSED')

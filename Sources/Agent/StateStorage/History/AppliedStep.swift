@@ -84,15 +84,21 @@ package struct AppliedStep: Sendable {
         for change in step.changes where change.apex != state.zones.catalog {
             record(change, in: state)
         }
-        recordSetsOutsideZones(in: state)
+        recordUnseenSets(in: state)
     }
 
-    /// Own records outlast their zone, and then no zone tells of their changes.
-    private mutating func recordSetsOutsideZones(in state: ReplicatedState) {
+    /// Adds the changes of own records that no zone shows: those that outlasted their zone, and TXT
+    /// values that a key holds too.
+    private mutating func recordUnseenSets(in state: ReplicatedState) {
         guard !editSteps.isEmpty, lostZones.isEmpty else { return }
-        for case .record(let place, let from, let to) in editSteps
-        where !state.zones.holds(place.key.owner) {
-            add(place.key, from?.set, to?.set, in: .root, state)
+        let (zones, seen) = (state.zones, Set(sets.map(\.key)))
+        for case .record(let place, let from, let to) in editSteps {
+            let key = place.key
+            if !zones.holds(key.owner) {
+                add(key, from?.set, to?.set, in: .root, state)
+            } else if key.type == .txt, !seen.contains(key), !zones.provisioned.keyed[key].isEmpty {
+                add(key, from?.set, to?.set, in: zones.apex(of: key.owner) ?? .root, state)
+            }
         }
     }
 
