@@ -53,6 +53,16 @@ import Testing
         #expect(zone.sets.count == 5 && !zone.isBroken && zone.report.tables == list.report.tables)
     }
 
+    @Test func onlyAPointerWithoutItsHostIsLeftOut() throws {
+        let list = try read(
+            """
+            local-data-ptr: "10.0.0.2 nas.a.test"
+            local-data: "nas.a.test IN A 10.0.0.2"
+            local-data-ptr: "10.0.0.3 nas.a.test"
+            """)
+        #expect(Set(list.report.listed.map(\.line)) == [3])
+    }
+
     @Test func aPlanThatIsCutOffHasNoMoreHosts() {
         for length in 0..<Self.plan.count {
             #expect(((try? read(String(Self.plan.prefix(length))))?.hosts.count ?? 0) <= 4)

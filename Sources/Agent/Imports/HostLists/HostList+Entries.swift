@@ -2,6 +2,7 @@ package import ClusterState
 package import Control
 import Inventory
 import TerminalText
+import Zones
 
 extension HostList {
     /// Reads a file for `address import`. Throws if it has no addresses, or one that is mistyped.
@@ -67,8 +68,16 @@ extension HostList {
             }
         }
         for record in others {
+            let addresses = DomainName(record.data).flatMap { named[$0] }
+            // An entry brings its own PTR record.
+            if record.type.uppercased() == "PTR",
+                let address = record.domainName.flatMap({ IPAddress(reverseName: $0) }),
+                addresses?.contains(address) == true
+            {
+                continue
+            }
             guard ["", "CNAME"].contains(record.type.uppercased()), let name = record.domainName,
-                let addresses = DomainName(record.data).flatMap({ named[$0] })
+                let addresses
             else {
                 report.leaveOut(
                     ListReport.quoted("\(record.name) \(record.type)"), line: record.line,
