@@ -101,7 +101,9 @@ def record_edits(site: Site) -> None:
 def domains(site: Site) -> None:
     servers = records(site, " NS ")
     site.expect("the file's first zone", "lab.example. NS pve1.lab.example." in servers, True)
-    site.edit("network add iot 10.0.6.0/24 --domain aaa.example")
+    words = "network add iot 10.0.6.0/24 --domain aaa.example"
+    site.expect("a new zone", "pipamctl resolver" in site.text(words + " --dry-run"), True)
+    site.edit(words)
     restart(site)
     site.wait_until_done("address add 10.0.6.9 --name camera --alias door")
     site.expect("hosts keep their names", servers - records(site, " NS "), set())

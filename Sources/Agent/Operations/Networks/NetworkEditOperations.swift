@@ -162,7 +162,7 @@ struct NetworkEditOperations: Sendable {
         NetworkChangeAnswer
     > {
         let (isSame, waits) = (change.former == change.new, change.waits(in: state))
-        return PlannedEdit(
+        var planned = PlannedEdit<NetworkChangeAnswer>(
             command: isSame || waits ? nil : .changeNetwork(change),
             otherwise: waits ? .waiting : .unchanged
         ) { result, state in
@@ -173,7 +173,16 @@ struct NetworkEditOperations: Sendable {
                     change.former == nil ? .added : change.new == nil ? .removed : .changed
                 }
             return NetworkChangeAnswer(change, outcome, index: result.index, in: state)
-        }.about("network \(change.name)", fingerprint: change.former?.fingerprint ?? 0)
+        }
+        if case .inDomain(let domain)? = change.new?.names, !state.zones.holds(domain) {
+            planned.warnings = { _ in
+                [
+                    "\(domain) is a new zone, which your resolver must forward; pipamctl resolver "
+                        + "prints its configuration"
+                ]
+            }
+        }
+        return planned.about("network \(change.name)", fingerprint: change.former?.fingerprint ?? 0)
     }
 }
 
