@@ -1,10 +1,10 @@
-import ClusterState
 import Control
 import Inventory
 import StateStorage
 import Testing
 
 @testable import AgentTestSupport
+@testable import ClusterState
 @testable import ControlServing
 @testable import Operations
 

@@ -1,4 +1,3 @@
-import ClusterState
 import Consensus
 import GuardedFiles
 import Inventory
@@ -8,6 +7,7 @@ import StateStorage
 import Testing
 
 @testable import AgentTestSupport
+@testable import ClusterState
 
 /// Data that are sealed with the cluster's secret.
 @Suite struct SecretStoreTests {

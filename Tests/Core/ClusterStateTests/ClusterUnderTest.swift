@@ -1,6 +1,7 @@
-import ClusterState
 import Inventory
 import Testing
+
+@testable import ClusterState
 
 /// A replicated state with members, to which tests apply log entries.
 struct ClusterUnderTest {

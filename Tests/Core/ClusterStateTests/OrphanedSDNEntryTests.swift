@@ -1,6 +1,7 @@
-import ClusterState
 import Inventory
 import Testing
+
+@testable import ClusterState
 
 /// Entries of SDN's IPAM whose guest is gone.
 @Suite struct OrphanedSDNEntryTests {

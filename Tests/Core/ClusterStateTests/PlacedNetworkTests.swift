@@ -1,6 +1,7 @@
-import ClusterState
 import Inventory
 import Testing
+
+@testable import ClusterState
 
 /// A declared network whose bridge gets a routing domain.
 @Suite struct PlacedNetworkTests {

@@ -1,7 +1,8 @@
-import ClusterState
 import Inventory
 import TestSupport
 import Testing
+
+@testable import ClusterState
 
 /// A proposal applies once, however often it is in the log.
 @Suite struct ProposalTests {

@@ -12,17 +12,6 @@ package struct Proposal: Hashable, Sendable {
     package let lowestOpen: UInt64
     /// The commands to apply, in order.
     package let commands: [Command]
-
-    package init(
-        node: NodeID, incarnation: UInt64, sequence: UInt64, lowestOpen: UInt64,
-        commands: [Command]
-    ) {
-        self.node = node
-        self.incarnation = incarnation
-        self.sequence = sequence
-        self.lowestOpen = lowestOpen
-        self.commands = commands
-    }
 }
 
 /// Why a whole proposal was left out.

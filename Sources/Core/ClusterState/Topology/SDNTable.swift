@@ -7,12 +7,6 @@ package struct SDNChange: Hashable, Sendable {
     /// Entries that are new or have changed.
     package var entries: [SDNEntry] = []
     package var removed: [SDNEntry] = []
-
-    package init(layout: SDNLayout? = nil, entries: [SDNEntry] = [], removed: [SDNEntry] = []) {
-        self.layout = layout
-        self.entries = entries
-        self.removed = removed
-    }
 }
 
 /// Proxmox's SDN as the cluster knows it.
