@@ -244,12 +244,9 @@ extension ZoneSet {
     private func claimedNames(below names: Set<DomainName>) -> [DomainName] {
         guard !names.isEmpty else { return [] }
         let isBelow = { (name: DomainName) in name.ancestors.contains(where: names.contains) }
-        let isReverse = { (name: DomainName) in
-            name.isAtOrBelow(.inAddrArpa) || name.isAtOrBelow(.ip6Arpa)
-        }
         let provisioned = self.provisioned.owners.filter(isBelow)
-        let forward = names.allSatisfy(isReverse) ? [] : index.names.filter(isBelow)
-        guard names.contains(where: isReverse) else { return forward + provisioned }
+        let forward = names.allSatisfy(\.isReverse) ? [] : index.names.filter(isBelow)
+        guard names.contains(where: \.isReverse) else { return forward + provisioned }
         let pointers = Set(index.addresses.map(\.address)).compactMap(pointerOwner)
         return forward + provisioned + pointers.filter(isBelow)
     }

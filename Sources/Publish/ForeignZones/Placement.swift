@@ -102,7 +102,7 @@ package struct Placement: Sendable {
 
     private func find(_ owner: DomainName) -> Place {
         let deepest = Self.longest(in: present, holding: owner)
-        if owner.isAtOrBelow(.inAddrArpa) || owner.isAtOrBelow(.ip6Arpa) {
+        if owner.isReverse {
             if let deepest { return .zone(deepest) }
             if let new = Self.longest(in: creatable, holding: owner) { return .newZone(new) }
             return .nowhere(

@@ -52,9 +52,10 @@ extension ConfigurationDecoder {
                 continue
             }
             zones.insert(zone)
-            let isReverse = zone.isAtOrBelow(.inAddrArpa) || zone.isAtOrBelow(.ip6Arpa)
             let ours = configuration.zones.apexes
-            if !isReverse, !ours.contains(where: { $0.isAtOrBelow(zone) || zone.isAtOrBelow($0) }) {
+            if !zone.isReverse,
+                !ours.contains(where: { $0.isAtOrBelow(zone) || zone.isAtOrBelow($0) })
+            {
                 warn(
                     section, "zones", line: line,
                     "no mapping has names in \(zone); unless an added network has that domain, "

@@ -151,8 +151,7 @@ struct RecordList {
         var (problems, warnings) = (self.problems, self.warnings)
         // A line of a hosts file may have the same name twice, absolute and short.
         var seen: Set<RecordSet> = []
-        let isReverse = apex.isAtOrBelow(.inAddrArpa) || apex.isAtOrBelow(.ip6Arpa)
-        let records = isReverse ? pointers : records
+        let records = apex.isReverse ? pointers : records
         for record in records where record.type.uppercased() != "SOA" {
             guard problems.count < ZoneText.remarkLimit else { break }
             if let remark = record.hosterRemark(in: apex, areNamesWhole: areNamesWhole) {
@@ -212,7 +211,7 @@ struct RecordList {
     /// The lowest domain with all absolute names; `nil` if that is a top-level domain.
     var likelyZone: DomainName? {
         let names = records.compactMap(\.domainName).filter { name in
-            name.labelCount > 1 && !name.isAtOrBelow(.inAddrArpa) && !name.isAtOrBelow(.ip6Arpa)
+            name.labelCount > 1 && !name.isReverse
         }
         guard var common = names.first else { return nil }
         if names.allSatisfy({ $0 == common }) { common = common.parent ?? .root }

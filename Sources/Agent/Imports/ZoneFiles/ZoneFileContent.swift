@@ -258,14 +258,11 @@ extension ZoneFileContent {
     /// Warns about records outside the zone, such as name servers' addresses in Windows' exports.
     /// If all are outside, the file belongs to another zone, and would empty this one.
     private mutating func reportOutside(_ records: [ZoneTextRecord], isAll: Bool) {
-        let isReverse = { (name: DomainName) in
-            name.isAtOrBelow(.inAddrArpa) || name.isAtOrBelow(.ip6Arpa)
-        }
         let isPointer = { (record: ZoneTextRecord) in
-            record.key.type == .ptr && isReverse(record.key.owner)
+            record.key.type == .ptr && record.key.owner.isReverse
         }
         // Unbound's settings have such a record for each address.
-        let pointers = isReverse(apex) ? [] : records.filter(isPointer)
+        let pointers = apex.isReverse ? [] : records.filter(isPointer)
         if let first = pointers.first {
             let count = Wording.count(pointers.count, "PTR record")
             warn("\(count) of reverse zones left out", at: first)
@@ -295,11 +292,10 @@ extension ZoneFileContent {
     /// target of a PTR record falls into the reverse zone.
     private mutating func reportMissingDots(_ records: [ZoneTextRecord]) {
         let apex = apex
-        let isReverse = apex.isAtOrBelow(.inAddrArpa) || apex.isAtOrBelow(.ip6Arpa)
         let twice = DomainName(wire: apex.wire.dropLast() + apex.wire)
         let suspects = records.lazy.compactMap { record -> (ZoneTextRecord, DomainName)? in
             let pointed = record.key.type == .ptr ? DomainName(wire: record.data) : nil
-            if isReverse, let pointed, pointed.isAtOrBelow(apex) { return (record, pointed) }
+            if let pointed, apex.isReverse, pointed.isAtOrBelow(apex) { return (record, pointed) }
             let names = [record.key.owner, record.key.type.target(of: record.data), pointed]
             let wrong = names.compactMap { $0 }.first { name in
                 twice.map { name.isAtOrBelow($0) } ?? false

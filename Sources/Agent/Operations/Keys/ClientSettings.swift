@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import Inventory
+import Records
 
 /// The configuration that an RFC 2136 client needs to use a TSIG key, in the client's own format.
 struct ClientSettings {

@@ -37,18 +37,11 @@ extension PlannedEdit<RecordChangeAnswer> {
             let rest = zip(set.data, present).filter { !data.contains($0.1) }.map(\.0)
             changes.append(
                 .init(
-                    key, set.keeping(rest), comment: note.comment, expecting: .version(note.version)
+                    key, set.replacing(rest), comment: note.comment,
+                    expecting: .version(note.version)
                 ))
         }
         let apex = changes.first.flatMap { state.zones.apex(of: $0.key.owner) }
         try self.init(RecordEdit(changes), in: apex ?? .root, isDryRun: isDryRun, state)
-    }
-}
-
-extension RecordSet {
-    /// The set with only these data; `nil` without any.
-    func keeping(_ data: [[UInt8]]) -> RecordSet? {
-        data.isEmpty
-            ? nil : Self(owner: key.owner, type: key.type, ttlSeconds: ttlSeconds, data: data)
     }
 }

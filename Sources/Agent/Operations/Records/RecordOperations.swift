@@ -145,7 +145,7 @@ struct RecordOperations: Sendable {
             let version = request.version ?? note?.version ?? 0
             changes.append(
                 .init(
-                    set.key, set.keeping(rest), comment: note?.comment ?? "",
+                    set.key, set.replacing(rest), comment: note?.comment ?? "",
                     expecting: .version(version)))
         }
         return changes

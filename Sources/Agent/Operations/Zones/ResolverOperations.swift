@@ -5,6 +5,7 @@ import Control
 import ControlServing
 import Inventory
 import NodeEnrolment
+import Records
 import Threads
 import Zones
 

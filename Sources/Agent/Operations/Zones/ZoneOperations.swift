@@ -176,8 +176,3 @@ extension Zone {
         return text
     }
 }
-
-extension DomainName {
-    /// The name is below in-addr.arpa or ip6.arpa.
-    var isReverse: Bool { isAtOrBelow(.inAddrArpa) || isAtOrBelow(.ip6Arpa) }
-}

@@ -1,8 +1,8 @@
-import Planning
 import ClusterState
 import ConfigurationFiles
 import HTTPClient
 import Inventory
+import Planning
 import PowerDNS
 import Records
 import Zones
@@ -30,6 +30,6 @@ extension Configuration {
     /// The forward zones that a provider with this view gets.
     func listedZones(in view: ZoneView?) -> [DomainName] {
         guard let view, !view.zones.isEmpty else { return zones.apexes }
-        return view.zones.filter { !$0.isAtOrBelow(.inAddrArpa) && !$0.isAtOrBelow(.ip6Arpa) }
+        return view.zones.filter { !$0.isReverse }
     }
 }

@@ -334,8 +334,7 @@ extension SDNPublishing {
     /// Why pipam must not write to a zone; `nil` if it may.
     fileprivate func obstacle(to zone: String) -> ProviderError? {
         guard let name = DomainName(zone) else { return nil }
-        let isReverse = name.isAtOrBelow(.inAddrArpa) || name.isAtOrBelow(.ip6Arpa)
-        guard zones.contains(name) || isReverse && hasReverse else { return nil }
+        guard zones.contains(name) || name.isReverse && hasReverse else { return nil }
         return ProviderError(
             "Proxmox's SDN writes to \(zone) by its own DNS plugin",
             remedy: "take \"dns\" and \"reversedns\" out of the SDN zone and apply, or take the "

@@ -28,15 +28,7 @@ package struct KnownNetwork: Hashable, Sendable {
     }
 
     /// Where a guest is attached.
-    package struct Port: Hashable, Sendable {
-        package let bridge: String
-        package let vlan: VLANID?
-
-        package init(bridge: String, vlan: VLANID?) {
-            self.bridge = bridge
-            self.vlan = vlan
-        }
-    }
+    package typealias Port = LinkPrefix.Link
 }
 
 extension ReplicatedState {

@@ -55,8 +55,7 @@ extension ReplicatedState {
     package func addedZones(at provider: String) -> Set<DomainName> {
         guard settings.providers[provider]?.getsAddedZones == true else { return [] }
         let leaving = (providers[provider]?.leavingZones ?? []).filter {
-            !$0.isAtOrBelow(.inAddrArpa) && !$0.isAtOrBelow(.ip6Arpa)
-                && isApproved(provider: provider, zone: "\($0)")
+            !$0.isReverse && isApproved(provider: provider, zone: "\($0)")
         }
         return leaving.union(addedZones)
     }

@@ -72,7 +72,7 @@ package struct UpdateKey: Hashable, Sendable {
     package func mayWrite(_ type: RecordType?, at name: DomainName, in apex: DomainName) -> Bool {
         if let type, !types.contains(type) { return false }
         if type == .txt, isForChallenges, !name.isOfChallenge { return false }
-        if name.isAtOrBelow(.inAddrArpa) || name.isAtOrBelow(.ip6Arpa) {
+        if name.isReverse {
             // It would stand beside a guest's PTR record.
             guard type != .cname else { return false }
             let addresses = name.selfAndAncestors.compactMap { IPAddress(reverseName: $0) }

@@ -19,21 +19,29 @@ enum KeyMnemonics {
 }
 
 /// Encodes and decodes the type bitmap of NSEC and similar records (RFC 4034 section 4.1.2).
-enum TypeBitmap {
+package enum TypeBitmap {
     private static let windowTypes: UInt16 = 256
 
-    static func wire(of types: [RecordType]) -> [UInt8] {
-        var windows: [UInt8: [UInt8]] = [:]
-        for type in types {
-            let place = Int(type.rawValue % windowTypes)
-            var bits = windows[UInt8(type.rawValue / windowTypes)] ?? []
-            while bits.count <= place / 8 { bits.append(0) }
-            bits[place / 8] |= 0x80 >> UInt8(place % 8)
-            windows[UInt8(type.rawValue / windowTypes)] = bits
+    /// Encodes `types`, which must be ascending and unique; empty if there are none.
+    package static func octets(of types: [RecordType]) -> [UInt8] {
+        var octets: [UInt8] = []
+        octets.reserveCapacity(10)
+        var index = 0
+        while index < types.count {
+            let window = types[index].rawValue >> 8
+            let start = octets.count
+            octets.append(UInt8(window))
+            octets.append(0)
+            while index < types.count, types[index].rawValue >> 8 == window {
+                let number = Int(types[index].rawValue & 0xFF)
+                let place = start + 2 + number / 8
+                while octets.count <= place { octets.append(0) }
+                octets[place] |= 0x80 >> UInt8(number % 8)
+                index += 1
+            }
+            octets[start + 1] = UInt8(octets.count - start - 2)
         }
-        return windows.sorted { $0.key < $1.key }.flatMap {
-            [$0.key, UInt8($0.value.count)] + $0.value
-        }
+        return octets
     }
 
     /// `nil` if the octets are not such a bitmap.

@@ -48,7 +48,7 @@ struct RecordDataReader {
         case .base64: data += try base64()
         case .algorithm: append(try mnemonic(KeyMnemonics.algorithms) as UInt8)
         case .certificate: append(try mnemonic(KeyMnemonics.certificates) as UInt16)
-        case .types: data += TypeBitmap.wire(of: try rest().map(Self.type))
+        case .types: data += TypeBitmap.octets(of: Set(try rest().map(Self.type)).sorted())
         case .type: append(try Self.type(try next("a record type")).rawValue)
         case .scheme: append(try mnemonic(KeyMnemonics.schemes) as UInt8)
         case .location: data += try LocationText.data(of: rest())

@@ -149,7 +149,7 @@ package struct RecordText {
     private mutating func types() -> String? {
         let octets = remainder()
         guard let types = TypeBitmap.types(of: octets),
-            TypeBitmap.wire(of: types).elementsEqual(octets)
+            TypeBitmap.octets(of: types).elementsEqual(octets)
         else { return nil }
         return types.map(\.description).joined(separator: " ")
     }
