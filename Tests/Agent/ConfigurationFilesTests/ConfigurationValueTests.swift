@@ -1,5 +1,6 @@
 import ConfigurationFiles
 import ConfigurationKeys
+import DNSWire
 import Documents
 import Inventory
 import Testing
@@ -346,6 +347,16 @@ import Testing
     func aMistakeInAKeyIsReportedOnce(line: String) {
         let found = sample.problems(line)
         #expect(found.count == 1, "\(found)")
+    }
+
+    @Test func namesOfKeysAndSecondariesMayHaveCapitals() throws {
+        let text = """
+            nameserver.keys.XFR = { secret = "c2VjcmV0", algorithm = "hmac-sha512" }
+            nameserver.secondaries.NS2 = { address = "192.0.2.53", key = "XFR" }
+            """
+        let transfer = try sample.load(text).configuration.nameserver.transfer
+        #expect(transfer.keys.map(\.algorithm) == [.sha512])
+        #expect(transfer.secondaries.map(\.key) == [DomainName("xfr")])
     }
 
     @Test(arguments: [

@@ -211,7 +211,7 @@ extension ConfigurationDecoder {
         _ section: ConfigurationSection, _ key: String, wanted: String, parse: (String) -> Value?
     ) -> [Value] {
         var values: [Value] = []
-        for (text, line) in section.texts(key.asciiLowercased) {
+        for (text, line) in section.texts(key) {
             if let value = parse(text) {
                 values.append(value)
             } else {

@@ -95,7 +95,8 @@ struct ConfigurationSection {
     }
 
     private func entry(_ key: String) -> DocumentEntry? {
-        entries.first { $0.key.asciiLowercased == key && $0.node.value != .null }
+        let key = key.asciiLowercased
+        return entries.first { $0.key.asciiLowercased == key && $0.node.value != .null }
     }
 
     private func range(of key: String) -> ClosedRange<Int>? {

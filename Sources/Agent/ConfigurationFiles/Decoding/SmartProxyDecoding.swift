@@ -96,7 +96,7 @@ extension ConfigurationDecoder {
                     "found \"\(entry.key)\", wanted a network such as 10.0.5.0/24")
                 continue
             }
-            let own = section.section(entry.key.asciiLowercased)
+            let own = section.section(entry.key)
             var network = Network(cidr)
             network.gateways = hostAddresses(own, "routers", in: cidr)
             network.nameServers = hostAddresses(own, "name_servers", in: nil)
