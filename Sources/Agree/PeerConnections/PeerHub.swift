@@ -68,7 +68,7 @@ final class PeerHub {
         for (replica, entry) in wanted where links[replica] == nil {
             let link = PeerLink(entry.peer, hub: self, queue: entry.queue)
             links[replica] = link
-            link.start()
+            link.dial()
         }
     }
 

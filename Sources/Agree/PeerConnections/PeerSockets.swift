@@ -20,7 +20,14 @@ enum PeerSockets {
         limits: PeerLimits, on loop: any EventLoop
     ) {
         let bound = NIOLoopBound(connection, eventLoop: loop)
-        let bootstrap = options(for: ClientBootstrap(group: loop))
+        let bootstrap = ClientBootstrap(group: loop)
+            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
+            .channelOption(.socketOption(.so_keepalive), value: 1)
+            .channelOption(tcp(TCP_KEEPIDLE), value: .init(keepalive.idle))
+            .channelOption(tcp(TCP_KEEPINTVL), value: .init(keepalive.interval))
+            .channelOption(tcp(TCP_KEEPCNT), value: .init(keepalive.count))
+            .channelOption(tcp(TCP_USER_TIMEOUT), value: .init(userTimeoutMilliseconds))
+            .channelOption(.writeBufferWaterMark, value: waterMark)
             .connectTimeout(limits.connectTimeout.amount)
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -73,17 +80,6 @@ enum PeerSockets {
         let mapped = "::ffff:"
         return address.hasPrefix(mapped) && address.contains(".")
             ? String(address.dropFirst(mapped.count)) : address
-    }
-
-    private static func options(for bootstrap: ClientBootstrap) -> ClientBootstrap {
-        bootstrap
-            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .channelOption(.socketOption(.so_keepalive), value: 1)
-            .channelOption(tcp(TCP_KEEPIDLE), value: .init(keepalive.idle))
-            .channelOption(tcp(TCP_KEEPINTVL), value: .init(keepalive.interval))
-            .channelOption(tcp(TCP_KEEPCNT), value: .init(keepalive.count))
-            .channelOption(tcp(TCP_USER_TIMEOUT), value: .init(userTimeoutMilliseconds))
-            .channelOption(.writeBufferWaterMark, value: waterMark)
     }
 
     private static func tcp(_ name: Int32) -> ChannelOptions.Types.SocketOption {

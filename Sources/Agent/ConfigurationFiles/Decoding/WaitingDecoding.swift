@@ -14,14 +14,12 @@ extension ConfigurationDecoder {
                 "has no effect: [cluster] takes its place, and agents join with pipam enroll or "
                     + "pipamctl cluster join; remove this section")
         }
-        for (key, value) in raftPeers(raft) where Int(key).map({ $0 > 0 }) != true || value == nil {
-            report(
-                raft.section("peers"), key, "wanted a node number above 0 and the peer's base URL")
+        let peers = raft.section("peers")
+        for peer in peers.entries {
+            let url = peer.node.text.flatMap(BaseURL.init)
+            if let number = Int(peer.key), number > 0, url != nil { continue }
+            report(peers, peer.key, "wanted a node number above 0 and the peer's base URL")
         }
-    }
-
-    private func raftPeers(_ raft: ConfigurationSection) -> [(key: String, url: BaseURL?)] {
-        raft.section("peers").entries.map { ($0.key, $0.node.text.flatMap(BaseURL.init)) }
     }
 
     /// Checks rules that concern several sections.

@@ -59,21 +59,17 @@ package struct ZoneFileContent: Sendable {
             + text.warnings.map { RecordRemark(.warning, line: $0.line, $0.reason) }
         if text.unreportedWarnings > 0 {
             let count = Wording.count(text.unreportedWarnings, "further warning")
-            remarks.append(
-                RecordRemark(.warning, "\(count) not listed, which may be of records left out"))
+            remark(.warning, "\(count) not listed, which may be of records left out")
         }
         if text.records.isEmpty, !isBroken {
             // A failed export must not empty a zone.
-            remarks.append(
-                RecordRemark(
-                    .error,
-                    "the file has no record; pipamctl zone remove --with-records empties a zone"))
+            remark(
+                .error, "the file has no record; pipamctl zone remove --with-records empties a zone"
+            )
         }
         if report.sheets.isEmpty, String(validating: octets, as: UTF8.self) == nil {
             let use = isList ? "read as Latin 1" : "served as it has them"
-            remarks.append(
-                RecordRemark(
-                    .warning, "the file is not UTF-8; letters such as \u{E9} are \(use)"))
+            remark(.warning, "the file is not UTF-8; letters such as \u{E9} are \(use)")
         }
         adoptSOA(text.records.filter { $0.key.type == .soa })
         var others = text.records.filter { $0.key.type != .soa }
@@ -155,17 +151,17 @@ extension ZoneFileContent {
                 authorities.contains { $0.key.owner == apex }
                 ? "another zone begins here, \(owner); give each zone a file of its own"
                 : "the SOA record is that of \(owner), and the zone is \(apex)"
-            remarks.append(RecordRemark(.error, line: foreign.line, text))
+            remark(.error, line: foreign.line, text)
             return
         }
         guard Set(authorities.map(\.data)).count == 1 else {
             let line = authorities.last?.line
-            remarks.append(
-                RecordRemark(.error, line: line, "\(apex) has a second SOA record; keep one"))
+            remark(.error, line: line, "\(apex) has a second SOA record; keep one")
             return
         }
-        let numbers = first.data.suffix(20).chunks(of: 4).map { octets in
-            octets.reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
+        let fields = first.data.suffix(20)
+        let numbers = stride(from: 0, to: fields.count, by: 4).map { start in
+            fields.dropFirst(start).prefix(4).reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
         }
         let names = Self.names(first.data.dropLast(20))
         guard numbers.count == 5, let names else { return }
@@ -176,10 +172,9 @@ extension ZoneFileContent {
                 refresh: numbers[1], retry: numbers[2], expire: numbers[3], negative: numbers[4],
                 ttl: first.ttlSeconds))
         if names.1.labels.first?.contains(UInt8(ascii: "@")) == true {
-            remarks.append(
-                RecordRemark(
-                    .warning, line: first.line,
-                    "the mail address in the SOA record has a dot in the place of its @"))
+            remark(
+                .warning, line: first.line,
+                "the mail address in the SOA record has a dot in the place of its @")
         }
     }
 
@@ -228,10 +223,9 @@ extension ZoneFileContent {
         }
         if own.count < inside.count {
             let count = Wording.count(inside.count - own.count, "record")
-            remarks.append(
-                RecordRemark(
-                    .warning,
-                    "\(count) left out, since pipam creates DNSSEC records itself when it signs"))
+            remark(
+                .warning,
+                "\(count) left out, since pipam creates DNSSEC records itself when it signs")
         }
         reportIdlePolicies()
         reportMissingDots(own)
@@ -244,15 +238,20 @@ extension ZoneFileContent {
         for key in sets.keys.sorted() where key.type == Self.policy {
             let texts = sets[RecordSetKey(owner: key.owner, type: .txt)]?.data ?? []
             guard Set(texts).isDisjoint(with: sets[key]?.data ?? []) else { continue }
-            remarks.append(
-                RecordRemark(
-                    .warning, line: lines[key],
-                    "\(key): mail servers ask for TXT records alone; write TXT here"))
+            remark(
+                .warning, line: lines[key],
+                "\(key): mail servers ask for TXT records alone; write TXT here")
         }
     }
 
     private mutating func warn(_ text: String, at record: ZoneTextRecord) {
-        remarks.append(RecordRemark(.warning, line: record.line, text))
+        remark(.warning, line: record.line, text)
+    }
+
+    private mutating func remark(
+        _ severity: RecordRemark.Severity, line: Int? = nil, _ text: String
+    ) {
+        remarks.append(RecordRemark(severity, line: line, text))
     }
 
     /// Warns about records outside the zone, such as name servers' addresses in Windows' exports.
@@ -274,17 +273,14 @@ extension ZoneFileContent {
         }
         if others.count > listed {
             let count = Wording.count(others.count - listed, "more record")
-            remarks.append(RecordRemark(.warning, "\(count) outside \(apex) left out"))
+            remark(.warning, "\(count) outside \(apex) left out")
         }
         if isAll, let first = records.first {
             let remedy =
                 isOfHosts
                 ? "pipamctl address import gives such names the domain of their network"
                 : "name its own zone with --zone"
-            remarks.append(
-                RecordRemark(
-                    .error, line: first.line,
-                    "nothing in the file is in \(apex); \(remedy)"))
+            remark(.error, line: first.line, "nothing in the file is in \(apex); \(remedy)")
         }
     }
 
@@ -355,12 +351,4 @@ extension ZoneTextRecord {
     }
 
     fileprivate var identity: Identity { Identity(key: key, data: data) }
-}
-
-extension ArraySlice<UInt8> {
-    fileprivate func chunks(of count: Int) -> [ArraySlice<UInt8>] {
-        stride(from: startIndex, to: endIndex, by: count).map { start in
-            self[start..<Swift.min(start + count, endIndex)]
-        }
-    }
 }

@@ -22,12 +22,6 @@ package struct LogEntry: Hashable, Sendable {
     package let term: UInt64
     /// The engine's encoding, which includes index and term.
     package let octets: [UInt8]
-
-    package init(index: UInt64, term: UInt64, octets: [UInt8]) {
-        self.index = index
-        self.term = term
-        self.octets = octets
-    }
 }
 
 /// Everything that a log holds.

@@ -90,9 +90,6 @@ final class PeerLink {
     /// Whether messages can be sent.
     var isOpen: Bool { current != nil }
 
-    /// Dials for the first time.
-    func start() { dial() }
-
     /// Closes the connections for good, and drops what waits.
     func stop() {
         isStopped = true
@@ -132,14 +129,13 @@ final class PeerLink {
     /// Sends the peer a request over the connection that carries Raft messages.
     func ask(_ octets: [UInt8], within timeout: TimeAmount, promise: EventLoopPromise<[UInt8]>) {
         guard let current else {
-            return promise.fail(PeerError.unreachable(peer: name, reason: "not connected"))
+            return promise.fail(PeerError.unreachable(peer: peer.identity, reason: "not connected"))
         }
         current.ask(octets, within: timeout, promise: promise)
     }
 
-    private var name: String { peer.identity }
-
-    private func dial() {
+    /// Dials, unless a connection is being made already.
+    func dial() {
         guard !isStopped, !isDialling else { return }
         guard !peer.addresses.isEmpty else { return }
         isDialling = true
@@ -185,7 +181,7 @@ final class PeerLink {
 
     private func closed(_ connection: DialledConnection, _ error: PeerError) {
         guard !isStopped else { return }
-        hub.log.note("\(error)", peer: name)
+        hub.log.note("\(error)", peer: peer.identity)
         if connection === current {
             current = nil
             hub.handler.lost(peer.replica)
