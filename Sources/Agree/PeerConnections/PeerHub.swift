@@ -1,10 +1,8 @@
 import Consensus
 import Inventory
-import Logging
 import NIOCore
 import NIOPosix
 import OpenSSL
-import Synchronization
 
 /// Work that takes longer than the event loop may wait. It runs in a task of its own.
 typealias PeerJob = @Sendable () async -> Void

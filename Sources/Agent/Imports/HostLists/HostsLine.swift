@@ -1,4 +1,3 @@
-import Documents
 import Inventory
 
 /// A line of a hosts file or Pi-hole list, or one that has a name in front of its address.
