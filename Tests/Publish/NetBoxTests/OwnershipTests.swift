@@ -43,6 +43,15 @@ import Testing
         #expect(notes.contains("comments of web101") && notes.contains("primary_ip4"))
     }
 
+    @Test(.enabled(if: !Rig.isReal)) func virtualDisksOfAnotherSizeAreReported() async throws {
+        var rig = try await Rig()
+        try rig.add(101, host: 1)
+        try await rig.run()
+        let number = try await rig.number(.machine, "web101")
+        try await rig.call(.patch, .machine, number, "{\"virtual_disk_count\":1,\"disk\":8192}")
+        #expect(try await rig.plan().notes.contains { $0.hasSuffix("32768 MiB in Proxmox") })
+    }
+
     /// Somebody adds an object after the plan was made.
     @Test func whatCameSinceThePlanKeepsAVMToo() async throws {
         var rig = try await Rig()

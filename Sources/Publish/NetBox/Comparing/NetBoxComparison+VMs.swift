@@ -171,6 +171,11 @@ extension NetBoxComparison {
             current: row.fields, wanted: fields.filter { cleared[$0.key] == nil },
             written: row.written)
         note(merge.kept + cleared.keys.sorted { $0.rawValue < $1.rawValue }, of: guest.label)
+        if row.attachments > 0, let size = wanted.vm(guest, hasDisks: false)[.disk],
+            size != row.fields[.disk]
+        {
+            keptFields.append("virtual disks of \(guest.label) with \(size) MiB in Proxmox")
+        }
         let before = row.written[TagMerge.name] ?? ""
         let tags = TagMerge(current: row.tags, wanted: self.tags(for: guest), written: before)
         let emptied = merge.writes.filter { $0.key.isPrimary && $0.value.isEmpty }.keys
