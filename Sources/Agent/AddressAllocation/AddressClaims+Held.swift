@@ -49,7 +49,10 @@ extension AddressClaims {
             outcome = await stateStore.read { $0.trying(command).step.outcome }
             if outcome.refusal == nil { break }
         }
-        return outcome
+        guard let excluded = outcome.refusal?.excludedAddress,
+            spared.contains(where: { $0.contains(excluded) })
+        else { return outcome }
+        return .refused(.held(.othersAtServer))
     }
 
     /// The requests to make in turn. One that may give the key its former address comes first, and

@@ -206,10 +206,7 @@ package struct AddressClaims: Sendable {
             state.isAllocated(scoped) || !state.guests(using: scoped).isEmpty
         }
         if isThere { return true }
-        var request = ClaimRequest(
-            pool: claim.pool, key: claim.key, strategy: .outside([claim.address]),
-            isOffer: claim.isOffer, followsGuest: claim.followsGuest)
-        (request.guest, request.maker) = (claim.guest, claim.maker)
+        let request = ClaimRequest(keeping: claim)
         switch try await make(claim.address, for: request, giver) {
         case .kept: return true
         case .refused(let receipt):
@@ -306,9 +303,24 @@ package struct AddressClaims: Sendable {
     private func giver(
         in pool: ClaimPool, _ entries: [AddressServers.Entry]
     ) async -> (any AddressServer)? {
-        let entry = entries.first { entry in entry.networks.contains { $0.contains(pool.subnet) } }
+        let entry = entries.first { $0.gives(in: pool) }
         guard let entry, await stateStore.read(\.rules.allocatesOutside) else { return nil }
         return entry.server
+    }
+
+    /// A warning if a network has outgrown its prefix in a server's `claim_networks`.
+    package func outgrownWarning(for pool: ClaimPool) async -> String? {
+        let entries = servers.current ?? []
+        guard !entries.contains(where: { $0.gives(in: pool) }) else { return nil }
+        let declared = await stateStore.read { $0.settings.networks.map(\.pool.subnet) }
+        for entry in entries {
+            for part in entry.networks where pool.subnet.contains(part) && !declared.contains(part)
+            {
+                return "new claims are not reserved at \(entry.server.name): in "
+                    + "ipam.\(entry.server.name).claim_networks, change \(part) to \(pool.subnet)"
+            }
+        }
+        return nil
     }
 
     private func checkPause() async throws(ClaimFailure) {
@@ -322,6 +334,16 @@ package struct AddressClaims: Sendable {
 
     static func refused(_ refusal: Refusal) -> Receipt {
         Receipt(index: 0, outcomes: [.refused(refusal)])
+    }
+}
+
+extension ClaimRequest {
+    /// The request that ties an existing claim to its address at a server.
+    init(keeping claim: Claim) {
+        self.init(
+            pool: claim.pool, key: claim.key, strategy: .outside([claim.address]),
+            isOffer: claim.isOffer, followsGuest: claim.followsGuest)
+        (guest, maker) = (claim.guest, claim.maker)
     }
 }
 

@@ -18,6 +18,8 @@ package final class AddressServers: Sendable {
             self.networks = networks
             reader = HeldAddressReader(server)
         }
+
+        func gives(in pool: ClaimPool) -> Bool { networks.contains { $0.contains(pool.subnet) } }
     }
 
     private let entries: Mutex<[Entry]?>

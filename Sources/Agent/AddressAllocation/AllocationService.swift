@@ -1,4 +1,5 @@
 package import ClusterState
+import Inventory
 package import Logging
 import Planning
 import ServiceLifecycle
@@ -6,9 +7,10 @@ package import StateStorage
 package import Threads
 
 /// On the leader: removes addresses from IPAM servers when their claim has ended or their request
-/// was interrupted.
+/// was interrupted, and restores those of lasting claims that somebody deleted there.
 package struct AllocationService: Service {
     private static let interval = Duration.seconds(30)
+    private static let restoringInterval = Duration.seconds(3600)
     /// How many are removed at a time.
     private static let portion = 100
 
@@ -31,11 +33,16 @@ package struct AllocationService: Service {
     package func run() async throws {
         await cancelWhenGracefulShutdown {
             var reported: String?
+            var nextRestoring = ContinuousClock.now + Self.interval
             while !Task.isCancelled {
                 await changed.wait(until: .now + Self.interval)
                 do {
                     while try await removeSome() {}
                     reported = nil
+                    if nextRestoring <= .now {
+                        nextRestoring = .now + Self.restoringInterval
+                        await restoreDeleted()
+                    }
                 } catch {
                     let problem = "\(error)"
                     if problem != reported, !Task.isCancelled {
@@ -84,6 +91,36 @@ package struct AllocationService: Service {
         }
         if let failure { throw failure }
         return idle.count == Self.portion
+    }
+
+    /// Creates deleted addresses again under their old numbers, so the state need not change. Those
+    /// of guests are left to the provider.
+    func restoreDeleted() async {
+        for allocation in await stateStore.read(\.allocations) where !allocation.isEnding {
+            guard let address = allocation.scopedAddress else { continue }
+            let claim = await stateStore.read { state in
+                state.isPublishingPaused || !state.guests(using: address).isEmpty
+                    ? nil : state.claim(on: address)
+            }
+            guard let claim, claim.expiresAtSeconds == nil, !claim.followsGuest,
+                let entry = servers.current?.first(where: { $0.gives(in: claim.pool) }),
+                entry.server.name == allocation.server
+            else { continue }
+            guard await stateStore.confirmedTerm() != nil else { return }
+            do throws(ProviderError) {
+                guard try await entry.server.find(allocation.number) == nil else { continue }
+                let held = try await entry.reader.held(in: claim.pool)
+                if held.contains(where: { $0.contains(claim.address) }) { continue }
+                let label = AddressLabel(
+                    allocation.number, for: ClaimRequest(keeping: claim).holder)
+                _ = try await entry.server.allocate(claim.address, in: claim.pool, as: label)
+            } catch {
+                let server = allocation.server
+                logger.warning(
+                    "cannot restore the claimed address \(address) at \(server): \(error)")
+                if error.isTransient { return }
+            }
+        }
     }
 }
 

@@ -72,6 +72,9 @@ import Threads
         #expect(try await claim("a") == "3")
         #expect(try await claim("b") == "5")
         #expect(try await claim("c", .exactly(try address(4))) == nil)
+        let tried = try await claims.trying(
+            try request("c", .exactly(try address(4))), atSeconds: cluster.seconds)
+        #expect(tried.refusal == .held(.othersAtServer))
         #expect(try await claims.admit(try address(4), for: .token("d"), in: pool) == false)
         #expect(try await claims.admit(try address(9), for: .token("d"), in: pool))
         #expect(await made.isEmpty)
@@ -88,6 +91,12 @@ import Threads
         #expect(try await claim("b") == "3")
         #expect(await made == ["10.0.5.2", "10.0.5.3"])
         #expect(await server.lookups == 0)
+    }
+
+    @Test func aNetworkThatOutgrewTheSettingIsReported() async throws {
+        #expect(await claims.outgrownWarning(for: pool) == nil)
+        servers.replace(with: [.init(server, givesIn: [try #require(CIDR("10.0.5.0/25"))])])
+        #expect(await claims.outgrownWarning(for: pool)?.hasSuffix("/25 to 10.0.5.0/24") == true)
     }
 
     @Test func ourChoiceIsMadeThere() async throws {
@@ -158,12 +167,28 @@ import Threads
 
     // MARK: Removing entries
 
-    /// Removes the entries of claims that ended, as the leader does.
+    /// Removes the entries of claims that ended and restores deleted ones, as the leader does.
     private func tidy() async throws {
         let service = AllocationService(
             stateStore: alone.stateStore, servers: servers, changed: Signal(),
             logger: .init(label: ""))
         while try await service.removeSome() {}
+        await service.restoreDeleted()
+    }
+
+    @Test func aLastingClaimsDeletedEntryIsRestored() async throws {
+        for key in ["a", "b"] {
+            _ = try await claim(key)
+            _ = try await claims.submit(
+                .settleClaim(ClaimSettlement(.confirm, pool: pool, key: .token(key))))
+        }
+        for number in await server.entries.compactMap(\.number) { try await server.remove(number) }
+        await server.enter(try address(2))
+        try await tidy()
+        #expect(await made == ["10.0.5.1"])
+        try await release("a")
+        try await tidy()
+        #expect(await made.isEmpty)
     }
 
     @Test func whatIsReleasedGoes() async throws {

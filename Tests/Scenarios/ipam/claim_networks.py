@@ -104,6 +104,8 @@ def check_entries(site, server):
     for flag in ("--dry-run", ""):
         chosen = site.ask(f"address add iot --note lamp {flag}")["address"]
         check(f"an entry passes over a colleague's addresses {flag}", chosen, "10.0.6.12")
+    refusal = site.run("address claim iot --key tv --address 10.0.6.10").stderr
+    check("a claim for one says where to free it", "10.0.6.10 at that server" in refusal, True)
     check("a free number has no warning", warnings("add 10.0.6.30 --note fan"), "")
     for words in ("add 10.0.6.10 --note tv", "set 10.0.6.30 --address 10.0.6.20"):
         check(f"{words} warns", "is in use at" in warnings(words), True)

@@ -70,6 +70,11 @@ extension ClaimOperations {
                     + "guest needs its VMID or name, and VM.Config.Network on it", conflict)
         }
         var remedy = "pipamctl address list shows who holds which address"
+        if refusal == .held(.othersAtServer), let address {
+            remedy =
+                "ask for another address, or free \(address) at that server; to keep its object "
+                + "there, give the guest the address first, and then claim with its VMID"
+        }
         if case .held(.claim(let claim)) = refusal, let user = claim.user {
             let holder = claim.key.user == nil ? "--id ID" : "--key KEY --user \(user)"
             remedy +=

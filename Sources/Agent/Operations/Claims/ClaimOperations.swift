@@ -70,6 +70,9 @@ struct ClaimOperations: Sendable {
         var warnings = await store.read { [mayRead] in
             $0.warnings(about: claim, wanted, former: former, mayRead: mayRead)
         }
+        if let warning = await addressClaims.outgrownWarning(for: wanted.pool) {
+            warnings.append(warning)
+        }
         if let device { warnings.append(device.text(about: claim.address)) }
         if wanted.isChosenHere,
             let warning = advice.warning(of: claim, hasRange: wanted.range != nil)
@@ -240,6 +243,13 @@ struct ClaimOperations: Sendable {
                     release some addresses, or widen the network's ranges; see pipamctl network \
                     show
                     """,
+                AddressConflict(kind))
+        }
+        if case .outsideRange(let address) = refusal, let subnet = request?.pool.subnet,
+            !subnet.contains(address)
+        {
+            return .addressConflict(
+                "\(refusal) of \(subnet)", remedy: "ask for an address of that network",
                 AddressConflict(kind))
         }
         if kind == .inUse || kind == .held { return await taken(refusal, for: request) }

@@ -93,8 +93,10 @@ struct EntryOperations: Sendable {
         if let repeated = await store.read({ Self.repetition(of: request, in: pool, $0) }) {
             return try await editor.run(repeated, plan: Self.planAdd)
         }
+        // IPAM servers describe the address by this key.
+        let name = request.name.map { " (\(String($0.unicodeScalars.prefix(24))))" } ?? ""
         let key = ClaimKey.token(
-            "\(EntryRequest.claimKeyPrefix)\(UInt32.random(in: .min ... .max))")
+            "\(EntryRequest.claimKeyPrefix)\(UInt32.random(in: .min ... .max))\(name)")
         let wanted = ClaimRequest(
             pool: pool, key: key, strategy: .sequential, lifeSeconds: Self.findingSeconds)
         let tried = try await claims.grant(wanted, isDryRun: true).claim

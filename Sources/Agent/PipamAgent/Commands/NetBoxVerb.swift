@@ -41,7 +41,7 @@ package struct NetBoxVerb: Sendable {
                 try say("custom field \(field.name): made")
             }
         } else {
-            try say("nothing was made")
+            try say("nothing was made; --yes creates the fields without asking")
             return false
         }
         return try await printPermissions(say)
