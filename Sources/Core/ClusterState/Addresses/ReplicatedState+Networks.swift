@@ -1,5 +1,4 @@
 package import Inventory
-import Zones
 
 /// A network with everything that is known of it.
 package struct KnownNetwork: Hashable, Sendable {

@@ -1,5 +1,4 @@
 package import Inventory
-import Problems
 package import Records
 package import Zones
 

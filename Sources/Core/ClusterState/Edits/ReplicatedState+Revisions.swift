@@ -1,5 +1,4 @@
 package import Inventory
-import Records
 import Zones
 
 // MARK: - Keeping revisions

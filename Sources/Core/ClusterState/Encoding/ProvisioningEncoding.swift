@@ -1,6 +1,5 @@
 import ClusterMessages
 import Inventory
-import Records
 import Zones
 
 extension RecordProvision {

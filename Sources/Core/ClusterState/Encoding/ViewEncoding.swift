@@ -1,6 +1,5 @@
 import ClusterMessages
 import Inventory
-import Records
 
 extension ProviderView {
     init(_ message: MessageProviderView) throws(ClusterStateError) {

@@ -1,5 +1,4 @@
 package import Inventory
-import Zones
 
 /// Why a guest has no name in DNS at all.
 package struct Namelessness: Hashable, Sendable {

@@ -1,5 +1,4 @@
 package import Inventory
-import Zones
 
 extension ReplicatedState {
     /// The address that programs should reach a guest at, with its name if it has one.

@@ -1,5 +1,4 @@
 package import Inventory
-import Zones
 
 // MARK: - Queries
 

@@ -1,6 +1,5 @@
 package import Inventory
 package import Planning
-import Zones
 
 extension ReplicatedState {
     /// Every guest that an IPAM server should show.

@@ -1,5 +1,4 @@
 import Inventory
-import Zones
 
 // Levels 1 to 4 store a text with each refusal, in snapshots and so in the digest. Members of
 // earlier versions compute the same texts, so none may ever change.

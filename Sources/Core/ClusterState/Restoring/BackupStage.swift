@@ -1,6 +1,3 @@
-import Inventory
-import Zones
-
 /// A part of the snapshot in a backup, as much as fits into one command.
 package struct BackupPart: Hashable, Sendable {
     /// Identifies the restore that the part belongs to.

@@ -1,5 +1,3 @@
-import Inventory
-
 /// How the data of a record type are written in zone files and sent in messages, part by part.
 struct RecordForm: Sendable {
     let type: RecordType
