@@ -1,16 +1,13 @@
 import COpenSSL
 
 /// SHA-1 (FIPS 180-4) for the hashed names of RFC 5155, whose security does not depend on SHA-1
-/// being free of collisions. It hashes one short message after the other without heap memory.
-package struct SHA1Hasher: ~Copyable {
+/// being free of collisions. It needs no heap memory.
+package enum SHA1Hasher {
     /// The length of a digest in octets.
     package static let octets = 20
 
-    /// Makes a hasher, which can be reused for any number of messages.
-    package init() {}
-
     /// Writes the digest of `octets` to a buffer of at least 20 octets.
-    package mutating func hash(
+    package static func hash(
         _ octets: UnsafeRawBufferPointer, into digest: UnsafeMutableRawBufferPointer
     ) {
         precondition(digest.count >= Self.octets, "no room for a digest")
@@ -20,7 +17,7 @@ package struct SHA1Hasher: ~Copyable {
     }
 
     /// The digest's 20 octets as three big-endian numbers, which sort as the octets do.
-    package mutating func digest(
+    package static func digest(
         of octets: [UInt8]
     ) -> (first: UInt64, second: UInt64, third: UInt32) {
         withUnsafeTemporaryAllocation(byteCount: Self.octets, alignment: 1) { buffer in

@@ -89,9 +89,8 @@ import Testing
                 == octets(
                     "cb00753f45a35e8bb5a03d699ac65007272c32ab0eded1631a8b605a43ff5bed"
                         + "8086072ba1e7cc2358baeca134c825a7"))
-        var hasher = SHA1Hasher()
         for _ in 0..<3 {
-            let digest = hasher.digest(of: abc)
+            let digest = SHA1Hasher.digest(of: abc)
             #expect(digest.first == 0xA999_3E36_4706_816A)
             #expect(digest.second == 0xBA3E_2571_7850_C26C)
             #expect(digest.third == 0x9CD0_D89D)

@@ -166,10 +166,9 @@ import Zones
         ("x.y.w.example", "2vptu5timamqttgl4luu9kg21e0aor3s"),
     ])
     func saltedNameHash(_ name: String, _ label: String) throws {
-        var hasher = SHA1Hasher()
         var octets = wire(name)
         for _ in 0...12 {
-            let digest = hasher.digest(of: octets + [0xAA, 0xBB, 0xCC, 0xDD])
+            let digest = SHA1Hasher.digest(of: octets + [0xAA, 0xBB, 0xCC, 0xDD])
             octets = [digest.first, digest.second].flatMap { half in
                 stride(from: 56, through: 0, by: -8).map {
                     UInt8(truncatingIfNeeded: half >> UInt64($0))

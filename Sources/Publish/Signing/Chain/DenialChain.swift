@@ -10,7 +10,6 @@ struct DenialChain: Sendable {
     let denial: SigningPolicy.Denial
     /// The names whose hashes are in the chain; empty with NSEC.
     private var hashes = SortedBlocks<NameHash, DomainName>()
-    private let hasher = NameHasher()
 
     /// Builds the chain for all names of a zone, and marks in the tree which names are in it.
     init(denial: SigningPolicy.Denial, tree: inout NameTree) {
@@ -30,7 +29,7 @@ struct DenialChain: Sendable {
     }
 
     private func hashed(_ name: DomainName) -> SortedBlocks<NameHash, DomainName>.Entry {
-        .init(key: hasher.hash(name), value: name)
+        .init(key: NameHash(name), value: name)
     }
 
     /// The NSEC or NSEC3 sets that changes to the zone affect.
@@ -92,7 +91,7 @@ struct DenialChain: Sendable {
         var moved: [NameHash] = []
         var removed: [NameHash] = []
         for name in candidates {
-            let hash = hasher.hash(name)
+            let hash = NameHash(name)
             let wasIn = hashes[hash] != nil
             let isIn = isCircled(name, tree)
             if isIn { doubtful.insert(hash) }

@@ -1,6 +1,5 @@
 package import Inventory
 import OpenSSL
-import Synchronization
 
 /// The hash of a name by which NSEC3 records deny it (RFC 5155 section 5): SHA-1, once, without
 /// salt, as RFC 9276 section 3.1 wants it.
@@ -15,14 +14,9 @@ package struct NameHash: Hashable, Sendable {
     /// The length of its base32 text as a label of a name, in octets.
     static let labelOctets = 33
 
-    init(_ name: DomainName, _ hasher: inout SHA1Hasher) {
-        (first, second, third) = hasher.digest(of: name.wire)
-    }
-
     /// Hashes one name.
     package init(_ name: DomainName) {
-        var hasher = SHA1Hasher()
-        self.init(name, &hasher)
+        (first, second, third) = SHA1Hasher.digest(of: name.wire)
     }
 
     /// The hash in the owner's name of an NSEC3 set; `nil` if its first label is none.
@@ -87,21 +81,6 @@ package struct NameHash: Hashable, Sendable {
 
 extension NameHash: Comparable {
     package static func < (left: Self, right: Self) -> Bool {
-        if left.first != right.first { return left.first < right.first }
-        if left.second != right.second { return left.second < right.second }
-        return left.third < right.third
-    }
-}
-
-/// Computes the NSEC3 hashes of a zone's names, reusing one digest context.
-final class NameHasher: Sendable {
-    private let hasher: Mutex<SHA1Hasher>
-
-    init() {
-        hasher = Mutex(SHA1Hasher())
-    }
-
-    func hash(_ name: DomainName) -> NameHash {
-        hasher.withLock { hasher in NameHash(name, &hasher) }
+        (left.first, left.second, left.third) < (right.first, right.second, right.third)
     }
 }

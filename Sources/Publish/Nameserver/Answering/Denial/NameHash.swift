@@ -9,7 +9,6 @@ struct NameHash: ~Copyable {
     /// The key of a hash below the apex: the digits, and the zero that ends a label.
     static let keyOctets = digits + 1
 
-    private var hasher = SHA1Hasher()
     private let room: UnsafeMutableRawBufferPointer
     private let wire: UnsafeMutablePointer<UInt8>
 
@@ -34,7 +33,7 @@ struct NameHash: ~Copyable {
     /// Hashes a name's ancestor with so many labels.
     mutating func compute(_ name: borrowing LookupName, labels: Int) {
         let octets = name.writeWire(labels: labels, to: wire)
-        hasher.hash(UnsafeRawBufferPointer(start: wire, count: octets), into: room)
+        SHA1Hasher.hash(UnsafeRawBufferPointer(start: wire, count: octets), into: room)
         // Five octets are eight digits.
         for group in 0..<4 {
             var bits: UInt64 = 0
