@@ -29,14 +29,8 @@ struct Draft {
     var toSign: [RecordSet] = []
     /// How many of the open sets that the caller named are done.
     var handledOpen = 0
-    private var estimatedSets = 0
+    private(set) var estimatedSets = 0
     private(set) var estimatedOctets = 0
-
-    init(atSeconds seconds: UInt64, setLimit: Int, isServed: Bool) {
-        self.seconds = seconds
-        self.setLimit = setLimit
-        self.isServed = isServed
-    }
 
     var isEmpty: Bool { estimatedSets == 0 }
 
@@ -70,7 +64,7 @@ extension ZoneSigner {
         isServed: Bool, setLimit: Int = ZoneSigner.setLimit, atSeconds seconds: UInt64
     ) throws(SigningError) -> ZonePublication? {
         guard let soa = content.plain(soaKey) else { throw .noAuthority }
-        var draft = Draft(atSeconds: seconds, setLimit: setLimit, isServed: isServed)
+        var draft = Draft(seconds: seconds, setLimit: setLimit, isServed: isServed)
         followAuthority(soa, content)
         if !transition.isEmpty {
             includeTransition(content, &draft)

@@ -102,9 +102,6 @@ package struct ZoneSigner: Sendable {
         pending.isEmpty && pendingQueue.isEmpty && transition.isEmpty
     }
 
-    /// The number of entries in the index of signature expiry times: about one for each set.
-    package var noteCount: Int { due.count }
-
     /// When the first signature expires, in seconds since 1970; `nil` as long as there is none.
     package var firstExpirySeconds: UInt64? { due.nextSeconds(refreshSeconds: 0) }
 
@@ -161,7 +158,7 @@ extension ZoneSigner {
                 missing.append(key)
             }
         }
-        chain.forEachSet(ttlSeconds: denialTTLSeconds, tree) { key, data in
+        chain.forEachSet(tree) { key, data in
             if let set = published[key], set.ttlSeconds == denialTTLSeconds,
                 set.data.count == 1, set.data[0] == data,
                 signer.isSignedRight(set, atSeconds: seconds)
@@ -244,13 +241,6 @@ extension SigningPolicy {
     /// Chooses NSEC or NSEC3 for a zone. IPv6 reverse zones always use NSEC: NSEC3 would need a
     /// record for up to 32 empty non-terminals per address, and addresses are no secret.
     package func denial(of apex: DomainName) -> Denial {
-        apex.isAtOrBelow(Self.reverseApex) ? .nsec : denial
+        apex.isAtOrBelow(.ip6Arpa) ? .nsec : denial
     }
-
-    private static let reverseApex: DomainName = {
-        guard let name = DomainName("ip6.arpa.") else {
-            preconditionFailure("ip6.arpa. is not a name")
-        }
-        return name
-    }()
 }

@@ -1,6 +1,6 @@
 import Inventory
 import Records
-import Signing
+@testable import Signing
 import Testing
 import Zones
 

@@ -1,6 +1,6 @@
 import Inventory
 import Records
-import Signing
+@testable import Signing
 import Testing
 import Zones
 
@@ -96,7 +96,7 @@ import Zones
             rig.set("h1.example.com", .a, [192, 0, UInt8(number / 200), UInt8(number % 200)])
             try #require(try rig.step() != nil)
         }
-        #expect(try #require(rig.signer).noteCount < 4_096 + 200)
+        #expect(try #require(rig.signer).due.count < 4_096 + 200)
         #expect(rig.open.isEmpty)
         rig.now += 8 * 86_400
         try rig.settle()

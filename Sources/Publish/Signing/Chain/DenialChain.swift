@@ -131,14 +131,12 @@ extension DenialChain {
     func allKeys(_ tree: NameTree) -> [RecordSetKey] {
         switch denial {
         case .nsec: tree.chainedNames.map { RecordSetKey(owner: $0, type: .nsec) }
-        case .nsec3: entries.compactMap { key($0.key) }
+        case .nsec3: hashes.entries.compactMap { key($0.key) }
         }
     }
 
     /// Every set of the chain, one after the other.
-    func forEachSet(
-        ttlSeconds: UInt32, _ tree: NameTree, _ use: (RecordSetKey, _ data: [UInt8]) -> Void
-    ) {
+    func forEachSet(_ tree: NameTree, _ use: (RecordSetKey, _ data: [UInt8]) -> Void) {
         switch denial {
         case .nsec:
             let names = tree.chainedNames
@@ -148,23 +146,12 @@ extension DenialChain {
                 use(.init(owner: name, type: .nsec), data(name, node, next: next, tree))
             }
         case .nsec3:
-            let all = entries
+            let all = Array(hashes.entries)
             for (index, entry) in all.enumerated() {
                 guard let key = key(entry.key) else { continue }
                 use(key, data(entry.value, next: all[(index + 1) % all.count].key, tree))
             }
         }
-    }
-
-    private var entries: [SortedBlocks<NameHash, DomainName>.Entry] {
-        var all: [SortedBlocks<NameHash, DomainName>.Entry] = []
-        all.reserveCapacity(hashes.count)
-        var place = hashes.first
-        while let present = place {
-            all.append(hashes[present])
-            place = hashes.place(after: present)
-        }
-        return all
     }
 
     /// One set of the chain; `nil` if the key is none of the chain's.

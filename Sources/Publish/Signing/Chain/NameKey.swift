@@ -3,11 +3,12 @@ import Inventory
 /// A name of a zone with the start of its sort key as two numbers. Comparing these is enough for
 /// most names, and takes a tenth of the time that their labels take.
 struct NameKey: Sendable {
-    let name: DomainName
     // The labels from the last to the first, without those of the zone's own name, each closed by a
     // zero, in network order; what is missing counts as zero.
     private let high: UInt64
     private let low: UInt64
+    /// Declared last, so that `==` compares the numbers first.
+    let name: DomainName
 
     /// A name at or below `apex`.
     init(_ name: DomainName, in apex: DomainName) {
@@ -33,42 +34,26 @@ struct NameKey: Sendable {
             }
             prefix.append(0)
         }
-        (high, low) = prefix.padded
+        (high, low) = (UInt64(prefix.number >> 64), UInt64(truncatingIfNeeded: prefix.number))
     }
 
     private struct Prefix {
         static let octets = 16
 
-        private var high: UInt64 = 0
-        private var low: UInt64 = 0
+        private(set) var number: UInt128 = 0
         private var count = 0
 
         var isFull: Bool { count >= Self.octets }
 
         mutating func append(_ octet: UInt8) {
             guard !isFull else { return }
-            if count < 8 {
-                high = high << 8 | UInt64(octet)
-            } else {
-                low = low << 8 | UInt64(octet)
-            }
             count += 1
-        }
-
-        var padded: (UInt64, UInt64) {
-            (
-                high << UInt64(8 * max(8 - count, 0)),
-                low << UInt64(8 * min(Self.octets - count, 8))
-            )
+            number |= UInt128(octet) << (8 * (Self.octets - count))
         }
     }
 }
 
 extension NameKey: Comparable {
-    static func == (left: Self, right: Self) -> Bool {
-        left.high == right.high && left.low == right.low && left.name == right.name
-    }
-
     static func < (left: Self, right: Self) -> Bool {
         if left.high != right.high { return left.high < right.high }
         if left.low != right.low { return left.low < right.low }

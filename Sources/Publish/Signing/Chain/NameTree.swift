@@ -140,37 +140,26 @@ extension NameTree {
 
     /// All chained names in canonical order.
     var chainedNames: [DomainName] {
-        var chained: [DomainName] = []
-        chained.reserveCapacity(names.count)
-        var place = names.first
-        while let present = place {
-            if names[present].value.isChained { chained.append(names[present].key.name) }
-            place = names.place(after: present)
-        }
-        return chained
+        names.entries.compactMap { $0.value.isChained ? $0.key.name : nil }
     }
 
     /// The chained name before another one; before the first comes the last.
     func chained(before name: DomainName) -> DomainName? {
-        var place = names.place(below: key(name))
-        while let present = place, !names[present].value.isChained {
-            place = names.place(before: present)
-        }
-        if let place { return names[place].key.name }
-        place = names.last
-        while let present = place, !names[present].value.isChained {
-            place = names.place(before: present)
-        }
-        return place.map { names[$0].key.name }
+        firstChained(from: names.place(below: key(name)), next: names.place(before:))
+            ?? firstChained(from: names.last, next: names.place(before:))
     }
 
     /// The chained name after another one; after the last comes the apex.
     func chained(after name: DomainName) -> DomainName {
-        var place = names.place(above: key(name))
-        while let present = place, !names[present].value.isChained {
-            place = names.place(after: present)
-        }
-        return place.map { names[$0].key.name } ?? apex
+        firstChained(from: names.place(above: key(name)), next: names.place(after:)) ?? apex
+    }
+
+    private typealias Place = SortedBlocks<NameKey, Node>.Place
+
+    private func firstChained(from start: Place?, next: (Place) -> Place?) -> DomainName? {
+        var place = start
+        while let present = place, !names[present].value.isChained { place = next(present) }
+        return place.map { names[$0].key.name }
     }
 }
 

@@ -32,6 +32,9 @@ struct SortedBlocks<Key: Comparable & Sendable, Value: Sendable>: Sendable {
 
     subscript(place: Place) -> Entry { blocks[place.block][place.offset] }
 
+    /// All entries, in ascending order.
+    var entries: FlattenSequence<[[Entry]]> { blocks.joined() }
+
     var first: Place? { blocks.isEmpty ? nil : Place(block: 0, offset: 0) }
 
     var last: Place? {
@@ -63,10 +66,7 @@ struct SortedBlocks<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     /// The last place whose key is less.
     func place(below key: Key) -> Place? {
         guard let block = block(for: key) else { return nil }
-        let offset = offset(of: key, in: block)
-        if offset > 0 { return Place(block: block, offset: offset - 1) }
-        guard block > 0 else { return nil }
-        return Place(block: block - 1, offset: blocks[block - 1].count - 1)
+        return place(before: Place(block: block, offset: offset(of: key, in: block)))
     }
 
     /// The first place whose key is greater.
@@ -74,9 +74,7 @@ struct SortedBlocks<Key: Comparable & Sendable, Value: Sendable>: Sendable {
         guard let block = block(for: key) else { return nil }
         let offset = offset(of: key, in: block)
         let isThere = offset < blocks[block].count && !(key < blocks[block][offset].key)
-        let next = isThere ? offset + 1 : offset
-        if next < blocks[block].count { return Place(block: block, offset: next) }
-        return block + 1 < blocks.count ? Place(block: block + 1, offset: 0) : nil
+        return place(after: Place(block: block, offset: isThere ? offset : offset - 1))
     }
 
     subscript(key: Key) -> Value? { place(of: key).map { self[$0].value } }

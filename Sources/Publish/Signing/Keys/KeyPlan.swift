@@ -51,12 +51,6 @@ package struct KeyPlan: Hashable, Sendable {
     /// What the keys are waiting for, sorted by key tag.
     package var waits: [Wait] = []
 
-    /// By default, there is nothing to do and nothing to wait for.
-    package init(steps: [Step] = [], waits: [Wait] = []) {
-        self.steps = steps
-        self.waits = waits
-    }
-
     /// When to check again if nothing else changes, in seconds since 1970; `nil` if no wait ends by
     /// time alone.
     package var nextSeconds: UInt64? { waits.compactMap(\.untilSeconds).min() }

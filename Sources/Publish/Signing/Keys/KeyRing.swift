@@ -8,7 +8,6 @@ struct KeyRing: Sendable {
     let apex: DomainName
     let policy: SigningPolicy
     private let keys: [ZoneKey]
-    private let opened: [UInt16: OpenedKey]
     /// The keys that sign everything but keys: one of each algorithm, in order of their tags.
     private let zoneSigners: [OpenedKey]
     /// The keys that sign the zone's keys, in order of their tags.
@@ -27,7 +26,6 @@ struct KeyRing: Sendable {
         self.policy = policy
         self.keys = keys.sorted { $0.tag < $1.tag }
         let byTag = Dictionary(opened.map { ($0.key.tag, $0) }, uniquingKeysWith: { $1 })
-        self.opened = byTag
         guard keys.contains(where: { $0.role.signsZone && $0.stage == .active }) else {
             throw .noKey(signs: "the zone")
         }
@@ -52,17 +50,11 @@ struct KeyRing: Sendable {
     private static func opened(
         _ keys: [ZoneKey], _ opened: [UInt16: OpenedKey]
     ) throws(SigningError) -> [OpenedKey] {
-        var open: [OpenedKey] = []
-        for key in keys { open.append(try Self.opened(key, opened)) }
-        return open
-    }
-
-    private static func opened(
-        _ key: ZoneKey, _ opened: [UInt16: OpenedKey]
-    ) throws(SigningError) -> OpenedKey {
-        guard let open = opened[key.tag] else { throw .closedKey(tag: key.tag) }
-        guard open.key.publicKey == key.publicKey else { throw .wrongKey(tag: key.tag) }
-        return open
+        try keys.map { key throws(SigningError) in
+            guard let open = opened[key.tag] else { throw .closedKey(tag: key.tag) }
+            guard open.key.publicKey == key.publicKey else { throw .wrongKey(tag: key.tag) }
+            return open
+        }
     }
 
     /// The keys that sign a set of this type.

@@ -65,16 +65,14 @@ struct DueIndex: Sendable {
     mutating func prune(_ expirationSeconds: (RecordSetKey) -> UInt64?) {
         var kept: [SortedBlocks<UInt64, [RecordSetKey]>.Entry] = []
         count = 0
-        var place = buckets.first
-        while let present = place {
-            let bucket = buckets[present].key
+        for entry in buckets.entries {
+            let bucket = entry.key
             var seen: Set<RecordSetKey> = []
-            let keys = buckets[present].value.filter { key in
+            let keys = entry.value.filter { key in
                 expirationSeconds(key).map(Self.bucket) == bucket && seen.insert(key).inserted
             }
             if !keys.isEmpty { kept.append(.init(key: bucket, value: keys)) }
             count += keys.count
-            place = buckets.place(after: present)
         }
         buckets = SortedBlocks(sorted: kept)
     }

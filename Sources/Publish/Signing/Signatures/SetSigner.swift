@@ -40,17 +40,10 @@ struct SetSigner: Sendable {
     func signed(
         _ sets: [RecordSet], atSeconds seconds: UInt64
     ) throws(SigningError) -> [RecordSet] {
-        let signOne = { @Sendable (set: RecordSet) -> Result<RecordSet, SigningError> in
-            do throws(SigningError) {
-                return .success(try signed(set, atSeconds: seconds))
-            } catch {
-                return .failure(error)
-            }
+        let outcomes = ParallelWork.map(sets) { set in
+            Result { () throws(SigningError) in try signed(set, atSeconds: seconds) }
         }
-        var all: [RecordSet] = []
-        all.reserveCapacity(sets.count)
-        for outcome in ParallelWork.map(sets, signOne) { all.append(try outcome.get()) }
-        return all
+        return try outcomes.map { outcome throws(SigningError) in try outcome.get() }
     }
 
     /// When a signature that is made now expires.
@@ -68,13 +61,9 @@ struct SetSigner: Sendable {
     func isSignedRight(_ set: RecordSet) -> Bool {
         let signers = ring.signers(of: set.key.type)
         guard set.signatures.count == signers.count else { return false }
-        for signer in signers {
-            let tag = signer.key.tag
-            guard set.signatures.contains(where: { SignatureHead($0)?.tag == tag }) else {
-                return false
-            }
+        return signers.allSatisfy { signer in
+            set.signatures.contains { SignatureHead($0)?.tag == signer.key.tag }
         }
-        return true
     }
 
     /// Whether exactly the right keys signed the set, and not with a clock that was far ahead.
@@ -85,23 +74,14 @@ struct SetSigner: Sendable {
 
     /// When the first signature of a set expires; `nil` if it has none.
     static func expirationSeconds(of set: RecordSet, atSeconds seconds: UInt64) -> UInt64? {
-        var first: UInt64?
-        for data in set.signatures {
-            guard let head = SignatureHead(data) else { continue }
-            let end = Self.seconds(head.expiration, near: seconds)
-            first = min(first ?? end, end)
-        }
-        return first
+        set.signatures.lazy.compactMap(SignatureHead.init)
+            .map { Self.seconds($0.expiration, near: seconds) }.min()
     }
 
     /// When the latest signature of a set was made; `nil` if it has none.
     static func madeSeconds(of set: RecordSet, atSeconds seconds: UInt64) -> UInt64? {
-        var last: UInt64?
-        for data in set.signatures {
-            guard let head = SignatureHead(data) else { continue }
-            last = max(last ?? 0, Self.seconds(head.inception, near: seconds) + leadSeconds)
-        }
-        return last
+        set.signatures.lazy.compactMap(SignatureHead.init)
+            .map { Self.seconds($0.inception, near: seconds) + leadSeconds }.max()
     }
 
     /// A time modulo 2^32 as the one nearest to now (RFC 4034 section 3.1.5).

@@ -13,18 +13,7 @@ package struct ZoneFacts: Hashable, Sendable {
     /// not published yet.
     package var keysSinceSeconds: UInt64?
     /// Whether every set has the signatures of all keys that should sign it, and no others.
-    package var isSettled: Bool
-
-    package init(
-        longestTTLSeconds: UInt32, signatureCounts: [UInt16: Int], latestSignatureSeconds: UInt64,
-        keysSinceSeconds: UInt64?, isSettled: Bool = true
-    ) {
-        self.longestTTLSeconds = longestTTLSeconds
-        self.signatureCounts = signatureCounts
-        self.latestSignatureSeconds = latestSignatureSeconds
-        self.keysSinceSeconds = keysSinceSeconds
-        self.isSettled = isSettled
-    }
+    package var isSettled = true
 }
 
 /// Counts the signatures in a zone by key.
