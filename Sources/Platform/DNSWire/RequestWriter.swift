@@ -28,9 +28,6 @@ package struct RequestWriter: Sendable {
         case any = 255
     }
 
-    /// The most octets that a message has (RFC 1035 section 4.2.2).
-    package static let maximumOctets = 65_535
-
     /// The message so far.
     package private(set) var octets: [UInt8]
     private var header: Header

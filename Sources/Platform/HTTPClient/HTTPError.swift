@@ -18,14 +18,6 @@ package enum HTTPError: Error, Hashable, Sendable {
     case busy(String, limit: Int)
     /// The task was cancelled, or the client was closed.
     case cancelled(String)
-
-    /// Whether the same request may succeed when it is sent again.
-    package var isTransient: Bool {
-        switch self {
-        case .unreachable, .timedOut, .broken, .busy: true
-        case .invalidRequest, .untrusted, .tooLarge, .cancelled: false
-        }
-    }
 }
 
 extension HTTPError: CustomStringConvertible {

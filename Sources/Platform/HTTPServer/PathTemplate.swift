@@ -1,12 +1,9 @@
 /// The path of a route, with names in braces for its variable parts: `/v1/guests/{vmid}`.
 package struct PathTemplate: Hashable, Sendable {
-    /// The path as it was written.
-    package let text: String
     private let segments: [Substring]
 
     /// Parses a template: a leading slash, then words or names in braces between slashes.
     package init(_ text: String) {
-        self.text = text
         segments = text.split(separator: "/", omittingEmptySubsequences: false)
     }
 

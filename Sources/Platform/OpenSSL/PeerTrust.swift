@@ -11,9 +11,6 @@ package struct PeerTrust: Hashable, Sendable {
     /// then read the token.
     package var acceptsAnyPeer: Bool
 
-    /// The system's CAs and nothing else.
-    package static let system = PeerTrust()
-
     package init(
         caFile: String? = nil, includesSystemRoots: Bool = true,
         pinned: Set<CertificateFingerprint> = [], acceptsAnyPeer: Bool = false

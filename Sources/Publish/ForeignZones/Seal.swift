@@ -65,7 +65,6 @@ extension Seal: CustomStringConvertible {
 
 /// Hashes record sets for one cluster's marks; faster than `Seal(of:in:)` for many sets.
 package struct Sealer: ~Copyable {
-    package let cluster: ClusterID
     /// The cluster's id as it stands in marks: 32 hexadecimal digits.
     package let clusterText: String
     /// See `init`.
@@ -78,7 +77,6 @@ package struct Sealer: ~Copyable {
     /// - `cluster`: whose marks we write.
     /// - `interim`: whose marks we wrote before a backup was restored; they stay ours.
     package init(cluster: ClusterID, interim: ClusterID? = nil) {
-        self.cluster = cluster
         self.interim = interim
         clusterText = "\(cluster)"
         head = Digest128(high: cluster.high, low: cluster.low).octets

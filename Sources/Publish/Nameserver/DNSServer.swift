@@ -64,9 +64,6 @@ package final class DNSServer: Sendable {
         datagramCounters + [streams.plain.counters] + (streams.secure.map { [$0.counters] } ?? [])
     }
 
-    /// Counts of transfer requests and of NOTIFY messages.
-    package var transfers: [TransferEvent: UInt64] { admission.statistics }
-
     /// Transfer and NOTIFY counts, with the running transfers and each secondary's status.
     package var transferStatistics: TransferStatistics {
         TransferStatistics(
@@ -80,9 +77,6 @@ package final class DNSServer: Sendable {
 
     /// The connection state and counters of dnstap; `nil` if it is off.
     package var dnstap: DnstapStatistics? { hub?.statistics }
-
-    /// The number of zone transfers in progress.
-    package var transfersUnderWay: Int { admission.underWay }
 
     /// Binds every endpoint, then serves until the task is cancelled, then closes all sockets and
     /// returns. Throws if an endpoint cannot be bound, in which case none stays bound, or if a

@@ -106,8 +106,8 @@ extension HealthTests {
     }
 
     @Test func aHostThatCannotOpenKeysSaysSo() throws {
-        let signingHealth = SigningHealth(
-            zones: SigningHealth(try signedZone(), nowSeconds: now).zones, spreads: [:])
+        var signingHealth = SigningHealth(try signedZone(), nowSeconds: now)
+        signingHealth.spreads = [:]
         #expect(signingHealth.problems(knows: { $0 == 1 }, nowSeconds: now).isEmpty)
         let problems = signingHealth.problems(knows: { _ in false }, nowSeconds: now)
         #expect(problems.map(\.code) == [.keysNotReadable])

@@ -146,7 +146,6 @@ extension HTTPClientTests {
         let start = ContinuousClock.now
         let error = await #expect(throws: HTTPError.self) { try await client.send(request) }
         #expect(error == .timedOut("\(request)", after: .milliseconds(150)))
-        #expect(error?.isTransient == true)
         #expect(ContinuousClock.now - start < .seconds(5))
     }
 
@@ -211,7 +210,6 @@ extension HTTPClientTests {
                 == .unreachable(
                     "GET http://127.0.0.1:1/x", reason: "nothing listens at port 1 of 127.0.0.1",
                     remedy: "check the port, and that the server runs"))
-        #expect(error?.isTransient == true)
         #expect("\(String(describing: error))".contains("s3cret") == false)
     }
 
@@ -274,7 +272,6 @@ extension HTTPClientTests {
             Issue.record("\(String(describing: error))")
             return
         }
-        #expect(error?.isTransient == true)
     }
 
     @Test(arguments: [
@@ -288,7 +285,6 @@ extension HTTPClientTests {
             Issue.record("\(String(describing: error))")
             return
         }
-        #expect(error?.isTransient == false)
     }
 
     @Test(arguments: ["a\r\nX-Evil: 1", "a\u{0}b", "a\nb"])

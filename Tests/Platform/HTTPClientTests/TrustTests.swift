@@ -51,7 +51,6 @@ import Testing
         }
         #expect(reason.contains("self-signed") || reason.contains("unable to get"))
         #expect("\(String(describing: error))".contains(fingerprint))
-        #expect(error?.isTransient == false)
         let seen = try await server.command(#"{"do": "requests"}"#)
         #expect(seen["requests"]?.elements?.isEmpty == true)
     }

@@ -74,7 +74,7 @@ import Testing
     @Test func aMessageHasRoomForTheSignature() throws {
         // The names of the key and the algorithm, the rest of the TSIG record, and the question.
         let most = UpdateQueue.maximumOctets + (255 + 10 + 255 + 16 + 64 + 6) + (12 + 255 + 4)
-        #expect(most <= RequestWriter.maximumOctets)
+        #expect(most <= Int(UInt16.max))
     }
 
     @Test(arguments: [0, 1, 249, 250, 498, 499])

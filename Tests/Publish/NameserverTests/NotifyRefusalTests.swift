@@ -62,7 +62,7 @@ import Zones
             }
             #expect(status.refusals == [Self.zone: NotifyRefusal(code: UInt16(code))])
             #expect(status.unheard.isEmpty && status.heard.isEmpty && !status.isSilent)
-            #expect(server.transfers[.notifyRefused] == 1)
+            #expect(server.transferStatistics.events[.notifyRefused] == 1)
             // Without the answer there would be a notice every second; earlier ones are still read.
             var notifies = 0
             while notifies < 20, try secondary.receive() != nil { notifies += 1 }

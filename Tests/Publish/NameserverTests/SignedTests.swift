@@ -47,7 +47,7 @@ import Zones
                 $0.hasPrefix("host") && $0.contains("192.0.2.7")
             }
             #expect(hosts == 3_000)
-            #expect(server.transfers[.wholeZone] == 1)
+            #expect(server.transferStatistics.events[.wholeZone] == 1)
             // A question is answered with a signature too.
             let answer = try run(program, words + ["host7.example.com", "A", "+norec"])
             #expect(answer.contains("192.0.2.7") && !answer.contains("WARNING"))
@@ -191,11 +191,13 @@ import Zones
             // Nor does the answer to an earlier notice.
             try secondary.send(good, to: sender)
             let (third, _) = try #require(try secondary.receive())
-            #expect(server.transfers[.notifyHeard] == 0)
+            #expect(server.transferStatistics.events[.notifyHeard] == 0)
             try secondary.send(Self.reply(to: third, key: key), to: sender)
-            try await eventually("the notice is heard") { server.transfers[.notifyHeard] != 0 }
-            #expect(server.transfers[.notifyHeard] == 1)
-            #expect((server.transfers[.notifyLost] ?? 0) >= 2)
+            try await eventually("the notice is heard") {
+                server.transferStatistics.events[.notifyHeard] != 0
+            }
+            #expect(server.transferStatistics.events[.notifyHeard] == 1)
+            #expect((server.transferStatistics.events[.notifyLost] ?? 0) >= 2)
             let status = try #require(server.transferStatistics.secondaries.first)
             #expect(status.heard[name("example.com")] != nil)
             #expect(status.unheard[name("example.com")] == nil)

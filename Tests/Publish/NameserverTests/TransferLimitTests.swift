@@ -31,7 +31,7 @@ import Zones
             #expect(answers.reduce(0) { $0 + $1.answer.count } == 40_003)
             let late = try TransferTests.messages(slow, until: TransferTests.isWhole)
             #expect(late.reduce(0) { $0 + $1.answer.count } == 40_003)
-            #expect(server.transfers[.wholeZone] == 2)
+            #expect(server.transferStatistics.events[.wholeZone] == 2)
         }
     }
 
@@ -57,7 +57,7 @@ import Zones
                 if code != 0 { try await Task.sleep(for: .milliseconds(20)) }
             }
             #expect(code == 0)
-            #expect((server.transfers[.refused] ?? 0) >= 1)
+            #expect((server.transferStatistics.events[.refused] ?? 0) >= 1)
         }
     }
 
@@ -82,7 +82,7 @@ import Zones
                 records += TestAnswer(octets)?.answer.count ?? 0
             }
             #expect(records > 0 && records < 40_003)
-            #expect(server.transfers[.wholeZone] == 0)
+            #expect(server.transferStatistics.events[.wholeZone] == 0)
         }
     }
 

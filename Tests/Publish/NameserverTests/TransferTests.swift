@@ -102,7 +102,7 @@ import Zones
                 let refused = try ask(Self.request("example.com", since: serial))
                 #expect(refused.code == 2 && refused.answer.isEmpty)
             }
-            #expect(server.transfers[.refused] == 2)
+            #expect(server.transferStatistics.events[.refused] == 2)
             #expect(try ask(Self.request("example.net")).code == 0)
             #expect(try ask(TestQuery("a.example.com", .a).wire).answer.count == 1)
             #expect(try ask(TestQuery("example.com", .soa).wire).answer.count == 1)
@@ -148,7 +148,7 @@ import Zones
             #expect(records.first?.type == .soa && records.last == records.first)
             #expect(records.count == expected.count + 1)
             #expect(Set(records.map(\.description)) == expected)
-            #expect(server.transfers[.wholeZone] == 1)
+            #expect(server.transferStatistics.events[.wholeZone] == 1)
             let notes = server.drainTransferNotes()
             #expect(notes.map(\.event) == [.wholeZone] && notes.first?.zone == name("example.com"))
             #expect(notes.first?.client != nil && server.drainTransferNotes().isEmpty)
@@ -205,7 +205,7 @@ import Zones
                 let answer = try #require(try stream.receive().flatMap { TestAnswer($0) })
                 #expect(answer.code == ResponseCode.refused.rawValue && answer.answer.isEmpty)
             }
-            #expect(server.transfers[.refused] == 2)
+            #expect(server.transferStatistics.events[.refused] == 2)
         }
         let elsewhere = { (settings: inout NameserverSettings) in
             settings.transfer.networks = [CIDR("192.0.2.0/24"), CIDR("::/0")].compactMap(\.self)
@@ -304,8 +304,8 @@ import Zones
                 }.flatMap(\.answer)
                 #expect(try Self.apply(records, to: copy) == present)
             }
-            #expect(server.transfers[.changes] == UInt64(copies.count))
-            #expect(server.transfers[.wholeZone] == 0)
+            #expect(server.transferStatistics.events[.changes] == UInt64(copies.count))
+            #expect(server.transferStatistics.events[.wholeZone] == 0)
         }
     }
 
@@ -320,7 +320,7 @@ import Zones
                 let answer = try #require(try stream.receive().flatMap { TestAnswer($0) })
                 #expect(answer.answer.map(\.type) == [.soa] && answer.code == 0)
             }
-            #expect(server.transfers[.onlySerial] == 2)
+            #expect(server.transferStatistics.events[.onlySerial] == 2)
         }
     }
 
@@ -333,7 +333,7 @@ import Zones
             try stream.send(framed(Self.request("example.com", since: serial - 100_000)))
             let records = try Self.messages(stream, until: Self.isWhole).flatMap(\.answer)
             #expect(Set(records.map(\.description)) == present)
-            #expect(server.transfers[.wholeZone] == 1)
+            #expect(server.transferStatistics.events[.wholeZone] == 1)
         }
     }
 

@@ -45,7 +45,7 @@ import Zones
             try await expect("new.example", at: secondary, isThere: false)
             #expect(try secondary.serial() == zone.serial.number)
             // All but PowerDNS fetched changes of the catalog by IXFR.
-            #expect(kind == .powerdns || (server.transfers[.changes] ?? 0) >= 1)
+            #expect(kind == .powerdns || (server.transferStatistics.events[.changes] ?? 0) >= 1)
             secondary.stop()
         }
     }

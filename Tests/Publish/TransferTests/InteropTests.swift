@@ -57,7 +57,7 @@ import Zones
             var zone = zone
             try secondary.start()
             try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
-            #expect(server.transfers[.wholeZone] ?? 0 >= 1)
+            #expect(server.transferStatistics.events[.wholeZone] ?? 0 >= 1)
             for number in 0..<Self.changes {
                 try primary.publish(Self.step(&zone, number), of: zone)
                 // The secondary is compared after every sixth change, and may fetch several at
@@ -68,13 +68,17 @@ import Zones
             }
             try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
             // Each comparison transferred the whole zone from the primary, too.
+            let events = server.transferStatistics.events
             print(
-                "\(kind): \(Self.changes) changes, \(server.transfers[.changes] ?? 0) transfers of "
-                    + "changes, \(server.transfers[.wholeZone] ?? 0) of the whole zone with ours")
+                "\(kind): \(Self.changes) changes, \(events[.changes] ?? 0) transfers of "
+                    + "changes, \(events[.wholeZone] ?? 0) of the whole zone with ours")
+
             // The secondary fetched changes by IXFR, and heard our notices.
-            #expect((server.transfers[.changes] ?? 0) >= UInt64(Self.changes / 12))
-            #expect((server.transfers[.notifyHeard] ?? 0) >= 1, "\(secondary.log.suffix(2_000))")
-            #expect(server.transfers[.refused] == 0)
+            #expect((server.transferStatistics.events[.changes] ?? 0) >= UInt64(Self.changes / 12))
+            #expect(
+                (server.transferStatistics.events[.notifyHeard] ?? 0) >= 1,
+                "\(secondary.log.suffix(2_000))")
+            #expect(server.transferStatistics.events[.refused] == 0)
             secondary.stop()
         }
     }
@@ -108,7 +112,7 @@ import Zones
                 try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
                 secondary.stop()
             }
-            #expect(server.transfers[.refused] == 0)
+            #expect(server.transferStatistics.events[.refused] == 0)
         }
     }
 
@@ -124,7 +128,8 @@ import Zones
         try await primary.serve(settings) { server in
             try secondary.start()
             let deadline = ContinuousClock.now + .seconds(60)
-            while server.transfersUnderWay == 0, server.transfers[.wholeZone] == 0,
+            while server.transferStatistics.underWay == 0,
+                server.transferStatistics.events[.wholeZone] == 0,
                 ContinuousClock.now < deadline
             {
                 try await Task.sleep(for: .microseconds(100))
@@ -133,10 +138,10 @@ import Zones
             try secondary.start()
             try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
             secondary.stop()
-            while server.transfersUnderWay > 0, ContinuousClock.now < deadline {
+            while server.transferStatistics.underWay > 0, ContinuousClock.now < deadline {
                 try await Task.sleep(for: .milliseconds(5))
             }
-            #expect(server.transfersUnderWay == 0)
+            #expect(server.transferStatistics.underWay == 0)
         }
     }
 
@@ -165,13 +170,14 @@ import Zones
             // does not ask before its refresh time, and does not believe our notices.
             try secondary.start()
             let deadline = ContinuousClock.now + .seconds(60)
-            while server.transfers[.badSignature] == 0, (server.transfers[.notify] ?? 0) < 3,
-                server.transfers[.notifyRefused] == 0,
+            while server.transferStatistics.events[.badSignature] == 0,
+                (server.transferStatistics.events[.notify] ?? 0) < 3,
+                server.transferStatistics.events[.notifyRefused] == 0,
                 ContinuousClock.now < deadline
             {
                 try await Task.sleep(for: .milliseconds(50))
             }
-            #expect(server.transfers[.notifyHeard] == 0)
+            #expect(server.transferStatistics.events[.notifyHeard] == 0)
             #expect(try Zone.serial(at: "127.0.0.1", port) != zone.serial.number)
             secondary.stop()
         }
@@ -222,8 +228,8 @@ import Zones
                     }
                 }
                 for server in [first, second] {
-                    #expect((server.transfers[.changes] ?? 0) >= 1)
-                    #expect(server.transfers[.refused] == 0)
+                    #expect((server.transferStatistics.events[.changes] ?? 0) >= 1)
+                    #expect(server.transferStatistics.events[.refused] == 0)
                 }
             }
         }

@@ -64,9 +64,9 @@ import Zones
             }
             try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
             // NSD asks for whole zones over TLS, and nothing else.
-            if kind == .bind { #expect((server.transfers[.changes] ?? 0) >= 1) }
-            #expect((server.transfers[.notifyHeard] ?? 0) >= 1)
-            #expect(server.transfers[.refused] == 0)
+            if kind == .bind { #expect((server.transferStatistics.events[.changes] ?? 0) >= 1) }
+            #expect((server.transferStatistics.events[.notifyHeard] ?? 0) >= 1)
+            #expect(server.transferStatistics.events[.refused] == 0)
             #expect((server.transports[.tls]?.connections?.accepted ?? 0) >= 1)
             // The same key is refused without TLS, and accepted with it.
             let words = [
@@ -105,7 +105,7 @@ import Zones
             try secondary.start()
             try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
             // NSD 4.6 shows its certificate from its second connection on.
-            let refused = server.transfers[.refused] ?? 0
+            let refused = server.transferStatistics.events[.refused] ?? 0
             #expect(refused <= (kind == .nsd ? 1 : 0), "\(secondary.log.suffix(2_000))")
             secondary.stop()
             // The key of the exchange alone is not enough, nor is another certificate.
@@ -131,7 +131,7 @@ import Zones
                 base + believing
                     + ["+tls-certfile=\(own.certificate)", "+tls-keyfile=\(own.key)"])
             #expect(mine.contains("XFR size: "), "\(mine.suffix(300))")
-            #expect(server.transfers[.refused] == refused + 2)
+            #expect(server.transferStatistics.events[.refused] == refused + 2)
         }
     }
 
@@ -151,7 +151,9 @@ import Zones
                 #expect(outcome.output.contains(expected), "\(outcome)")
                 #expect(outcome.output.contains("\"padded\": true"), "\(outcome)")
             }
-            #expect(server.transfers[.refused] == 1 && server.transfers[.wholeZone] == 1)
+            #expect(
+                server.transferStatistics.events[.refused] == 1
+                    && server.transferStatistics.events[.wholeZone] == 1)
         }
     }
 
@@ -172,7 +174,7 @@ import Zones
                     "\(Exchange.zone)", "IXFR=1",
                 ])
             #expect(!output.contains("10."), "\(output)")
-            #expect((server.transfers[.refused] ?? 0) >= 2)
+            #expect((server.transferStatistics.events[.refused] ?? 0) >= 2)
             // Queries are answered as before.
             #expect(try Zone.serial(at: "127.0.0.1", primary.port) == zone.serial.number)
         }

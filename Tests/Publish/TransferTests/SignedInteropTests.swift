@@ -77,9 +77,11 @@ import Zones
             // The secondary fetched the whole zone once, and then changes.
             let log = secondary.log.suffix(3_000)
             // Each comparison adds a transfer of the whole zone.
-            #expect(server.transfers[.wholeZone] ?? 0 <= 2 + UInt64(Self.steps) + 1, "\(log)")
-            #expect((server.transfers[.changes] ?? 0) >= UInt64(Self.steps) - 1)
-            #expect(server.transfers[.refused] == 0)
+            #expect(
+                server.transferStatistics.events[.wholeZone] ?? 0 <= 2 + UInt64(Self.steps) + 1,
+                "\(log)")
+            #expect((server.transferStatistics.events[.changes] ?? 0) >= UInt64(Self.steps) - 1)
+            #expect(server.transferStatistics.events[.refused] == 0)
             secondary.stop()
         }
     }

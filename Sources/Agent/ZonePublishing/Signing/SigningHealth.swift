@@ -33,13 +33,7 @@ package struct SigningHealth: Sendable {
     /// The status of each signed zone, sorted by name.
     package let zones: [Zone]
     /// For each of these secrets, how many hosts have it.
-    let spreads: [UInt64: SecretHolders]
-
-    /// Without arguments, there are no signed zones.
-    init(zones: [Zone] = [], spreads: [UInt64: SecretHolders] = [:]) {
-        self.zones = zones
-        self.spreads = spreads
-    }
+    var spreads: [UInt64: SecretHolders] = [:]
 
     /// Collects the status of all signed zones.
     package init(_ state: borrowing ReplicatedState, nowSeconds: UInt64) {
@@ -49,12 +43,10 @@ package struct SigningHealth: Sendable {
         for apex in set.signed.keys.sorted() {
             if let zone = Zone(apex, in: set, nowSeconds: nowSeconds) { zones.append(zone) }
         }
-        var spreads: [UInt64: SecretHolders] = [:]
+        self.zones = zones
         for id in zones.reduce(into: Set<UInt64>(), { $0.formUnion($1.secrets) }) {
             spreads[id] = SecretHolders(state, id: id)
         }
-        self.zones = zones
-        self.spreads = spreads
     }
 }
 

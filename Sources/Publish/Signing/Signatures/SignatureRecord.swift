@@ -22,8 +22,10 @@ package struct SignatureRecord: Hashable, Sendable {
     package let signer: DomainName
     package var signature: [UInt8] = []
 
-    private static let fixedOctets = 18
+    static let fixedOctets = 18
+}
 
+extension SignatureRecord {
     /// Everything but the signature.
     init(
         of set: RecordSet, inception: UInt32, expiration: UInt32, tag: UInt16,
@@ -40,25 +42,6 @@ package struct SignatureRecord: Hashable, Sendable {
         self.signer = signer
     }
 
-    /// Reads record data; `nil` if it is not an RRSIG record's.
-    package init?(_ data: [UInt8]) {
-        guard data.count > Self.fixedOctets else { return nil }
-        var end = Self.fixedOctets
-        while end < data.count, data[end] != 0 { end += 1 + Int(data[end]) }
-        guard end < data.count, let signer = DomainName(wire: data[Self.fixedOctets...end]) else {
-            return nil
-        }
-        type = RecordType(rawValue: UInt16(networkOctets: data[0..<2]))
-        algorithm = data[2]
-        labels = data[3]
-        originalTTLSeconds = UInt32(networkOctets: data[4..<8])
-        expiration = UInt32(networkOctets: data[8..<12])
-        inception = UInt32(networkOctets: data[12..<16])
-        tag = UInt16(networkOctets: data[16..<18])
-        self.signer = signer
-        signature = Array(data[(end + 1)...])
-    }
-
     /// The record data without the signature. What is signed begins with it.
     var prefix: [UInt8] {
         var octets: [UInt8] = []
@@ -73,9 +56,6 @@ package struct SignatureRecord: Hashable, Sendable {
         octets += signer.wire
         return octets
     }
-
-    /// The RRSIG record's data in wire form.
-    package var data: [UInt8] { prefix + signature }
 
     /// The bytes that the signature over `set` covers (RFC 4034 section 3.1.8.1).
     package func input(for set: RecordSet) -> [UInt8] {
