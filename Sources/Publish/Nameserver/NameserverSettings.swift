@@ -48,8 +48,6 @@ package struct NameserverSettings: Sendable {
         package var queryOctets = 4_096
         /// The listen backlog: how many connections may wait to be accepted.
         package var backlog = 128
-
-        package init() {}
     }
 
     /// The settings of DNS over TLS (RFC 7858, RFC 9103). Other limits are those of TCP.

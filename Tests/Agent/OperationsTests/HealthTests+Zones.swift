@@ -1,7 +1,7 @@
 import ClusterState
 import Control
 import Inventory
-import Nameserver
+@testable import Nameserver
 import Problems
 import Records
 import Testing

@@ -1,6 +1,6 @@
 import DNSWire
 import Inventory
-import Nameserver
+@testable import Nameserver
 import Records
 import Testing
 import Zones

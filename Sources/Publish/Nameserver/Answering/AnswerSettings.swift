@@ -30,8 +30,6 @@ package struct AnswerSettings: Sendable {
         package var slip = 2
         /// Clients with private addresses are limited too.
         package var limitsPrivateClients = false
-
-        package init() {}
     }
 
     package init() {}

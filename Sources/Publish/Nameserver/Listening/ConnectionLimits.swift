@@ -107,11 +107,4 @@ package struct ConnectionStatistics: Equatable, Sendable {
     package let refused: UInt64
     /// Connections that ended before their handshake was over; 0 without TLS.
     package let failedHandshakes: UInt64
-
-    package init(open: Int, accepted: UInt64, refused: UInt64, failedHandshakes: UInt64) {
-        self.open = open
-        self.accepted = accepted
-        self.refused = refused
-        self.failedHandshakes = failedHandshakes
-    }
 }

@@ -46,14 +46,8 @@ struct SecurePeer: Hashable, Sendable {
     /// private key.
     let publicKeyDigest: [UInt8]?
 
-    init(speaksDNS: Bool, publicKeyDigest: [UInt8]? = nil) {
-        self.speaksDNS = speaksDNS
-        self.publicKeyDigest = publicKeyDigest
-    }
-
     init(_ peer: TLSPeer) {
-        self.init(
-            speaksDNS: peer.protocolName == ServedIdentity.protocolName,
-            publicKeyDigest: peer.certificate?.publicKey.digest)
+        speaksDNS = peer.protocolName == ServedIdentity.protocolName
+        publicKeyDigest = peer.certificate?.publicKey.digest
     }
 }

@@ -4,14 +4,10 @@ package struct TransportStatistics: Equatable, Sendable {
     /// The connection counts; `nil` for UDP.
     package let connections: ConnectionStatistics?
 
-    package init(answers: UInt64, connections: ConnectionStatistics?) {
-        self.answers = answers
-        self.connections = connections
-    }
-
     init(_ counters: [AnswerCounters], _ connections: ConnectionStatistics?) {
         var sum = AnswerStatistics()
         for counters in counters { sum.add(counters) }
-        self.init(answers: sum.codes.values.reduce(0, +), connections: connections)
+        answers = sum.codes.values.reduce(0, +)
+        self.connections = connections
     }
 }

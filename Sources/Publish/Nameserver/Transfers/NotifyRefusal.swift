@@ -5,14 +5,9 @@ package struct NotifyRefusal: Hashable, Sendable {
     /// The response code, 1...15.
     package let code: UInt16
     /// The TSIG error in the answer (RFC 8945 section 3); 0 if there is none.
-    package let signatureError: UInt16
+    package var signatureError: UInt16 = 0
     /// How often in a row NOTIFY messages of one zone were refused.
     package var count = 1
-
-    package init(code: UInt16, signatureError: UInt16 = 0) {
-        self.code = code
-        self.signatureError = signatureError
-    }
 
     /// Whether the secondary lacks NOTIFY, so this one is not retried (RFC 1996 section 3.6).
     var isFinal: Bool { code == ResponseCode.notImplemented.rawValue }

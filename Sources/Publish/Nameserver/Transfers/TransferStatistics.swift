@@ -9,14 +9,6 @@ package struct TransferStatistics: Sendable {
     package let underWay: Int
     /// The NOTIFY status of each secondary, in the order of the settings.
     package let secondaries: [SecondaryStatus]
-
-    package init(
-        events: [TransferEvent: UInt64], underWay: Int, secondaries: [SecondaryStatus]
-    ) {
-        self.events = events
-        self.underWay = underWay
-        self.secondaries = secondaries
-    }
 }
 
 /// Which NOTIFY messages one secondary has acknowledged, refused or left unanswered.
@@ -24,9 +16,9 @@ package struct SecondaryStatus: Hashable, Sendable {
     /// The secondary's address and port for NOTIFY messages.
     package let endpoint: Endpoint
     /// The serial of the last NOTIFY that the secondary acknowledged, keyed by zone.
-    package var heard: [DomainName: SerialNumber]
+    package var heard: [DomainName: SerialNumber] = [:]
     /// The number of unanswered NOTIFY messages since the last acknowledged one, keyed by zone.
-    package var unheard: [DomainName: Int]
+    package var unheard: [DomainName: Int] = [:]
     /// The secondary's refusal of the last NOTIFY, keyed by zone.
     package var refusals: [DomainName: NotifyRefusal] = [:]
     /// The secondary's serials that are ahead of ours, from another primary, keyed by zone. It
@@ -37,15 +29,6 @@ package struct SecondaryStatus: Hashable, Sendable {
 
     /// How many unanswered NOTIFY messages (half a minute) make a secondary count as silent.
     package static let maximumUnanswered = 6
-
-    package init(
-        endpoint: Endpoint, heard: [DomainName: SerialNumber] = [:],
-        unheard: [DomainName: Int] = [:]
-    ) {
-        self.endpoint = endpoint
-        self.heard = heard
-        self.unheard = unheard
-    }
 
     /// Whether the secondary left `maximumUnanswered` NOTIFY messages of some zone unanswered.
     package var isSilent: Bool { unheard.values.contains { $0 >= Self.maximumUnanswered } }

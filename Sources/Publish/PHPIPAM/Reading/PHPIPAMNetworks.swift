@@ -69,8 +69,6 @@ package struct PHPIPAMNetworks: Sendable {
         let network: CIDR
     }
 
-    init() {}
-
     mutating func add(_ subnet: PHPIPAMSubnet) {
         subnets[subnet.id] = subnet
         byNetwork[Place(vrf: subnet.vrf, network: subnet.network), default: []].append(subnet)

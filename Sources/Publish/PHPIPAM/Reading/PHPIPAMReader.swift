@@ -6,11 +6,6 @@ package import Planning
 package struct PHPIPAMReader: Sendable {
     let client: PHPIPAMClient
 
-    /// Creates a reader on `client`, which may be shared.
-    package init(client: PHPIPAMClient) {
-        self.client = client
-    }
-
     /// Reads subnets, sections and VRFs. Throws if the custom field for marks is too short.
     ///
     /// - `needsVRFs`: some guest is in a routing domain of its own.
