@@ -58,9 +58,7 @@ struct PrivateZones: Sendable {
 
     private static func sets(of apex: DomainName, cuts: Set<DomainName>) -> [RecordSet] {
         let numbers: [UInt32] = [1, 3_600, 1_200, 604_800, ttlSeconds]
-        let times = numbers.flatMap { number in
-            [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: number >> $0) }
-        }
+        let times = numbers.flatMap(\.networkOctets)
         let soa = RecordSet(
             owner: apex, type: .soa, ttlSeconds: ttlSeconds,
             data: [apex.wire + wire(["nobody", "invalid"]) + times])

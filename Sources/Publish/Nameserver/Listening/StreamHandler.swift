@@ -188,9 +188,7 @@ final class StreamHandler: ChannelInboundHandler {
             isEnding = isEnding || transfer.isBroken
             return
         }
-        var buffer = context.channel.allocator.buffer(capacity: 2 + message.count)
-        buffer.writeInteger(UInt16(message.count))
-        buffer.writeBytes(message)
+        let buffer = StreamResponder.framed(message, context.channel.allocator)
         context.write(wrapOutboundOut(buffer), promise: nil)
     }
 

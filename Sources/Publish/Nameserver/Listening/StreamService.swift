@@ -43,8 +43,7 @@ final class StreamService: Sendable {
             preconditionFailure("an endpoint for TLS without its settings")
         }
         do {
-            let address = try SocketAddress(
-                ipAddress: endpoint.address.description, port: Int(endpoint.port))
+            let address = try SocketAddress(endpoint)
             let channel = try await bootstrap(gate, for: address).bind(to: address).get()
             let port = channel.localAddress?.port ?? Int(endpoint.port)
             return Listener(

@@ -6,28 +6,23 @@ import Records
 /// One resource record inside ldns, freed with its owner. Only data from those who may write
 /// records comes here, and never a message: ldns is known to leak and to abort on some.
 struct LDNSRecord: ~Copyable {
-    /// The error message of ldns for a record that it cannot parse or convert.
-    struct Refusal: Error {
-        let reason: String
-    }
-
     private let record: UnsafeMutablePointer<ldns_rr>
 
     /// Reads a record in wire form without compression: owner, type, class, TTL, length, data.
-    init(wire: [UInt8]) throws(Refusal) {
+    init(wire: [UInt8]) throws(ZoneTextError) {
         var made: UnsafeMutablePointer<ldns_rr>?
         var position = 0
         let status = ldns_wire2rr(&made, wire, wire.count, &position, LDNS_SECTION_ANSWER)
         guard status == LDNS_STATUS_OK, let made else {
-            throw Refusal(status: status)
+            throw ZoneTextError(status: status)
         }
         guard position == wire.count else {
             ldns_rr_free(made)
-            throw Refusal(reason: "\(wire.count - position) bytes are left over")
+            throw ZoneTextError("\(wire.count - position) bytes are left over")
         }
         guard Self.hasAllFields(made) else {
             ldns_rr_free(made)
-            throw Refusal(reason: "fields are missing")
+            throw ZoneTextError("fields are missing")
         }
         record = made
     }
@@ -50,24 +45,24 @@ struct LDNSRecord: ~Copyable {
     }
 
     /// The record in canonical wire form (RFC 4034 section 6.2).
-    consuming func canonicalWire() throws(Refusal) -> [UInt8] {
+    consuming func canonicalWire() throws(ZoneTextError) -> [UInt8] {
         ldns_rr2canonical(record)
         var wire: UnsafeMutablePointer<UInt8>?
         var octets = 0
         let status = ldns_rr2wire(
             &wire, record, Int32(bitPattern: LDNS_SECTION_ANSWER.rawValue), &octets)
         guard status == LDNS_STATUS_OK, let wire else {
-            throw Refusal(status: status)
+            throw ZoneTextError(status: status)
         }
         defer { free(wire) }
         return Array(UnsafeBufferPointer(start: wire, count: octets))
     }
 }
 
-extension LDNSRecord.Refusal {
+extension ZoneTextError {
     fileprivate init(status: ldns_status) {
         let text = ldns_get_errorstr_by_id(status)
-        reason = text.map { String(cString: $0) } ?? "ldns status \(status.rawValue)"
+        self.init(text.map { String(cString: $0) } ?? "ldns status \(status.rawValue)")
     }
 }
 
@@ -83,14 +78,14 @@ extension LDNSRecord {
 
     /// Data in wire form as the table of answers will hold them. Of a type that ldns knows, they
     /// must have all their parts.
-    static func canonical(_ data: [UInt8], type: RecordType) throws(Refusal) -> [UInt8] {
+    static func canonical(_ data: [UInt8], type: RecordType) throws(ZoneTextError) -> [UInt8] {
         guard !opaqueTypes.contains(type.rawValue) else { return data }
         // A CSYNC record may name no type (RFC 7477 section 2.1.1.2.1); ldns wants one.
         guard type != csync || data.count != csyncHeadOctets else { return data }
         // Of a type without a name ldns wants one octet at least, and RFC 3597 none.
         guard !data.isEmpty || !type.description.hasPrefix("TYPE") else { return data }
         guard data.count <= RecordSet.dataLimitOctets else {
-            throw Refusal(reason: "\(data.count) bytes of data; the limit is 65535")
+            throw ZoneTextError("\(data.count) bytes of data; the limit is 65535")
         }
         // The root as its owner, type, class, TTL and length.
         let head =
@@ -99,7 +94,7 @@ extension LDNSRecord {
         let wire = try LDNSRecord(wire: head + data).canonicalWire()
         // A pointer in the data would have been followed, a short field filled up.
         guard wire.count == head.count + data.count else {
-            throw Refusal(reason: "its length is not that of its parts")
+            throw ZoneTextError("its length is not that of its parts")
         }
         return Array(wire[head.count...])
     }
@@ -110,24 +105,24 @@ extension LDNSRecord {
     /// - `origin`: where names without a dot at their end belong.
     static func data(
         _ words: [RecordWord], type: RecordType, origin: DomainName
-    ) throws(Refusal) -> [UInt8] {
+    ) throws(ZoneTextError) -> [UInt8] {
         try checkNumbers(words.map(\.text), type: type)
         guard let base = ldns_dname_new_frm_str(origin.description) else {
-            throw Refusal(reason: "\(origin) is not a name")
+            throw ZoneTextError("\(origin) is not a name")
         }
         defer { ldns_rdf_deep_free(base) }
         let text = words.map { $0.isQuoted ? "\"\($0.text)\"" : $0.text }.joined(separator: " ")
         var made: UnsafeMutablePointer<ldns_rr>?
         // With the root as its owner, the data begins at a known octet.
         let status = ldns_rr_new_frm_str(&made, ". 0 IN \(type) \(text)", 0, base, nil)
-        guard status == LDNS_STATUS_OK, let made else { throw Refusal(status: status) }
+        guard status == LDNS_STATUS_OK, let made else { throw ZoneTextError(status: status) }
         let wire = try LDNSRecord(owning: made).canonicalWire()
-        guard wire.count > 11 else { throw Refusal(reason: "there are no data") }
+        guard wire.count > 11 else { throw ZoneTextError("there are no data") }
         return Array(wire[11...])
     }
 
     /// Refuses numbers that are too large, which ldns would truncate.
-    private static func checkNumbers(_ words: [String], type: RecordType) throws(Refusal) {
+    private static func checkNumbers(_ words: [String], type: RecordType) throws(ZoneTextError) {
         guard let descriptor = ldns_rr_descript(type.rawValue),
             descriptor.pointee._type.rawValue != 0
         else { return }
@@ -142,7 +137,7 @@ extension LDNSRecord {
             default: continue
             }
             guard let number = UInt64(word), number <= limit else {
-                throw Refusal(reason: "\"\(word)\" is not a number from 0 to \(limit)")
+                throw ZoneTextError("\"\(word)\" is not a number from 0 to \(limit)")
             }
         }
     }

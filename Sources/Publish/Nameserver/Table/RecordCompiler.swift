@@ -81,9 +81,7 @@ enum RecordCompiler {
     /// only (RFC 6895 section 3.1), and signatures are part of the sets that they sign.
     private static func check(_ set: RecordSet) throws(NameserverError) {
         let number = set.key.type.rawValue
-        guard number != 0, number != RecordTypeNumber.opt, number != TypeNumber.rrsig,
-            !(128...255).contains(number)
-        else {
+        guard !set.key.type.isForMessages, number != TypeNumber.rrsig else {
             throw .invalidData(
                 owner: set.key.owner, type: set.key.type, reason: "zones hold no such type")
         }
@@ -107,7 +105,7 @@ enum RecordCompiler {
     private static func canonicalData(
         _ data: [UInt8], of set: RecordSet
     ) throws(NameserverError) -> [UInt8] {
-        do throws(LDNSRecord.Refusal) {
+        do throws(ZoneTextError) {
             return try LDNSRecord.canonical(data, type: set.key.type)
         } catch {
             throw .invalidData(owner: set.key.owner, type: set.key.type, reason: error.reason)

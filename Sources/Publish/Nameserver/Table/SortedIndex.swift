@@ -15,6 +15,12 @@ struct SortedIndex: Sendable {
         var references: UnsafeMutablePointer<NodeReference> {
             block.base.assumingMemoryBound(to: NodeReference.self)
         }
+
+        init(_ values: [NodeReference], epoch: UInt64) {
+            block = MemoryBlock(sizeOctets: SortedIndex.pieceOctets, epoch: epoch)
+            count = values.count
+            references.initialize(from: values, count: count)
+        }
     }
 
     private var pieces: [Piece] = []
@@ -26,13 +32,7 @@ struct SortedIndex: Sendable {
     init(sorted references: [NodeReference], epoch: UInt64) {
         var rest = references[...]
         while !rest.isEmpty {
-            let values = Array(rest.prefix(Self.pieceFill))
-            let block = MemoryBlock(sizeOctets: Self.pieceOctets, epoch: epoch)
-            let piece = Piece(block: block, count: values.count)
-            for (index, reference) in values.enumerated() {
-                (piece.references + index).initialize(to: reference)
-            }
-            pieces.append(piece)
+            pieces.append(Piece(Array(rest.prefix(Self.pieceFill)), epoch: epoch))
             rest = rest.dropFirst(Self.pieceFill)
         }
         count = references.count
@@ -117,12 +117,7 @@ struct SortedIndex: Sendable {
         let half = pieces[piece].count / 2
         let upper = (half..<pieces[piece].count).map { pieces[piece].references[$0] }
         pieces[piece].count = half
-        let block = MemoryBlock(sizeOctets: Self.pieceOctets, epoch: epoch)
-        let fresh = Piece(block: block, count: upper.count)
-        for (index, reference) in upper.enumerated() {
-            (fresh.references + index).initialize(to: reference)
-        }
-        pieces.insert(fresh, at: piece + 1)
+        pieces.insert(Piece(upper, epoch: epoch), at: piece + 1)
     }
 
     /// Joins a piece with the next one while both are small, so that removals give memory back.

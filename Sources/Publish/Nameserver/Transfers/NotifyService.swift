@@ -59,8 +59,7 @@ final class NotifyService: Sendable {
         _ endpoint: Endpoint, _ eventLoop: any EventLoop
     ) async throws(NameserverError) -> any Channel {
         do {
-            let address = try SocketAddress(
-                ipAddress: endpoint.address.description, port: Int(endpoint.port))
+            let address = try SocketAddress(endpoint)
             return try await DatagramBootstrap(group: eventLoop).bind(to: address).get()
         } catch let error as IOError {
             throw NameserverError(errno: error.errnoCode, endpoint: endpoint, transport: .udp)
@@ -114,7 +113,7 @@ private final class NotifyCore {
         schedule = NotifySchedule(
             secondaries: secondaries.count,
             zones: Dictionary(uniqueKeysWithValues: zones.map { ($0.offset, $0.element.zones) }),
-            delayMilliseconds: admission.settings.notifyDelay.milliseconds)
+            delayMilliseconds: TimeAmount(admission.settings.notifyDelay).nanoseconds / 1_000_000)
         for index in secondaries.indices {
             let isReachable = channels[index] != nil
             admission.update(secondary: index) { $0.isOutOfReach = !isReachable }
@@ -124,7 +123,7 @@ private final class NotifyCore {
     /// Receives the answers.
     func listen() throws {
         for channel in channels.values {
-            try channel.pipeline.syncOperations.addHandler(NotifyHandler(core: self))
+            try channel.pipeline.syncOperations.addHandler(DatagramReader(handle))
         }
         askAgainLater()
     }
@@ -185,15 +184,9 @@ private final class NotifyCore {
     }
 
     private func send(_ octets: [UInt8], to secondary: Int) {
-        let endpoint = secondaries[secondary].endpoint
-        guard let channel = channels[secondary],
-            let target = try? SocketAddress(
-                ipAddress: endpoint.address.description, port: Int(endpoint.port))
-        else { return }
+        guard let channel = channels[secondary] else { return }
         guard channel.isActive else { return reopen(for: secondary) }
-        channel.writeAndFlush(
-            AddressedEnvelope(remoteAddress: target, data: ByteBuffer(bytes: octets)),
-            promise: nil)
+        channel.send(octets, to: secondaries[secondary].endpoint)
     }
 
     /// Opens a closed channel again, for the next NOTIFY: the present one counts as lost.
@@ -205,7 +198,7 @@ private final class NotifyCore {
             [self] result in
             do {
                 let channel = try result.get()
-                try channel.pipeline.syncOperations.addHandler(NotifyHandler(core: self))
+                try channel.pipeline.syncOperations.addHandler(DatagramReader(handle))
                 channels[secondary] = channel
             } catch {
                 // Such as an address that this host does not have now. The next NOTIFY tries again.
@@ -225,14 +218,8 @@ private final class NotifyCore {
 
     /// Handles a datagram. It is ignored unless it is the answer to the last NOTIFY, from the
     /// address that this was sent to.
-    func handle(_ octets: [UInt8], from sender: SocketAddress) {
-        guard let address = ClientAddress(sender).flatMap({ IPAddress($0) }),
-            let port = sender.port
-        else { return }
-        let senders = secondaries.indices.filter { index in
-            let endpoint = secondaries[index].endpoint
-            return endpoint.address == address && Int(endpoint.port) == port
-        }
+    func handle(_ octets: [UInt8], from sender: Endpoint) {
+        let senders = secondaries.indices.filter { secondaries[$0].endpoint == sender }
         if let reply = SerialReply(octets) { return record(reply, from: senders) }
         guard let reply = NotifyMessage.Reply(octets.span) else { return }
         for index in senders {
@@ -322,26 +309,6 @@ private final class NotifyCore {
     }
 }
 
-/// Passes received datagrams to `NotifyCore`.
-private final class NotifyHandler: ChannelInboundHandler {
-    typealias InboundIn = AddressedEnvelope<ByteBuffer>
-
-    private let core: NotifyCore
-
-    init(core: NotifyCore) {
-        self.core = core
-    }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let envelope = unwrapInboundIn(data)
-        core.handle(Array(envelope.data.readableBytesView), from: envelope.remoteAddress)
-    }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        // Such as a port that nobody listens on: the NOTIFY counts as lost.
-    }
-}
-
 extension RecordSet {
     /// The serial of an SOA set (RFC 1035 section 3.3.13).
     fileprivate var serial: SerialNumber? {
@@ -352,21 +319,10 @@ extension RecordSet {
 }
 
 extension IPAddress {
-    var isIPv4: Bool {
-        switch self {
-        case .v4: true
-        case .v6: false
-        }
-    }
+    var isIPv4: Bool { bitWidth == 32 }
 
     /// 127.0.0.0/8 or ::1.
     fileprivate var isLoopback: Bool {
         isIPv4 ? octets[0] == 127 : octets.dropLast().allSatisfy { $0 == 0 } && octets[15] == 1
-    }
-}
-
-extension Duration {
-    fileprivate var milliseconds: Int64 {
-        components.seconds * 1_000 + components.attoseconds / 1_000_000_000_000_000
     }
 }

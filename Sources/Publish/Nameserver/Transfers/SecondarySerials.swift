@@ -42,13 +42,15 @@ package enum SecondarySerials {
         for server in Set(servers) {
             channels[server] = await channel(isIPv4: server.address.isIPv4, inbox)
         }
-        let asked = Asked(open: open, channels: channels)
-        let answer = await withTaskGroup(of: Answer?.self) { group in
-            group.addTask { await listen(asked.open, to: replies) }
+        let answer = await withTaskGroup(of: Answer?.self) { [open, channels] group in
+            group.addTask { await listen(open, to: replies) }
             group.addTask {
                 let end = ContinuousClock.now + timeout
                 while !Task.isCancelled, .now < end {
-                    asked.send()
+                    for (question, id) in open {
+                        let octets = SerialReply.question(question.zone, id: id)
+                        channels[question.server]?.send(octets, to: question.server)
+                    }
                     await Task.pause(for: min(pause, timeout))
                 }
                 inbox.finish()
@@ -92,62 +94,19 @@ package enum SecondarySerials {
         let zone: DomainName
     }
 
-    /// The SOA queries to send and retry, with the channel for each server.
-    private struct Asked: Sendable {
-        let open: [Question: UInt16]
-        let channels: [Endpoint: any Channel]
-
-        func send() {
-            for (question, id) in open {
-                let address = question.server.address
-                guard let channel = channels[question.server],
-                    let target = try? SocketAddress(
-                        ipAddress: address.description, port: Int(question.server.port))
-                else { continue }
-                let octets = SerialReply.question(question.zone, id: id)
-                // Lost queries are sent again.
-                channel.writeAndFlush(
-                    AddressedEnvelope(remoteAddress: target, data: ByteBuffer(bytes: octets)),
-                    promise: nil)
-            }
-        }
-    }
-
     private static func channel(
         isIPv4: Bool, _ inbox: AsyncStream<(SerialReply, Endpoint)>.Continuation
     ) async -> (any Channel)? {
         try? await DatagramBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(SerialHandler(inbox: inbox))
+                    let reader = DatagramReader { octets, sender in
+                        if let reply = SerialReply(octets) { inbox.yield((reply, sender)) }
+                    }
+                    try channel.pipeline.syncOperations.addHandler(reader)
                 }
             }
             .bind(host: isIPv4 ? "0.0.0.0" : "::", port: 0).get()
-    }
-}
-
-/// Receives the answers to the SOA queries.
-private final class SerialHandler: ChannelInboundHandler {
-    typealias InboundIn = AddressedEnvelope<ByteBuffer>
-
-    private let inbox: AsyncStream<(SerialReply, Endpoint)>.Continuation
-
-    init(inbox: AsyncStream<(SerialReply, Endpoint)>.Continuation) {
-        self.inbox = inbox
-    }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let envelope = unwrapInboundIn(data)
-        let octets = Array(envelope.data.readableBytesView)
-        guard let reply = SerialReply(octets),
-            let address = ClientAddress(envelope.remoteAddress).flatMap({ IPAddress($0) }),
-            let port = envelope.remoteAddress.port.flatMap({ UInt16(exactly: $0) })
-        else { return }
-        inbox.yield((reply, Endpoint(address: address, port: port)))
-    }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        // Such as a port that nobody listens on: the query counts as lost.
     }
 }
 
@@ -160,8 +119,7 @@ struct SerialReply: Equatable, Sendable {
 
     /// The SOA query, without EDNS: an answer of one record is short.
     static func question(_ zone: DomainName, id: UInt16) -> [UInt8] {
-        [UInt8(id >> 8), UInt8(id & 0xFF), 0, 0, 0, 1, 0, 0, 0, 0, 0, 0]
-            + zone.wire + [0, UInt8(TypeNumber.soa), 0, 1]
+        RequestWriter(id: id, name: zone.wire, type: TypeNumber.soa).octets
     }
 
     /// Reads an answer; `nil` for anything else. The zone's record has to be the first one.

@@ -44,14 +44,10 @@ struct GeneratedSeries {
 
     /// The record for one number, its owner first.
     func words(for number: Int) throws(ZoneTextError) -> [RecordWord] {
-        var made: [RecordWord] = []
-        for word in words {
-            made.append(
-                RecordWord(
-                    try Self.text(word.text, number), isQuoted: word.isQuoted,
-                    isAttached: word.isAttached))
+        try words.map { word throws(ZoneTextError) in
+            let text = try Self.text(word.text, number)
+            return RecordWord(text, isQuoted: word.isQuoted, isAttached: word.isAttached)
         }
-        return made
     }
 
     private static func text(_ text: String, _ number: Int) throws(ZoneTextError) -> String {

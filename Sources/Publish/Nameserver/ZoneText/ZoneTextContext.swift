@@ -320,24 +320,13 @@ extension ZoneTextContext {
         _ words: [RecordWord], of key: RecordSetKey
     ) throws(ZoneTextError) -> [UInt8] {
         do throws(ZoneTextError) {
-            let own = try key.type.data(of: words, in: origin)
-            return try compiled(own, words, of: key.type)
+            if let own = try key.type.data(of: words, in: origin) {
+                return try LDNSRecord.canonical(own, type: key.type)
+            }
+            let data = try LDNSRecord.data(words, type: key.type, origin: origin)
+            return try LDNSRecord.canonical(data, type: key.type)
         } catch {
             throw ZoneTextError("\(key): \(error.reason)")
-        }
-    }
-
-    private func compiled(
-        _ own: [UInt8]?, _ words: [RecordWord], of type: RecordType
-    ) throws(ZoneTextError) -> [UInt8] {
-        do throws(LDNSRecord.Refusal) {
-            guard let own else {
-                let data = try LDNSRecord.data(words, type: type, origin: origin)
-                return try LDNSRecord.canonical(data, type: type)
-            }
-            return try LDNSRecord.canonical(own, type: type)
-        } catch {
-            throw ZoneTextError(error.reason)
         }
     }
 }
