@@ -151,13 +151,10 @@ package final class DNSServer: Sendable {
     }
 
     private func sockets(for endpoint: Endpoint) throws(NameserverError) -> [DatagramSocket] {
-        var sockets: [DatagramSocket] = []
-        for _ in 0..<max(1, settings.workersPerEndpoint) {
-            sockets.append(
-                try DatagramSocket(
-                    endpoint, isShared: settings.workersPerEndpoint > 1,
-                    bufferOctets: settings.socketBufferOctets))
+        try (0..<max(1, settings.workersPerEndpoint)).map { _ throws(NameserverError) in
+            try DatagramSocket(
+                endpoint, isShared: settings.workersPerEndpoint > 1,
+                bufferOctets: settings.socketBufferOctets)
         }
-        return sockets
     }
 }

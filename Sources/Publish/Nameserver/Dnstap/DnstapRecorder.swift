@@ -20,8 +20,12 @@ final class DnstapRecorder {
         queriesToSample = 1
     }
 
-    /// The time that counts as the arrival of queries received now.
-    func now() -> UInt64 { DnstapClock.nanoseconds }
+    /// The time of day, in nanoseconds since 1970.
+    func now() -> UInt64 {
+        var now = timespec()
+        clock_gettime(CLOCK_REALTIME, &now)
+        return UInt64(clamping: now.tv_sec) &* 1_000_000_000 &+ UInt64(clamping: now.tv_nsec)
+    }
 
     /// Records a query and its answer, which is `nil` if there was none or it had several messages.
     /// Messages that are no queries are left out.
@@ -39,7 +43,7 @@ final class DnstapRecorder {
         guard hub.isOpen else { return buffer.countLost(messages) }
         let apex = apex(for: query, in: snapshot.view)
         let head = DnstapHead(
-            arrivedNanoseconds: arrivedAt, answeredNanoseconds: DnstapClock.nanoseconds, peer: peer,
+            arrivedNanoseconds: arrivedAt, answeredNanoseconds: now(), peer: peer,
             zoneOctets: apex.count, queryOctets: query.count, answerOctets: answer.count)
         guard buffer.put(head, zone: apex, query: query, answer: answer) else {
             return buffer.countLost(messages)
@@ -77,15 +81,5 @@ extension DnstapSettings {
     /// How many dnstap messages a query makes.
     fileprivate func messages(hasAnswer: Bool) -> UInt64 {
         (messages.contains(.query) ? 1 : 0) + (messages.contains(.response) && hasAnswer ? 1 : 0)
-    }
-}
-
-/// The time of day to the nanosecond.
-private enum DnstapClock {
-    /// Since 1970.
-    static var nanoseconds: UInt64 {
-        var now = timespec()
-        clock_gettime(CLOCK_REALTIME, &now)
-        return UInt64(clamping: now.tv_sec) &* 1_000_000_000 &+ UInt64(clamping: now.tv_nsec)
     }
 }

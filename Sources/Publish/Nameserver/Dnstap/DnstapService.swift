@@ -37,6 +37,8 @@ final class DnstapService: Sendable {
 ///          ^               │                   │                 │
 ///          └───────────────┴───────────────────┴─────────────────┘ after a second
 private struct DnstapWriter: Sendable {
+    typealias Deadline = ContinuousClock.Instant
+
     /// How often a connection is tried: nothing reports when a socket appears.
     private static let retryInterval = Duration.seconds(1)
     /// A reader has to agree on the content within so long.
@@ -68,8 +70,8 @@ private struct DnstapWriter: Sendable {
 
     /// Waits until it is time to look for a reader again, or to end.
     private func pause() {
-        let deadline = DnstapDeadline(in: Self.retryInterval)
-        while !stopMark.isSet, !deadline.isOver { _ = wakeup.wait(until: deadline) }
+        let deadline = ContinuousClock.now + Self.retryInterval
+        while !stopMark.isSet, deadline > .now { _ = wakeup.wait(until: deadline) }
     }
 
     /// Drops what the former reader did not get: it does not go to the next one.
@@ -82,13 +84,13 @@ private struct DnstapWriter: Sendable {
 
     /// Serves one reader until it disconnects or the service ends.
     private func serve(_ socket: borrowing DnstapSocket) throws(DnstapProblem) {
-        let greeting = DnstapDeadline(in: Self.greetingTimeout)
+        let greeting = ContinuousClock.now + Self.greetingTimeout
         try send(FrameStream.control(.ready), over: socket, until: greeting)
         try expect(.accept, from: socket, until: greeting)
         try send(FrameStream.control(.start), over: socket, until: greeting)
         hub.setOpen()
         while !stopMark.isSet {
-            if try !send(socket, until: DnstapDeadline(in: Self.stallTimeout)) {
+            if try !send(socket, until: .now + Self.stallTimeout) {
                 try rest(socket)
             }
         }
@@ -106,7 +108,7 @@ private struct DnstapWriter: Sendable {
     }
 
     private func end(_ socket: borrowing DnstapSocket) throws(DnstapProblem) {
-        let deadline = DnstapDeadline(in: Self.farewellTimeout)
+        let deadline = ContinuousClock.now + Self.farewellTimeout
         while try send(socket, until: deadline) {}
         try send(FrameStream.control(.stop), over: socket, until: deadline)
         try expect(.finish, from: socket, until: deadline)
@@ -115,7 +117,7 @@ private struct DnstapWriter: Sendable {
 
     /// Sends some of what there is; `false` if there is nothing.
     private func send(
-        _ socket: borrowing DnstapSocket, until deadline: DnstapDeadline
+        _ socket: borrowing DnstapSocket, until deadline: Deadline
     ) throws(DnstapProblem) -> Bool {
         var octets: [UInt8] = []
         var ends: [Int] = []
@@ -149,7 +151,7 @@ private struct DnstapWriter: Sendable {
 
 extension DnstapWriter {
     private func send(
-        _ octets: [UInt8], over socket: borrowing DnstapSocket, until deadline: DnstapDeadline
+        _ octets: [UInt8], over socket: borrowing DnstapSocket, until deadline: Deadline
     ) throws(DnstapProblem) {
         var sent = 0
         try send(octets, over: socket, until: deadline, sent: &sent)
@@ -158,19 +160,15 @@ extension DnstapWriter {
     /// Sends all, as fast as the reader takes it. At the service's end the time is short, whatever
     /// it was before.
     private func send(
-        _ octets: [UInt8], over socket: borrowing DnstapSocket, until deadline: DnstapDeadline,
+        _ octets: [UInt8], over socket: borrowing DnstapSocket, until deadline: Deadline,
         sent: inout Int
     ) throws(DnstapProblem) {
         var deadline = deadline
-        var isEnding = false
         while true {
             sent += try socket.send(octets[sent...])
             guard sent < octets.count else { return }
-            if stopMark.isSet, !isEnding {
-                isEnding = true
-                deadline = deadline.sooner(DnstapDeadline(in: Self.farewellTimeout))
-            }
-            if deadline.isOver { throw .stalled }
+            if stopMark.isSet { deadline = min(deadline, .now + Self.farewellTimeout) }
+            if deadline <= .now { throw .stalled }
             _ = wakeup.wait(for: POLLOUT, on: socket.descriptor, until: deadline)
         }
     }
@@ -178,11 +176,10 @@ extension DnstapWriter {
     /// Waits for a control frame, which comes alone.
     private func expect(
         _ wanted: FrameStream.Control, from socket: borrowing DnstapSocket,
-        until deadline: DnstapDeadline
+        until deadline: Deadline
     ) throws(DnstapProblem) {
         var octets: [UInt8] = []
         var deadline = deadline
-        var isEnding = false
         while true {
             octets += try socket.receive(atMost: FrameStream.maximumControlOctets + 8)
             switch FrameStream.read(octets) {
@@ -190,11 +187,8 @@ extension DnstapWriter {
             case .control, .malformed: throw .foreign
             case .incomplete: break
             }
-            if stopMark.isSet, !isEnding {
-                isEnding = true
-                deadline = deadline.sooner(DnstapDeadline(in: Self.farewellTimeout))
-            }
-            if deadline.isOver { throw .stalled }
+            if stopMark.isSet { deadline = min(deadline, .now + Self.farewellTimeout) }
+            if deadline <= .now { throw .stalled }
             _ = wakeup.wait(for: POLLIN, on: socket.descriptor, until: deadline)
         }
     }

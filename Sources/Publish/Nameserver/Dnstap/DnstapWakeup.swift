@@ -43,7 +43,8 @@ final class DnstapWakeup: Sendable {
     /// socket's events. `isIdle` is called right before the wait: what is put into a buffer after
     /// that ends the wait. Without it, only `wake` does.
     func wait(
-        for events: Int32 = 0, on socket: Int32 = -1, until deadline: DnstapDeadline? = nil,
+        for events: Int32 = 0, on socket: Int32 = -1,
+        until deadline: ContinuousClock.Instant? = nil,
         whileIdle isIdle: (() -> Bool)? = nil
     ) -> Int32 {
         if let isIdle {
@@ -57,34 +58,13 @@ final class DnstapWakeup: Sendable {
             pollfd(fd: readEnd, events: Int16(POLLIN), revents: 0),
             pollfd(fd: socket, events: Int16(truncatingIfNeeded: events), revents: 0),
         ]
+        let rest = deadline.map { Int32(max(0, ($0 - .now) / .milliseconds(1)).rounded(.up)) }
         // If a signal interrupts it, callers wait again.
-        let count = poll(&sources, nfds_t(sources.count), deadline?.restMilliseconds ?? -1)
+        let count = poll(&sources, nfds_t(sources.count), rest ?? -1)
         isAwaited.store(false, ordering: .relaxed)
         guard count > 0 else { return 0 }
         var octets: (UInt64, UInt64) = (0, 0)
         if sources[0].revents != 0 { while Glibc.read(readEnd, &octets, 16) == 16 {} }
         return Int32(sources[1].revents)
-    }
-}
-
-/// The deadline of a wait in the dnstap thread.
-struct DnstapDeadline {
-    private let end: ContinuousClock.Instant
-
-    init(in duration: Duration) {
-        end = .now + duration
-    }
-
-    /// Whichever comes first.
-    func sooner(_ other: DnstapDeadline) -> DnstapDeadline { other.end < end ? other : self }
-
-    var isOver: Bool { restMilliseconds == 0 }
-
-    /// The time left, as poll(2) takes it, rounded up.
-    var restMilliseconds: Int32 {
-        let rest = (end - .now).components
-        guard rest.seconds >= 0, rest.attoseconds >= 0 else { return 0 }
-        let part = (rest.attoseconds + 999_999_999_999_999) / 1_000_000_000_000_000
-        return Int32(clamping: rest.seconds * 1_000 + part)
     }
 }

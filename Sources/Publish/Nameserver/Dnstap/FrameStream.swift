@@ -1,3 +1,5 @@
+import Records
+
 /// Frame Streams, the form in which dnstap travels: frames behind their lengths, and control frames
 /// behind a length of 0. Over a socket both sides agree on the content first:
 ///
@@ -31,23 +33,18 @@ enum FrameStream {
 
     /// A data frame: its length goes before it.
     static func append(_ frame: [UInt8], to octets: inout [UInt8]) {
-        append(UInt32(frame.count), to: &octets)
+        withUnsafeBytes(of: UInt32(frame.count).bigEndian) { octets += $0 }
         octets += frame
     }
 
     /// A control frame as it is sent.
     static func control(_ control: Control) -> [UInt8] {
-        var body: [UInt8] = []
-        append(control.rawValue, to: &body)
+        var body = control.rawValue.networkOctets
         if control.hasContentType {
-            append(contentTypeField, to: &body)
-            append(UInt32(contentType.count), to: &body)
-            body += contentType
+            body += contentTypeField.networkOctets
+            append(contentType, to: &body)
         }
-        var octets: [UInt8] = []
-        append(0, to: &octets)
-        append(UInt32(body.count), to: &octets)
-        return octets + body
+        return UInt32(0).networkOctets + UInt32(body.count).networkOctets + body
     }
 
     /// The result of parsing a control frame from the dnstap reader.
@@ -93,12 +90,6 @@ enum FrameStream {
             rest = rest.dropFirst(length)
         }
         return types
-    }
-
-    private static func append(_ word: UInt32, to octets: inout [UInt8]) {
-        for shift in stride(from: 24, through: 0, by: -8) {
-            octets.append(UInt8(truncatingIfNeeded: word >> UInt32(shift)))
-        }
     }
 
     private static func word(_ octets: [UInt8], at offset: Int) -> UInt32 {

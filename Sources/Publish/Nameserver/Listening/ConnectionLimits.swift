@@ -27,11 +27,8 @@ final class ConnectionLimits: Sendable {
     }
 
     private struct Counts {
-        var all = 0
+        var all = ConnectionStatistics()
         var byClient: [Client: Int] = [:]
-        var accepted: UInt64 = 0
-        var refused: UInt64 = 0
-        var failedHandshakes: UInt64 = 0
     }
 
     private let total: Int
@@ -48,31 +45,25 @@ final class ConnectionLimits: Sendable {
         counts.withLock { counts in
             let own = counts.byClient[client, default: 0]
             guard own < perClient else { return .clientHasEnough }
-            guard counts.all < total else { return .full }
-            counts.all += 1
-            counts.accepted += 1
+            guard counts.all.open < total else { return .full }
+            counts.all.open += 1
+            counts.all.accepted += 1
             counts.byClient[client] = own + 1
             return .admitted(Admission(client, limits: self))
         }
     }
 
     /// Counts a connection that was not admitted.
-    func countRefusal() { counts.withLock { $0.refused += 1 } }
+    func countRefusal() { counts.withLock { $0.all.refused += 1 } }
 
     /// Counts a connection that ended before its handshake was over.
-    func countFailedHandshake() { counts.withLock { $0.failedHandshakes += 1 } }
+    func countFailedHandshake() { counts.withLock { $0.all.failedHandshakes += 1 } }
 
-    var statistics: ConnectionStatistics {
-        counts.withLock { counts in
-            ConnectionStatistics(
-                open: counts.all, accepted: counts.accepted, refused: counts.refused,
-                failedHandshakes: counts.failedHandshakes)
-        }
-    }
+    var statistics: ConnectionStatistics { counts.withLock { $0.all } }
 
     private func release(_ client: Client) {
         counts.withLock { counts in
-            counts.all -= 1
+            counts.all.open -= 1
             let left = counts.byClient[client, default: 1] - 1
             counts.byClient[client] = left > 0 ? left : nil
         }
@@ -100,11 +91,11 @@ final class ConnectionLimits: Sendable {
 /// Connection counts of one transport since the name server started.
 package struct ConnectionStatistics: Equatable, Sendable {
     /// Connections that are open now.
-    package let open: Int
+    package var open = 0
     /// Connections that were admitted.
-    package let accepted: UInt64
+    package var accepted: UInt64 = 0
     /// Connections that were refused, because a limit was reached or there was no certificate.
-    package let refused: UInt64
+    package var refused: UInt64 = 0
     /// Connections that ended before their handshake was over; 0 without TLS.
-    package let failedHandshakes: UInt64
+    package var failedHandshakes: UInt64 = 0
 }
