@@ -350,6 +350,18 @@ import Testing
         #expect(files.segments.map(\.time) == [1_050, 1_200])
     }
 
+    @Test func aDamagedFileDoesNotAgeTheOneBefore() throws {
+        let directory = try TemporaryDirectory()
+        var files = HistoryFiles(directory: directory.path, keptSeconds: 100)
+        try files.append(line(1), index: 1, atSeconds: 1_000)
+        files.finish()
+        try Data().write(to: URL(filePath: directory.path + "/2.jsonl"))
+        files = HistoryFiles(directory: directory.path, keptSeconds: 100)
+        try files.append(line(3), index: 3, atSeconds: 1_050)
+        files.finish()
+        #expect(files.segments.map(\.time) == [1_000, 0, 1_050])
+    }
+
     @Test func theLimitKeepsWhatOneEntryChangedTogether() throws {
         let directory = try TemporaryDirectory()
         var files = HistoryFiles(directory: directory.path, keptSeconds: 100)

@@ -58,7 +58,9 @@ package struct HistoryFiles {
         }
         let whole = lines.octets.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
         let kept = end ?? whole
-        if kept < segment.octets, truncate(segment.path, kept) == 0 {
+        // What could not be read now may be whole.
+        let isRead = lines.octets.count == segment.octets
+        if isRead, kept < segment.octets, truncate(segment.path, kept) == 0 {
             segments[segments.count - 1].octets = kept
         }
         return end == nil ? last ?? segment.after : before
@@ -165,8 +167,9 @@ extension HistoryFiles {
     private mutating func prune(atSeconds seconds: UInt64) {
         var octets = segments.reduce(0) { $0 + $1.octets }
         while segments.count > 1 {
-            // A file's last entries are as old as the beginning of the next file.
-            let isOld = segments[1].time + keptSeconds < seconds
+            // A file's last entries are as old as the next beginning that can be read.
+            let end = segments.dropFirst().first { $0.time > 0 }?.time ?? seconds
+            let isOld = end + keptSeconds < seconds
             guard isOld || octets > Self.limitOctets - Self.segmentOctets else { return }
             octets -= segments[0].octets
             unlink(segments[0].path)
