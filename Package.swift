@@ -120,13 +120,13 @@ let edges: [Target] = [
     part("Publish/ProviderHTTP", "Planning", "HTTPClient"),
     part(
         "Publish/PowerDNS", "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records",
-        "HTTPClient"),
+        "HTTPClient", "Threads"),
     part(
         "Publish/DynamicUpdate", "ForeignZones", "Inventory", "Planning", "Records", "DNSWire",
-        nioCore, nioPosix),
+        "Threads", nioCore, nioPosix),
     part(
         "Publish/Webhook", "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records",
-        "HTTPClient"),
+        "HTTPClient", "Threads"),
     // What providers of IPAM have in common, as ForeignZones is for DNS.
     part("Publish/ForeignInventory", "Inventory", "Planning"),
     part(
@@ -167,7 +167,7 @@ let platform: [Target] = [
         swiftSettings: [compact]),
     part("Platform/HTTPClient", "OpenSSL", "Threads", "CCurl", "CJansson"),
     part(
-        "Platform/HTTPServer", "OpenSSL", "CSystemCalls", hummingbirdCore, httpTypes,
+        "Platform/HTTPServer", "OpenSSL", "Threads", "CSystemCalls", hummingbirdCore, httpTypes,
         nioCore, nioPosix, log),
 ]
 

@@ -88,10 +88,13 @@ enum ImportRules {
         Target(.publish, "ForeignZones", ["Inventory", "Planning", "Records", "OpenSSL"]),
         Target(
             .publish, "PowerDNS",
-            ["ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records", "HTTPClient"]),
+            [
+                "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records", "HTTPClient",
+                "Threads",
+            ]),
         Target(
             .publish, "DynamicUpdate",
-            nio.union(["ForeignZones", "Inventory", "Planning", "Records", "DNSWire"])),
+            nio.union(["ForeignZones", "Inventory", "Planning", "Records", "DNSWire", "Threads"])),
         Target(.publish, "ForeignInventory", ["Inventory", "Planning"]),
         Target(
             .publish, "NetBox",
@@ -104,7 +107,10 @@ enum ImportRules {
             ]),
         Target(
             .publish, "Webhook",
-            ["ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records", "HTTPClient"]),
+            [
+                "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records", "HTTPClient",
+                "Threads",
+            ]),
         Target(.publish, "ProviderHTTP", ["Planning", "HTTPClient"]),
         Target(
             .agree, "Consensus",
@@ -124,7 +130,7 @@ enum ImportRules {
         Target(
             .platform, "HTTPServer",
             nio.union([
-                "OpenSSL", "CSystemCalls", "HummingbirdCore", "HTTPTypes", "Logging",
+                "OpenSSL", "Threads", "CSystemCalls", "HummingbirdCore", "HTTPTypes", "Logging",
             ])),
         Target(.system, "CLDNS"),
         Target(.system, "CIDN2"),

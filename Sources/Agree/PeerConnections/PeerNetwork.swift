@@ -5,6 +5,7 @@ package import Logging
 import NIOCore
 import NIOPosix
 import Synchronization
+import Threads
 
 /// The connections between the nodes of a cluster: TLS 1.3 with certificates on both sides, one
 /// connection dialled to each peer for messages, and one more for each snapshot.

@@ -1,31 +1,40 @@
 import Synchronization
 
-/// Lets one task at a time do work that suspends, in the order in which they came.
+/// An asynchronous lock that admits callers in FIFO order.
 package final class Turnstile: Sendable {
-    /// The tasks that wait; `nil` while nobody is inside.
-    private let waiting = Mutex<[CheckedContinuation<Void, Never>]?>(nil)
+    private struct State {
+        var isTaken = false
+        var waiting: [CheckedContinuation<Void, Never>] = []
+    }
+
+    private let state = Mutex(State())
 
     package init() {}
 
-    /// Waits for the earlier tasks, also if this one is cancelled, and does the work.
-    package func pass<Value, Failure>(
-        _ work: () async throws(Failure) -> Value
-    ) async throws(Failure) -> Value {
-        await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
-            let isFree = waiting.withLock { waiting in
-                defer { waiting = waiting.map { $0 + [continuation] } ?? [] }
-                return waiting == nil
+    /// Waits for the caller's turn, also if it is cancelled; the caller then has to call `end`.
+    /// Each turn is bounded by the deadline of the work in it, and so is the wait.
+    package func begin() async {
+        await withCheckedContinuation { continuation in
+            let isFree = state.withLock { state in
+                if state.isTaken {
+                    state.waiting.append(continuation)
+                    return false
+                }
+                state.isTaken = true
+                return true
             }
             if isFree { continuation.resume() }
         }
-        defer { leave() }
-        return try await work()
     }
 
-    private func leave() {
-        let next = waiting.withLock { waiting in
-            defer { waiting = waiting?.isEmpty == false ? Array(waiting?.dropFirst() ?? []) : nil }
-            return waiting?.first
+    /// Lets the next caller through.
+    package func end() {
+        let next: CheckedContinuation<Void, Never>? = state.withLock { state in
+            guard !state.waiting.isEmpty else {
+                state.isTaken = false
+                return nil
+            }
+            return state.waiting.removeFirst()
         }
         next?.resume()
     }

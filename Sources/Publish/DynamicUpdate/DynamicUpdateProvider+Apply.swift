@@ -3,6 +3,7 @@ import ForeignZones
 import Inventory
 package import Planning
 package import Records
+import Threads
 
 extension DynamicUpdateProvider {
     /// Writes a chunk as one UPDATE, or several if one is too long or is refused. A group is

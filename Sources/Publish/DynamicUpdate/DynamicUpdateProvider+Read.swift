@@ -3,6 +3,7 @@ import ForeignZones
 package import Inventory
 package import Planning
 package import Records
+import Threads
 
 extension DynamicUpdateProvider {
     /// Updates the copy of the zone and reads it. Without `places`, the whole zone is fetched,

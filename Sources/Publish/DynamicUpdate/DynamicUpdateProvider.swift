@@ -3,6 +3,7 @@ import ForeignZones
 package import Inventory
 package import Planning
 package import Records
+import Threads
 
 /// Publishes record sets to any server that accepts dynamic updates (RFC 2136): BIND, Knot,
 /// PowerDNS and the like.
@@ -33,7 +34,7 @@ package actor DynamicUpdateProvider: Provider {
     /// The zones that names go into beside those of the settings.
     package var addedZones: Set<DomainName> = []
     let client: DNSClient
-    let turn = Turn()
+    let turn = Turnstile()
     /// The local copies of the zones, keyed by the zone names of the survey.
     var copies: [String: ZoneCopy] = [:]
     var finder = ZoneFinder()

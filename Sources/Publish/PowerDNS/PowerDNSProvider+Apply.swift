@@ -4,6 +4,7 @@ import Inventory
 package import Planning
 import ProviderHTTP
 package import Records
+import Threads
 
 extension PowerDNSProvider {
     /// If a connection breaks at a shorter body, the length was not the cause.

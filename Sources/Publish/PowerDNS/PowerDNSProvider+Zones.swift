@@ -2,6 +2,7 @@ import ForeignZones
 import HTTPClient
 import Inventory
 package import Planning
+import Threads
 
 /// Creating zones, and what PowerDNS does not do by itself after a change.
 extension PowerDNSProvider {

@@ -3,6 +3,7 @@ import HTTPClient
 package import Inventory
 package import Planning
 package import Records
+import Threads
 
 /// Publishes record sets to a PowerDNS Authoritative Server, 4.7 or later, through its HTTP API.
 ///
@@ -28,7 +29,7 @@ package actor PowerDNSProvider: Provider {
     package var addedZones: Set<DomainName> = []
     let client: PowerDNSClient
     /// PowerDNS over SQLite answers two writers at once with "database is locked".
-    let turn = Turn()
+    let turn = Turnstile()
     /// The cached state of each zone, keyed by the zone names of the survey.
     var zones: [String: ZoneState] = [:]
     /// The server's version and what follows from it; `nil` before the first survey.

@@ -1,6 +1,7 @@
 import ForeignZones
 package import Planning
 package import Records
+import Threads
 
 extension WebhookProvider {
     /// How many calls in a row may fail before a single set is refused.

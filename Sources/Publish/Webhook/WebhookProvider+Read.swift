@@ -3,6 +3,7 @@ import HTTPClient
 package import Inventory
 package import Planning
 package import Records
+import Threads
 
 extension WebhookProvider {
     /// How many sets are sent to be adjusted at once.

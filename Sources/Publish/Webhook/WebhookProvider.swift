@@ -3,6 +3,7 @@ import HTTPClient
 package import Inventory
 package import Planning
 package import Records
+import Threads
 
 /// Publishes record sets to any DNS host that has a provider for external-dns, through the
 /// provider's webhook protocol.
@@ -32,7 +33,7 @@ package actor WebhookProvider: Provider {
     }
     private(set) var client: WebhookClient
     let store: any MarkStore
-    let turn = Turn()
+    let turn = Turnstile()
     /// The sets that should be in a zone, from the last call of `adjusted`.
     var wanted: [String: Set<RecordSetKey>] = [:]
     /// Our sets, as the provider would store them.

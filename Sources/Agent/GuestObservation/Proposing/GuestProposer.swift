@@ -96,9 +96,9 @@ package final class GuestProposer: Sendable {
             var part = start == 0 ? findings : Findings(time: findings.time)
             part.gone = start + turn.count == vmids.count ? findings.gone : []
             do throws(StateStoreError) {
-                let changes = try await turnstile.pass { () async throws(StateStoreError) in
-                    try await mergeAndPropose(turn, beside: part, assignment: assignment)
-                }
+                await turnstile.begin()
+                defer { turnstile.end() }
+                let changes = try await mergeAndPropose(turn, beside: part, assignment: assignment)
                 outcome.changed += changes.changed
                 outcome.gone += changes.gone
                 outcome.problems += changes.problems

@@ -86,25 +86,18 @@ package struct ZoneGuard: Service {
     ) async -> [(Member, [DomainName: [SerialNumber: Digest128]])] {
         let requests = digests.requests.map { PeerRequest.digests($0).octets }
         let ask = ask
-        return await withTaskGroup(of: (Member, [DigestAnswer]).self) { group in
-            for member in members {
-                group.addTask {
-                    var answers: [DigestAnswer] = []
-                    for request in requests {
-                        guard let octets = await ask(member, request),
-                            let part = PeerJSON.decode([DigestAnswer].self, octets)
-                        else { break }
-                        answers += part
-                    }
-                    return (member, answers)
-                }
+        return await members.concurrentMap { member in
+            var answers: [DigestAnswer] = []
+            for request in requests {
+                guard let octets = await ask(member, request),
+                    let part = PeerJSON.decode([DigestAnswer].self, octets)
+                else { break }
+                answers += part
             }
-            return await group.reduce(into: []) { all, next in
-                let byZone = next.1.compactMap { answer in
-                    DomainName(answer.zone).map { ($0, answer.sums) }
-                }
-                all.append((next.0, Dictionary(byZone, uniquingKeysWith: { $1 })))
+            let byZone = answers.compactMap { answer in
+                DomainName(answer.zone).map { ($0, answer.sums) }
             }
+            return (member, Dictionary(byZone, uniquingKeysWith: { $1 }))
         }
     }
 

@@ -2,7 +2,7 @@ import Synchronization
 
 /// Counts the tasks that wait for an event loop. A loop that has ended answers nobody, not even
 /// about what happened before its end, so it is ended only after the last of these tasks.
-final class LoopUses: Sendable {
+package final class LoopUses: Sendable {
     private struct State {
         var isOpen = true
         var count = 0
@@ -12,8 +12,10 @@ final class LoopUses: Sendable {
 
     private let state = Mutex(State())
 
+    package init() {}
+
     /// Counts one more task, until `finish`. If `false`, the task must not use the loop.
-    func begin() -> Bool {
+    package func begin() -> Bool {
         state.withLock { state in
             if state.isOpen { state.count += 1 }
             return state.isOpen
@@ -21,18 +23,16 @@ final class LoopUses: Sendable {
     }
 
     /// Ends one use that `begin` counted.
-    func finish() {
+    package func finish() {
         let end = state.withLock { state in
             state.count -= 1
-            guard state.count == 0 else { return CheckedContinuation<Void, Never>?.none }
-            defer { state.end = nil }
-            return state.end
+            return state.count == 0 ? state.end.take() : nil
         }
         end?.resume()
     }
 
     /// Refuses further uses, and returns when none is left. Call it once.
-    func end() async {
+    package func end() async {
         await withCheckedContinuation { continuation in
             let isIdle = state.withLock { state in
                 state.isOpen = false
