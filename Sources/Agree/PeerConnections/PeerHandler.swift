@@ -7,9 +7,8 @@ package enum PeerCaller: Hashable, Sendable {
     /// A node with a certificate of the cluster's CA that is no member. It may ask to become one,
     /// and nothing else.
     case certified(identity: String)
-    /// A node without a certificate. Its request has to carry its own proof; a proof over
-    /// `channelBinding` is valid on this connection only.
-    case anonymous(address: String, channelBinding: [UInt8])
+    /// A node without a certificate. Its request has to carry its own proof.
+    case anonymous(address: String)
 }
 
 /// Receives the messages, requests and snapshots of other nodes. The transport has checked who sent

@@ -168,20 +168,14 @@ import Testing
 }
 
 @Suite struct JoinTests {
-    private static let secret = RandomOctets.make(32)
+    private let request = RandomOctets.make(32)
 
-    /// Checks the caller's proof as the agent would: answers 1 if it is valid, else 0.
+    /// Answers 1 to `request` from a caller without a certificate, else 0.
     private func answering() -> RecordingHandler {
-        RecordingHandler { octets, caller in
-            guard case .anonymous(_, let binding) = caller,
-                MessageCode.isValid(octets, over: binding, secret: Self.secret)
-            else { return [0] }
+        RecordingHandler { [request] octets, caller in
+            guard case .anonymous = caller, octets == request else { return [0] }
             return [1]
         }
-    }
-
-    private func request(_ binding: [UInt8]) -> [UInt8] {
-        MessageCode.make(over: binding, secret: Self.secret)
     }
 
     @Test func aTokenIsEnough() async throws {
@@ -195,18 +189,6 @@ import Testing
         }
     }
 
-    /// A proof that is valid on one connection is refused on another.
-    @Test func aProofHeardElsewhereProvesNothing() async throws {
-        let ca = try TestCA()
-        try await withNode(1, ca.credentials(1), handler: answering()) { node in
-            let answer = try await PeerJoin.ask(
-                addresses: [node.address],
-                ca: ca.ca.certificate.fingerprint, within: .seconds(10)
-            ) { _ in request(RandomOctets.make(32)) }
-            #expect(answer == [0])
-        }
-    }
-
     @Test func aServerOfAnotherCAHearsNothing() async throws {
         let ca = try TestCA()
         let other = try TestCA()
@@ -215,11 +197,7 @@ import Testing
                 try await PeerJoin.ask(
                     addresses: [node.address],
                     ca: ca.ca.certificate.fingerprint,
-                    within: .seconds(10)
-                ) { binding in
-                    Issue.record("asked a server that is not the one")
-                    return request(binding)
-                }
+                    within: .seconds(10), request: request)
             }
             #expect(node.handler.seen.read { $0.callers.isEmpty })
         }

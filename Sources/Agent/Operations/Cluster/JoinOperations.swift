@@ -133,8 +133,7 @@ struct JoinOperations: Sendable {
         let peerRequest = PeerRequest.enrolment(pending.peerRequest).octets
         let octets = try await PeerJoin.ask(
             addresses: address.map { [$0] } ?? token.addresses.map(\.text),
-            ca: token.ca, within: Self.answerTimeout
-        ) { _ in peerRequest }
+            ca: token.ca, within: Self.answerTimeout, request: peerRequest)
         if case .refused(let reason, isTransient: true) = EnrolmentAnswer(octets: octets) {
             throw ControlError.unavailable(
                 reason, remedy: "then run pipamctl cluster join here again, with the same token")

@@ -326,10 +326,9 @@ final class AcceptedConnection: ChannelInboundHandler {
     }
 
     private func answerJoin(_ content: [UInt8]) {
-        guard let tls else { return }
         hasGreeted = true
         hub.greeted(self)
-        let caller = PeerCaller.anonymous(address: address, channelBinding: tls.channelBinding)
+        let caller = PeerCaller.anonymous(address: address)
         deadline?.cancel()
         ask(content, from: caller, milliseconds: Self.joinMilliseconds) { [self] answer in
             guard let answer, answer.count <= FrameKind.joinAnswer.maximumOctets else {

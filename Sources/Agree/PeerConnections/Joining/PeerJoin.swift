@@ -6,11 +6,11 @@ package import OpenSSL
 /// Asks a cluster to let this host join, with nothing but a token.
 package enum PeerJoin {
     /// Sends a join request to the addresses in turn until one answers. The server's certificate
-    /// must come from the CA with this fingerprint. `request` gets the connection's channel binding
-    /// and returns the request, of at most 16 KiB. The answer has at most 64 KiB.
+    /// must come from the CA with this fingerprint. The request has at most 16 KiB, and the answer
+    /// at most 64 KiB.
     package static func ask(
         addresses: [String], ca: CertificateFingerprint, within timeout: Duration,
-        request: @escaping @Sendable (_ channelBinding: [UInt8]) -> [UInt8]
+        request: [UInt8]
     ) async throws(PeerError) -> [UInt8] {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         var last = PeerError.unreachable(peer: "the cluster", reason: "the token has no address")
@@ -30,7 +30,7 @@ package enum PeerJoin {
 
     private static func ask(
         _ text: String, _ ca: CertificateFingerprint, _ timeout: Duration,
-        on loop: any EventLoop, request: @escaping @Sendable ([UInt8]) -> [UInt8]
+        on loop: any EventLoop, request: [UInt8]
     ) async throws(PeerError) -> [UInt8] {
         guard let address = MemberAddress(text) else {
             throw .unreachable(peer: text, reason: "it is not an address")
@@ -82,14 +82,11 @@ private final class JoinConnection: ChannelInboundHandler {
 
     private let peer: String
     private let promise: EventLoopPromise<[UInt8]>
-    private let request: @Sendable ([UInt8]) -> [UInt8]
+    private let request: [UInt8]
     private var reader = FrameReader()
     private var hasAsked = false
 
-    init(
-        peer: String, promise: EventLoopPromise<[UInt8]>,
-        request: @escaping @Sendable ([UInt8]) -> [UInt8]
-    ) {
+    init(peer: String, promise: EventLoopPromise<[UInt8]>, request: [UInt8]) {
         self.peer = peer
         self.promise = promise
         self.request = request
@@ -105,11 +102,10 @@ private final class JoinConnection: ChannelInboundHandler {
             return promise.fail(
                 PeerError.refused(peer: peer, reason: "it does not accept join requests"))
         }
-        let octets = request(tls.channelBinding)
-        guard octets.count <= FrameKind.join.maximumOctets else {
-            return promise.fail(PeerError.tooLarge(octets: octets.count))
+        guard request.count <= FrameKind.join.maximumOctets else {
+            return promise.fail(PeerError.tooLarge(octets: request.count))
         }
-        let frame = ByteBuffer(frame: .join, octets)
+        let frame = ByteBuffer(frame: .join, request)
         context.writeAndFlush(wrapOutboundOut(frame), promise: nil)
     }
 

@@ -30,9 +30,6 @@ package struct TLSPeer: Hashable, Sendable {
     package let certificate: Certificate?
     /// The application protocol that was chosen; `nil` if the peer named none.
     package let protocolName: String?
-    /// 32 octets that only the two ends of this connection know (RFC 9266): a proof that covers
-    /// them is worthless on any other connection.
-    package let channelBinding: [UInt8]
 }
 
 /// The TLS of one connection, between two buffers in memory. It never blocks and knows no sockets.
@@ -152,13 +149,7 @@ struct TLSSession: ~Copyable {
 
     /// Describes the peer; only after the handshake.
     func peer() throws(TLSError) -> TLSPeer {
-        var binding = [UInt8](repeating: 0, count: 32)
-        let label = "EXPORTER-Channel-Binding"
-        let status = SSL_export_keying_material(
-            session.pointer, &binding, binding.count, label, label.utf8.count, nil, 0, 1)
-        guard status == 1 else { throw .handshakeFailed(reason: lastErrorText()) }
-        return TLSPeer(
-            certificate: try certificate(), protocolName: protocolName(), channelBinding: binding)
+        TLSPeer(certificate: try certificate(), protocolName: protocolName())
     }
 
     private func unsafeRead(into plaintext: inout ByteBuffer) -> Int32 {
