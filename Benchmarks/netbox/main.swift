@@ -19,7 +19,7 @@ let words = String(cString: variable).split(separator: " ").map(String.init)
 let (url, secret) = (words[0], words[1])
 
 func settings() -> NetBoxSettings {
-    guard let token = ProviderSecret(secret) else { preconditionFailure("no token") }
+    guard let token = Secret(secret) else { preconditionFailure("no token") }
     let cluster = ClusterID(high: .random(in: 0 ... .max), low: .random(in: 0 ... .max))
     var settings = NetBoxSettings(
         baseURL: url, token: token, cluster: cluster,

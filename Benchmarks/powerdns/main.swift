@@ -19,7 +19,7 @@ import Records
 // Prints the seconds of what is measured; starting the program is not.
 
 let arguments = CommandLine.arguments
-guard arguments.count > 5, let key = ProviderSecret(arguments[2]),
+guard arguments.count > 5, let key = Secret(arguments[2]),
     let zone = DomainName(arguments[3]),
     let count = Int(arguments[5])
 else { preconditionFailure("usage: powerdns-bench URL KEY ZONE VERB COUNT [FIRST]") }

@@ -1,4 +1,3 @@
-package import Planning
 import ForeignInventory
 package import HTTPClient
 package import Inventory
@@ -8,7 +7,7 @@ package struct NetBoxSettings: Sendable {
     /// Scheme, host, port and, where NetBox has one, path: `ipam.netbox.url`.
     package var baseURL: String
     /// The token that requests are sent with.
-    package var token: ProviderSecret
+    package var token: Secret
     /// Our cluster's id, as written in ownership marks.
     package var cluster: ClusterID
     /// The cluster id that we used before a backup was restored; its marks still count as ours.
@@ -27,7 +26,7 @@ package struct NetBoxSettings: Sendable {
     package var readDeadline: Duration = .seconds(60)
 
     /// Creates settings from the required values, with defaults for the rest.
-    package init(baseURL: String, token: ProviderSecret, cluster: ClusterID, clusterName: String) {
+    package init(baseURL: String, token: Secret, cluster: ClusterID, clusterName: String) {
         self.baseURL = baseURL
         self.token = token
         self.cluster = cluster

@@ -1,4 +1,3 @@
-package import Planning
 package import HTTPClient
 package import Inventory
 
@@ -7,9 +6,9 @@ package struct PHPIPAMSettings: Sendable {
     /// How pipam logs in.
     package enum Access: Sendable {
         /// The code of an app with "SSL with App code token". It is sent as the token.
-        case appCode(ProviderSecret)
+        case appCode(Secret)
         /// A user of phpIPAM, who gets a token for some hours.
-        case user(String, password: ProviderSecret)
+        case user(String, password: Secret)
     }
 
     /// Scheme, host, port and, where phpIPAM has one, path, without `/api`: `ipam.phpipam.url`.

@@ -1,4 +1,3 @@
-package import Planning
 package import HTTPClient
 package import Inventory
 
@@ -7,7 +6,7 @@ package struct PowerDNSSettings: Sendable {
     /// The API's URL without a path, such as `http://host:8081`: `dns.powerdns.url`.
     package var baseURL: String
     /// The key that authenticates requests to the API.
-    package var apiKey: ProviderSecret
+    package var apiKey: Secret
     /// Our cluster's id, as written in ownership marks.
     package var cluster: ClusterID
     /// The cluster id that we used before a backup was restored; its marks still count as ours.
@@ -34,7 +33,7 @@ package struct PowerDNSSettings: Sendable {
     package var readDeadline: Duration = .seconds(30)
 
     /// Creates settings from the required values, with defaults for the rest.
-    package init(baseURL: String, apiKey: ProviderSecret, cluster: ClusterID, zones: [DomainName]) {
+    package init(baseURL: String, apiKey: Secret, cluster: ClusterID, zones: [DomainName]) {
         self.baseURL = baseURL
         self.apiKey = apiKey
         self.cluster = cluster

@@ -1,5 +1,6 @@
 import ConfigurationFiles
 import Foundation
+import Inventory
 import Testing
 
 /// Where the configuration and its secrets come from.
@@ -158,7 +159,7 @@ import Testing
     }
 
     @Test func aSecretNeverPrintsItself() throws {
-        let secret = try #require(Secret(" hunter2\n"))
+        let secret = try #require(Secret(written: " hunter2\n"))
         var dumped = ""
         dump(secret, to: &dumped)
         var configuration = Configuration()

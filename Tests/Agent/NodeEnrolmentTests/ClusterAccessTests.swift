@@ -1,5 +1,6 @@
 import ConfigurationFiles
 import Foundation
+import Inventory
 import NodeEnrolment
 import Testing
 

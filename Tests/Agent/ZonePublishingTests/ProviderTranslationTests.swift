@@ -73,7 +73,7 @@ import Testing
             PowerDNSSettings(try configuration(server), cluster: cluster))
         let zones = [try name("example.com"), try name("example.net")]
         let expected = PowerDNSSettings(
-            baseURL: "http://127.0.0.1:8081", apiKey: try #require(ProviderSecret("key")),
+            baseURL: "http://127.0.0.1:8081", apiKey: try #require(Secret("key")),
             cluster: cluster, zones: zones)
         #expect(settings.baseURL == expected.baseURL)
         #expect(settings.apiKey == expected.apiKey)

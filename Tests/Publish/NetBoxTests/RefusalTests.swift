@@ -196,7 +196,7 @@ import Testing
             "{\"do\":\"answer\",\"path\":\"/api/status/\",\"status\":301,"
                 + "\"headers\":{\"Location\":\"\(target)\"}}")
         let settings = NetBoxSettings(
-            baseURL: try server.text("url"), token: try #require(ProviderSecret("x")),
+            baseURL: try server.text("url"), token: try #require(Secret("x")),
             cluster: ClusterID(high: 0, low: 1), clusterName: "pve1")
         let client = try NetBoxClient(settings)
         let error = await #expect(throws: ProviderError.self) {

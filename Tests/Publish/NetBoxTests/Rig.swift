@@ -45,7 +45,7 @@ struct Rig {
             url = try server?.text("url") ?? ""
         }
         var settings = NetBoxSettings(
-            baseURL: url, token: try #require(ProviderSecret(token)), cluster: cluster,
+            baseURL: url, token: try #require(Secret(token)), cluster: cluster,
             clusterName: "test \(cluster.description.prefix(8))")
         settings.writeDeadline = .seconds(300)
         settings.readDeadline = .seconds(300)

@@ -42,8 +42,8 @@ struct Rig {
             ? place[2] : arguments.firstIndex(of: "--code").map { arguments[$0 + 1] }
         settings = PHPIPAMSettings(
             baseURL: place[0], app: place[1],
-            access: try code.map { .appCode(try #require(ProviderSecret($0))) }
-                ?? .user(place[2], password: try #require(ProviderSecret(place[3]))),
+            access: try code.map { .appCode(try #require(Secret($0))) }
+                ?? .user(place[2], password: try #require(Secret(place[3]))),
             cluster: cluster)
         section = "test \(cluster.description.prefix(8))"
         settings.sections = [section]

@@ -92,7 +92,7 @@ import Testing
         }
         let provider = try PowerDNSProvider(
             PowerDNSSettings(
-                baseURL: try server.text("url"), apiKey: try #require(ProviderSecret("k")),
+                baseURL: try server.text("url"), apiKey: try #require(Secret("k")),
                 cluster: Sample.cluster, zones: [try Sample.name("example.net.")]))
         _ = try await provider.survey([])
         _ = try await server.command("{\"do\": \"requests\"}")

@@ -131,7 +131,7 @@ import Testing
     @Test func aWrongKeyIsNamed() async throws {
         let rig = try await Rig()
         let provider = try Rig.provider(rig.server, zones: ["example.net."]) {
-            if let key = ProviderSecret("wrong-key") { $0.apiKey = key }
+            if let key = Secret("wrong-key") { $0.apiKey = key }
         }
         let error = await #expect(throws: ProviderError.self) { try await provider.survey([]) }
         #expect(error?.kind == .permanent)

@@ -22,7 +22,7 @@ import Testing
                 "{\"do\": \"answer\", \"path\": \"\(base)\(path)\", \"body\": \"\(text)\"}")
         }
         let settings = PowerDNSSettings(
-            baseURL: try server.text("url"), apiKey: try #require(ProviderSecret("k")),
+            baseURL: try server.text("url"), apiKey: try #require(Secret("k")),
             cluster: Sample.cluster, zones: [try Sample.name("example.net.")])
         return (server, try PowerDNSProvider(settings))
     }
@@ -170,7 +170,7 @@ import Testing
     @Test func anUntrustedServerIsPermanent() async throws {
         let server = try await TestServer("http_server.py", ["--tls"])
         let settings = PowerDNSSettings(
-            baseURL: try server.text("url"), apiKey: try #require(ProviderSecret("k")),
+            baseURL: try server.text("url"), apiKey: try #require(Secret("k")),
             cluster: Sample.cluster, zones: [])
         let error = await #expect(throws: ProviderError.self) {
             try await PowerDNSProvider(settings).survey([])
@@ -180,18 +180,18 @@ import Testing
     }
 
     @Test func secretsAreNotPrinted() throws {
-        let key = try #require(ProviderSecret("hunter2"))
+        let key = try #require(Secret("hunter2"))
         let settings = PowerDNSSettings(
             baseURL: "http://x", apiKey: key, cluster: Sample.cluster, zones: [])
         #expect(!"\(key) \(settings)".contains("hunter2"))
         #expect(!String(reflecting: settings).contains("hunter2"))
-        for text in ["", "a b", "a\n", "\u{E4}"] { #expect(ProviderSecret(text) == nil) }
+        for text in ["", "a b", "a\n", "\u{E4}"] { #expect(Secret(text) == nil) }
     }
 
     @Test(arguments: ["", "example.net", "ftp://x"])
     func wrongURLsAreNamed(url: String) throws {
         let settings = PowerDNSSettings(
-            baseURL: url, apiKey: try #require(ProviderSecret("k")), cluster: Sample.cluster,
+            baseURL: url, apiKey: try #require(Secret("k")), cluster: Sample.cluster,
             zones: [])
         let error = #expect(throws: ProviderError.self) { try PowerDNSProvider(settings) }
         #expect(error?.remedy.contains("dns.powerdns.url") == true)

@@ -209,7 +209,7 @@ import Testing
 
     private static func check(_ server: TestServer) async throws {
         var settings = PowerDNSSettings(
-            baseURL: try server.text("url"), apiKey: try #require(ProviderSecret("k")),
+            baseURL: try server.text("url"), apiKey: try #require(Secret("k")),
             cluster: Sample.cluster, zones: [try Sample.name("example.net.")])
         settings.forcesRegistry = true
         let provider = try PowerDNSProvider(settings)

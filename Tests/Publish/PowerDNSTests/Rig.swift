@@ -46,7 +46,7 @@ struct Rig {
         adjust: (inout PowerDNSSettings) -> Void = { _ in }
     ) throws -> PowerDNSProvider {
         var settings = PowerDNSSettings(
-            baseURL: server.url, apiKey: try #require(ProviderSecret(server.key)), cluster: cluster,
+            baseURL: server.url, apiKey: try #require(Secret(server.key)), cluster: cluster,
             zones: try zones.map(Sample.name))
         // Long enough for a machine that is busy with other tests.
         settings.writeDeadline = .seconds(60)

@@ -1,3 +1,4 @@
+import Inventory
 import Planning
 import TestServers
 import TestSupport
@@ -11,7 +12,7 @@ import Testing
     private static func error(_ url: String) async throws -> ProviderError {
         let provider = try PowerDNSProvider(
             PowerDNSSettings(
-                baseURL: url, apiKey: try #require(ProviderSecret("k")), cluster: Sample.cluster,
+                baseURL: url, apiKey: try #require(Secret("k")), cluster: Sample.cluster,
                 zones: [try Sample.name("example.net.")]))
         let error = await #expect(throws: ProviderError.self) { try await provider.survey([]) }
         return try #require(error)

@@ -1,5 +1,6 @@
 import Documents
 import GuardedFiles
+import Inventory
 
 /// A secret of the configuration, and where it can be given.
 struct SecretKey {
@@ -90,7 +91,7 @@ extension ConfigurationDecoder {
     }
 
     /// Replaces every secret where none is needed: base64 of 33 octets.
-    private static let placeholder = Secret(String(repeating: "A", count: 44))
+    private static let placeholder = Secret(written: String(repeating: "A", count: 44))
         .map { FoundSecret(secret: $0) }
 
     private mutating func secret(
@@ -120,7 +121,7 @@ extension ConfigurationDecoder {
         _ name: String, _ place: String
     ) -> FoundSecret? {
         let written = WrittenSecret(text, form: key.form, of: owner)
-        guard let secret = Secret(written.text) else {
+        guard let secret = Secret(written: written.text) else {
             report(
                 section, name,
                 "the secret \(place) is empty, or has spaces, several lines or characters other "

@@ -1,5 +1,4 @@
 package import ConfigurationFiles
-import Planning
 import HTTPClient
 package import Inventory
 package import NetBox
@@ -7,10 +6,9 @@ package import NetBox
 extension NetBoxSettings {
     /// The settings for NetBox; `nil` if it is not configured.
     package init?(_ configuration: Configuration, cluster: ClusterID) {
-        guard let server = configuration.netBox, let token = ProviderSecret(server.token.exposed)
-        else { return nil }
+        guard let server = configuration.netBox else { return nil }
         self.init(
-            baseURL: server.url, token: token, cluster: cluster, clusterName: server.cluster)
+            baseURL: server.url, token: server.token, cluster: cluster, clusterName: server.cluster)
         if let fields = server.fields {
             self.fields = Set(fields.compactMap(NetBoxField.Choice.init))
         }

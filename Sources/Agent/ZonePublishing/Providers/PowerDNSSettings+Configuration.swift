@@ -10,9 +10,7 @@ import Zones
 extension PowerDNSSettings {
     /// The settings for PowerDNS; `nil` if it is not configured.
     init?(_ configuration: Configuration, cluster: ClusterID) {
-        guard let server = configuration.powerDNS,
-            let key = server.key.flatMap({ ProviderSecret($0.exposed) })
-        else { return nil }
+        guard let server = configuration.powerDNS, let key = server.key else { return nil }
         self.init(
             baseURL: server.url, apiKey: key, cluster: cluster,
             zones: configuration.listedZones(in: server.view))

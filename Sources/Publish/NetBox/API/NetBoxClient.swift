@@ -1,4 +1,5 @@
 import HTTPClient
+import Inventory
 import Planning
 import ProviderHTTP
 import Synchronization

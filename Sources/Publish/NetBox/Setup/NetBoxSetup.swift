@@ -1,5 +1,6 @@
 import ForeignInventory
 import HTTPClient
+package import Inventory
 package import Planning
 
 /// Checks and prepares what NetBox needs before guests can be synced: two custom fields, and a
@@ -39,7 +40,7 @@ package struct NetBoxSetup: Sendable {
     /// Sets up the HTTP client. Throws if the URL or TLS trust is unusable.
     ///
     /// - `token`: the token to use; `nil` for that of the settings.
-    package init(_ settings: NetBoxSettings, token: ProviderSecret? = nil) throws(ProviderError) {
+    package init(_ settings: NetBoxSettings, token: Secret? = nil) throws(ProviderError) {
         var settings = settings
         settings.token = token ?? settings.token
         client = try NetBoxClient(settings)

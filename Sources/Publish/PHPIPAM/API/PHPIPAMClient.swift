@@ -1,4 +1,5 @@
 package import HTTPClient
+import Inventory
 package import Planning
 import ProviderHTTP
 import Synchronization
@@ -14,7 +15,7 @@ package final class PHPIPAMClient: Sendable {
     private let deadline: Duration
     /// `nil` if the app's code is the token.
     private let login: PHPIPAMLogin?
-    private let code: ProviderSecret?
+    private let code: Secret?
     private let sent = Atomic(0)
 
     /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.

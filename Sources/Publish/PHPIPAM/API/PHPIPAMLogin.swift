@@ -1,4 +1,5 @@
 import HTTPClient
+import Inventory
 import Planning
 import Records
 
@@ -61,6 +62,6 @@ actor PHPIPAMLogin {
 }
 
 /// The value of `Authorization` for a name and a password (RFC 7617).
-func basicCredentials(_ name: String, _ password: ProviderSecret) -> String {
+func basicCredentials(_ name: String, _ password: Secret) -> String {
     "Basic " + DigitText.base64(Array("\(name):\(password.exposed)".utf8))
 }

@@ -15,7 +15,7 @@ struct PowerDNSClient: Sendable {
 
     private let client: HTTPClient
     private let base: String
-    private let apiKey: ProviderSecret
+    private let apiKey: Secret
 
     /// Throws if the URL or the trust cannot be used.
     init(_ settings: PowerDNSSettings) throws(ProviderError) {
