@@ -97,7 +97,9 @@ let edges: [Target] = [
     part(
         "Serve/Control", "TerminalText", "Threads", "CSystemCalls", "Inventory"),
     part("Serve/ControlText", "Control", "TerminalText"),
-    part("Serve/ResolverSetup", "Control", "Inventory", "TerminalText", "Threads", "CSystemCalls"),
+    part(
+        "Serve/ResolverSetup", "Control", "Inventory", "TerminalText", "Threads", "Sockets",
+        "CSystemCalls"),
     .target(
         name: "ControlServing",
         dependencies: [
@@ -154,6 +156,7 @@ let platform: [Target] = [
     .target(
         name: "OpenSSL", dependencies: ["COpenSSL", nioCore], path: "Sources/Platform/OpenSSL",
         swiftSettings: strict),
+    part("Platform/Sockets"),
     part("Platform/GuardedFiles", "CSystemCalls"),
     part("Platform/InternationalNames", "CIDN2"),
     part("Platform/Workbooks", "CMinizip", "CExpat"),
@@ -206,7 +209,8 @@ let agent: [Target] = [
     part("Agent/ConfigurationKeys", "Documents", "Inventory"),
     part(
         "Agent/ConfigurationFiles", "Documents", "ConfigurationKeys", "GuardedFiles", "Inventory",
-        "Records", "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads", "CSystemCalls"),
+        "Records", "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads", "Sockets",
+        "CSystemCalls"),
     part(
         "Agent/NodeEnrolment", "ConfigurationFiles", "GuardedFiles", "ClusterState", "Inventory",
         "Control", "OpenSSL", "Threads", "CSystemCalls"),
@@ -239,7 +243,7 @@ let agent: [Target] = [
     part(
         "Agent/Provisioning", "ConfigurationFiles", "StateStorage", "AddressAllocation",
         "AgentStatus", "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState",
-        "SmartProxy", "HTTPServer", "OpenSSL", "Threads", log, lifecycle),
+        "SmartProxy", "HTTPServer", "OpenSSL", "Threads", "Sockets", log, lifecycle),
     part(
         "Agent/Imports", "Inventory", "Records", "Zones", "ClusterState", "Nameserver", "Control",
         "InternationalNames", "TerminalText", "Documents", "Workbooks"),
@@ -271,8 +275,8 @@ let programs: [Target] = [
     .executableTarget(
         name: "pipamctl",
         dependencies: [
-            "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles", "TerminalText",
-            argumentParser,
+            "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles", "Sockets",
+            "TerminalText", argumentParser,
         ],
         path: "Sources/Programs/pipamctl", swiftSettings: small),
     // Runs as root beside the agent: as little as possible.

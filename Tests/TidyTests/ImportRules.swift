@@ -68,7 +68,7 @@ enum ImportRules {
         Target(.serve, "ControlText", ["Control", "TerminalText"]),
         Target(
             .serve, "ResolverSetup",
-            ["Control", "Inventory", "TerminalText", "Threads", "CSystemCalls"]),
+            ["Control", "Inventory", "TerminalText", "Threads", "Sockets", "CSystemCalls"]),
         Target(
             .serve, "ControlServing",
             [
@@ -122,6 +122,7 @@ enum ImportRules {
         Target(.platform, "DNSWire", ["OpenSSL"]),
         Target(.platform, "Threads", ["CSystemCalls"]),
         Target(.platform, "TerminalText"),
+        Target(.platform, "Sockets"),
         Target(.platform, "GuardedFiles", ["CSystemCalls"]),
         Target(.platform, "InternationalNames", ["CIDN2"]),
         Target(.platform, "Workbooks", ["CMinizip", "CExpat"]),
@@ -150,7 +151,7 @@ enum ImportRules {
             .agent, "ConfigurationFiles",
             [
                 "Documents", "ConfigurationKeys", "GuardedFiles", "Inventory", "Records", "Zones",
-                "InternationalNames", "OpenSSL", "DNSWire", "Threads", "CSystemCalls",
+                "InternationalNames", "OpenSSL", "DNSWire", "Threads", "Sockets", "CSystemCalls",
             ]),
         Target(
             .agent, "NodeEnrolment",
@@ -210,7 +211,7 @@ enum ImportRules {
             [
                 "ConfigurationFiles", "StateStorage", "AddressAllocation", "AgentStatus",
                 "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState", "SmartProxy",
-                "HTTPServer", "OpenSSL", "Threads", "Logging", "ServiceLifecycle",
+                "HTTPServer", "OpenSSL", "Threads", "Sockets", "Logging", "ServiceLifecycle",
             ]),
         Target(
             .agent, "Imports",
@@ -249,7 +250,7 @@ enum ImportRules {
         Target(
             .programs, "pipamctl",
             [
-                "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles",
+                "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles", "Sockets",
                 "TerminalText",
                 "ArgumentParser",
             ]),

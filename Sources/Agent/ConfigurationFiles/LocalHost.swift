@@ -1,6 +1,7 @@
 import CSystemCalls
 import Glibc
 package import Inventory
+import Sockets
 
 /// The host's name resolves to no usable address.
 package struct ManagementAddressError: Error, CustomStringConvertible {
@@ -28,23 +29,10 @@ package enum LocalHost {
     /// management address, which Proxmox's cluster relies on too.
     package static func managementAddresses() throws(ManagementAddressError) -> [IPAddress] {
         let name = name()
-        var hints = addrinfo()
-        hints.ai_socktype = Int32(SOCK_DGRAM.rawValue)
-        var first: UnsafeMutablePointer<addrinfo>?
-        guard getaddrinfo(name, nil, &hints, &first) == 0 else {
-            throw ManagementAddressError(hostName: name)
-        }
-        defer { freeaddrinfo(first) }
-        var addresses: Set<IPAddress> = []
-        var entry = first
-        while let current = entry?.pointee {
-            if let address = IPAddress(current), AddressClass.rejection(of: address) == nil {
-                addresses.insert(address)
-            }
-            entry = current.ai_next
-        }
+        let addresses = KernelAddress.resolve(name).compactMap { IPAddress(octets: $0.hostOctets) }
+            .filter { AddressClass.rejection(of: $0) == nil }
         guard !addresses.isEmpty else { throw ManagementAddressError(hostName: name) }
-        return addresses.sorted()
+        return Set(addresses).sorted()
     }
 
     /// Whether the kernel refuses to listen at the address, since no interface has it.
@@ -57,27 +45,5 @@ package enum LocalHost {
         }
         if result >= 0 { pipam_datagram_close(result) }
         return result == -EADDRNOTAVAIL
-    }
-}
-
-extension IPAddress {
-    /// The address of a result of getaddrinfo(3); `nil` for other families.
-    fileprivate init?(_ entry: addrinfo) {
-        guard let address = entry.ai_addr else { return nil }
-        switch (entry.ai_family, Int(entry.ai_addrlen)) {
-        case (AF_INET, MemoryLayout<sockaddr_in>.size...):
-            let bits = address.withMemoryRebound(to: sockaddr_in.self, capacity: 1) {
-                UInt32(bigEndian: $0.pointee.sin_addr.s_addr)
-            }
-            self = .v4(IPv4Address(bits: bits))
-        case (AF_INET6, MemoryLayout<sockaddr_in6>.size...):
-            let octets = address.withMemoryRebound(to: sockaddr_in6.self, capacity: 1) { pointer in
-                withUnsafeBytes(of: pointer.pointee.sin6_addr) { Array($0) }
-            }
-            guard let address = IPv6Address(octets: octets) else { return nil }
-            self = .v6(address)
-        default:
-            return nil
-        }
     }
 }

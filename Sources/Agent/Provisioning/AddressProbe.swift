@@ -1,6 +1,7 @@
 import Glibc
 import GuardedFiles
 package import Inventory
+import Sockets
 import Threads
 
 /// Checks whether a device answers at an address, since printers and the like are in no inventory.
@@ -52,16 +53,13 @@ package enum AddressProbe {
 
         /// `nil` if there is no socket for such an address.
         init?(_ address: IPAddress, port: UInt16) {
-            guard let target = SocketAddresses("\(address)", port: port, isNumeric: true) else {
-                return nil
-            }
-            let family = address.bitWidth == 32 ? AF_INET : AF_INET6
+            guard let target = KernelAddress.numeric("\(address)", port: port) else { return nil }
             let kind = Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
-            let connection = socket(family, kind, 0)
+            let connection = socket(target.family, kind, 0)
             guard connection >= 0 else { return nil }
             self.connection = connection
-            echo = family == AF_INET ? Self.sendEcho(to: target) : -1
-            _ = target.first { place, length in connect(connection, place, length) }
+            echo = target.family == AF_INET ? Self.sendEcho(to: target) : -1
+            _ = target.withPointer { place, length in connect(connection, place, length) }
         }
 
         deinit {
@@ -69,13 +67,13 @@ package enum AddressProbe {
             if echo >= 0 { close(echo) }
         }
 
-        private static func sendEcho(to target: borrowing SocketAddresses) -> Int32 {
+        private static func sendEcho(to target: KernelAddress) -> Int32 {
             let kind = Int32(SOCK_DGRAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
             let echo = socket(AF_INET, kind, Int32(IPPROTO_ICMP))
             guard echo >= 0 else { return -1 }
             // An echo request; the kernel adds the checksum.
             let message: [UInt8] = [8, 0, 0, 0, 0, 0, 0, 1]
-            _ = target.first { place, length in
+            _ = target.withPointer { place, length in
                 sendto(echo, message, message.count, 0, place, length)
             }
             return echo

@@ -2,6 +2,7 @@ import Control
 import FoundationEssentials
 import Glibc
 import Inventory
+import Sockets
 import TerminalText
 
 /// This host before the setup: the paths of its files, and its name in Proxmox.
@@ -110,22 +111,9 @@ struct SetupHost {
 
     /// The addresses that this host's own name stands for. The agent answers DNS there by default.
     var namedAddresses: [IPAddress] {
-        var hints = addrinfo()
-        hints.ai_socktype = Int32(SOCK_DGRAM.rawValue)
-        var first: UnsafeMutablePointer<addrinfo>?
-        guard getaddrinfo(name, nil, &hints, &first) == 0 else { return [] }
-        defer { freeaddrinfo(first) }
-        var addresses: [IPAddress] = []
-        var next = first
-        while let entry = next?.pointee {
-            if let address = IPAddress(entry.ai_addr), !address.isLocal,
-                !addresses.contains(address)
-            {
-                addresses.append(address)
-            }
-            next = entry.ai_next
-        }
-        return addresses
+        var seen: Set<IPAddress> = []
+        return KernelAddress.resolve(name).compactMap { IPAddress(octets: $0.hostOctets) }
+            .filter { !$0.isLocal && seen.insert($0).inserted }
     }
 }
 

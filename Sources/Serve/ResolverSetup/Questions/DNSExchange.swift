@@ -1,4 +1,5 @@
 import Glibc
+import Sockets
 import Threads
 
 /// Sends queries to several name servers at the same time, over UDP.
@@ -72,7 +73,8 @@ private final class Inquiry {
 
     init(_ question: DNSQuestion, to server: NameServerEndpoint) {
         message = question.message(id: id) ?? []
-        guard let socket = SocketAddress(server)?.connectedSocket() else {
+        let address = KernelAddress.numeric(server.address, port: server.port)
+        guard let socket = address?.connectedSocket() else {
             descriptor = -1
             outcome = .unreachable(String(cString: strerror(errno)))
             return
