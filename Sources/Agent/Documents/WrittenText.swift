@@ -12,15 +12,6 @@ extension Bool {
 }
 
 extension String {
-    /// The text without spaces, tabs and line ends at both ends.
-    package var withoutBlanksAround: String {
-        let isText: (Character) -> Bool = { !$0.isWhitespace }
-        guard let first = firstIndex(where: isText), let last = lastIndex(where: isText) else {
-            return ""
-        }
-        return String(self[first...last])
-    }
-
     /// The parts between commas, without blanks around them; empty ones are left out.
     package var commaSeparated: [String] {
         split(separator: ",").map { String($0).withoutBlanksAround }.filter { !$0.isEmpty }

@@ -18,7 +18,7 @@ extension ClusterSettings {
             "dns.reverse_zones": Self.list(reverseNetworks),
             "dns.rfc2317": "\(isClassless)",
             "dns.catalog": zones.catalog?.description ?? "",
-            "dns.contact": zones.contact.map { Self.text($0) } ?? "",
+            "dns.contact": zones.contact?.text ?? "",
             "stopped": naming.withdrawsStopped ? "withdraw" : "keep",
             "name_source": naming.usesHostNames ? "agent" : "",
             "ipv6_inherit_ipv4_fqdn": naming.inheritsIPv4Names.map { "\($0)" } ?? "",
@@ -79,13 +79,6 @@ extension ClusterSettings {
 
     fileprivate static func list(_ items: [some CustomStringConvertible]) -> String {
         items.map(\.description).joined(separator: ", ")
-    }
-
-    private static func text(_ contact: ZoneSettings.Mailbox) -> String {
-        switch contact {
-        case .inEachZone(let label): label.text
-        case .name(let name): name.description
-        }
     }
 }
 

@@ -1,3 +1,5 @@
+import Inventory
+
 /// Who asked for a command at a control socket, as the kernel of that host reports it.
 package struct CommandAuthor: Hashable, Sendable {
     /// A user of a host.

@@ -16,7 +16,8 @@ package enum UTCText {
         return "\(year)-\(parts[0])-\(parts[1]) \(parts[2]):\(parts[3]) UTC"
     }
 
-    private static func days(in month: Int, of year: Int) -> Int {
+    /// The length of a month, 1...12.
+    package static func days(in month: Int, of year: Int) -> Int {
         guard month == 2 else { return [4, 6, 9, 11].contains(month) ? 30 : 31 }
         return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28
     }

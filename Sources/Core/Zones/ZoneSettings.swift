@@ -26,6 +26,14 @@ package struct ZoneSettings: Hashable, Sendable {
         case inEachZone(HostLabel)
         case name(DomainName)
 
+        /// The label, or the whole name with its final dot. Stored settings have this form.
+        package var text: String {
+            switch self {
+            case .inEachZone(let label): label.text
+            case .name(let name): name.description
+            }
+        }
+
         /// The name that a zone's SOA carries.
         func name(in apex: DomainName) -> DomainName {
             switch self {

@@ -50,7 +50,7 @@ package actor ProxmoxSource {
         let status = try await visibleStatus()
         testedPermissions = permissions
         return PrivilegeCheck(
-            version: version.bounded(to: Bounds.text), clusterName: status?.name,
+            version: version.cut(toOctets: Bounds.text), clusterName: status?.name,
             nodes: status?.nodes.keys.sorted() ?? [],
             gaps: RequiredPrivileges.gaps(permissions, version: version, pools: settings.pools),
             notes: await notes(permissions),

@@ -1,3 +1,5 @@
+import Inventory
+
 /// How much is read of each value, since data from guests may be of any size.
 package enum Bounds {
     /// The most bytes of a name, of the reason for a lock, or of a pool's name.
@@ -19,19 +21,6 @@ package enum Bounds {
 }
 
 extension StringProtocol {
-    /// Truncates the text to at most `limit` bytes of UTF-8, at a character boundary.
-    package func bounded(to limit: Int) -> String {
-        guard utf8.count > limit else { return String(self) }
-        var end = startIndex
-        var octets = 0
-        while end < endIndex {
-            octets += self[end].utf8.count
-            guard octets <= limit else { break }
-            end = index(after: end)
-        }
-        return String(self[..<end])
-    }
-
     /// The text without white space and NULs at either end.
     package var trimmed: String {
         let isSpace = { (octet: UInt8) in octet <= 0x20 }
@@ -44,6 +33,6 @@ extension StringProtocol {
     /// octets.
     package var oneLine: String {
         let octets = utf8.map { $0 < 0x20 || $0 == 0x7F ? UInt8(ascii: " ") : $0 }
-        return String(decoding: octets, as: UTF8.self).bounded(to: Bounds.message).trimmed
+        return String(decoding: octets, as: UTF8.self).cut(toOctets: Bounds.message).trimmed
     }
 }

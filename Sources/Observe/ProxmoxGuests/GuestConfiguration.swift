@@ -38,11 +38,11 @@ package struct GuestConfiguration: Hashable, Sendable {
     ///
     /// - `values`: by key ("net0"), the notes decoded.
     package init(_ values: [String: String], digest: String = "", kind: Guest.Kind) {
-        self.digest = digest.bounded(to: Bounds.text)
+        self.digest = digest.cut(toOctets: Bounds.text)
         name = values[kind == .qemu ? "name" : "hostname"].map(\.trimmed)
-            .flatMap { $0.isEmpty ? nil : $0 }?.bounded(to: Bounds.text)
+            .flatMap { $0.isEmpty ? nil : $0 }?.cut(toOctets: Bounds.text)
         incarnation = Self.incarnation(values)
-        lock = values["lock"]?.bounded(to: Bounds.text)
+        lock = values["lock"]?.cut(toOctets: Bounds.text)
         isTemplate = values["template"].flatMap { Flag.read($0) } ?? false
         tags = TagList.split(values["tags"] ?? "")
         comment = Self.comment(values["description"] ?? "")
@@ -73,7 +73,8 @@ package struct GuestConfiguration: Hashable, Sendable {
     private static func comment(_ text: String) -> String {
         let octets = text.utf8
         let spaces = octets.reversed().prefix { $0 == 0x20 || (0x09...0x0D).contains($0) }.count
-        return String(decoding: octets.dropLast(spaces), as: UTF8.self).bounded(to: Bounds.comment)
+        return String(decoding: octets.dropLast(spaces), as: UTF8.self).cut(
+            toOctets: Bounds.comment)
     }
 
     private static func virtualCPUs(_ values: [String: String], kind: Guest.Kind) -> Int {
@@ -108,7 +109,7 @@ package enum TagList {
     /// Splits at `;`, `,`, white space and NUL, as Proxmox's own readers do (PVE::Tools,
     /// split_list). Sorted, no duplicates.
     package static func split(_ text: String) -> [String] {
-        let parts = text.bounded(to: Bounds.tags).utf8.split { octet in
+        let parts = text.cut(toOctets: Bounds.tags).utf8.split { octet in
             octet <= 0x20 || octet == UInt8(ascii: ";") || octet == UInt8(ascii: ",")
         }
         return Set(parts.map { String(decoding: $0, as: UTF8.self) }).sorted()

@@ -22,7 +22,7 @@ package enum GuestConfigurationFile {
             }
         }
         if !notes.isEmpty {
-            values["description"] = notes.joined(separator: "\n").bounded(to: Bounds.comment)
+            values["description"] = notes.joined(separator: "\n").cut(toOctets: Bounds.comment)
         }
         let applied = lines.drop { !$0.starts(with: "[special:cloudinit]".utf8) }.dropFirst()
         for (key, value) in applied.prefix(while: { !isHeading($0) }).compactMap(pair) {
@@ -54,7 +54,7 @@ package enum GuestConfigurationFile {
         if key.elementsEqual("description".utf8) {
             return ("description", decoded(ArraySlice(value.utf8)))
         }
-        return (String(decoding: key, as: UTF8.self), value.bounded(to: Bounds.tags))
+        return (String(decoding: key, as: UTF8.self), value.cut(toOctets: Bounds.tags))
     }
 
     private static let wanted: Set<String> = [

@@ -48,8 +48,8 @@ enum NetworkDevices {
         var interface = GuestInterface(key: key)
         let mac = kind == .lxc ? properties["hwaddr"] : vmMAC(properties)
         interface.mac = mac.flatMap { MACAddress($0) }.flatMap { $0.isMulticast ? nil : $0 }
-        if kind == .lxc { interface.guestName = properties["name"]?.bounded(to: Bounds.text) }
-        interface.bridge = properties["bridge"]?.bounded(to: Bounds.text)
+        if kind == .lxc { interface.guestName = properties["name"]?.cut(toOctets: Bounds.text) }
+        interface.bridge = properties["bridge"]?.cut(toOctets: Bounds.text)
         interface.vlan = properties["tag"].flatMap { Int($0) }.flatMap { VLANID($0) }
         interface.isLinkDown = properties["link_down"].flatMap { Flag.read($0) } ?? false
         return interface

@@ -1,4 +1,5 @@
 import Documents
+import Inventory
 import Nameserver
 import Records
 

@@ -1,4 +1,5 @@
 import Documents
+import Inventory
 
 /// Rows of cells below their titles, from CSV, Markdown or a workbook.
 struct Table {

@@ -46,14 +46,6 @@ struct UndoOperations: Sendable {
     }
 }
 
-extension Array where Element: CustomStringConvertible {
-    /// The first few elements, and the number of the others: "a, b, c and 3 more".
-    func sample(_ shown: Int = 3) -> String {
-        prefix(shown).map(\.description).joined(separator: ", ")
-            + (count > shown ? " and \(count - shown) more" : "")
-    }
-}
-
 extension [DomainName] {
     /// Says that an undo leaves these names to their key; empty if there are none.
     var keptWarnings: [String] {

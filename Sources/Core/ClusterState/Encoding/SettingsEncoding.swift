@@ -61,7 +61,7 @@ extension ClusterSettings {
         message.reverseNetworks = reverseNetworks.map(\.description)
         message.isClassless = isClassless
         message.graceSeconds = graceSeconds
-        message.contact = zones.contact?.fieldText ?? ""
+        message.contact = zones.contact?.text ?? ""
         message.times = zones.times.message
         message.nameServers = zones.nameServers.map(\.message)
         message.providers = providers.sorted { $0.key < $1.key }.map { $1.message(for: $0) }
@@ -220,12 +220,5 @@ extension ZoneSettings.Mailbox {
             fieldText.hasSuffix(".")
             ? .name(try FieldReading.name(fieldText, "settings.contact"))
             : .inEachZone(try FieldReading.valid(HostLabel(fieldText), "settings.contact"))
-    }
-
-    fileprivate var fieldText: String {
-        switch self {
-        case .inEachZone(let label): label.text
-        case .name(let name): name.description
-        }
     }
 }

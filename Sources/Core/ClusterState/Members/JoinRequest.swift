@@ -1,3 +1,5 @@
+import Inventory
+
 /// A node's request to become a member of the cluster.
 package struct JoinRequest: Hashable, Sendable {
     package let node: NodeID

@@ -1,3 +1,5 @@
+import Inventory
+
 /// One node of the cluster, as all of them know it.
 package struct Member: Hashable, Sendable {
     /// What a member does.
@@ -85,18 +87,5 @@ package struct MemberReport: Hashable, Sendable {
         self.version = version.cut(toOctets: Member.textLimitOctets)
         self.level = level
         self.addresses = Member.bounded(addresses)
-    }
-}
-
-extension String {
-    /// The longest prefix of whole characters that has at most `limit` octets.
-    func cut(toOctets limit: Int) -> String {
-        guard utf8.count > limit else { return self }
-        var size = 0
-        return String(
-            prefix { character in
-                size += character.utf8.count
-                return size <= limit
-            })
     }
 }

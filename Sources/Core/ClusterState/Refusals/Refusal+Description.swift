@@ -108,9 +108,7 @@ extension Refusal.Subject: CustomStringConvertible {
             "\(pool) outside its nested subnets at \(server), such as \(subnet),"
         case .othersAtServer: "others at an IPAM server"
         case .guest(let vmid): "guest \(vmid)"
-        case .guests(let vmids):
-            vmids.prefix(Self.listLimit).map { "\($0)" }.joined(separator: ", ")
-                + (vmids.count > Self.listLimit ? " and \(vmids.count - Self.listLimit) more" : "")
+        case .guests(let vmids): vmids.sample(Self.listLimit)
         case .recordSet(let key): "\(key)"
         case .recordSets(let count, let zone): "\(count) in \(zone)"
         case .record(let key): "the record \(key)"

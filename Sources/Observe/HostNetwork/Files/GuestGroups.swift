@@ -22,7 +22,7 @@ struct GuestGroups: Hashable {
         guard line.starts(with: "pool:".utf8) else { return }
         let fields = line.split(separator: UInt8(ascii: ":"), omittingEmptySubsequences: false)
         guard fields.count > 3 else { return }
-        let name = String(decoding: fields[1], as: UTF8.self).bounded(to: Bounds.text)
+        let name = String(decoding: fields[1], as: UTF8.self).cut(toOctets: Bounds.text)
         for number in fields[3].split(separator: UInt8(ascii: ",")) {
             guard let vmid = UInt32(String(decoding: number, as: UTF8.self).trimmed) else {
                 continue

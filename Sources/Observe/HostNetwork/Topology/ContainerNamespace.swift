@@ -53,7 +53,7 @@ struct ContainerNamespace: Hashable {
         return links.prefix(Bounds.observedAddresses).map { link in
             let found = byLink[link.index, default: []].current.prefix(Bounds.observedAddresses)
             return ObservedInterface(
-                name: link.name.bounded(to: Bounds.text), mac: ports[link.index] ?? link.mac,
+                name: link.name.cut(toOctets: Bounds.text), mac: ports[link.index] ?? link.mac,
                 addresses: Set(found).sorted())
         }.sorted { $0.name < $1.name }
     }

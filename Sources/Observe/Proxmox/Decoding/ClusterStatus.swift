@@ -31,7 +31,7 @@ struct ClusterStatus: Hashable {
         guard !nodes.isEmpty else { return nil }
         let cluster = items.first { $0["type"]?.text == "cluster" }
         self.nodes = nodes
-        name = cluster?["name"]?.text?.bounded(to: Bounds.text)
+        name = cluster?["name"]?.text?.cut(toOctets: Bounds.text)
         isQuorate = cluster.map { $0["quorate"]?.flag ?? false } ?? (nodes.count == 1)
     }
 }

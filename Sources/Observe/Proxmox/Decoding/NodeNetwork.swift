@@ -21,7 +21,7 @@ struct NodeNetwork: Hashable {
         guard let items = answer.elements ?? answer["data"]?.elements else { return nil }
         isStaged = answer["changes"]?.text?.isEmpty == false
         let interfaces = items.compactMap { item in
-            item["iface"]?.text.map { (name: $0.bounded(to: Bounds.text), item: item) }
+            item["iface"]?.text.map { (name: $0.cut(toOctets: Bounds.text), item: item) }
         }
         let vlans = Self.vlans(interfaces)
         var uplinks: [String: VLANID] = [:]

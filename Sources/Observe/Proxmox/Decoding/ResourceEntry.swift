@@ -37,11 +37,11 @@ struct ResourceEntry: Hashable {
         let status = item["status"]?.text
         runState = Self.runState(status)
         pause = runState == .paused ? status : nil
-        name = item["name"]?.text?.bounded(to: Bounds.text) ?? ""
-        tags = item["tags"]?.text?.bounded(to: Bounds.tags) ?? ""
-        lock = item["lock"]?.text?.bounded(to: Bounds.text)
+        name = item["name"]?.text?.cut(toOctets: Bounds.text) ?? ""
+        tags = item["tags"]?.text?.cut(toOctets: Bounds.tags) ?? ""
+        lock = item["lock"]?.text?.cut(toOctets: Bounds.text)
         isTemplate = item["template"]?.flag ?? false
-        pool = item["pool"]?.text?.bounded(to: Bounds.text)
+        pool = item["pool"]?.text?.cut(toOctets: Bounds.text)
         virtualCPUs = max(0, item["maxcpu"]?.integer ?? 0)
         memoryBytes = UInt64(clamping: item["maxmem"]?.integer ?? 0)
         diskBytes = UInt64(clamping: item["maxdisk"]?.integer ?? 0)

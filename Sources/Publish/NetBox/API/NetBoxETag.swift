@@ -1,3 +1,5 @@
+import Inventory
+
 /// The ETag of an object at NetBox, made from the time of its last change: lists have no ETags.
 struct NetBoxETag: Hashable, Sendable {
     /// The value of `If-Match`.
@@ -26,11 +28,11 @@ struct NetBoxETag: Hashable, Sendable {
             day -= 1
             if day == 0 {
                 (year, month) = month == 1 ? (year - 1, 12) : (year, month - 1)
-                day = Self.days(in: month, of: year)
+                day = UTCText.days(in: month, of: year)
             }
         } else if minutes >= Self.minutesOfDay {
             day += 1
-            if day > Self.days(in: month, of: year) {
+            if day > UTCText.days(in: month, of: year) {
                 (year, month, day) = month == 12 ? (year + 1, 1, 1) : (year, month + 1, 1)
             }
         }
@@ -48,13 +50,5 @@ struct NetBoxETag: Hashable, Sendable {
 
     private static func digits(_ number: Int) -> String {
         number < 10 ? "0\(number)" : "\(number)"
-    }
-
-    private static func days(in month: Int, of year: Int) -> Int {
-        switch month {
-        case 2: year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28
-        case 4, 6, 9, 11: 30
-        default: 31
-        }
     }
 }

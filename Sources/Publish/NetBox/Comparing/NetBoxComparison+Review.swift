@@ -70,29 +70,24 @@ extension NetBoxComparison {
             notes.append(
                 "NetBox seems to have some of these guests "
                     + (number.isEmpty ? "in no cluster" : "in the cluster \(name)")
-                    + ": \(Self.list(vms.sorted(), upTo: 3)); before you approve this plan, "
+                    + ": \(vms.sorted().sample(3)); before you approve this plan, "
                     + "put them into the cluster \(own) there"
                     + (number.isEmpty ? "" : ", or name \(name) as ipam.netbox.cluster")
                     + ", or pipam makes them a second time")
         }
         if !keptFields.isEmpty {
-            notes.append("left as people set them: \(Self.list(keptFields, upTo: 5))")
+            notes.append("left as people set them: \(keptFields.sample(5))")
         }
         return notes + vlanNotes
     }
 
     private var vlanNotes: [String] {
         unmatchedVLANs.sorted { $0.key < $1.key }.map { number, unmatched in
-            "no VLAN for \(Self.list(unmatched.interfaces, upTo: 3)): NetBox has "
+            "no VLAN for \(unmatched.interfaces.sample(3)): NetBox has "
                 + (unmatched.candidates == 0
                     ? "no VLAN \(number) for this cluster or without a scope; create one there"
                     : "VLAN \(number) \(unmatched.candidates) times, and none is nearer to this "
                         + "cluster; put one into a VLAN group whose scope is the cluster")
         }
-    }
-
-    private static func list(_ texts: [String], upTo limit: Int) -> String {
-        texts.prefix(limit).joined(separator: ", ")
-            + (texts.count > limit ? " and \(texts.count - limit) more" : "")
     }
 }

@@ -25,7 +25,8 @@ struct WantedFields: Sendable {
         for guest in guests.values.sorted(by: {
             ($0.isDestroyed ? 1 : 0, $0.id) < ($1.isDestroyed ? 1 : 0, $1.id)
         }) {
-            var name = Self.trimmed(guest.name)
+            // NetBox trims white space from both ends of a text.
+            var name = guest.name.withoutBlanksAround
             name = String(name.prefix(Self.maximumNameLength))
             if name.isEmpty || !taken.insert(name.lowercased()).inserted {
                 let suffix = " (\(guest.id.vmid))"
@@ -52,7 +53,7 @@ struct WantedFields: Sendable {
     func vm(_ guest: IPAMGuest, hasDisks: Bool) -> FieldValues {
         var fields: FieldValues = [
             .name: name(of: guest),
-            .comments: Self.trimmed(guest.comment.filter { $0 != "\0" }),
+            .comments: guest.comment.filter { $0 != "\0" }.withoutBlanksAround,
         ]
         fields[.status] = status(guest.runState)
         if guest.virtualCPUs > 0 { fields[.vcpus] = "\(guest.virtualCPUs)" }
@@ -101,14 +102,5 @@ struct WantedFields: Sendable {
         fields[.dnsName] = name.hasSuffix(".") ? String(name.dropLast()) : name
         if let interface { fields[.interface] = "\(interface)" }
         return chosen(fields)
-    }
-
-    /// NetBox trims white space from both ends of a text.
-    private static func trimmed(_ text: String) -> String {
-        let isSpace = { (character: Character) in character.isWhitespace }
-        guard let first = text.firstIndex(where: { !isSpace($0) }),
-            let last = text.lastIndex(where: { !isSpace($0) })
-        else { return "" }
-        return String(text[first...last])
     }
 }

@@ -56,9 +56,7 @@ struct PHPIPAMComparison {
                     + "--dry-run lists what pipam can take over")
         }
         if !keptFields.isEmpty {
-            let more = keptFields.count > 5 ? " and \(keptFields.count - 5) more" : ""
-            plan.notes.append(
-                "left as people set them: \(keptFields.prefix(5).joined(separator: ", "))\(more)")
+            plan.notes.append("left as people set them: \(keptFields.sample(5))")
         }
         if networks.markField == nil {
             plan.notes.append(

@@ -67,11 +67,9 @@ extension KeyRecord {
         of key: ZoneKey, apex: DomainName, digest: DigestType = .sha256
     ) -> String {
         let data = delegation(of: key, apex: apex, digest: digest)
-        let digits = data.dropFirst(4).map { octet in
-            (octet < 16 ? "0" : "") + String(octet, radix: 16, uppercase: true)
-        }
+        let digits = DigitText.hexadecimal(data.dropFirst(4)).uppercased()
         return "\(apex) IN DS \(key.tag) \(key.algorithm.rawValue) \(digest.rawValue) "
-            + digits.joined()
+            + digits
     }
 
     /// The DNSKEY record, as zone files have it: `example. IN DNSKEY 257 3 13 mdss...`.
