@@ -1,6 +1,8 @@
-extension UInt32 {
-    /// Four octets, most significant first.
+extension FixedWidthInteger {
+    /// The number's octets, most significant first.
     package var networkOctets: [UInt8] {
-        [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: self >> $0) }
+        stride(from: Self.bitWidth - 8, through: 0, by: -8).map {
+            UInt8(truncatingIfNeeded: self >> Self($0))
+        }
     }
 }

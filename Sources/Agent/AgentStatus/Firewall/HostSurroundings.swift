@@ -39,9 +39,7 @@ struct HostSurroundings {
                 return addresses.filter { endpoint.isIPv6 || $0.bitWidth == 32 }
                     .map { Endpoint(address: $0, port: endpoint.port) }
             }
-            let isLoopback =
-                endpoint.isIPv6 ? "\(endpoint.address)" == "::1" : endpoint.address.octets[0] == 127
-            return isLoopback ? [] : [endpoint]
+            return endpoint.address.isLoopback ? [] : [endpoint]
         }
     }
 }

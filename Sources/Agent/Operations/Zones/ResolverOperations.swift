@@ -73,7 +73,7 @@ extension ForwardingServer {
         // DNS over TLS is left out: its endpoints have a word after the port, and so do not parse.
         let places = reported.compactMap { MemberAddress($0) }.flatMap { place -> [MemberAddress] in
             guard let address = IPAddress(place.host) else { return [] }
-            guard address.octets.allSatisfy({ $0 == 0 }) else {
+            guard address.isWildcard else {
                 return isOwn || AddressClass.rejection(of: address) == nil ? [place] : []
             }
             // It listens on all addresses, so the members' addresses for it work too.

@@ -199,7 +199,7 @@ extension Configuration.Web {
     }
 
     private var ownAddress: String? {
-        address.flatMap { $0.octets.allSatisfy { $0 == 0 } ? nil : "\($0)" }
+        address.flatMap { $0.isWildcard ? nil : "\($0)" }
     }
 
     /// Every name and address by which this host may be asked for.

@@ -23,7 +23,7 @@ package struct Endpoint: Hashable, Sendable {
     }
 
     /// Whether the address is 0.0.0.0 or ::, meaning all of a host's addresses of that family.
-    package var isWildcard: Bool { address.octets.allSatisfy { $0 == 0 } }
+    package var isWildcard: Bool { address.isWildcard }
 
     package var isIPv6: Bool { address.bitWidth == 128 }
 }

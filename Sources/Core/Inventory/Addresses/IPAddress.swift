@@ -41,6 +41,15 @@ package enum IPAddress: Hashable, Comparable, Sendable {
         }
     }
 
+    /// Whether the address has 32 bits.
+    package var isIPv4: Bool { bitWidth == 32 }
+
+    /// Whether this is 0.0.0.0 or ::, which stand for every address of the host.
+    package var isWildcard: Bool { octets.allSatisfy { $0 == 0 } }
+
+    /// Whether the address is in 127.0.0.0/8, or is ::1.
+    package var isLoopback: Bool { isIPv4 ? octets[0] == 127 : number == 1 }
+
     /// Whether the address is valid on one link only, and any interface may assign itself one
     /// (RFC 3927, RFC 4291 section 2.5.6).
     package var isLinkLocal: Bool {

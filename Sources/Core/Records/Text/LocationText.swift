@@ -28,8 +28,8 @@ enum LocationText {
             else { throw ZoneTextError("\"\(word.text)\" is not a size from 0m to 90000000m") }
             sizes[place] = power(centimetres)
         }
-        return [0] + sizes + latitude.bigEndianOctets + longitude.bigEndianOctets
-            + altitude.bigEndianOctets
+        return [0] + sizes + latitude.networkOctets + longitude.networkOctets
+            + altitude.networkOctets
     }
 
     /// Reads degrees, minutes, seconds and the hemisphere as thousandths of a second.

@@ -20,7 +20,7 @@ enum PrefixText {
         else { throw wrong }
         let octets = address.octets.prefix((address.octets.lastIndex { $0 != 0 } ?? -1) + 1)
         let count = UInt8(octets.count) | (isNegated ? negation : 0)
-        return family.bigEndianOctets + [length, count] + octets
+        return family.networkOctets + [length, count] + octets
     }
 
     /// Consumes one network from the octets; `nil` if they do not begin with one, or with one that

@@ -72,7 +72,7 @@ struct RecordDataReader {
     }
 
     private mutating func append(_ number: some FixedWidthInteger & UnsignedInteger) {
-        data += number.bigEndianOctets
+        data += number.networkOctets
     }
 
     private mutating func append(string word: RecordWord) throws(ZoneTextError) {
@@ -265,15 +265,6 @@ struct RecordDataReader {
         case 2: try read(.ipv6)
         case 3: try read(.name)
         default: throw ZoneTextError("\(kind) is not an address type; use 0 to 3")
-        }
-    }
-}
-
-extension FixedWidthInteger {
-    /// Its octets, most significant first.
-    var bigEndianOctets: [UInt8] {
-        stride(from: Self.bitWidth - 8, through: 0, by: -8).map { shift in
-            UInt8(truncatingIfNeeded: self >> Self(shift))
         }
     }
 }

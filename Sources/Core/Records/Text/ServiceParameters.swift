@@ -55,7 +55,7 @@ struct ServiceParameters {
     /// Keys in their order, each with the length of its value.
     var wire: [UInt8] {
         values.sorted { $0.key < $1.key }.flatMap { key, value in
-            key.bigEndianOctets + UInt16(truncatingIfNeeded: value.count).bigEndianOctets + value
+            key.networkOctets + UInt16(truncatingIfNeeded: value.count).networkOctets + value
         }
     }
 
@@ -94,16 +94,16 @@ struct ServiceParameters {
         case .plain, .nothing: return text
         case .base64: octets = [DigitText.octets(base64: value.text)]
         case .port:
-            octets = [(WrittenNumber.decimal(value.text) as UInt16?)?.bigEndianOctets]
+            octets = [(WrittenNumber.decimal(value.text) as UInt16?)?.networkOctets]
         case .protocols:
             octets = items.map { $0.count < 256 ? [UInt8($0.count)] + $0 : nil }
         case .keys:
             let keys = items.map { key(String(decoding: $0, as: UTF8.self)) }
-            octets = keys.sorted { $0 ?? 0 < $1 ?? 0 }.map { $0?.bigEndianOctets }
+            octets = keys.sorted { $0 ?? 0 < $1 ?? 0 }.map { $0?.networkOctets }
         case .groups:
             octets = items.map { item in
                 let number: UInt16? = WrittenNumber.decimal(String(decoding: item, as: UTF8.self))
-                return number?.bigEndianOctets
+                return number?.networkOctets
             }
         case .addresses(let count):
             octets = items.map { item in

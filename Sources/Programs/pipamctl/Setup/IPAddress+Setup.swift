@@ -15,11 +15,6 @@ extension IPAddress {
         self.init(octets: raw[place.offset...])
     }
 
-    var isIPv4: Bool { bitWidth == 32 }
-
-    /// Whether this is 0.0.0.0 or ::, which stand for every address of the host.
-    var isWildcard: Bool { octets.allSatisfy { $0 == 0 } }
-
     /// Whether only this host or only this link can use the address.
     var isLocal: Bool {
         isLinkLocal || (isIPv4 ? octets[0] == 127 : octets.dropLast().allSatisfy { $0 == 0 })

@@ -317,12 +317,3 @@ extension RecordSet {
             data[(data.count - 20)..<(data.count - 16)].reduce(0) { $0 << 8 | UInt32($1) })
     }
 }
-
-extension IPAddress {
-    var isIPv4: Bool { bitWidth == 32 }
-
-    /// 127.0.0.0/8 or ::1.
-    fileprivate var isLoopback: Bool {
-        isIPv4 ? octets[0] == 127 : octets.dropLast().allSatisfy { $0 == 0 } && octets[15] == 1
-    }
-}

@@ -1,11 +1,4 @@
 extension FixedWidthInteger {
-    /// The number's octets, most significant first.
-    var networkOctets: [UInt8] {
-        stride(from: Self.bitWidth - 8, through: 0, by: -8).map {
-            UInt8(truncatingIfNeeded: self >> Self($0))
-        }
-    }
-
     /// Reads as many octets as the number has.
     init(networkOctets octets: some Sequence<UInt8>) {
         self = octets.reduce(0) { $0 << 8 | Self(truncatingIfNeeded: $1) }
