@@ -52,8 +52,7 @@ package enum KernelRoutes {
     }
 
     private static func table(_ name: String) -> String {
-        let file = try? FileContent(path: "/proc/self/net/\(name)", maximumOctets: maximumOctets)
-        return String(decoding: file?.octets ?? [], as: UTF8.self)
+        FileContent.text(at: "/proc/self/net/\(name)", maximumOctets: maximumOctets)
     }
 
     /// - `ipv4`: /proc/net/route: interface, destination, router, flags; addresses in memory order.

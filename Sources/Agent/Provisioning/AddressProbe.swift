@@ -28,8 +28,7 @@ package enum AddressProbe {
 
     /// The kernel knows the address's MAC address.
     private static func isNeighbour(_ address: IPAddress) -> Bool {
-        let table = try? FileContent(path: "/proc/self/net/arp", maximumOctets: 4 << 20)
-        return isNeighbour(address, in: String(decoding: table?.octets ?? [], as: UTF8.self))
+        isNeighbour(address, in: FileContent.text(at: "/proc/self/net/arp", maximumOctets: 4 << 20))
     }
 
     /// Whether the kernel's ARP table has a complete entry for the address.

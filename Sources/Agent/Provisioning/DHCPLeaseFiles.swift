@@ -26,8 +26,7 @@ package struct DHCPLeaseFiles: Sendable {
     }
 
     private static func read(_ path: String) -> [HostLease] {
-        let content = try? FileContent(path: path, maximumOctets: maximumOctets)
-        return leases(in: String(decoding: content?.octets ?? [], as: UTF8.self))
+        leases(in: FileContent.text(at: path, maximumOctets: maximumOctets))
     }
 
     /// - `text`: lines in another form are ignored, such as those for IPv6.

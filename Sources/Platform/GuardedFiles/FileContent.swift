@@ -42,6 +42,12 @@ package struct FileContent {
         octets = try Self.read(descriptor, maximumOctets: maximumOctets)
     }
 
+    /// The text of a file; empty if it cannot be read, or is too long.
+    package static func text(at path: String, maximumOctets: Int) -> String {
+        let file = try? Self(path: path, maximumOctets: maximumOctets)
+        return String(decoding: file?.octets ?? [], as: UTF8.self)
+    }
+
     /// Whether a file of that name exists, readable or not.
     package static func presence(of path: String) -> Presence {
         guard access(path, F_OK) != 0 else { return .there }

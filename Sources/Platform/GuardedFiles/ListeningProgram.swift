@@ -81,8 +81,7 @@ package enum ListeningProgram {
 
     private static func text(_ path: String) -> String {
         // A table that cannot be read counts as empty.
-        let file = try? FileContent(path: path, maximumOctets: maximumOctets)
-        return String(decoding: file?.octets ?? [], as: UTF8.self)
+        FileContent.text(at: path, maximumOctets: maximumOctets)
     }
 
     private static func target(of link: String) -> String {

@@ -12,8 +12,7 @@ struct HostSurroundings {
     var resolvers: [IPAddress]
 
     static func current() -> Self {
-        let file = try? FileContent(path: "/etc/resolv.conf", maximumOctets: 1 << 16)
-        let lines = String(decoding: file?.octets ?? [], as: UTF8.self)
+        let lines = FileContent.text(at: "/etc/resolv.conf", maximumOctets: 1 << 16)
             .split(whereSeparator: \.isNewline).map { $0.split(whereSeparator: \.isWhitespace) }
         return Self(
             addresses: (try? LocalHost.managementAddresses()) ?? [], routes: KernelRoutes.all(),

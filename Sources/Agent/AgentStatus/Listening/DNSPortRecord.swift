@@ -53,8 +53,7 @@ package struct DNSPortRecord {
     private func lines(_ name: String) -> Set<String> { saved(name).union(unsaved[name] ?? []) }
 
     private func saved(_ name: String) -> Set<String> {
-        let file = try? FileContent(path: "\(dataDirectory)/\(name)", maximumOctets: 1 << 20)
-        let text = String(decoding: file?.octets ?? [], as: UTF8.self)
+        let text = FileContent.text(at: "\(dataDirectory)/\(name)", maximumOctets: 1 << 20)
         return Set(text.split(separator: "\n").map(String.init))
     }
 

@@ -205,8 +205,7 @@ extension Configuration.Web {
     /// Every name and address by which this host may be asked for.
     fileprivate var allNames: [String] {
         let host = LocalHost.name()
-        let file = try? FileContent(path: "/etc/hosts", maximumOctets: 1 << 20)
-        let full = String(decoding: file?.octets ?? [], as: UTF8.self).split(
+        let full = FileContent.text(at: "/etc/hosts", maximumOctets: 1 << 20).split(
             whereSeparator: \.isWhitespace
         )
         .filter { $0.hasPrefix(host + ".") }.map(String.init)

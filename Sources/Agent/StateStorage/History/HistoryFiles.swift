@@ -2,6 +2,7 @@ import CSystemCalls
 import Control
 import Glibc
 import GuardedFiles
+import TerminalText
 
 /// The files of the history, in one directory. Each file begins with the index up to which the
 /// files before it reach, and has that index as its name. Only the last one is written to. If a
@@ -122,19 +123,11 @@ extension HistoryFiles {
 
     private mutating func write(_ octets: [UInt8]) throws(HistoryError) {
         let before = segments[segments.count - 1].octets
-        var done = 0
-        while done < octets.count {
-            let count = octets.withUnsafeBytes { buffer in
-                Glibc.write(file, buffer.baseAddress?.advanced(by: done), buffer.count - done)
-            }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else {
-                let error = HistoryError(directory, errno)
-                // An incomplete line would damage the next one.
-                _ = ftruncate(file, before)
-                throw error
-            }
-            done += count
+        guard OpenFile.write(octets, to: file) else {
+            let error = HistoryError(directory, errno)
+            // An incomplete line would damage the next one.
+            _ = ftruncate(file, before)
+            throw error
         }
         segments[segments.count - 1].octets = before + octets.count
     }
