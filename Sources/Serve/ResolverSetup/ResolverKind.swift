@@ -90,6 +90,9 @@ extension ForwardingPlan {
                 "and pipam knows only guests. For a network that only guests are in, add",
                 "--guests-only NETWORK to the command, or --guests-only all.",
             ]
+            if kind.isDnsmasq {
+                lines.append("Add it too if this is your DHCP server: its leases keep their names.")
+            }
         }
         if !silent.isEmpty {
             lines.append(

@@ -131,4 +131,18 @@ import Testing
                 == ["10.0.0.1:53", "[fd00::1]:53"])
         #expect(ResolverConfiguration.servers(in: "").map(\.description) == ["127.0.0.1:53"])
     }
+
+    @Test func aNameFromDnsmasqsLeasesProvesNoForwarding() throws {
+        let server = try #require(NameServerEndpoint("192.0.2.1"))
+        var findings = ResolverFindings(
+            wanted: Self.wanted, outcome: try Self.reply([Self.address]))
+        findings.version = try Self.reply([("version.bind", .txt, [7] + Array("dnsmasq".utf8))])
+        findings.uncached = try Self.reply(code: 3)
+        #expect(ResolverCheckAnswer.Step(server, findings).state == .notForwarded)
+        var stored = findings
+        stored.mayBeStored = true
+        #expect(ResolverCheckAnswer.Step(server, stored).state == .answers)
+        findings.uncached = try Self.reply(code: 3, authorities: [Self.authority("pve1")])
+        #expect(ResolverCheckAnswer.Step(server, findings).state == .answers)
+    }
 }

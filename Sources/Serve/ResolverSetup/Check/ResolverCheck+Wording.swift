@@ -47,11 +47,19 @@ extension ResolverCheckAnswer.Step {
         let version = findings.version?.reply?.answers.first?.data
         let kind = ResolverKind(version: version, server: server)
         let isWithoutServer = findings.state == .refused && kind?.refusesForLackOfServers == true
-        let found = isWithoutServer ? .notForwarded : findings.state
+        // dnsmasq has the names of its leases and of its own host without asking anybody.
+        let isDnsmasq = kind?.isDnsmasq == true
+        let isOwnName =
+            isDnsmasq && findings.state == .answers && findings.isDeniedByOthers
+            && !findings.mayBeStored
+        let found = isWithoutServer || isOwnName ? .notForwarded : findings.state
         let state = knowsName && found == .notForwarded ? .leftToOthers : found
-        let recipe =
+        var recipe =
             kind.map { "pipamctl resolver \($0.rawValue) prints its configuration" }
             ?? "pipamctl resolver lists configurations for resolvers"
+        if isDnsmasq, state == .notForwarded, findings.wanted.type != .ptr {
+            recipe += "; no other server may be set for that domain, as by conditional forwarding"
+        }
         self.init(
             role: .resolver, name: Self.name(version, kind), server: "\(server)",
             question: findings.wanted.text, state: state,
@@ -127,14 +135,9 @@ extension ResolverCheckAnswer.Step {
 
 extension ResolverKind {
     /// Whether it refuses a query because it has no server to ask. Others refuse a client so.
-    var refusesForLackOfServers: Bool {
-        switch self {
-        case .dnsmasq, .openWrt, .piHole, .systemdResolved, .uniFi: true
-        case .adGuardHome, .bind, .mikroTik, .opnSense, .pfSense, .powerDNS, .powerDNS4,
-            .technitium, .unbound, .windows:
-            false
-        }
-    }
+    var refusesForLackOfServers: Bool { isDnsmasq || self == .systemdResolved }
+
+    var isDnsmasq: Bool { [.dnsmasq, .openWrt, .piHole, .uniFi].contains(self) }
 
     /// Recognises a resolver's program by its answer or address; `nil` if that is not possible.
     init?(version: String?, server: NameServerEndpoint) {

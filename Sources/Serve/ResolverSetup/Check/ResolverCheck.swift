@@ -34,7 +34,7 @@ package struct ResolverCheck: Sendable {
         let primaries = await primaries()
         let asked = wanted.flatMap { record in resolvers.map { (record, $0) } }
         let found = await asked.concurrentMap { record, resolver in
-            await Self.ask(resolver, for: record, primaries[record.zone])
+            await ask(resolver, for: record, primaries[record.zone])
         }
         var steps = await agentSteps
         var knowing: Set<NameServerEndpoint> = []
@@ -71,13 +71,14 @@ package struct ResolverCheck: Sendable {
             .reduce(into: [:]) { $0[$1.owner] = $1.data }
     }
 
-    private static func ask(
+    private func ask(
         _ resolver: NameServerEndpoint, for record: WantedRecord, _ primary: String?
     ) async -> ResolverFindings {
         let first = await DNSExchange.ask([(resolver, record.question), (resolver, .version)])
         var findings = ResolverFindings(wanted: record, outcome: first[0])
         findings.version = first[1]
         findings.primary = primary
+        findings.mayBeStored = guest.names.contains { !$0.providers.isEmpty }
         if findings.outcome.reply != nil, findings.state != .answers {
             var unchecked = record.question
             unchecked.isUnchecked = true

@@ -13,6 +13,8 @@ struct ResolverFindings: Hashable, Sendable {
     /// The primary server in the agents' SOA record of the zone; `nil` if no agent answered. A
     /// resolver that names another one has the zone from elsewhere.
     var primary: String?
+    /// A provider has the record, and may have stored it at this resolver.
+    var mayBeStored = false
 
     /// The extended errors for failed validation (RFC 8914 sections 4.7 to 4.13).
     private static let doubts: ClosedRange<UInt16> = 6...12
@@ -41,6 +43,12 @@ struct ResolverFindings: Hashable, Sendable {
             }), denier.owner.split(separator: ".").count < parent.count
         else { return nil }
         return parent.joined(separator: ".")
+    }
+
+    /// Whether the uncached name was denied without the SOA record that an agent sends.
+    var isDeniedByOthers: Bool {
+        guard let reply = uncached?.reply, reply.authorities.isEmpty else { return false }
+        return [DNSReply.Code.nameError, DNSReply.Code.refused].contains(reply.code)
     }
 
     private func state(of reply: DNSReply) -> ResolverCheckAnswer.State {

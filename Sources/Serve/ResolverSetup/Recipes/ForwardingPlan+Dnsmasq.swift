@@ -22,6 +22,8 @@ extension ForwardingPlan {
             # misc.dnsmasq_lines has: if the first command shows any lines, add them to the second.
             # With Docker, FTLCONF_misc_dnsmasq_lines takes the lines, separated by semicolons.
             # A zone must not be Pi-hole's own domain (dns.domain.name), which it forwards nowhere.
+            # Nor may conditional forwarding send it to the router: names would fail at random.
+            # Keep CNAMEs to these names in pipam, since Pi-hole does not follow its own there.
             pihole-FTL --config misc.dnsmasq_lines
             pihole-FTL --config misc.dnsmasq_lines '[
             \(lines.map { "  \"\($0)\"" }.joined(separator: ",\n"))
