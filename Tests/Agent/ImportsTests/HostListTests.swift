@@ -63,6 +63,18 @@ import Testing
         #expect(Set(list.report.listed.map(\.line)) == [3])
     }
 
+    @Test func piHolesStaticLeasesAreHosts() throws {
+        let list = try read(
+            """
+            [dns]
+              hosts = []
+              cnameRecords = []
+            [dhcp]
+              hosts = [ "00:00:5e:00:53:01,10.0.0.9,tv" ]
+            """)
+        #expect(hosts(list) == ["10.0.0.9,tv"] && list.report.listed.isEmpty)
+    }
+
     @Test func aPlanThatIsCutOffHasNoMoreHosts() {
         for length in 0..<Self.plan.count {
             #expect(((try? read(String(Self.plan.prefix(length))))?.hosts.count ?? 0) <= 4)

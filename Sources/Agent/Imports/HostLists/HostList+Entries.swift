@@ -11,10 +11,11 @@ extension HostList {
     package init(addressesIn octets: [UInt8], columns: String? = nil) throws(ControlError) {
         let format = OtherFileFormat(of: try PlainText.octets(of: octets))
         if let format, [.configuration, .json, .yaml].contains(format), columns == nil,
-            let settings = try? RecordList(octets, format), !settings.records.isEmpty
+            let settings = try? RecordList(octets, format),
+            !settings.records.isEmpty || !settings.furtherRecords.isEmpty
         {
             self.init()
-            records = settings.records
+            records = settings.records + settings.furtherRecords
             let read = Set(records.map(\.data))
             let found = RecordList.lines(of: octets).map(AddressCell.firstAddress)
             leaveOut(

@@ -7,7 +7,9 @@ import Records
 struct PiHoleSettings {
     /// The entries of `dns.hosts` and `dns.cnameRecords`.
     let lines: [NamingLine]
-    /// A warning for each entry elsewhere in the file that names a host and is left out.
+    /// The records of static leases and of dnsmasq's own lines, which only `address import` reads.
+    let furtherRecords: [ListedRecord]
+    /// For `zone import`, a warning for each of those lines that names a host.
     let warnings: [ZoneText.Remark]
 
     /// Parses the lines of pihole.toml; `nil` for any other file.
@@ -25,6 +27,11 @@ struct PiHoleSettings {
             ("dhcp.hosts", "dhcp-host=", Self.section("dhcp", of: file)?["hosts"]),
             ("misc.dnsmasq_lines", "", Self.section("misc", of: file)?["dnsmasq_lines"]),
         ]
+        furtherRecords = others.flatMap { _, option, node in
+            Self.items(of: node).flatMap {
+                NamingLine(option + ($0.text ?? ""), number: $0.line).records
+            }
+        }
         warnings = others.flatMap { key, option, node in
             Self.items(of: node).compactMap { item in
                 let line = option + (item.text ?? "")
@@ -34,7 +41,7 @@ struct PiHoleSettings {
                 }
                 return ZoneText.Remark(
                     line: item.line,
-                    reason: "\(name) in \(key) is left out; add it with pipamctl record add")
+                    reason: "\(name) in \(key) is left out; try pipamctl address import")
             }
         }
     }

@@ -9,6 +9,8 @@ import Zones
 /// The records of a hosts file, a table, JSON, YAML or another DNS server's configuration.
 struct RecordList {
     private(set) var records: [ListedRecord] = []
+    /// Records that only `address import` reads.
+    private(set) var furtherRecords: [ListedRecord] = []
     /// How a hosts file or table was read.
     private(set) var report = ListReport()
     /// The file names some hosts, and is no export of a whole zone.
@@ -40,6 +42,7 @@ struct RecordList {
             } else if let settings = PiHoleSettings(lines) {
                 parse(settings.lines)
                 warnings += settings.warnings
+                furtherRecords = settings.furtherRecords
             } else {
                 parse(lines.enumerated().map { NamingLine($1, number: $0 + 1) })
             }
