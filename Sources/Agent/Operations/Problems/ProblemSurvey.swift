@@ -80,6 +80,7 @@ package struct ProblemSurvey: Sendable {
         }
         parts.mute(await store.read(\.mutes), on: cluster?.nodeName ?? peers.host)
         async let providers = setLeadersProblems(view, facts, nowSeconds: now)
+        await surveyGuests(at: view.index, thrift: thrift)
         parts.set(
             await clusterCheck.clusterProblems(facts, nowSeconds: now)
                 + view.problems(parts.current)
@@ -91,7 +92,6 @@ package struct ProblemSurvey: Sendable {
                 DeviceProblems(state: $0, isListening: isListening, nowSeconds: now).notices
             },
             of: .devices)
-        await surveyGuests(at: view.index, thrift: thrift)
         let reported = await providers
         return Overview(
             parts: parts.current, state: view, signing: signing, providers: reported,

@@ -6,11 +6,15 @@ extension StateView {
     /// The problems that follow from the replicated state, as every host sees them.
     func problems(_ parts: PartStatus.Values) -> [Problem] {
         var problems = abandonedProblems + [clockProblem].compactMap(\.self)
+        // Guests that move to a new network lose their names, and forcing that would not help.
+        let cause = parts.problems.all.first { $0.code == .networkUnmapped && !$0.isMuted }
+        let advice = cause.map { "\($0.message); \($0.remedy); if the brake still holds, " } ?? ""
         problems += braked.map { zone in
             Problem(
                 .zoneBrake, .zone(zone.zone),
                 "\(Wording.count(zone.count, "record set")) held back: \(zone.reason); "
-                    + "DNS still answers with the old data")
+                    + "DNS still answers with the old data",
+                remedy: advice + ProblemCode.zoneBrake.remedy)
         }
         // A Proxmox host has no access to the API and no domain until somebody sets it up.
         if parts.source.isOff, parts.host != nil, !hasDomain {

@@ -197,6 +197,7 @@ def the_brake_is_released(lab):
         lab.proxmox.set_address(vmid, f'10.9.9.{vmid}')
     wait('all have moved', lambda: '10.9.9.157' in lab.leader.run('pipamctl guest show 157'))
     problem = lab.see('zone_brake')
+    assert '--domain' in lab.leader.run('pipamctl status').partition('plan apply --force')[0]
     assert 'app157' in problem.type('pipamctl plan show', lab.follower)
     problem.type('pipamctl plan apply --force', lab.follower)
     problem.ends()
