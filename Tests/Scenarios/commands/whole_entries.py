@@ -85,6 +85,8 @@ def record_edits(site: Site) -> None:
         site.expect("renamed", records(site, "laser"), printer("printer", "laser"))
     taken = site.run("record set printer.lab.example A 10.0.5.12")
     site.expect("a guest's address is refused", "guest 102" in taken.stderr, True)
+    preview = site.text("record remove printer.lab.example --dry-run")
+    site.expect("the entry is named", "10.0.5.30 stays without a name" in preview, True)
     with undone(site, "record remove printer.lab.example"):
         site.expect("the note stays", noted(site), ["10.0.5.30"])
         with undone(site, "address set 10.0.5.30 --note attic"):

@@ -34,6 +34,7 @@ RECORDING = ROOT / f"Tests/Recordings/control-{RELEASE}.txt"
 # An empty recorded text stands for the whole answer.
 DELIBERATE: list[tuple[str, str, str, str]] = [
     ("POST keys/", "pipam, nsupdate |", "pipam, nsupdate, proxmox |", "there is one more client"),
+    ("POST records/", "; records of guests go with their guests", "", "no guest has that name"),
     (
         "POST keys/add",
         "algorithm and secret.",

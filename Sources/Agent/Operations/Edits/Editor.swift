@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import Inventory
+import Records
 import StateStorage
 
 /// Runs every edit: plans it, previews or submits its command, plans again after a concurrent
@@ -126,12 +127,30 @@ extension PlannedEdit {
         case (_, nil): break
         }
         let gaps = former.map(state.latestSettings.providerGaps) ?? []
+        let removed = step?.removedSets ?? []
         let warnings =
-            warnings(state) + gaps + state.zones.brokenLinks(after: step?.removedSets ?? [])
+            warnings(state) + gaps + state.zones.brokenLinks(after: removed)
+            + namelessEntries(after: removed, in: state)
         report.warnings = warnings.isEmpty ? nil : warnings
         var answer = answer(result, state)
         answer.edit = report
         return answer
+    }
+
+    /// A warning if entries outlast the records that an edit has removed.
+    private func namelessEntries(after removed: [RecordSetKey], in state: ReplicatedState)
+        -> [String]
+    {
+        let names = Set(removed.filter { [.a, .aaaa].contains($0.type) }.map(\.owner))
+        guard !names.isEmpty else { return [] }
+        let kept = state.entriesWithoutRecord.filter { names.contains($0.name ?? .root) }.map(
+            \.address)
+        guard let first = kept.min() else { return [] }
+        return [
+            "the entry for \(first) stays without a name"
+                + (kept.count > 1 ? ", like \(kept.count - 1) more" : "")
+                + "; pipamctl address remove frees its address"
+        ]
     }
 }
 

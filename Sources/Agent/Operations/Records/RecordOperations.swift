@@ -110,10 +110,11 @@ struct RecordOperations: Sendable {
         let changes = try removals(request, sets, in: name, state)
         guard !changes.isEmpty else {
             try request.refuseKeyRecords(at: name, in: state)
+            let isOfGuest = !state.zones.occupants(of: name.name).isEmpty
             throw .notFound(
                 "there is no such record of your own at \(name.name)",
-                remedy: "pipamctl record list --name \(name.name) shows what there is; "
-                    + "records of guests go with their guests")
+                remedy: "pipamctl record list --name \(name.name) shows what there is"
+                    + (isOfGuest ? "; records of guests go with their guests" : ""))
         }
         return try PlannedEdit(
             RecordEdit(changes, in: name.outer), in: name.outer ?? name.apex,
