@@ -93,7 +93,9 @@ extension ProblemListAnswer {
     package var text: String {
         let standing = problems.map { problem in
             let command = Self.words(problem.code ?? "", problem.subjects ?? [])
-            return "\(problem.title ?? problem.about): \(problem.message)".printable + "\n    "
+            let title = problem.title ?? problem.about
+            let isRepeated = problem.message.lowercased().contains(", \(title.lowercased()):")
+            return ((isRepeated ? "" : "\(title): ") + problem.message).printable + "\n    "
                 + (problem.isMuted == true ? "is muted: " : "pipamctl problem mute ")
                 + command.printable + "\n"
         }
