@@ -129,7 +129,7 @@ extension ProblemCode {
 extension ProblemCode {
     package static let entryMoved = Self(
         "entry_moved", .notice, .network, title: "Device has moved",
-        "A named device was seen at another address than that of its entry.",
+        "A named device was seen at another address, or its whole network has moved.",
         remedy: "run pipamctl address set ADDRESS --address NEW")
     package static let entrySplit = Self(
         "entry_split", .notice, .network, title: "Name and address apart",
@@ -141,6 +141,6 @@ extension ProblemCode {
         remedy: "rename its entry, remove it, or add its zone")
     package static let recordTargetMissing = Self(
         "record_target_missing", .notice, .zones, title: "Record leads nowhere",
-        "A CNAME, MX or SRV record of yours leads nowhere in pipam's zones.",
+        "An alias, or a CNAME, MX or SRV record of yours, leads nowhere in pipam's zones.",
         remedy: "change it with pipamctl record set, or remove it")
 }

@@ -87,4 +87,15 @@ import Testing
         let text = TableLayout.$current.withValue(TableLayout(width: 60)) { answer.text }
         #expect(text.contains("\(name).example.com.") && text.contains(" 10.200.200.200\n"))
     }
+
+    @Test func aliasesWhoseNameAnotherGuestHasAreANotice() async throws {
+        var overrides = GuestOverrides()
+        overrides.aliases = ["*.apps"]
+        let old = try agent.cluster.report(101, "proxy", ["10.0.0.2/24"])
+        let edit = GuestEdit(old.guest.id, from: .init(), to: overrides, replaces: false)
+        try await agent.apply(.reportGuests([old]), .edit(.guest(edit)))
+        try await agent.apply(.reportGuests([agent.cluster.report(101, "web", ["10.0.0.2/24"])]))
+        let text = try await agent.control.status.status().text
+        #expect(text.contains("pipamctl guest set 100 --replace --alias '*.apps'"))
+    }
 }

@@ -79,5 +79,26 @@ import Zones
         #expect(try see(at: 9).isEmpty)
         #expect(try see(at: 9).isEmpty)
         #expect(try see(at: 9) == ["10.0.0.9"])
+        // A repeater, whose first client is switched off.
+        #expect(try see(at: 1, 8, 9).isEmpty)
+        for _ in 1...4 { #expect(try see(at: 8, 9).isEmpty) }
+    }
+
+    @Test func recordsAreStrandedWhileTheirNetworkIsLeft() throws {
+        var cluster = try cluster(devices: 2)
+        func see(in network: String) throws -> [String] {
+            let pool = ClaimPool(try #require(CIDR("\(network).0/24")), in: .global)
+            let address = try #require(IPAddress("\(network).1"))
+            let report = DeviceReport([Device(address, mac: try mac(1), isReply: false)], in: pool)
+            try cluster.apply(.reportDevices(report), after: 86_400)
+            return StrandedAddress.all(in: cluster.state).map { "\($0.address)" }
+        }
+        var link = HostLink(name: "vmbr0", kind: .bridge(hasVLANs: false))
+        link.addresses = [try #require(InterfaceAddress("10.0.7.2/24"))]
+        try cluster.apply(
+            .reportLinks(HostLinks(node: "pve1", links: [link], hasPendingChanges: false)))
+        #expect(try see(in: "10.0.0").isEmpty)
+        #expect(try see(in: "10.0.7") == ["10.0.0.1", "10.0.0.2"])
+        #expect(try see(in: "10.0.0").isEmpty)
     }
 }

@@ -13,8 +13,8 @@ struct EntryProblems {
 
     var notices: [Problem] {
         let outside = zones.statics.owners.filter { !zones.holds($0) }.sorted()
-        let (mutes, moved) = (state.mutes, MovedDevice.all(in: state))
-        var notices = mutes.bounded(moved, .entryMoved, notice) { "\($0.entry.address)" }
+        let mutes = state.mutes
+        var notices = mutes.bounded(moves, .entryMoved, \.value) { "\($0.key)" }
         notices += mutes.bounded(splits, .entrySplit, \.value) { "\($0.key)" }
         notices += mutes.bounded(outside, .recordOutsideZones, notice(outside:)) { "\($0)" }
         notices += mutes.bounded(zones.links(where: isBroken), .recordTargetMissing, notice) {
@@ -34,6 +34,25 @@ struct EntryProblems {
         var moved = entry
         moved.address = ScopedAddress(address, in: entry.address.routingDomain)
         return state.objection(to: moved, after: entry)
+    }
+
+    /// One notice for each address, sorted.
+    private var moves: [(key: ScopedAddress, value: Problem)] {
+        var notices: [ScopedAddress: Problem] = [:]
+        for left in StrandedAddress.all(in: state) { notices[left.address] = notice(left) }
+        for device in MovedDevice.all(in: state) { notices[device.entry.address] = notice(device) }
+        return notices.sorted { $0.key < $1.key }
+    }
+
+    private func notice(_ left: StrandedAddress) -> Problem {
+        let name = state.ownEntry(at: left.address)?.name ?? left.records.first?.owner ?? .root
+        let rest = left.records.count - 1
+        return Problem(
+            .entryMoved, .agent,
+            "\(name) \(rest > 0 ? "and \(rest) more lead" : "leads") to \(left.address), but that "
+                + "network's devices seem to have moved to \(left.successor)",
+            remedy: "run pipamctl record set \(name.shellWord) A NEW-ADDRESS"
+                + (rest > 0 ? "; pipamctl search \(left.address.address) lists the others" : ""))
     }
 
     private func notice(_ device: MovedDevice) -> Problem {

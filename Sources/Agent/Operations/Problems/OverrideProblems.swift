@@ -1,6 +1,9 @@
 import ClusterState
 import Inventory
 import Problems
+import Records
+import TerminalText
+import Zones
 
 extension ReplicatedState {
     /// A notice for each running guest that is found with another address than the operator has
@@ -38,5 +41,25 @@ extension ReplicatedState {
             remedy:
                 "if that is right, run pipamctl guest unset \(guest.id.vmid) --address; if not, "
                 + "correct the address in the guest")
+    }
+
+    /// A notice for each guest whose aliases went out of DNS when another guest took its name.
+    var lostAliases: [Problem] {
+        let ids = guests.filter { !$1.guest.overrides.aliases.isEmpty && !hasName($0) }.keys
+        return ids.sorted().compactMap { id in
+            for finding in publicationStatus(of: id)?.findings ?? [] {
+                guard case .nameHeld(let name, let heir) = finding.reason, heir != id,
+                    let aliases = guests[id]?.guest.overrides.aliases
+                else { continue }
+                return Problem(
+                    .recordTargetMissing, .zone("\(zones.apex(of: name) ?? .root)"),
+                    "the aliases of guest \(id) are not answered, since guest \(heir) has its name "
+                        + "\(name)",
+                    remedy: "to hand them over, run pipamctl guest set \(heir) --replace"
+                        + aliases.map { " --alias \($0.shellWord)" }.joined(),
+                    items: ["\(id)"])
+            }
+            return nil
+        }
     }
 }

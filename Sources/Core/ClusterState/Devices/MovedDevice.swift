@@ -37,6 +37,16 @@ package struct MovedDevice: Sendable {
         guard let latest,
             Self.isLater(latest, than: own) || successor != nil && latest.lastSeconds >= last
         else { return nil }
+        // A Wi-Fi repeater goes on with its other clients' addresses while one is switched off.
+        let isShared = state.devices.addresses(of: mac).contains { third in
+            third != entry.address && third.address != latest.address
+                && state.devices.isOneNetwork(third, entry.address)
+                && state.devices.at(third).contains {
+                    $0.mac == mac && $0.lastSeconds.adding(Self.silenceSeconds) > latest.lastSeconds
+                        && ($0.overlaps(latest) || own?.overlaps($0) == true)
+                }
+        }
+        guard !isShared || successor != nil else { return nil }
         (self.entry, seen, self.successor) = (entry, latest, successor?.mac)
     }
 
@@ -44,5 +54,12 @@ package struct MovedDevice: Sendable {
     private static func isLater(_ device: Device, than former: Device?) -> Bool {
         guard let last = former?.lastSeconds else { return true }
         return device.firstSeconds > last || device.lastSeconds > last.adding(silenceSeconds)
+    }
+}
+
+extension Device {
+    /// Whether both addresses were in use at the same time.
+    fileprivate func overlaps(_ other: Device) -> Bool {
+        firstSeconds <= other.lastSeconds && other.firstSeconds <= lastSeconds
     }
 }
