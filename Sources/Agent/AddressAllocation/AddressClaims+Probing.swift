@@ -1,7 +1,6 @@
 package import ClusterState
 package import Inventory
 package import StateStorage
-import Threads
 
 /// Checks whether a device answers at an address.
 package typealias DeviceProbe = @Sendable (IPAddress) async -> Bool
@@ -118,7 +117,7 @@ extension AddressClaims {
         guard let mac = result.mac else { return result }
         let report = DeviceReport(
             [Device(claim.address, mac: mac, isReply: true)], in: claim.pool, wasAsked: true)
-        let (isGone, isNews) = await stateStore.read { [now = WallClock.nowSeconds()] state in
+        let (isGone, isNews) = await stateStore.read { [now = clock()] state in
             (
                 state.destroyedSeconds(of: mac) != nil,
                 !state.isGuests(mac, at: claim.scopedAddress)

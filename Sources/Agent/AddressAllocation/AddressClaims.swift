@@ -10,11 +10,16 @@ import Threads
 package struct AddressClaims: Sendable {
     let stateStore: StateStore
     let servers: AddressServers
+    let clock: @Sendable () -> UInt64
 
     /// Several instances may share a state store: the cluster decides before a server is asked.
-    package init(stateStore: StateStore, servers: AddressServers) {
+    package init(
+        stateStore: StateStore, servers: AddressServers,
+        clock: @escaping @Sendable () -> UInt64 = WallClock.nowSeconds
+    ) {
         self.stateStore = stateStore
         self.servers = servers
+        self.clock = clock
     }
 
     /// After so many addresses that turned out to be taken, a person should look at the network.
@@ -235,7 +240,7 @@ package struct AddressClaims: Sendable {
     ) async throws(ClaimFailure) -> Making {
         let allocation = Allocation(
             number: .random(in: .min ... .max), server: giver.name, pool: request.pool,
-            key: request.key, sinceSeconds: WallClock.nowSeconds())
+            key: request.key, sinceSeconds: clock())
         let begun = try await submit(.allocate(.begin(allocation)))
         guard begun.outcomes.first?.refusal == nil else { return .refused(begun) }
         let made: AllocatedAddress?
@@ -292,7 +297,7 @@ package struct AddressClaims: Sendable {
 
     func submit(_ bodies: Command.Body...) async throws(ClaimFailure) -> Receipt {
         do throws(StateStoreError) {
-            return try await stateStore.submit(bodies, atSeconds: WallClock.nowSeconds())
+            return try await stateStore.submit(bodies, atSeconds: clock())
         } catch {
             throw .cluster(error)
         }

@@ -72,7 +72,8 @@ package struct Subjects: Sendable {
         .init(store: store, editor: editor, claims: claims)
     }
     var claims: ClaimOperations {
-        let claims = AddressClaims(stateStore: store.stateStore, servers: addressServers)
+        let claims = AddressClaims(
+            stateStore: store.stateStore, servers: addressServers, clock: store.clock)
         return .init(store: store, files: files, addressClaims: claims, network: network)
     }
     var addresses: AddressListOperations { .init(store: store) }
