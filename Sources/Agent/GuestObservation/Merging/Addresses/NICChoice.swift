@@ -94,11 +94,17 @@ struct NICChoice {
     /// them, unless IPv6 is known otherwise. Beside one in a preferred prefix, only another such
     /// counts.
     func laterIPv6(_ judge: inout HearingJudge) -> [GuestAddress] {
-        guard usesPort, isAwake, !guest.hasBeenObserved,
-            interface.addresses(128).allSatisfy({ $0.origin == .heard })
+        let known = interface.addresses(128).filter { $0.origin != .heard }
+        guard usesPort, isAwake, guest.hasBeenObserved ? judge.rules.endsAddresses : known.isEmpty
         else { return [] }
-        let latest = heard.filter { facts.port[$0.address] != nil }
-            .sorted { ($0.sinceSeconds, $0.address) > ($1.sinceSeconds, $1.address) }
+        // A guest agent that is silent has not seen what came later, such as a new prefix.
+        let latest = heard.filter { entry in
+            guard let since = facts.port[entry.address]?.sinceSeconds else { return false }
+            return !guest.hasBeenObserved
+                || since >= facts.guest.seenSeconds
+                    && !known.contains { $0.address.network.contains(entry.address) }
+        }
+        .sorted { ($0.sinceSeconds, $0.address) > ($1.sinceSeconds, $1.address) }
         let settled = preferredIPv6(judge).map(\.kind)
         return [AddressKind.global, .uniqueLocal].compactMap { kind in
             latest.filter { AddressKind(of: $0.address) == kind }.prefix {
