@@ -30,6 +30,7 @@ struct GuestDiagnosis: Sendable {
         if let ending = EndingProblems(state: state).notice(about: guest) { return ending }
         guard let network = state.namelessness(of: guest.id)?.network else {
             return Problem(nameless: guest, in: state, listening: listening)
+                ?? Problem(covered: guest.id, in: state)
         }
         let name = network.proposedName(besides: Set(state.settings.networks.compactMap(\.name)))
         return Problem(

@@ -2,6 +2,8 @@ import ClusterState
 import Control
 import Inventory
 import Problems
+import Records
+import Zones
 
 /// How many running guests have a name, and one notice for each reason why others have none.
 struct NamelessGuests: Sendable {
@@ -12,7 +14,8 @@ struct NamelessGuests: Sendable {
     /// - `path`: the settings file.
     init(_ state: ReplicatedState, listening: ListeningChoice = .declined, path: String = "") {
         var groups: [Namelessness.Cause: [GuestID]] = [:]
-        var waiting: [GuestID] = []
+        var (waiting, displaced) = ([GuestID](), Set<GuestID>())
+        var covered: [Problem] = []
         var unmapped = UnmappedNetworks()
         var judge = HearingJudge(state)
         for (id, entry) in state.guests
@@ -20,6 +23,7 @@ struct NamelessGuests: Sendable {
             count.running += 1
             guard let nameless = state.namelessness(of: id, &judge) else {
                 count.named += 1
+                covered += [Problem(covered: id, in: state)].compactMap(\.self)
                 continue
             }
             if nameless.cause != .chosen, state.isNamedAfterUpgrade(id) {
@@ -28,23 +32,56 @@ struct NamelessGuests: Sendable {
                 unmapped.add(id, in: network)
             } else {
                 groups[nameless.cause, default: []].append(id)
+                if nameless.isDisplaced { displaced.insert(id) }
             }
         }
         if !waiting.isEmpty { notices.append(Problem(awaitingUpgrade: waiting.sorted())) }
         count.leftOut = groups[.chosen]?.count ?? 0
-        notices += unmapped.notices(in: state, path: path)
+        notices +=
+            unmapped.notices(in: state, path: path) + covered.sorted().limitedByCode(state.mutes)
         // `HearingProblems` has one notice for each guest that is refused or gets no lease.
         for cause in Namelessness.Cause.allCases where cause != .refused && cause != .noDHCPAnswer {
             guard let code = cause.code, let ids = groups[cause]?.sorted() else { continue }
-            notices += state.mutes.split(ids, code).map { ids in
+            let parts = [ids.filter { !displaced.contains($0) }, ids.filter(displaced.contains)]
+            notices += parts.flatMap { state.mutes.split($0, code) }.map { ids in
                 Problem(
                     code, .guests,
                     "\(ids.count) without a name, \(cause.words): \(state.label(of: ids))",
                     remedy: listening.advice(for: cause, count: ids.count) + cause.remedy
                         + "; if it needs no name, run pipamctl guest hide VMID",
+                    action: displaced.contains(ids[0]) ? .setAddress : nil,
                     items: ids.map(\.description))
             }
         }
+    }
+}
+
+extension Problem {
+    /// The notice about a guest whose name is another's for some of its addresses, as when a record
+    /// takes IPv4 and leaves it IPv6; `nil` if that is not so.
+    init?(covered id: GuestID, in state: ReplicatedState) {
+        let zones = state.zones
+        let covered = zones.hostClaims(of: id).first { claim in
+            let set = zones.set(RecordSetKey(owner: claim.name, type: claim.address.recordType))
+            guard set?.data.contains(claim.address.octets) != true,
+                let status = state.publicationStatus(of: id)
+            else { return false }
+            // Its name in Proxmox stands in for one that it chose, but not for the operator's.
+            let hasOther = status.published.contains { $0.address?.address == claim.address }
+            return (!hasOther || state.guests[id]?.guest.overrides.name != nil)
+                && status.findings.contains {
+                    switch $0.reason {
+                    case .staticName(claim.name), .nameHeld(claim.name, _): true
+                    default: false
+                    }
+                }
+        }
+        guard let covered else { return nil }
+        self.init(
+            .guestNameTaken, .guest(id.vmid),
+            "\(state.label(of: [id])) has \(covered.address), but \(covered.name) does not lead "
+                + "there: another guest or a record of yours has that name",
+            remedy: "rename one of the two; pipamctl search \(covered.name) shows both")
     }
 }
 
@@ -86,7 +123,15 @@ extension Namelessness {
             code, .guest(guest.id.vmid), "\(reason)",
             remedy: listening.advice(for: cause, count: 1)
                 + "\(remedy); if it needs no name, run pipamctl guest hide VMID"
-                .replacing("VMID", with: "\(guest.id)"))
+                .replacing("VMID", with: "\(guest.id)"), action: isDisplaced ? .setAddress : nil)
+    }
+
+    /// Another guest has its address, so that a new name would not help.
+    fileprivate var isDisplaced: Bool {
+        switch reason {
+        case .addressHeld, .seenOnSeveralGuests: true
+        default: false
+        }
     }
 
     /// The reason in a few words, for a list.

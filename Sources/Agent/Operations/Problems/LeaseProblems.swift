@@ -16,7 +16,9 @@ struct LeaseProblems {
             guard key.type == .a || key.type == .aaaa, let own = cover(of: key) else {
                 return false
             }
-            return zones.holds(key.owner) && !Set(own.data).isSuperset(of: keyed.records.data)
+            let answered =
+                own.key == key ? own.data : zones.addresses(behind: key.owner)?.map(\.octets)
+            return zones.holds(key.owner) && !Set(answered ?? []).isSuperset(of: keyed.records.data)
         }
         .sorted { ($0.records.key, $0.keyName) < ($1.records.key, $1.keyName) }
         return state.mutes.bounded(covered, .updateCovered, notice) {
@@ -24,9 +26,9 @@ struct LeaseProblems {
         }
     }
 
-    /// The operator's addresses at the name, preferably of the same family. Either covers both.
+    /// The operator's alias or addresses at the name, the same family first. Either covers both.
     private func cover(of key: RecordSetKey) -> RecordSet? {
-        [key.type, .a, .aaaa].compactMap {
+        [key.type, .a, .aaaa, .cname].compactMap {
             state.zones.statics.sets[RecordSetKey(owner: key.owner, type: $0)]
         }.first
     }
@@ -37,7 +39,7 @@ struct LeaseProblems {
         let answered = cover(of: key)?.presentations ?? []
         let written = keyed.records.presentations.first { !answered.contains($0) }
         let remove = "pipamctl record remove \(key.owner.shellWord)"
-        let commands = own.map(\.key.type).filter { $0 == .a || $0 == .aaaa }.map {
+        let commands = own.map(\.key.type).filter { [.a, .aaaa, .cname].contains($0) }.map {
             "\(remove) \($0)"
         }
         let other =

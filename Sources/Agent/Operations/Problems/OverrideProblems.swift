@@ -31,7 +31,7 @@ extension ReplicatedState {
         // What is only configured says less than what was seen.
         let seen = family.filter { !$0.origin.isConfigured }
         let evidence = seen.isEmpty ? family : seen
-        guard let other = evidence.first,
+        guard let other = evidence.first, interface.doubt?.new != address,
             !evidence.contains(where: { $0.address.address == address })
         else { return nil }
         return Problem(

@@ -66,8 +66,8 @@ extension HearingJudge {
             }
             return isOwn ? nil : objection(to: heard, on: interface, of: guest)
         }
-        // Only another guest takes an address that has been chosen.
-        guard
+        // Only another guest takes a chosen address. Beside one that is set, that is no loss.
+        guard !counted.contains(where: { $0.origin == .assigned }),
             counted.contains(where: { $0.origin == .heard && $0.address.address == heard.address }),
             state.guests(using: ScopedAddress(heard.address, in: interface.routingDomain)).count
                 > 1,
