@@ -21,11 +21,10 @@ struct EndingWatch {
 
     /// The links with their advertised prefixes; `nil` while the stored ones cannot be read.
     mutating func addingPrefixes(to links: HostLinks, of host: HostWatch) async -> HostLinks? {
-        if prefixes == nil {
-            guard (try? await host.proposer.catchUp()) != nil else { return nil }
-            let stored = await host.stateStore.read { $0.links[links.node]?.prefixes }
-            prefixes = HostPrefixes(stored ?? [:], at: .now)
-        }
+        if prefixes == nil, (try? await host.proposer.catchUp()) == nil { return nil }
+        let stored = await host.stateStore.read { $0.links[links.node]?.prefixes } ?? [:]
+        prefixes = prefixes ?? HostPrefixes(stored, at: .now)
+        prefixes?.adopt(stored, at: .now)
         let heard = host.view.withValues { values in
             defer { values.advertisements = [:] }
             return values.advertisements

@@ -43,9 +43,9 @@ package struct HostWatch: Sendable {
     /// The state kept between iterations of the loop.
     struct Progress {
         var hadAuthority = false
-        /// The cluster's level when all guests were last reported: at a higher level it stores more
-        /// of them.
-        var level: UInt32 = 0
+        /// The cluster when all guests were last reported. At a higher level it stores more of
+        /// them, and after a restore it knows more.
+        var era: (level: UInt32, former: ClusterID?) = (0, nil)
         /// When to check next whether the state has all of this host's guests on this host.
         var nextReview = ContinuousClock.now
         /// The log index at which the VMs to listen to were last chosen.
@@ -176,21 +176,21 @@ package struct HostWatch: Sendable {
         return await stateStore.read { state in Set(vms.filter { state.mayListen(to: $0) }) }
     }
 
-    /// Guests to report although nothing changed: all after the level rose, those that the state
-    /// still has on their former host, and those that wait for an address of somebody else's.
+    /// Guests to report although nothing changed: all after a new level or a restore, those that
+    /// the state still has on their former host, and those that wait for somebody else's address.
     private func guestsToReportAgain(
         _ progress: inout Progress, _ now: ContinuousClock.Instant
     ) async -> Set<UInt32> {
-        let (level, index) = await stateStore.read { ($0.level, $0.index) }
-        let isNewLevel = level != progress.level
+        let (era, index) = await stateStore.read { (($0.level, $0.formerCluster), $0.index) }
+        let isNewEra = era != progress.era
         var contested = await progress.endings.guestsToReport(of: self, at: index)
         if index != progress.contestedIndex { contested.formUnion(proposer.contested) }
         progress.contestedIndex = index
-        guard isNewLevel || now >= progress.nextReview else { return contested }
-        progress.level = level
+        guard isNewEra || now >= progress.nextReview else { return contested }
+        progress.era = era
         progress.nextReview = now + Self.idleInterval
         let (node, guests) = view.withValues { ($0.picture.node, Set($0.picture.guests.keys)) }
-        if isNewLevel { return guests }
+        if isNewEra { return guests }
         return await stateStore.read { state in
             guests.filter { vmid in
                 guard let guest = state.guest(numbered: vmid)?.guest else { return true }

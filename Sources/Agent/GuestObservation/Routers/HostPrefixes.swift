@@ -23,6 +23,15 @@ struct HostPrefixes: Sendable {
         budget = ReportBudget(burst: Self.burst, at: now)
     }
 
+    /// Follows the prefixes that a restore has added to the state.
+    mutating func adopt(_ stored: [LinkPrefix.Link: [LinkPrefix]], at now: ContinuousClock.Instant)
+    {
+        for (link, prefixes) in stored
+        where prefixes != reported[link] && (lists[link] != nil || lists.count < Self.linkLimit) {
+            lists[link, default: PrefixList(at: now)].adopt(prefixes, at: now)
+        }
+    }
+
     /// Records advertisements and the passing of time. Returns whether `reported` has changed.
     mutating func record(
         _ heard: Advertisements, on host: HostLinks, at now: ContinuousClock.Instant

@@ -42,18 +42,28 @@ struct PrefixList: Sendable {
     private static let staleLength = Duration.seconds(3_600)
 
     /// In the order in which they appeared.
-    private var entries: [Entry]
+    private var entries: [Entry] = []
     /// Configured and set addresses, whose ended prefixes are remembered for the notice about them.
     var fixedAddresses: [IPAddress] = []
 
     /// Begins with the prefixes that the state has. Their times are not stored, since each
     /// advertisement changes them.
     init(_ stored: [LinkPrefix] = [], at now: ContinuousClock.Instant) {
-        entries = stored.map {
-            Entry(
-                known: $0, preferredUntil: $0.status == .preferred ? now + Self.staleLength : now,
-                validUntil: now + Self.shortestValidTime)
-        }
+        adopt(stored, at: now)
+    }
+
+    /// Adds the stored prefixes that it lacks, as far as there is room, the ended ones last.
+    mutating func adopt(_ stored: [LinkPrefix], at now: ContinuousClock.Instant) {
+        let new = stored.filter { !entries.map(\.known.prefix).contains($0.prefix) }
+        let kept = new.sorted { $0.status.rawValue < $1.status.rawValue }.prefix(
+            Self.limit - entries.count)
+        entries =
+            new.filter(kept.contains).map {
+                Entry(
+                    known: $0,
+                    preferredUntil: $0.status == .preferred ? now + Self.staleLength : now,
+                    validUntil: now + Self.shortestValidTime)
+            } + entries
     }
 
     var prefixes: [LinkPrefix] { entries.map(\.known).sorted { $0.prefix < $1.prefix } }

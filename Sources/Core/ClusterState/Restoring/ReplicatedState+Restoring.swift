@@ -94,7 +94,16 @@ extension ReplicatedState {
         lastSettingsVersion = present.lastSettingsVersion + 1
         settingsVersion = lastSettingsVersion
         guard !present.hosts.isEmpty else { return }
+        let former = present.rules.endsAddresses ? links : [:]
         (hosts, links) = (present.hosts, present.links)
+        // A prefix that nobody knows would never end, nor would the backup's addresses in it.
+        for (node, host) in former {
+            links[node]?.prefixes.merge(host.prefixes) { new, old in
+                (new + old.filter { !new.map(\.prefix).contains($0.prefix) }).sorted {
+                    $0.prefix < $1.prefix
+                }
+            }
+        }
     }
 
     /// Replaces the indexes of the former log, where they are compared with those of this one.
@@ -148,7 +157,11 @@ extension ReplicatedState {
             var report = GuestReport(
                 guest: guest,
                 addresses: isSeen ? .observed : .unknown(reason: guest.addressProblem ?? .stopped))
-            if rules.weighsEvidence { report.joinHearing(with: guests[id]?.reported) }
+            if rules.endsAddresses, let backup = guests[id]?.reported {
+                report.complete(from: backup, atSeconds: clockSeconds)
+            } else if rules.weighsEvidence {
+                report.joinHearing(with: guests[id]?.reported)
+            }
             store(report)
             guard var kept = guests[id] else { continue }
             (kept.hiding, kept.goneAtSeconds) = (hiding, entry.goneAtSeconds)
@@ -220,8 +233,8 @@ extension ReplicatedState {
 }
 
 extension GuestReport {
-    /// What the new cluster has heard of a guest goes before all that the backup has. Of a guest
-    /// that it has not heard yet, what the backup heard stays.
+    /// Before level 5, what the new cluster has heard of a guest goes before all that the backup
+    /// has. Of a guest that it has not heard yet, what the backup heard stays.
     fileprivate mutating func joinHearing(with backup: Guest?) {
         let isHeard = { (found: GuestAddress) in found.origin == .heard || found.isGivenUp }
         isChosen = guest.interfaces.contains { $0.addresses.contains(where: isHeard) }

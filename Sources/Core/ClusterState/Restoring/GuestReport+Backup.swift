@@ -1,0 +1,51 @@
+import Inventory
+
+extension GuestReport {
+    /// Adds what only a restored backup knows: the leases, and each NIC's addresses of an IP
+    /// version of which the new cluster has learnt nothing else.
+    mutating func complete(from backup: Guest, atSeconds now: UInt64) {
+        let isUnseen = !guest.hasBeenObserved
+        var isUnchanged = true
+        for (index, var nic) in guest.interfaces.enumerated() {
+            let former =
+                backup.interfaces.first(where: nic.isSameNIC) ?? GuestInterface(key: nic.key)
+            let widths = [32, 128].filter { isUnseen && !nic.contradicts(former, bitWidth: $0) }
+            let isKept = { (address: IPAddress) in widths.contains(address.bitWidth) }
+            nic.addresses.removeAll { isKept($0.address.address) }
+            nic.addresses = (nic.addresses + former.addresses.filter { isKept($0.address.address) })
+                .sorted()
+            nic.heard.removeAll { isKept($0.address) }
+            nic.heard = (nic.heard + former.heard.filter { isKept($0.address) }).sorted {
+                $0.address < $1.address
+            }
+            nic.leases = nic.numbers.sorted().compactMap {
+                nic.lease(of: $0) ?? former.lease(of: $0)
+            }
+            guest.interfaces[index] = nic
+            isUnchanged = isUnchanged && widths.count == 2
+        }
+        if isUnseen {
+            guest.hasBeenObserved = backup.hasBeenObserved && isUnchanged
+            guest.interfaces += backup.interfaces.filter {
+                $0.isOtherNIC && !guest.interfaces.map(\.key).contains($0.key)
+            }
+        }
+        if guest.runState == .stopped, guest.interfaces.contains(where: { !$0.leases.isEmpty }) {
+            guest.stoppedAtSeconds = guest.stoppedAtSeconds ?? backup.stoppedAtSeconds ?? now
+        }
+        isChosen = true
+    }
+}
+
+extension GuestInterface {
+    fileprivate var numbers: Set<IPAddress> { Set(addresses.map(\.address.address)) }
+
+    /// It has or uses an address that it did not, or lacks one that it was configured with.
+    fileprivate func contradicts(_ former: GuestInterface, bitWidth: Int) -> Bool {
+        let used = former.addresses.filter { !$0.isGivenUp }.map(\.address.address)
+        return numbers.subtracting(former.numbers)
+            .union(Set(heard.filter(\.isFirm).map(\.address)).subtracting(used))
+            .union(former.numbers.filter(former.isConfigured).subtracting(numbers))
+            .contains { $0.bitWidth == bitWidth }
+    }
+}
