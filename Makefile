@@ -174,7 +174,7 @@ simulate: engine ## Simulate clusters (SEEDS=n from FIRST=n on, NODES=3|5, KIND=
 	    $(if $(SEED),--first $(SEED) --seeds 1,--first $(or $(FIRST),0) --seeds $(or $(SEEDS),500))
 
 .PHONY: mutants
-mutants: engine ## Plant faults and demand that the simulation finds each (ONLY=name for one)
+mutants: engine ## Plant faults and demand that simulation or model finds each (ONLY=name for one)
 	@Tests/Mutants/run $(ONLY)
 
 include Tests/Fuzz/rules.mk

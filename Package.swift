@@ -349,8 +349,8 @@ let tests: [Target] = [
         "Agent/GuestObservationTests", "Problems", "ConfigurationFiles", "StateStorage",
         "AgentStatus",
         "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory", "Records", "Zones",
-        "ClusterState", "Proxmox", "HostNetwork", "Operations", "TestSupport",
-        "AgentTestSupport", log),
+        "ClusterState", "Proxmox", "HostNetwork", "Operations", "TestSupport", "Control",
+        "ControlServing", "ZonePublishing", "AgentTestSupport", log),
     suite("Agent/ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy"),
     suite(
         "Agent/ImportsTests", "Inventory", "Records", "Zones", "Control", "Imports"),

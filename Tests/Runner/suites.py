@@ -15,7 +15,7 @@ QUICK = """
 QUICK_WITHIN = [
     "GuestObservationTests.AddressChoiceTests",
     "GuestObservationTests.AddressEndTests",
-    "GuestObservationTests.VMLifeTests",
+    "GuestObservationTests.HomeLifeTests",
 ]
 # These start pipam, pipamctl or pipam-observer. The others run while those are compiled.
 WITH_PROGRAMS = ["ControlTests", "HostNetworkTests", "IntegrationTests", "SetupTests"]

@@ -19,7 +19,11 @@ final class ImmediateLog: CommandLog {
     private let state = Mutex(State())
     private let stateStore: StateStore
 
-    init(_ stateStore: StateStore) { self.stateStore = stateStore }
+    /// - `index`: that of the last entry that the store has applied.
+    init(_ stateStore: StateStore, after index: UInt64 = 0) {
+        self.stateStore = stateStore
+        state.withLock { $0.index = index }
+    }
 
     /// From now on, all proposals get lost, or none.
     func lose(_ isLosing: Bool) { state.withLock { $0.isLosing = isLosing } }

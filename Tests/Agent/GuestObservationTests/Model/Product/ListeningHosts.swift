@@ -18,10 +18,16 @@ struct ListeningHosts {
     /// Returns a VM's answer to a question on its port.
     typealias Responder = (UInt32, ARPRequest) -> PortFrame?
 
-    private(set) var state: ReplicatedState
+    static let nodes = ["pve1", "pve2"]
+
+    var state: ReplicatedState
     /// The questions that VMs were asked.
     private(set) var questions: [ARPRequest] = []
     private(set) var now = Moment(.now, seconds: SampleCluster().seconds)
+    /// The guests that were destroyed while pipam did not run.
+    private(set) var unreportedEnds: [UInt32] = []
+    /// The index at which the guests that wait for an address were last reported.
+    private var reviewedIndex: UInt64 = 0
     private let configuration: Configuration
     /// By host; empty while pipam does not run.
     private var merges: [String: GuestMerge] = [:]
@@ -52,11 +58,12 @@ struct ListeningHosts {
 
     /// Starts agents and observers, which know nothing but the state.
     mutating func start() throws {
-        for node in ["pve1", "pve2"] {
-            merges[node] = GuestMerge(configuration, cluster: SampleCluster().id)
+        for node in Self.nodes {
+            merges[node] = GuestMerge(configuration, cluster: try #require(state.cluster))
             prefixes[node] = HostPrefixes(state.links[node]?.prefixes ?? [:], at: now.instant)
         }
         for vmid in guests.keys.sorted() { try plug(vmid) }
+        try reportGone(exchange(&unreportedEnds, with: []).filter { guests[$0] == nil })
     }
 
     mutating func stop() { (merges, ports, prefixes) = ([:], [:], [:]) }
@@ -74,16 +81,42 @@ struct ListeningHosts {
                 "name: g\(vmid)", "smbios1: uuid=\(vmid)", "ide2: local:cloudinit,media=cdrom",
                 "net0: virtio=\(Self.mac(vmid)),bridge=vmbr0",
             ] + lines
-        let new = HostGuest(vmid: vmid, kind: .qemu, settings: [:], isRunning: false)
-        guests[vmid, default: ("pve1", new)].guest.settings = GuestConfigurationFile.values(
-            in: Array(text.joined(separator: "\n").utf8))
+        try write(
+            vmid, .qemu, GuestConfigurationFile.values(in: Array(text.joined(separator: "\n").utf8))
+        )
+    }
+
+    mutating func write(_ vmid: UInt32, _ kind: Guest.Kind, _ settings: [String: String]) throws {
+        guard settings != guests[vmid]?.guest.settings else { return }
+        let new = HostGuest(vmid: vmid, kind: kind, settings: [:], isRunning: false)
+        guests[vmid, default: ("pve1", new)].guest.settings = settings
         try sendReport(vmid)
+    }
+
+    mutating func destroy(_ vmid: UInt32) throws {
+        guard let node = guests.removeValue(forKey: vmid)?.node else { return }
+        try merge([.departure(vmid: vmid)], on: node)
+        if isListening { try reportGone([vmid]) } else { unreportedEnds.append(vmid) }
+    }
+
+    /// The hosts report all their guests again, as they do after a restore.
+    mutating func reportAll() throws {
+        for vmid in guests.keys.sorted() { try sendReport(vmid) }
+    }
+
+    /// Proxmox's list of guests lacks these.
+    mutating func reportGone(_ vmids: [UInt32]) throws {
+        let ids = vmids.compactMap { state.guest(numbered: $0)?.guest.id }
+        for node in merges.keys { _ = merges[node]?.add(Findings(time: now.instant, gone: ids)) }
+        if !ids.isEmpty { try apply(.reportGone(ids)) }
     }
 
     /// Starts or stops a VM. Its port carries the VLANs 20 to 29.
     mutating func run(_ vmid: UInt32, _ isRunning: Bool = true) throws {
-        let port = Attachment(bridge: "vmbr0", vlan: nil, trunks: [20...29], uplinks: [], path: [])
+        let port = Attachment(
+            bridge: "vmbr0", vlan: nil, trunks: [20...29], uplinks: ["eno1"], path: [])
         guests[vmid]?.guest.isRunning = isRunning
+        guests[vmid]?.guest.inside = nil
         guests[vmid]?.guest.attachments = isRunning ? ["net0": port, "net1": port] : [:]
         try plug(vmid)
     }
@@ -100,14 +133,27 @@ struct ListeningHosts {
         of vmid: UInt32, says addresses: [String]?, second: [String] = [],
         in runState: Guest.RunState = .running
     ) throws {
-        guard let (node, host) = guests[vmid], var guest = state.guest(numbered: vmid)?.guest else {
+        try look(into: vmid, addresses.map { [$0, second] }, in: runState)
+    }
+
+    /// The kernel or the guest agent shows the addresses of each NIC.
+    mutating func look(
+        into vmid: UInt32, _ addresses: [[String]]?, in runState: Guest.RunState = .running
+    ) throws {
+        guard let (node, host) = guests[vmid] else { return }
+        let nics = GuestConfiguration(host.settings, kind: host.kind).interfaces
+        let inside = zip(nics, addresses ?? []).map { nic, texts in
+            ObservedInterface(
+                name: "eth\(nic.key.dropFirst(3))", mac: nic.mac,
+                addresses: texts.compactMap { InterfaceAddress($0) })
+        }
+        if host.kind == .lxc {
+            guests[vmid]?.guest.inside = inside
+            if inside != host.inside { try sendReport(vmid) }
             return
         }
-        let nic = Transcript.nic(addresses ?? [], mac: Self.mac(vmid))
-        guest.interfaces = AddressMatch.attach(
-            addresses == nil
-                ? [] : [nic, Transcript.nic(second, "eth1", mac: Self.mac(vmid, nic: 1))],
-            to: GuestConfiguration(host.settings, kind: .qemu).interfaces, origin: .agent)
+        guard var guest = state.guest(numbered: vmid)?.reported else { return }
+        guest.interfaces = AddressMatch.attach(inside, to: nics, origin: .agent)
         guest.runState = runState
         let report = GuestReport(
             guest: guest,
@@ -139,14 +185,18 @@ struct ListeningHosts {
     /// Both hosts hear these advertisements.
     mutating func advertise(_ heard: [RouterAdvertisement]) throws {
         for node in prefixes.keys.sorted() {
-            var links = HostLinks(node: node, links: [], hasPendingChanges: false)
+            var links =
+                state.links[node] ?? HostLinks(node: node, links: [], hasPendingChanges: false)
+            prefixes[node]?.adopt(links.prefixes, at: now.instant)
             guard
                 prefixes[node]?.record([.init(bridge: "vmbr0"): heard], on: links, at: now.instant)
                     == true
             else { continue }
             links.prefixes = prefixes[node]?.reported ?? [:]
             try apply(.reportLinks(state.readable(links)))
-            for vmid in guests.keys.sorted() { try sendReport(vmid) }
+            for vmid in guests.keys.sorted() where guests[vmid]?.node == node {
+                try sendReport(vmid)
+            }
         }
     }
 
@@ -154,6 +204,29 @@ struct ListeningHosts {
     mutating func hear(_ device: Device) throws {
         let network = try #require(CIDR(device.address, prefixLength: 24))
         try apply(.reportDevices(DeviceReport([device], in: ClaimPool(network))))
+    }
+
+    /// Moves the clock, and nothing else.
+    mutating func skip(_ seconds: Int) {
+        now = Moment(now.instant + .seconds(seconds), seconds: now.seconds + UInt64(seconds))
+    }
+
+    /// Lets time pass, and sleeps through the seconds in which nothing is due.
+    mutating func pass(_ seconds: Int, _ respond: Responder) throws {
+        let end = now.seconds + UInt64(seconds)
+        while now.seconds < end {
+            let (orders, asked) = (merges.mapValues(\.orders), questions.count)
+            try tick(respond)
+            guard orders == merges.mapValues(\.orders), asked == questions.count else { continue }
+            let times =
+                ports.values.joined().map { $0.nextChange(after: now.instant) }
+                + merges.values.map(\.nextReview)
+            let idle = times.compactMap(\.self).min().map {
+                Int(($0 - now.instant).components.seconds) - 1
+            }
+            skip(max(0, min(idle ?? .max, Int(end - now.seconds))))
+        }
+        if state.nextDueSeconds ?? .max <= now.seconds { try apply(.advance) }
     }
 
     /// Lets a second pass.
@@ -170,10 +243,19 @@ struct ListeningHosts {
         for vmid in guests.keys.sorted().filter(HearingJudge(state).hasReusedAddress) {
             try sendReport(vmid)
         }
+        if exchange(&reviewedIndex, with: state.index) != state.index {
+            for vmid in ports.keys.sorted().filter(hasUnusedHearing) { try sendReport(vmid) }
+        }
         for vmid in merges.values.flatMap({ $0.due(at: now.instant) }).sorted() {
             try sendReport(vmid)
         }
         if state.nextDueSeconds ?? .max <= now.seconds { try apply(.advance) }
+    }
+
+    private func hasUnusedHearing(_ vmid: UInt32) -> Bool {
+        (state.guest(numbered: vmid)?.guest.interfaces ?? []).contains { nic in
+            nic.heard.contains { $0.evidence > .reply && !nic.has($0.address) }
+        }
     }
 
     private mutating func ask(_ respond: Responder) throws {
@@ -211,9 +293,9 @@ struct ListeningHosts {
     // MARK: From the observer to the state
 
     private mutating func plug(_ vmid: UInt32) throws {
-        let isOpen = isListening && guests[vmid]?.guest.isRunning ?? false
-        let nics = [0, 1].filter { guests[vmid]?.guest.settings["net\($0)"] != nil }
-        let macs = nics.compactMap { MACAddress(Self.mac(vmid, nic: $0)) }
+        let guest = try #require(guests[vmid]).guest
+        let isOpen = isListening && guest.isRunning && guest.kind == .qemu
+        let macs = GuestConfiguration(guest.settings, kind: guest.kind).interfaces.compactMap(\.mac)
         ports[vmid] = isOpen ? macs.map { PortMemory(of: $0, at: now.instant) } : nil
         guests[vmid]?.guest.heard = [:]
         try sendReport(vmid)
@@ -228,7 +310,7 @@ struct ListeningHosts {
     }
 
     private mutating func sendReport(_ vmid: UInt32) throws {
-        let (node, guest) = try #require(guests[vmid])
+        guard let (node, guest) = guests[vmid] else { return }
         try merge([.host(guest)], on: node)
     }
 
@@ -241,7 +323,10 @@ struct ListeningHosts {
             var reports = 0
             while let report = report(of: vmid, on: node), state.isChange(report) {
                 reports += 1
-                try #require(reports <= 2, "\(report)")
+                guard reports <= 2 else {
+                    throw Violation(
+                        invariant: .stateIsStable, finding: "the reports of \(vmid) do not end")
+                }
                 try apply(.reportGuests([report]))
                 hasChanged = true
             }
@@ -251,8 +336,9 @@ struct ListeningHosts {
     }
 
     private mutating func report(of vmid: UInt32, on node: String) -> GuestReport? {
-        let known = state.guest(numbered: vmid)?.reported
-        let draft = merges[node]?.draft(of: vmid, known: known, isGone: false, at: now)
+        let known = state.guest(numbered: vmid)
+        let draft = merges[node]?.draft(
+            of: vmid, known: known?.reported, isGone: known?.goneAtSeconds != nil, at: now)
         let reports = merges[node]?.reports(
             of: [draft].compactMap(\.self), in: state, at: now.instant)
         return reports?.first.map(state.readable)

@@ -1,0 +1,201 @@
+import ClusterState
+import Control
+import Inventory
+
+@testable import Operations
+
+/// What the operator does, through the operations of the control API.
+extension Home {
+    /// Declares the network, and makes the router's key.
+    mutating func moveIn() async throws {
+        var lan = NetworkRequest(network: "lan")
+        (lan.prefix, lan.domain, lan.gateways) = ("192.168.1.0/24", "home.example", ["192.168.1.1"])
+        (lan.ranges, lan.dhcp) = (["192.168.1.10-192.168.1.25"], ["192.168.1.100-192.168.1.109"])
+        var key = UpdateKeyRequest(name: "router")
+        key.client = .kea
+        try await pipam.operate {
+            _ = try await $0.networkEdits.add(lan)
+            _ = try await $0.plans.apply(.init())
+            _ = try await $0.keys.add(key)
+        }
+        books.notebook = pipam.belongings
+    }
+
+    mutating func perform(_ event: EditEvent) async throws {
+        switch event {
+        case .claims(let key): try await claim(key)
+        case .releases(let key):
+            world.note("the operator runs: address release lan --key \(key)")
+            try await pipam.operate { try await $0.claims.release(.init(subnet: "lan", key: key)) }
+            books.notebook.lines = notebook.lines.filter { $0.subject != "claim \(key)" }
+        case .namesDevice, .keepsNextAddress, .renamesEntry, .aliasesEntry, .removesEntry:
+            try await editEntry(event)
+        case .importsHosts, .importsZone: try await importList(event)
+        case .setsRecord, .addsCNAME, .removesRecord, .removesOldLeases: try await editRecord(event)
+        case .renamesGuest(let vmid, _), .aliasesGuest(let vmid, _), .hidesGuest(let vmid),
+            .unsetsGuest(let vmid):
+            if world.guests[vmid] != nil { try await editGuest(vmid, event) }
+        case .changesDomain(let domain, let approves):
+            let before = notebook
+            var request = NetworkRequest(network: "lan")
+            request.domain = domain
+            try await edit(
+                "network set lan --domain \(domain)",
+                makes: [.init("network lan", "domain \(domain)")],
+                approves: approves
+            ) { try await $0.networkEdits.set(request) }
+            try checkThatEntriesFollowedDomain(from: before)
+        case .addsSecondNetwork: try await addNetwork("second", "192.168.2.0/24", notebook.domain)
+        case .followsAdvice:
+            for problem in await pipam.problems() where try await act(on: problem) { break }
+        case .undoes: try await undo()
+        }
+    }
+
+    mutating func addNetwork(_ name: String, _ prefix: String, _ domain: String?) async throws {
+        var request = NetworkRequest(network: name)
+        (request.prefix, request.domain, request.bridges) = (prefix, domain, ["vmbr0"])
+        try await edit("network add \(name) \(prefix) --domain \(domain ?? "none")") {
+            try await $0.networkEdits.add(request)
+        }
+    }
+
+    private func full(_ label: String) -> String { "\(label).\(notebook.domain)" }
+
+    private mutating func claim(_ key: String) async throws {
+        let answer = try? await pipam.operate(probing: world.users) {
+            let answer = try await $0.claims.claim(.init(subnet: "lan", key: key))
+            _ = try await $0.claims.confirm(.init(subnet: "lan", key: key))
+            return answer
+        }
+        world.note(
+            "the operator claims an address for \(key): \(answer?.claim.address ?? "refused")")
+        guard let answer else { return }
+        let line = Notebook.Line("claim \(key)", answer.claim.address)
+        if !notebook.lines.contains(line) {
+            try check(given: line.value, notebook, warning: answer.warning)
+        }
+        books.notebook.lines.insert(line)
+    }
+
+    private mutating func editEntry(_ event: EditEvent) async throws {
+        var request = EntryRequest(address: "lan")
+        switch event {
+        case .namesDevice(let name):
+            guard let device = world.devices[name], let address = device.address else { return }
+            (request.address, request.name, request.mac) = ("\(address)", name, device.mac)
+            try await edit(
+                "address add \(address) --name \(name) --mac \(device.mac)",
+                makes: [
+                    .init("\(full(name)) A", "\(address)"), .init("entry \(address)", device.mac),
+                ]
+            ) { try await $0.entries.add(request) }
+        case .keepsNextAddress(let name):
+            (request.name, request.note) = (name, "spare")
+            let before = notebook
+            let answer = try await edit("address add lan --name \(name) --note spare") {
+                try await $0.entries.add(request)
+            }
+            guard let address = answer?.address, notebook.entries != before.entries else { return }
+            try check(given: address, before, warning: answer?.warnings.joined())
+        case .renamesEntry(let name, let new):
+            (request.address, request.name) = (name, new)
+            try await edit("address set \(name) --name \(new)") {
+                try await $0.entries.set(request)
+            }
+        case .aliasesEntry(let name, let alias):
+            (request.address, request.aliases) = (name, [alias])
+            try await edit("address set \(name) --alias \(alias)") {
+                try await $0.entries.set(request)
+            }
+        case .removesEntry(let name):
+            try await edit("address remove \(name)") {
+                try await $0.entries.remove(.init(address: name))
+            }
+        default: break
+        }
+    }
+
+    /// Imports a hosts file of two lines, the first with two names.
+    private mutating func importList(_ event: EditEvent) async throws {
+        let lines = { (names: [String], number: Int) in
+            "\(IPAddress.lan(number)) \(names[0]) \(names[1])\n"
+                + "\(IPAddress.lan(number + 1)) \(names[2])\n"
+        }
+        switch event {
+        case .importsHosts(let names, let number):
+            let text = lines(names, number)
+            let answer = try await edit("address import, of \(text.debugDescription)") {
+                try await $0.entries.importFile(.init(text: Array(text.utf8), dryRun: false))
+            }
+            if let answer { try checkThatImport(of: names, leftOutOnly: answer.warnings) }
+        case .importsZone(let names, let number, let merges):
+            let text = lines(names, number)
+            var request = ZoneImportRequest(text: Array(text.utf8), zone: notebook.domain)
+            request.merge = merges
+            try await edit("zone import\(merges ? " --merge" : ""), of \(text.debugDescription)") {
+                try await $0.zoneEdits.importFile(request)
+            }
+        default: break
+        }
+    }
+
+    private mutating func editRecord(_ event: EditEvent) async throws {
+        switch event {
+        case .setsRecord(let name, let number):
+            try await setRecord(full(name), "A", "\(IPAddress.lan(number))")
+        case .addsCNAME(let name, let target):
+            try await setRecord(full(name), "CNAME", full(target))
+        case .removesRecord(let label):
+            let name = full(label)
+            try await edit("record remove \(name)") {
+                try await $0.records.remove(.init(name: name))
+            }
+        default:
+            books.removed = books.routers
+            var request = RecordRemoveRequest(name: "")
+            (request.key, request.olderThan) = ("router", 30 * 86_400)
+            try await edit("record remove --key router --older-than 30d") {
+                try await $0.records.remove(request)
+            }
+        }
+    }
+
+    mutating func setRecord(_ name: String, _ type: String, _ data: String) async throws {
+        try await edit(
+            "record set \(name) \(type) \(data)", makes: [.init("\(name) \(type)", data)]
+        ) {
+            try await $0.records.set(.init(name: name, type: type, data: [data]))
+        }
+    }
+
+    private mutating func editGuest(_ vmid: UInt32, _ event: EditEvent) async throws {
+        switch event {
+        case .renamesGuest(_, let name): try await set(vmid, "name \(name)") { $0.name = name }
+        case .aliasesGuest(_, let alias):
+            try await set(vmid, "alias \(alias)") { $0.aliases = [alias] }
+        case .hidesGuest:
+            try await edit("guest hide \(vmid)", makes: [.init("guest \(vmid)", "hidden")]) {
+                try await $0.guestEdits.hide(.init(vmid: vmid))
+            }
+        default:
+            var request = GuestUnsetRequest()
+            request.vmid = vmid
+            try await edit("guest unset \(vmid)") { try await $0.guestEdits.unset(request) }
+            try await edit("guest unhide \(vmid)") {
+                try await $0.guestEdits.unhide(.init(vmid: vmid))
+            }
+        }
+    }
+
+    mutating func set(_ vmid: UInt32, _ option: String, _ fill: (inout GuestSetRequest) -> Void)
+        async throws
+    {
+        var request = GuestSetRequest()
+        request.vmid = vmid
+        fill(&request)
+        try await edit("guest set \(vmid) --\(option)", makes: [.init("guest \(vmid)", option)]) {
+            try await $0.guestEdits.set(request)
+        }
+    }
+}

@@ -1,0 +1,72 @@
+import ClusterState
+import Glibc
+import Problems
+import Testing
+
+/// The whole product lives through stories, and every `Invariant` holds.
+@Suite struct HomeLifeTests {
+    private static let usualSeeds: ClosedRange<UInt64> = 1...32
+    /// Has the situations that seeds rarely meet.
+    private static let tour = Story(events: [
+        .guest(100, .isCreated(.quietVM, nics: 1, configured: nil)), .guest(100, .boots(0)),
+        .guest(100, .losesDHCPClient(keepsAddress: false)), .device("tv", .leases(0)),
+        .edit(.namesDevice("tv")), .edit(.addsCNAME("www", to: "nas")), .days(3),
+        .device("tv", .leases(1)), .rack(.create(110, "c1", 5)), .pipam(.isBackedUp),
+        .guest(110, .isDestroyed), .rest, .pipam(.isRestored(afterSeconds: 0)), .rest,
+    ])
+    /// What that and the usual seeds have to meet, so that no check passes for lack of a case.
+    private static let situations =
+        [
+            "expired lease", "reused lease", "new prefix", "named device", "reverse name",
+            "alias without a target", "given address", "announced removal", "new domain", "undo",
+            "restore", "no problem", "conflict", "end of entry_moved", "end of guest_name_taken",
+            "end of guests_not_back", "end of record_target_missing", "copies", "routine",
+        ] + Machine.Kind.allCases.map { "named \($0)" } + Rack.Use.allCases.map { "use \($0)" }
+
+    /// `PIPAM_SEEDS` may name one seed, a range such as `1-400`, or `all` for ten times the usual.
+    private func seeds() throws -> ClosedRange<UInt64> {
+        guard let text = getenv("PIPAM_SEEDS").map({ String(cString: $0) }) else {
+            return Self.usualSeeds
+        }
+        if text == "all" { return 1...10 * Self.usualSeeds.upperBound }
+        let ends = text.split(separator: "-").compactMap { UInt64($0) }
+        let first = try #require(ends.min(), "PIPAM_SEEDS is no range such as 1-400")
+        return first...(ends.max() ?? first)
+    }
+
+    @Test func everyInvariantHolds() async throws {
+        var exercised: Set<String> = []
+        let seeds = try seeds()
+        for seed in Array(seeds) + [nil] {
+            let story = seed.map(Storyteller.story) ?? Self.tour
+            let (home, error) = try await story.outcome()
+            exercised.formUnion(home.exercised)
+            guard let error else { continue }
+            let shortest = await story.shortened { shorter in
+                guard let other = try? await shorter.outcome().error else { return false }
+                return (other as? Violation)?.kind == (error as? Violation)?.kind
+            }
+            try await shortest.check(seed.map { "seed \($0)" } ?? "the tour")
+            return
+        }
+        guard seeds.contains(Self.usualSeeds) else { return }
+        #expect(Self.situations.filter { !exercised.contains($0) } == [])
+        #expect(Rack.Use.allCases.count == AddressTable.printedRows.count)
+    }
+}
+
+extension Story {
+    func outcome() async throws -> (home: Home, error: (any Error)?) {
+        var home = try Home(habits: habits)
+        do { try await home.live(events) } catch { return (home, error) }
+        return (home, nil)
+    }
+
+    /// Lives through the story, and tells it if it fails.
+    func check(_ title: String) async throws {
+        guard case (let home, let error?) = try await outcome() else { return }
+        let status = await home.pipam.problems().map { "status says: \($0.message)" }
+        let lines = ["violation in \(title) of \(error)"] + home.world.diary + status + [source]
+        Issue.record(Comment(rawValue: lines.joined(separator: "\n")))
+    }
+}

@@ -1,0 +1,121 @@
+/// What happens in a home. An event that does not fit its moment does nothing, so any part of a
+/// story is a story too.
+struct Story {
+    enum Habit: String, CaseIterable {
+        case shortLeases = "Leases last 100 seconds instead of a day."
+        /// As dnsmasq does; radvd leaves it out.
+        case routerDeprecates = "The router advertises its former prefix as deprecated."
+        case routerNamesGuests = "The router writes the names of guests too."
+        case hostsDoNotAsk = "The hosts listen, but do not ask VMs."
+    }
+
+    var habits: [Habit] = []
+    var events: [Event]
+}
+
+/// Numbers without a label are the last part of an address, or choose among the free ones.
+enum Event {
+    case guest(UInt32, GuestEvent)
+    case device(String, DeviceEvent)
+    case router(RouterEvent)
+    case edit(EditEvent)
+    case rack(RackEvent)
+    case pipam(PipamEvent)
+    case seconds(Int)
+    case days(Int)
+    /// The world comes to rest, and all invariants are checked.
+    case rest
+    /// Months pass in which as much goes as comes.
+    case routine
+}
+
+enum GuestEvent {
+    case isCreated(Machine.Kind, nics: Int, configured: Int?)
+    case isCloned(from: UInt32)
+    case isRenamed(String)
+    case isDestroyed, migrates, togglesAgent, togglesCable
+    case boots(Int)
+    case stops(releases: Bool)
+    case leases(Int)
+    case renews
+    case takes(Int, announces: Bool)
+    case losesDHCPClient(keepsAddress: Bool)
+    case getsSharedAddress
+    case forges(of: UInt32)
+}
+
+enum DeviceEvent {
+    case leases(Int)
+    case takes(Int)
+    case leaves, changesMAC
+}
+
+enum RouterEvent { case getsNewPrefix, losesWAN, forgetsLeases }
+
+/// What the operator does.
+enum EditEvent {
+    case claims(String)
+    case releases(String)
+    case namesDevice(String)
+    case keepsNextAddress(String)
+    case renamesEntry(String, to: String)
+    case aliasesEntry(String, as: String)
+    case removesEntry(String)
+    case importsHosts([String], from: Int)
+    case importsZone([String], from: Int, merges: Bool)
+    case setsRecord(String, Int)
+    case addsCNAME(String, to: String)
+    case removesRecord(String)
+    case renamesGuest(UInt32, to: String)
+    case aliasesGuest(UInt32, as: String)
+    case hidesGuest(UInt32)
+    case unsetsGuest(UInt32)
+    case changesDomain(String, approves: Bool)
+    /// Gives the network of the second NICs the same domain.
+    case addsSecondNetwork
+    case removesOldLeases, followsAdvice
+    /// Undoes the latest edit that is not undone.
+    case undoes
+}
+
+enum RackEvent {
+    case claim(String, Int?)
+    case release(String)
+    /// A container gets the address that was claimed for its name, or else this one.
+    case create(UInt32, String, Int)
+    case place(Rack.Use, Int)
+    case resize(String)
+}
+
+enum PipamEvent {
+    case stops, starts, restarts, isBackedUp
+    /// The cluster is lost. A new one watches the guests for a while, and gets the last backup.
+    case isRestored(afterSeconds: Int)
+}
+
+extension Story {
+    /// Leaves out events and habits as long as the story still fails.
+    func shortened(while fails: (Story) async -> Bool) async -> Story {
+        var (best, length) = (self, max(1, events.count / 2))
+        while length > 0 {
+            let count = best.events.count
+            for end in stride(from: count, through: length, by: -length) {
+                var shorter = best
+                shorter.events.removeSubrange(end - length..<end)
+                if await fails(shorter) { best = shorter }
+            }
+            if length > 1 || best.events.count == count { length /= 2 }
+        }
+        for habit in habits {
+            let plainer = Story(habits: best.habits.filter { $0 != habit }, events: best.events)
+            if await fails(plainer) { best = plainer }
+        }
+        return best
+    }
+
+    /// The story as Swift, for a fixed test.
+    var source: String {
+        "\(self)".replacing(#/GuestObservationTests(\.[A-Z]\w*)+/#, with: "")
+            .replacing(#/Optional\((\d+)\)/#) { $0.1 }.replacing("habits: [], ", with: "")
+    }
+}

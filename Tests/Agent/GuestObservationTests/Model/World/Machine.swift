@@ -1,0 +1,119 @@
+import Inventory
+
+/// A guest as it really is.
+struct Machine {
+    enum Kind: String, CaseIterable {
+        case vm = "a VM"
+        /// It sends nothing but DHCP and the checks of new IPv6 addresses.
+        case quietVM = "a quiet VM"
+        case agentVM = "a VM with a guest agent"
+        case container = "a container"
+    }
+
+    /// What a host that listens could have learnt of the present addresses.
+    struct Evidence {
+        /// Somebody listened when it leased them.
+        var wasHeardLeasing = false
+        /// Another guest has had one of them, and nobody heard a server hand it over.
+        var tookUnheard = false
+        /// It has shown them for long enough.
+        var isPlain = false
+        /// The last prefix in which it showed its IPv6 address.
+        var prefix: Int?
+    }
+
+    let kind: Kind
+    /// Tells it from every other machine, also one with its VMID.
+    let serial: Int
+    var name: String
+    /// Its name before a change that pipam has not run since.
+    var shownName: String?
+    var nicCount = 1
+    /// What Proxmox's configuration says, whether the guest follows it or not.
+    var configured: IPAddress?
+    /// What its first NIC takes at a start; `nil` for a lease.
+    var fixed: IPAddress?
+    /// By NIC. A stopped guest keeps a lease until the router gives it to another.
+    var addresses: [Int: IPAddress] = [:]
+    /// The leases that others have got since it stopped.
+    var lost: Set<IPAddress> = []
+    /// The prefixes in which its first NIC has an address.
+    var prefixes: [Int] = []
+    var isRunning = false
+    /// The second NIC is disconnected.
+    var isUnplugged = false
+    var isAgentDead = false
+    var client = (isDead: false, keepsAddresses: false)
+    /// It also has the address that moves between VMs.
+    var hasShared = false
+    /// Its last start or stop, renewal, change of address, and new listener on its port.
+    var times = (power: 0, renewal: 0, change: 0, port: 0)
+    var evidence = Evidence()
+
+    /// The kernel or a guest agent tells its addresses.
+    var isSeenInside: Bool { kind == .container || kind == .agentVM && !isAgentDead }
+
+    /// The addresses of the connected NICs.
+    var plugged: [(key: Int, value: IPAddress)] {
+        addresses.filter { $0.key == 0 || !isUnplugged }.sorted { $0.key < $1.key }
+    }
+
+    var leases: [(key: Int, value: IPAddress)] { plugged.filter { $0.value != fixed } }
+
+    func mac(_ nic: Int) -> String { "bc:24:11:00:0\(nic):\(String(serial, radix: 16))" }
+
+    func ipv6(in prefix: Int) -> String {
+        "2001:db8:1:\(prefix):be24:11ff:fe00:\(String(serial, radix: 16))"
+    }
+
+    /// Its file in Proxmox.
+    var settings: [String: String] {
+        let address = configured.map { "ip=\($0)/24" }
+        var settings = [kind == .container ? "hostname" : "name": name]
+        for nic in 0..<nicCount {
+            let own =
+                kind == .container
+                ? "name=eth\(nic),hwaddr=\(mac(nic)),\((nic == 0 ? address : nil) ?? "ip=dhcp")"
+                : "virtio=\(mac(nic))"
+            settings["net\(nic)"] = "\(own),bridge=vmbr0,link_down=\(isUnplugged ? nic : 0)"
+        }
+        guard kind != .container else { return settings }
+        settings["smbios1"] = "uuid=\(serial)"
+        settings["ide2"] = "local:cloudinit,media=cdrom"
+        settings["ipconfig0"] = address
+        settings["agent"] = kind == .agentVM ? "1" : nil
+        return settings
+    }
+
+    /// What `ip address` shows for each NIC.
+    var inside: [[String]] {
+        let further =
+            prefixes.map { ipv6(in: $0) + "/64" } + (hasShared ? ["\(World.shared)/24"] : [])
+        return (0..<nicCount).map { nic in
+            (addresses[nic].map { ["\($0)/24"] } ?? []) + (nic == 0 ? further : [])
+        }
+    }
+}
+
+/// A phone, a printer or another device that is no guest.
+struct Gadget {
+    var serial: Int
+    /// `nil` while it is away.
+    var address: IPAddress?
+    var hasLease = false
+
+    var mac: String { "02:00:00:00:00:\(String(serial, radix: 16))" }
+}
+
+extension IPAddress {
+    /// An address in the home's network, or in that of the guests' second NICs.
+    static func lan(_ number: Int, nic: Int = 0) -> IPAddress {
+        .v4(IPv4Address(bits: 0xC0A8_0100 + UInt32(256 * nic + number)))
+    }
+
+    static func rack(_ number: Int) -> IPAddress {
+        .v4(IPv4Address(bits: 0x0A00_0500 + UInt32(number)))
+    }
+
+    var isInRack: Bool { octets[0] == 10 }
+}

@@ -1,0 +1,167 @@
+import HostNetwork
+import Inventory
+
+/// What guests do, and what is done to them in Proxmox.
+extension World {
+    mutating func perform(_ event: GuestEvent, on vmid: UInt32) {
+        switch (event, guests[vmid]) {
+        case (.isCreated(let kind, let nics, let number), nil):
+            create(
+                vmid, kind, nics: nics, configured: kind == .quietVM ? nil : number.map { .lan($0) }
+            )
+        case (.isCloned(let source), nil):
+            guard let original = guests[source] else { return }
+            create(vmid, original.kind, configured: original.configured)
+            note("it is a clone of \(source)")
+            guests[vmid]?.fixed = original.fixed
+            isMuddled = isMuddled || original.fixed ?? original.configured != nil
+        case (.isRenamed(let name), _?):
+            note("\(vmid) is renamed \(name) in Proxmox")
+            configure(vmid) { [isHeard] in
+                ($0.shownName, $0.name) = (isHeard ? nil : $0.shownName ?? $0.name, name)
+            }
+        case (.isDestroyed, let guest?):
+            if guest.isRunning { stop(vmid, releases: false) }
+            note("\(vmid) is destroyed")
+            guests[vmid]?.times.power = time
+            destroyed[vmid] = guests.removeValue(forKey: vmid)
+            destroyed[vmid]?.name = guest.shownName ?? guest.name
+            signs.append(.isGone(vmid))
+        case (.boots(let choice), let guest?) where !guest.isRunning: boot(vmid, choice)
+        case (.stops(let releases), let guest?) where guest.isRunning:
+            stop(vmid, releases: releases)
+        case (.migrates, let guest?) where guest.isRunning:
+            note("\(vmid) migrates")
+            signs.append(.migrates(vmid))
+            guests[vmid]?.times.port = time
+            guard guest.serial.isMultiple(of: 2), !guest.client.isDead else { return }
+            send(by: vmid) { [.announcement($0)] }
+        case (_, let guest?) where guest.isRunning && !guest.client.isDead:
+            perform(event, inside: guest, vmid)
+        default: break
+        }
+    }
+
+    private mutating func perform(_ event: GuestEvent, inside guest: Machine, _ vmid: UInt32) {
+        let speaks = guest.kind == .vm || guest.kind == .agentVM
+        switch event {
+        case .leases(let choice) where speaks || guest.fixed == nil: lease(vmid, choice)
+        case .renews where !guest.leases.isEmpty:
+            note("\(vmid) renews its lease")
+            renew(vmid)
+        case .takes(let number, let announces) where speaks:
+            take(.lan(number), by: vmid, announces: announces)
+        case .togglesAgent where guest.kind == .agentVM:
+            note("the guest agent of \(vmid) \(guest.isAgentDead ? "starts" : "dies")")
+            guests[vmid]?.isAgentDead.toggle()
+            poll(vmid)
+        case .togglesCable where guest.nicCount > 1:
+            note("the second cable of \(vmid) is \(guest.isUnplugged ? "plugged in" : "pulled")")
+            configure(vmid) { $0.isUnplugged.toggle() }
+            renew(vmid)
+        case .losesDHCPClient(let keeps) where [.vm, .quietVM].contains(guest.kind):
+            guard guest.fixed == nil else { return }
+            note("the DHCP client of \(vmid) dies; its addresses \(keeps ? "stay" : "will expire")")
+            guests[vmid]?.client = (true, keeps)
+        case .getsSharedAddress where speaks:
+            note("\(vmid) gets the shared address \(Self.shared)")
+            isMuddled = true
+            for other in guests.keys { guests[other]?.hasShared = other == vmid }
+            signs.append(.frames(vmid, nic: 0, [.announcement(Self.shared)]))
+        case .forges(let victim) where speaks && victim != vmid:
+            guard let other = guests[victim], other.isRunning, let address = other.addresses[0]
+            else { return }
+            note("\(vmid) forges \(address)")
+            isMuddled = true
+            signs.append(.frames(vmid, nic: 0, [.request(sender: address)]))
+        default: break
+        }
+    }
+
+    mutating func create(
+        _ vmid: UInt32, _ kind: Machine.Kind, name: String? = nil, nics: Int = 1,
+        configured: IPAddress?
+    ) {
+        let name = name ?? "g\(vmid)"
+        note(
+            "\(vmid) (\(name)) is created: \(kind.rawValue)\(nics > 1 ? ", with two NICs" : "")"
+                + (configured.map { ", configured with \($0)" } ?? ""))
+        guests[vmid] = Machine(kind: kind, serial: nextSerial(), name: name, nicCount: nics)
+        destroyed[vmid] = nil
+        configure(vmid) { ($0.configured, $0.fixed) = (configured, configured) }
+    }
+
+    private mutating func configure(_ vmid: UInt32, _ change: (inout Machine) -> Void) {
+        guard var guest = guests[vmid] else { return }
+        change(&guest)
+        guests[vmid] = guest
+        signs.append(.file(vmid, guest))
+    }
+
+    /// With the choice 1, a VM ignores cloud-init. With an even one, it gets its leases back.
+    private mutating func boot(_ vmid: UInt32, _ choice: Int) {
+        note("\(vmid) boots")
+        configure(vmid) { [time] in
+            ($0.isRunning, $0.isUnplugged, $0.client) = (true, false, (false, false))
+            ($0.prefixes, $0.lost, $0.times.power) = ([], [], time)
+            if choice == 1, $0.kind != .container { $0.fixed = nil }
+        }
+        signs.append(.runs(vmid, true))
+        for nic in (0..<(guests[vmid]?.nicCount ?? 0)).reversed() {
+            if nic == 0, let fixed = guests[vmid]?.fixed {
+                take(fixed, by: vmid, announces: choice.isMultiple(of: 2))
+            } else {
+                lease(vmid, choice, nic: nic, keeps: choice.isMultiple(of: 2))
+            }
+        }
+        advertise()
+        poll(vmid)
+    }
+
+    private mutating func stop(_ vmid: UInt32, releases: Bool) {
+        guard var guest = guests[vmid] else { return }
+        let released = releases && !guest.client.isDead ? guest.leases : []
+        note("\(vmid) stops" + (released.isEmpty ? "" : ", and releases its lease"))
+        for (nic, address) in released {
+            signs.append(.frames(vmid, nic: nic, [.leaseEnd(address)]))
+        }
+        // Another guest may not have shown yet that it has left one of its addresses.
+        for (number, other) in running where number != vmid && !other.evidence.isPlain {
+            let wasThere = guest.addresses.contains { past[$0.value]?[other.mac($0.key)] != nil }
+            if wasThere { guest.evidence.isPlain = false }
+        }
+        (guest.isRunning, guest.hasShared, guest.times.power) = (false, false, time)
+        guests[vmid] = guest
+        signs.append(.runs(vmid, false))
+    }
+
+    private mutating func take(_ address: IPAddress, by vmid: UInt32, announces: Bool) {
+        guard var guest = guests[vmid] else { return }
+        note("\(vmid) takes \(address)\(announces ? ", and announces it" : "")")
+        (guest.addresses[0], guest.fixed, guest.times.change) = (address, address, time)
+        guest.evidence = .init(
+            tookUnheard: guest.evidence.tookUnheard && guest.nicCount > 1,
+            prefix: guest.evidence.prefix)
+        guests[vmid] = guest
+        if announces {
+            signs.append(.frames(vmid, nic: 0, [.probe(address), .announcement(address)]))
+        }
+    }
+
+    /// Shows what the kernel or the guest agent says.
+    mutating func poll(_ vmid: UInt32) {
+        guard let guest = guests[vmid], [.container, .agentVM].contains(guest.kind) else { return }
+        signs.append(.inside(vmid, guest.isSeenInside ? guest.inside : nil))
+        guard isHeard, guest.isSeenInside else { return }
+        guests[vmid]?.evidence.isPlain = true
+        guests[vmid]?.evidence.prefix = guest.prefixes.last
+    }
+
+    /// Sends frames about its address on each NIC that is plugged in.
+    mutating func send(by vmid: UInt32, _ frames: (IPAddress) -> [PortFrame]) {
+        guard let guest = guests[vmid], guest.kind != .container else { return }
+        for (nic, address) in guest.plugged {
+            signs.append(.frames(vmid, nic: nic, frames(address)))
+        }
+    }
+}

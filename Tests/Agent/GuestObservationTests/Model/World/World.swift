@@ -1,0 +1,169 @@
+import HostNetwork
+import Inventory
+
+/// Guests, devices and a router. It knows what is true and what can be seen of that, and nothing of
+/// how pipam weighs it.
+struct World {
+    /// What the hosts can see.
+    enum Sign {
+        case file(UInt32, Machine)
+        case runs(UInt32, Bool)
+        case migrates(UInt32)
+        case isGone(UInt32)
+        case frames(UInt32, nic: Int, [PortFrame])
+        /// What the kernel or the guest agent says of each NIC; `nil` if it does not answer.
+        case inside(UInt32, [[String]]?)
+        case arp(IPAddress, mac: String)
+        /// The preferred time of each prefix.
+        case advertisement([String: UInt32])
+        /// The router writes the name of a lease, or removes it.
+        case update(String?, IPAddress)
+    }
+
+    static let shared = IPAddress.lan(200)
+    /// Machines act at multiples of this time.
+    static let beatSeconds = 15
+
+    let habits: [Story.Habit]
+    var time = 0
+    var guests: [UInt32: Machine] = [:]
+    /// The last guest that had each VMID, until another has it.
+    var destroyed: [UInt32: Machine] = [:]
+    var devices: [String: Gadget] = [:]
+    var prefix = 1
+    var wanReturnsAt = 0
+    /// Somebody listens on the ports and bridges.
+    var isHeard = true
+    var heardPrefixes: Set<Int> = []
+    /// For how long the present prefix has been heard as the preferred one.
+    var preferredSeconds = 0
+    /// An address was shared, copied or forged.
+    var isMuddled = false
+    /// When each MAC address last had an address.
+    var past: [IPAddress: [String: Int]] = [:]
+    var signs: [Sign] = []
+    /// What has happened, in words.
+    var diary: [String]
+    /// Two hexadecimal digits.
+    private var serial = 0x10
+
+    init(habits: [Story.Habit]) { (self.habits, diary) = (habits, habits.map(\.rawValue)) }
+
+    var leaseSeconds: Int { habits.contains(.shortLeases) ? 100 : 86_400 }
+
+    var running: [(key: UInt32, value: Machine)] {
+        guests.filter(\.value.isRunning).sorted { $0.key < $1.key }
+    }
+
+    mutating func note(_ text: String) {
+        diary.append("day \(time / 86_400), \(time % 86_400) s: \(text)")
+    }
+
+    mutating func nextSerial() -> Int {
+        serial += 1
+        return serial
+    }
+
+    // MARK: The truth
+
+    /// The guest runs, and has dropped its addresses at the end of their leases.
+    func hasLostAddresses(_ guest: Machine) -> Bool {
+        guest.isRunning && guest.client == (true, false)
+            && time >= guest.times.renewal + leaseSeconds
+    }
+
+    /// The MAC addresses that answer at each address.
+    var users: [IPAddress: [String]] {
+        var users: [IPAddress: [String]] = [:]
+        for guest in guests.values where guest.isRunning && !hasLostAddresses(guest) {
+            for (nic, address) in guest.plugged {
+                users[address, default: []].append(guest.mac(nic))
+            }
+        }
+        for device in devices.values {
+            if let address = device.address { users[address, default: []].append(device.mac) }
+        }
+        return users
+    }
+
+    func answer(of vmid: UInt32, to request: ARPRequest) -> PortFrame? {
+        guard let guest = guests[vmid], !hasLostAddresses(guest),
+            guest.addresses.values.contains(request.target)
+                || guest.hasShared && request.target == Self.shared
+        else { return nil }
+        return .reply(sender: request.target, to: request.sender)
+    }
+
+    // MARK: Time
+
+    /// Lets time pass, at most up to the next beat. A VM that is not quiet speaks every 45 s or
+    /// more often.
+    mutating func pass(_ seconds: Int) {
+        advance(seconds)
+        guard time.isMultiple(of: Self.beatSeconds) else { return }
+        let beat = time / Self.beatSeconds
+        advertise()
+        for (vmid, guest) in running {
+            if time >= guest.times.renewal + leaseSeconds / 2 { renew(vmid) }
+            if beat.isMultiple(of: 4) || time <= guest.times.change + Self.beatSeconds {
+                poll(vmid)
+            }
+            guard guest.kind != .quietVM, !hasLostAddresses(guest) else { continue }
+            if beat.isMultiple(of: 1 + guest.serial % 3) {
+                send(by: vmid) { [.request(sender: $0)] }
+            }
+            let usesShared = guest.hasShared && beat.isMultiple(of: 2)
+            send(by: vmid) { [.source(usesShared && $0 == guest.addresses[0] ? Self.shared : $0)] }
+        }
+        if beat.isMultiple(of: 4) { letDevicesSpeak() }
+    }
+
+    /// Lets a long time pass in which all go on as before, and shows its end.
+    mutating func leap(_ seconds: Int) {
+        advance(seconds)
+        advertise()
+        for (vmid, guest) in running {
+            if seconds > 7_200 { guests[vmid]?.prefixes.removeAll { $0 != prefix } }
+            renew(vmid)
+            poll(vmid)
+            guard guest.kind != .quietVM, !hasLostAddresses(guest) else { continue }
+            send(by: vmid) { [.request(sender: $0)] }
+        }
+        letDevicesSpeak()
+        writeLeases()
+    }
+
+    private mutating func advance(_ seconds: Int) {
+        time += seconds
+        if isHeard, time >= wanReturnsAt { preferredSeconds += seconds }
+        for (address, macs) in users { for mac in macs { past[address, default: [:]][mac] = time } }
+    }
+
+    /// Whoever listens has had the time to learn what running guests show.
+    mutating func settle() {
+        for (vmid, guest) in running
+        where (guest.kind != .quietVM || guest.evidence.wasHeardLeasing) && !hasLostAddresses(guest)
+        {
+            guests[vmid]?.evidence.isPlain = true
+        }
+    }
+
+    /// All evidence is lost that came after an earlier moment.
+    mutating func forgetEvidence(since earlier: World) {
+        (heardPrefixes, preferredSeconds) = (earlier.heardPrefixes, 0)
+        for (vmid, guest) in guests {
+            let former = earlier.guests[vmid].flatMap {
+                $0.serial == guest.serial && $0.times.change == guest.times.change ? $0 : nil
+            }
+            let evidence = former?.evidence ?? .init(tookUnheard: hasUsedAddress(guest))
+            guests[vmid]?.evidence = evidence
+        }
+    }
+
+    /// Another machine has had one of the guest's addresses.
+    func hasUsedAddress(_ guest: Machine) -> Bool {
+        guest.addresses.contains { nic, address in
+            past[address]?.keys.contains { $0 != guest.mac(nic) } ?? false
+        }
+    }
+}
