@@ -45,8 +45,9 @@ struct Address: AsyncParsableCommand {
                 is still free. A guest that exists keeps its address if you give its --vmid, or \
                 its --address and --name.
 
-                pipam never assigns an address that it knows to be in use or held in NetBox or \
-                phpIPAM, and never chooses a router that this host knows. If this host has an \
+                pipam never assigns an address that somebody else has, or that is held \
+                in NetBox or phpIPAM, and never chooses a router that this host knows. It chooses \
+                that of a device that it has seen only if no other is left. If this host has an \
                 address in the network, it first probes for a device at the address. It warns if \
                 the network has no mapping or range, or if the address may be a router's. To let \
                 NetBox or phpIPAM choose addresses, see claim_networks in pipam.toml(5).

@@ -24,7 +24,7 @@ struct GuestArgument: ParsableArguments {
 /// The option that tells networks with the same addresses apart.
 struct ScopeOption: ParsableArguments {
     @Option(
-        help: "The routing domain, if several networks use the same addresses (default: global).")
+        help: "The routing domain, if several networks use the same addresses.")
     var routingDomain: String?
 }
 
