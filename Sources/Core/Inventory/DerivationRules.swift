@@ -182,7 +182,8 @@ package struct DerivationRules: Hashable, Sendable {
     package var unifiesEdits: Bool { level >= 5 }
 
     /// A key's records have the time of their last write. The operator can remove them, and give a
-    /// key the leases of a zone file. A lease can end at a name where others have addresses.
+    /// key the leases of a zone file. A lease can end at a name where others have addresses,
+    /// and begin beside the operator's TXT record.
     package var managesLeases: Bool { level >= 5 }
 
     /// A key for dnsweaver can be given the names with hashes at which that keeps its state.

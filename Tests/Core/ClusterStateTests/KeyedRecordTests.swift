@@ -92,6 +92,24 @@ import Zones
         #expect(try lab.lookUp(name) == ["10.0.0.2"])
     }
 
+    @Test(arguments: [UInt32(4), 5])
+    mutating func aLeaseBeginsBesideANoteFromLevelFive(level: UInt32) throws {
+        self = try Self(level: level)
+        let (name, mark) = ("tv.example.com", [0, 1, 1] + [UInt8](repeating: 7, count: 32))
+        let note = RecordSet(
+            owner: try StateUnderTest.name(name), type: .txt, ttlSeconds: 60, data: [[1, 65]])
+        try lab.apply(.editRecords(RecordEdit([.init(note.key, note)])))
+        let (free, address) = (
+            try step(.nameNotInUse, name), try step(.add, name, .a, [10, 9, 9, 9])
+        )
+        #expect(try send(free, address) == .nameInUse)
+        #expect(
+            try send(free, address, step(.add, name, .dhcid, mark))
+                == (level == 5 ? nil : .nameInUse))
+        #expect(try (lab.lookUp(name) == ["10.9.9.9"]) == (level == 5))
+        #expect(lab.state.zones.set(note.key) == note)
+    }
+
     @Test mutating func aKeyDeletesOnlyItsOwn() throws {
         try lab.add(1..<2)
         try send(step(.add, "app.example.com", .a, [10, 9, 9, 1]), by: "other")

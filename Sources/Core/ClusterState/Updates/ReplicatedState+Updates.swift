@@ -104,7 +104,16 @@ extension ReplicatedState {
         let seen = { (key: RecordSetKey) in
             [zones.set(key), own[key.owner]?[key.type]].compactMap(\.self)
         }
-        let isInUse = { (name: DomainName) in own[name] != nil || zones.hasRecords(at: name) }
+        // Kea renews by removing and adding, so the operator's TXT record would end the name.
+        let addsLease =
+            rules.managesLeases
+            && update.steps.contains { $0.kind == .add && $0.key.type == .dhcid }
+        let isInUse = { (name: DomainName) in
+            let hasNote =
+                addsLease
+                && zones.statics.sets(at: name).contains { $0.key.type == .txt && !$0.isLeaseMark }
+            return own[name] != nil || zones.hasRecords(at: name, besides: hasNote ? .txt : nil)
+        }
         // Others' addresses would keep the client from removing the lease's mark and PTR record.
         let endsLease = rules.managesLeases && update.endsLease
         var values: [RecordSetKey: Set<[UInt8]>] = [:]

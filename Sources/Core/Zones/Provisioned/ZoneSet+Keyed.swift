@@ -54,10 +54,10 @@ extension ZoneSet {
     }
 
     /// Whether a record set is published at this very name.
-    package func hasRecords(at name: DomainName) -> Bool {
+    package func hasRecords(at name: DomainName, besides ignored: RecordType? = nil) -> Bool {
         let keyed = (provisioned.keyed.byName[name] ?? []).map(\.records.key.type)
         return (ProvisionedRecords.types + [.soa] + statics.types(at: name) + keyed).contains {
-            set(RecordSetKey(owner: name, type: $0)) != nil
+            $0 != ignored && set(RecordSetKey(owner: name, type: $0)) != nil
         }
     }
 
