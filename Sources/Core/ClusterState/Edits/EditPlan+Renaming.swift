@@ -16,6 +16,7 @@ extension EditPlan {
         guard state.rules.keepsEntriesWhole, !state.entries.all.isEmpty else { return }
         var settings = joined.placed(by: state.sdn.layout)
         settings.naming.buildIndex()
+        let isUndo = revision != nil
         let hosts = Set(state.hostNames(under: settings).map(\.name))
         for var entry in state.ownEntries.sorted(by: { $0.address < $1.address }) {
             guard let name = entry.name, let change = DomainChange(of: entry, to: settings, state)
@@ -28,7 +29,9 @@ extension EditPlan {
             for (place, alias) in entry.aliases.enumerated() {
                 guard let new = successor(alias, .cname) else { continue }
                 let (source, target) = (Self.key(ofAlias: alias), Self.key(ofAlias: new))
-                if isFree(new, for: entry, as: .cname), let data = set(source)?.data.first {
+                if isFree(new, for: entry, as: .cname, overKeys: isUndo),
+                    let data = set(source)?.data.first
+                {
                     move(data, from: source, to: target)
                 }
                 // The device's entry for another address may have moved it.
@@ -37,7 +40,8 @@ extension EditPlan {
             entry.aliases.sort()
             entries[entry.address] = entry
             let type = entry.address.address.recordType
-            if let new = successor(name, type), isFree(new, for: entry, as: type) {
+            if let new = successor(name, type), isFree(new, for: entry, as: type, overKeys: isUndo)
+            {
                 rename(entry, to: new)
             }
         }
@@ -48,15 +52,23 @@ extension EditPlan {
     }
 
     /// Whether an entry can have a record at a name without taking anything from anybody.
-    func isFree(_ name: DomainName, for entry: OwnEntry, as type: RecordType) -> Bool {
+    ///
+    /// - `overKeys`: it may cover a key's record that leads elsewhere, as it did before.
+    func isFree(
+        _ name: DomainName, for entry: OwnEntry, as type: RecordType, overKeys: Bool = false
+    ) -> Bool {
         let key = RecordSetKey(owner: name, type: type)
         let present = state.zones.statics.sets(at: name).map(\.key.type)
         let rivals = type == .cname ? present + [.a, .aaaa, .cname] : [type, .cname, .ns]
         let isOwn =
             set(key)?.data == [entry.address.address.octets] || predecessors[key] == entry.recordKey
+        let mayCover = state.zones.keyedSets(at: name).contains { keyed, cover in
+            cover == nil && keyed.records.key == key
+                && (overKeys || keyed.records.data == [entry.address.address.octets])
+        }
         return state.zones.division(above: name) == nil && state.zones.zones[name] == nil
             && state.zones.guests(claiming: name).isEmpty
-            && (state.zones.set(key) == nil || present.contains(type))
+            && (state.zones.set(key) == nil || present.contains(type) || mayCover)
             && (isOwn || rivals.allSatisfy { set(RecordSetKey(owner: name, type: $0)) == nil })
     }
 
