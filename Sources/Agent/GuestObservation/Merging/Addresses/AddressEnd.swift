@@ -136,9 +136,18 @@ extension NICChoice {
     /// prefixes, if the NIC has a later one, or one inside them.
     private func superseded(_ judge: inout HearingJudge) -> [GuestAddress] {
         let preferred = preferredIPv6(judge)
-        let better = laterIPv6(&judge) + preferred + [hint].compactMap(\.self)
+        let later = laterIPv6(&judge) + [hint].compactMap(\.self)
+        let since = { (found: GuestAddress) in
+            heard.first { $0.address == found.address.address }?.sinceSeconds ?? 0
+        }
         return interface.addresses.filter { found in
-            found.origin <= .neighbour && !preferred.contains(found)
+            // While the WAN is down, a former prefix may look better than the present one.
+            let better =
+                later
+                + preferred.filter {
+                    since($0) >= since(found) || prefixStatus(of: found, judge) != .deprecated
+                }
+            return found.origin <= .neighbour && !preferred.contains(found)
                 && better.contains { $0.kind == found.kind && $0 != found }
         }
     }
