@@ -18,6 +18,9 @@ extension GuestReport {
             nic.heard = (nic.heard + former.heard.filter { isKept($0.address) }).sorted {
                 $0.address < $1.address
             }
+            if nic.ended.isEmpty {
+                nic.ended = former.ended.filter { isKept($0.found.address.address) }
+            }
             nic.leases = nic.numbers.sorted().compactMap {
                 nic.lease(of: $0) ?? former.lease(of: $0)
             }

@@ -30,6 +30,15 @@ extension HomeLifeTests {
             [.pipam(.isBackedUp), .router(.getsNewPrefix), .pipam(.isRestored(afterSeconds: 50))])
     }
 
+    @Test func anEndedAddressOfABackupReturnsWithItsPrefix() async throws {
+        try await live(
+            .quietVM,
+            [
+                .seconds(4), .router(.getsNewPrefix), .router(.losesWAN), .seconds(50),
+                .pipam(.isBackedUp), .days(3), .pipam(.isRestored(afterSeconds: 0)),
+            ])
+    }
+
     @Test func theLeaseOfABackupIsChecked() async throws {
         try await live(
             .quietVM,
