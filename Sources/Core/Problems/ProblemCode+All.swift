@@ -27,8 +27,8 @@ extension ProblemCode {
         guestAddressDoubted, guestAddressRefused, guestAddressSilent, guestDHCPUnanswered,
         guestAddressReused, guestPrefixEnded, networkUnmapped, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
-        guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts, recordsLeftBehind,
-        accessListIgnored, apiCaution, providerLacksPermission,
+        guestAliasTaken, guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts,
+        recordsLeftBehind, accessListIgnored, apiCaution, providerLacksPermission,
         entryMoved, entrySplit, recordOutsideZones, recordTargetMissing,
     ]
 }

@@ -83,6 +83,10 @@ extension ProblemCode {
         "guest_name_taken", .notice, .guests, title: "Name or address taken",
         "Another guest or your own record has this guest's name or address.",
         remedy: "rename one of the two, or give it another address", see: "A name is not answered")
+    package static let guestAliasTaken = Self(
+        "guest_alias_taken", .notice, .guests, title: "Alias taken",
+        "Another guest or your own record has an alias that you set for this guest.",
+        remedy: "run pipamctl guest unset VMID --alias ALIAS, or take the name from the other")
     package static let guestNameWithheld = Self(
         "guest_name_withheld", .notice, .guests, title: "Name withheld",
         "A running guest has no name for another reason.",

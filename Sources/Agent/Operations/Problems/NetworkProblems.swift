@@ -23,7 +23,7 @@ extension ReplicatedState {
         .compactMap(Self.problem)
         let problems = [
             pendingProblems, drift, missingProblems, hasAPI ? [] : tokenAdvice, conflictProblems,
-            contradictions, lostAliases,
+            contradictions, lostAliases, takenAliases,
         ]
         return (Array(problems.joined()), settled.count < drifts.count)
     }

@@ -43,6 +43,40 @@ extension ReplicatedState {
                 + "correct the address in the guest")
     }
 
+    /// A notice for each running guest that lacks an alias which the operator has set. An edit
+    /// cannot refuse that while one of the two has no address, and so no domain.
+    var takenAliases: [Problem] {
+        guests.values.filter {
+            !$0.guest.overrides.aliases.isEmpty && $0.guest.runState == .running
+                && $0.goneAtSeconds == nil && hasName($0.guest.id)
+        }
+        .compactMap(takenAlias).sorted().limitedByCode(mutes)
+    }
+
+    private func takenAlias(of entry: GuestEntry) -> Problem? {
+        let id = entry.guest.id
+        let taken = (publicationStatus(of: id)?.findings ?? []).compactMap {
+            finding -> (DomainName, String)? in
+            switch finding.reason {
+            case .nameHeld(let name, let other) where other != id: (name, label(of: [other]))
+            case .staticName(let name): (name, "a record of yours")
+            default: nil
+            }
+        }
+        for (name, holder) in taken {
+            let alias = assignedNames(of: entry).first {
+                $0.name == name && $0.text != entry.guest.overrides.name
+            }
+            guard let alias else { continue }
+            return Problem(
+                .guestAliasTaken, .guest(id.vmid),
+                "the alias \(name) is set for \(label(of: [id])), but \(holder) has that name",
+                remedy: "run pipamctl guest unset \(id.vmid) --alias \(alias.text.shellWord), or "
+                    + "take the name from the other")
+        }
+        return nil
+    }
+
     /// A notice for each guest whose aliases went out of DNS when another guest took its name.
     var lostAliases: [Problem] {
         let ids = guests.filter { !$1.guest.overrides.aliases.isEmpty && !hasName($0) }.keys

@@ -26,7 +26,7 @@ extension ProblemCode {
 
         .addressContested, .guestsNotBack, .guestAddressSilent, .networkUnmapped, .guestNoAgent,
         .guestAgentNotRunning, .guestLocked, .guestNoAddress, .guestNoUsableName, .guestNameTaken,
-        .guestNameWithheld, .versionsDiffer, .twoHosts, .apiCaution, .entrySplit,
+        .guestAliasTaken, .guestNameWithheld, .versionsDiffer, .twoHosts, .apiCaution, .entrySplit,
         .recordOutsideZones, .recordTargetMissing,
     ]
 }

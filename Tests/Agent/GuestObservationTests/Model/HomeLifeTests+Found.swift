@@ -61,6 +61,16 @@ extension HomeLifeTests {
         try await live(nil, [.edit(.setsRecord("g100", 23))] + boot(100, .container))
     }
 
+    @Test func anAliasThatWasSetTwiceIsReported() async throws {
+        try await live(
+            .vm,
+            [
+                .guest(101, .isCreated(.vm, nics: 1, configured: nil)),
+                .edit(.aliasesGuest(101, as: "tv")), .edit(.aliasesGuest(100, as: "tv")),
+                .guest(101, .boots(1)),
+            ])
+    }
+
     @Test func anAliasThatCoversALeaseIsReported() async throws {
         try await live(.vm, [.edit(.addsCNAME("tv", to: "g100")), .device("tv", .leases(0))])
     }

@@ -135,6 +135,20 @@ def a_wrong_address_is_unset(lab):
     is_named(lab, 'mistaken', '10.0.5.228')
 
 
+@case('guest_alias_taken')
+def an_alias_that_was_set_twice_is_unset(lab):
+    lab.proxmox.add_container(lab.follower, 196, 'first', '10.0.5.196')
+    lab.proxmox.add_container(lab.follower, 197, 'second')
+    is_named(lab, 'first', '10.0.5.196')
+    wait('both are known', lambda: 'second' in lab.follower.run('pipamctl guest list'))
+    lab.follower.run('pipamctl guest set 197 --alias films')
+    lab.follower.run('pipamctl guest set 196 --alias films')
+    lab.proxmox.set_address(197, '10.0.5.197')
+    problem = lab.see('guest_alias_taken', words='first')
+    problem.type('pipamctl guest unset 197 --alias films', lab.follower)
+    problem.ends()
+
+
 @case('network_not_applied')
 def a_change_of_the_network_is_reverted(lab):
     pending = lab.hosts[2].path('/etc/network/interfaces.new')

@@ -37,7 +37,7 @@ extension Home {
                 remembered.filter { $0.value.name == wanted && isNameContested($0.key) }.keys))
     }
 
-    private func claimants(of wanted: String) -> [UInt32] {
+    func claimants(of wanted: String) -> [UInt32] {
         remembered.keys.filter {
             !isHidden($0)
                 && (label(of: $0) == wanted

@@ -26,6 +26,9 @@ extension Home {
             return !answers.addresses(of: names[0]).isSuperset(of: addresses.map { "\($0)" })
         case .updateCovered:
             return notebook.covers(names[0]) && books.routers.contains { $0.owner == names[0] }
+        case .guestAliasTaken:
+            let label = String(names[0].prefix { $0 != "." })
+            return claimants(of: label).count > 1 || notebook.covers(names[0])
         case .guestsNotBack: return problem.vmids.allSatisfy { books.missing[$0] != nil }
         case .entryMoved:
             // DEVICES.md: the notice can last until the next day if the device returns.
