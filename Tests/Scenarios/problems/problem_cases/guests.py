@@ -20,6 +20,11 @@ def skip_boot(host, vmid):
 
 @case('guest_agent_not_running', slow=True)
 def a_vm_has_two_minutes_to_start_its_guest_agent(lab):
+    # Just after setup the agent reloads for its token, and a reload ends the two minutes.
+    lab.proxmox.add_vm(lab.follower, 202, 'early', agent='1')
+    lab.proxmox.start_guest_agent(202, '10.0.5.202')
+    is_named(lab, 'early', '10.0.5.202')
+    lab.settle()
     end = time.monotonic() + BOOT_SECONDS
     lab.proxmox.add_vm(lab.follower, 201, 'late', agent='1')
     first = wait('a notice', lab.leader.problems, BOOT_SECONDS + PATIENCE_SECONDS)
