@@ -5,7 +5,7 @@
 /// Code that depends on the level asks this type for a single rule, and compares no levels itself.
 package struct DerivationRules: Hashable, Sendable {
     /// The levels that this program knows. A new cluster begins at that of its founder.
-    package static let knownLevels: ClosedRange<UInt32> = 1...5
+    package static let knownLevels: ClosedRange<UInt32> = 1...6
     /// The rules of the highest level that this program knows.
     package static let latest = DerivationRules(level: knownLevels.upperBound)
     /// The last rules without `derivesNames` and `believesEvidence`.

@@ -25,6 +25,7 @@ STORED = {
     "543b995e": ["state", "plain.backup"],
     "161026e1": ["state", "plain.backup", "restored", "heard"],
     "74d62cd2": ["state", "plain.backup", "restored", "heard", "heard.backup"],
+    "e49599fb": ["state", "plain.backup", "restored", "heard", "heard.backup", "aged"],
 }
 # A table of expected.json: the command that lists it, the list's key, and the table's columns, of
 # which earlier releases have only the first.
