@@ -31,13 +31,17 @@ STORED = {
 # which earlier releases have only the first.
 TABLES = {
     "own": ("record list", "records", "zone name type ttl data comment"),
-    "keyed": ("record list", "records", "key name type ttl data since"),
+    "keyed": ("record list", "records", "key name type ttl data since last_written"),
     "claims": ("address list", "claims", "address key user follows_guest is_id name vmid"),
     "table": ("address list", "addresses", "address routing_domain kind"),
-    "entries": ("address list", "addresses", "address routing_domain name mac note since"),
+    "entries": (
+        "address list",
+        "addresses",
+        "address routing_domain name mac note since aliases link",
+    ),
     "devices": ("network show heard", "rows", "address routing_domain mac since last_seen"),
     "guests": ("guest list", "guests", "vmid name"),
-    "keys": ("key list", "keys", "name client algorithm zones networks types sets"),
+    "keys": ("key list", "keys", "name client algorithm zones networks types sets last_success_at"),
     "added": ("network list", "networks", "name prefix no_names dhcp"),
     "networks": (
         "network list",
@@ -71,7 +75,7 @@ def in_later_form(first: dict) -> dict:
 
 
 def after_restore(expected: dict) -> dict:
-    """In the `restored` of 0.4.0, the operator has told pipam to forget guest 502."""
+    """In the `restored` of 0.4.0 and later, the operator has told pipam to forget guest 502."""
 
     def without(rows: list) -> list:
         its = r"^\[502,|series2|10\.20\.0\.(42|162)\b"
@@ -90,7 +94,8 @@ def cell(item: dict, column: str) -> object:
 def check_tables(agent: ReleasedAgent, expected: dict, names: set[str]) -> None:
     for name in sorted(names & expected.keys()):
         command, key, columns = TABLES[name]
-        columns = columns.split()[: len(expected[name][0])]
+        # A key's records end with whether they are covered, which the zones show.
+        columns = columns.split()[: len(expected[name][0]) - (name == "keyed")]
         found = [
             [cell(item | use, column) for column in columns]
             for item in agent.ask(*command.split())[key]
@@ -127,7 +132,11 @@ def check_edits(agent: ReleasedAgent, expected: dict) -> None:
     expect_all("hidden guests", expected.get("hidden", {}), hidden)
     for vmid, *wanted in expected.get("set", []):
         found = agent.ask("guest", "show", vmid)["overrides"]
-        assert [found["name"], found["aliases"], found["addresses"]] == wanted, found
+        values = [found.get(key) for key in ("name", "aliases", "addresses", "link")]
+        assert values[: len(wanted)] == wanted, found
+    mutes = agent.ask("problem", "list")["mutes"]
+    muted = [[mute["code"], subject] for mute in mutes for subject in mute["subjects"]]
+    expect_all("mutes", expected.get("mutes", []), muted)
     for mac, wanted in expected.get("reservations", {}).items():
         (proxy,) = agent.settings["smart_proxy"]["http_listen"]
         with urllib.request.urlopen(f"http://{proxy}/dhcp/10.20.5.0/mac/{mac}") as answer:
@@ -141,9 +150,10 @@ def check_past(agent: ReleasedAgent, expected: dict) -> None:
     expect_all("changes to undo", (row[0] for row in expected.get("revisions", [])), undoable)
     for zone, lines in expected.get("undo", {}).items():
         redo = ["--redo"] * zone.startswith("undone")
-        found = [
+        answer = agent.ask("zone", "undo", zone, "--dry-run", *redo)
+        found = answer.get("edit", {}).get("lines", []) + [
             f"{sign} {change['name']} {change['type']} {data}"
-            for change in agent.ask("zone", "undo", zone, "--dry-run", *redo)["differences"]
+            for change in answer["differences"]
             for sign, side in (("-", "from"), ("+", "to"))
             for data in change[side]
         ]
@@ -156,13 +166,29 @@ def check_heard(agent: ReleasedAgent, expected: dict) -> None:
         found = [[heard["address"], heard["evidence"]] for heard in interface["heard"]]
         expect_all(f"what was heard of {vmid}", evidence, found)
         assert agent.dig(f"g{vmid}.heard.example") == addresses, vmid
+    for vmid, (published, known, notices) in expected.get("endings", {}).items():
+        guest = agent.ask("guest", "show", vmid)
+        expect_all(f"the addresses of {vmid}", known, [one["value"] for one in guest["addresses"]])
+        name = f"g{vmid}.heard.example"
+        assert agent.dig(name) + agent.dig(name, "AAAA") == published, vmid
+        for words in notices:
+            assert all(word in json.dumps(guest["problem"]) for word in words), guest
     check_tables(agent, expected, {"devices"})
+
+
+def check_aged(agent: ReleasedAgent, expected: dict) -> None:
+    check_tables(agent, expected, {"keyed", "keys"})
+    assert expected["waiting"] in agent.ask("history")["undoable"]
+    assert "settings_waiting" in agent.run("status", "--json").stdout
 
 
 def check(agent: ReleasedAgent, stored: str, label: str) -> None:
     expected = agent.expected if "level" in agent.expected else in_later_form(agent.expected)
     if stored.startswith("heard"):
         check_heard(agent, expected)
+        return
+    if stored == "aged":
+        check_aged(agent, expected["aged"])
         return
     if stored == "restored" and "awaited" in expected:
         expected = after_restore(expected)
@@ -183,7 +209,8 @@ def main() -> None:
         for stored in all_stored:
             print(f"{archive.name}: {stored}", flush=True)
             is_backup = stored.endswith(".backup")
-            configuration = "heard.toml" if stored.startswith("heard") else "config.toml"
+            stem = stored.partition(".")[0]
+            configuration = f"{stem}.toml" if stem in ("heard", "aged") else "config.toml"
             with ReleasedAgent(archive, None if is_backup else stored, configuration) as agent:
                 if is_backup:
                     agent.restore(stored)
