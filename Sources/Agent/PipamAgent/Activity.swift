@@ -6,6 +6,7 @@ import ZonePublishing
 /// The tasks that depend on the configuration: reading guests, writing to providers, and proposing
 /// settings. A new configuration replaces all of them.
 struct Activity: LastingWork {
+    let proposer: GuestProposer
     let watch: ClusterWatch?
     let hostWatch: HostWatch
     /// `nil` if Proxmox's API reports the other hosts' guests.
@@ -20,6 +21,8 @@ struct Activity: LastingWork {
     let addressServers: [AddressServers.Entry]
     /// Follows the settings file that hosts share, until the task is cancelled.
     let followSettings: @Sendable () async -> Void
+
+    func resume(from former: Activity) { proposer.resume(from: former.proposer) }
 
     /// Runs until the task is cancelled.
     func run() async {
@@ -42,6 +45,8 @@ struct Activity: LastingWork {
 /// Work that runs until its task is cancelled.
 protocol LastingWork: Sendable {
     func run() async
+    /// Takes over from the work that this replaces, which has ended.
+    func resume(from former: Self)
 }
 
 /// Runs one activity, and replaces it when the configuration changes.
@@ -56,27 +61,31 @@ struct ActivityService<Work: LastingWork>: Service {
     func run() async {
         await cancelWhenGracefulShutdown {
             guard await isReady() else { return }
-            var current = await replacement(of: first)
+            var (former, current) = await replacement(of: first)
             while let work = current, !Task.isCancelled {
-                current = await replacement { work }
+                if let former { work.resume(from: former) }
+                (former, current) = await replacement { work }
             }
         }
     }
 
-    /// Runs an activity until another one replaces it, which is returned; `nil` at the end.
+    /// Runs an activity until another one replaces it. Returns both; `next` is `nil` at the end.
     ///
     /// One group runs the work and waits for `replacements`. Cancelling that wait ends the
     /// `AsyncStream`, so it is cancelled only after the work has ended.
-    private func replacement(of make: @escaping @Sendable () async -> Work?) async -> Work? {
-        await withTaskGroup(of: Work?.self) { group in
+    private func replacement(of make: @escaping @Sendable () async -> Work?) async
+        -> (ended: Work?, next: Work?)
+    {
+        await withTaskGroup(of: (ended: Work?, next: Work?).self) { group in
             group.addTask {
-                await make()?.run()
-                return nil
+                let work = await make()
+                await work?.run()
+                return (work, nil)
             }
-            group.addTask { await replacements.first { _ in true } }
-            let next = await group.next() ?? nil
+            group.addTask { (nil, await replacements.first { _ in true }) }
+            let first = await group.next()
             group.cancelAll()
-            return next
+            return (await group.next()?.ended, first?.next)
         }
     }
 }

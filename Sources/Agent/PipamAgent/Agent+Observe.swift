@@ -61,7 +61,7 @@ extension Agent {
             ($0.markingCluster ?? id, $0.interimCluster)
         }
         return Activity(
-            watch: watch, hostWatch: hostWatch,
+            proposer: proposer, watch: watch, hostWatch: hostWatch,
             otherHosts: otherHosts(loaded.configuration, proposer, at: hostWatch.expectedPath),
             reviewGuests: { [cluster] in await proposer.run { await cluster.watchAssignment() } },
             watchDevices: { await devices.run(listens: loaded.configuration.hearsDevices) },

@@ -48,6 +48,14 @@ struct GuestCourse {
 
     init(isNewOnHost: Bool = false) { self.isNewOnHost = isNewOnHost }
 
+    /// What outlasts a reload: the VM's boot. `nil` if none is under way or about to be noted.
+    func afterReload(at now: ContinuousClock.Instant) -> GuestCourse? {
+        guard boot(at: now) != .over || isNewOnHost && !isMerged else { return nil }
+        var course = GuestCourse(isNewOnHost: isNewOnHost)
+        (course.startedAt, course.bootedAt) = (startedAt, bootedAt)
+        return course
+    }
+
     mutating func record(_ fact: GuestFact, at time: ContinuousClock.Instant) {
         isMerged = false
         switch fact {

@@ -23,6 +23,8 @@ package struct GuestMerge: Sendable {
     private var courses: [UInt32: GuestCourse] = [:]
     /// Where Proxmox's files have the guests; `nil` while the host is silent.
     private var places: GuestPlaces?
+    /// Where they had them before a reload, until the host reports again.
+    private var formerPlaces: GuestPlaces?
     /// What the observer has to find out, by VMID.
     private(set) var orders: [UInt32: PortOrders] = [:]
 
@@ -37,6 +39,12 @@ package struct GuestMerge: Sendable {
         asksGuests = configuration.asksGuests == true
         showsNotes = configuration.netBox.map { $0.fields?.contains("comments") ?? true }
         gracePeriods = isOnce ? nil : GracePeriods()
+    }
+
+    /// Goes on from the merge of an earlier configuration, so that VMs keep their time to boot.
+    mutating func resume(from former: GuestMerge, at now: ContinuousClock.Instant) {
+        courses = former.courses.compactMapValues { $0.afterReload(at: now) }
+        formerPlaces = former.places ?? former.formerPlaces
     }
 
     /// The routing domains of the configuration, by bridge, VLAN, vnet or zone.
@@ -54,7 +62,8 @@ package struct GuestMerge: Sendable {
     /// Stores the facts. Returns the guests to report, and those that count as gone.
     mutating func add(_ findings: Findings) -> (vmids: [UInt32], gone: [GuestID]) {
         var vmids: Set<UInt32> = []
-        let newCourse = GuestCourse(isNewOnHost: places != nil)
+        let (hasListed, formerPlaces) = (places != nil, formerPlaces)
+        if findings.hostNews != nil { self.formerPlaces = nil }
         switch findings.hostNews {
         case .heard(let node, let zones, let new)?:
             (builder.node, builder.zones, places) = (node, zones, new ?? places)
@@ -63,7 +72,9 @@ package struct GuestMerge: Sendable {
         case nil: break
         }
         for fact in findings.facts where !isOutdated(fact) {
-            courses[fact.vmid, default: newCourse].record(fact, at: findings.time)
+            let isNew = hasListed || formerPlaces.map { $0.nodes[fact.vmid] == nil } ?? false
+            courses[fact.vmid, default: GuestCourse(isNewOnHost: isNew)].record(
+                fact, at: findings.time)
             vmids.insert(fact.vmid)
         }
         let gone = findings.gone.filter { courses[$0.vmid]?.host == nil }

@@ -45,6 +45,12 @@ package final class GuestProposer: Sendable {
         self.stateStore = stateStore
     }
 
+    /// Goes on from the proposer of an earlier configuration. Call it before any source runs.
+    package func resume(from former: GuestProposer) {
+        let merge = former.values.withLock { $0.merge }
+        values.withLock { $0.merge.resume(from: merge, at: .now) }
+    }
+
     /// What the observer has to find out, by VMID.
     var orders: [UInt32: PortOrders] { values.withLock { $0.merge.orders } }
 

@@ -9,6 +9,8 @@ import Testing
         let name: String
         let log: AsyncStream<String>.Continuation
 
+        func resume(from former: Work) { log.yield("\(name) follows \(former.name)") }
+
         func run() async {
             log.yield("\(name) begins")
             let (never, ending) = AsyncStream.makeStream(of: Never.self)
@@ -34,9 +36,11 @@ import Testing
             #expect(await lines.next() == "first begins")
             replace.yield(Work(name: "second", log: write))
             #expect(await lines.next() == "first ends")
+            #expect(await lines.next() == "second follows first")
             #expect(await lines.next() == "second begins")
             replace.yield(Work(name: "third", log: write))
             #expect(await lines.next() == "second ends")
+            #expect(await lines.next() == "third follows second")
             #expect(await lines.next() == "third begins")
             group.cancelAll()
             #expect(await lines.next() == "third ends")
