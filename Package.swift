@@ -239,7 +239,8 @@ let agent: [Target] = [
     part(
         "Agent/GuestObservation", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "ProxmoxGuests", "GuardedFiles", "Inventory",
-        "ClusterState", "Proxmox", "HostNetwork", "HTTPClient", "Threads", "CSystemCalls", log),
+        "Planning", "ClusterState", "Proxmox", "HostNetwork", "HTTPClient", "Threads",
+        "CSystemCalls", log),
     part(
         "Agent/Provisioning", "ConfigurationFiles", "StateStorage", "AddressAllocation",
         "AgentStatus", "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState",

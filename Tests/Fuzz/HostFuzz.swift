@@ -15,7 +15,7 @@ package func fuzzHost(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
     let octets = Array(UnsafeBufferPointer(start: start, count: count))
     guard let kind = octets.first else { return 0 }
     let rest = Array(octets.dropFirst())
-    switch part ?? kind % 8 {
+    switch part ?? kind % 9 {
     case 0: readLinks(rest)
     case 1: readConfiguration(rest)
     case 2: readLists(rest)
@@ -23,6 +23,7 @@ package func fuzzHost(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
     case 4: readSwitch(rest)
     case 5: hear(rest)
     case 6: hearOnBridge(rest)
+    case 8: readDHCPv6(rest)
     default: for frame in [rest, withChecksum(rest)] { hearRouter(frame) }
     }
     return 0
@@ -88,7 +89,7 @@ private func readSwitch(_ octets: [UInt8]) {
 private func readFrames(_ octets: [UInt8]) {
     var request = FrameReader(octets[...])
     for check in (try? request.portOrders())?.values.flatMap(\.checks) ?? [] {
-        precondition(check.address.bitWidth == 32 && check.address.isUsable)
+        precondition(check.address.isUsable && check.network?.network.bitWidth != 128)
     }
     var orders = FrameReader(octets[...])
     if let scan = (try? orders.bridgeOrders())?.scan {
@@ -121,9 +122,9 @@ private func hear(_ octets: [UInt8]) {
         var contest = AddressContest(
             key: "net0", tag: nil, old: known.first, rivals: Array(known.dropFirst()))
         contest.mayAsk = true
-        let checks = known.map { address in
+        let checks = memory.heard.addresses.map(\.address).map { address in
             var check = AddressCheck(key: "net0", tag: nil, address: address)
-            check.network = CIDR(address, prefixLength: Int(low % 33))
+            if address.bitWidth == 32 { check.network = CIDR(address, prefixLength: Int(low % 33)) }
             check.delaySeconds = memory.heard.leases.first?.lengthSeconds ?? 120
             check.isOfLease = manner & 2 == 2
             return check
@@ -131,6 +132,9 @@ private func hear(_ octets: [UInt8]) {
         memory.hold(PortOrders(contests: [contest], checks: checks))
         for request in memory.advance(to: moment) {
             precondition(request.frame(from: mac, to: mac).count == 60)
+        }
+        for solicitation in memory.drainSolicitations() {
+            precondition(solicitation.frame(from: mac, to: mac).count == 86)
         }
         guard let read = PortFrame(frame, isOutgoing: manner & 1 == 1, of: mac) else { continue }
         memory.record(read, at: moment)
@@ -141,6 +145,27 @@ private func hear(_ octets: [UInt8]) {
     var guest = HostGuest(vmid: 100, kind: .qemu, settings: [:], isRunning: true)
     guest.heard = ["net0": memory.heard]
     passToAgent(.guest(guest))
+}
+
+/// Reads the octets as a DHCPv6 message of each type, which a port then hears in turn.
+private func readDHCPv6(_ octets: [UInt8]) {
+    guard let mac = MACAddress(bits: 0xBC24_1100_0064), octets.count < 60_000 else { return }
+    let (now, length) = (Moment(.now, seconds: 1), octets.count + 9)
+    var memory = PortMemory(of: mac, at: now.instant)
+    for type: UInt8 in [1, 7, 3, 7, 5, 6, 7, 8, 9] {
+        var datagram: [UInt8] = [2, 0x22, 2, type == 7 ? 0x22 : 0x23]
+        datagram += [UInt8(length >> 8), UInt8(length & 255), 0, 0, type] + octets
+        guard let message = DHCPv6Message(Octets(datagram[...]), isOutgoing: type == 7) else {
+            continue
+        }
+        precondition(message.addresses.count <= min(HeardAddress.ipv6Limit, octets.count / 28))
+        precondition(message.addresses.allSatisfy { $0.address.isUsable })
+        memory.record(.dhcpv6(message), at: now)
+        precondition(memory.heard.addresses.allSatisfy(\.isIPv6Lease))
+        var guest = HostGuest(vmid: 100, kind: .qemu, settings: [:], isRunning: true)
+        guest.heard = ["net0": memory.heard]
+        passToAgent(.guest(guest))
+    }
 }
 
 /// What is heard on a bridge is a sender that a device can be, and reaches the agent as it is.

@@ -147,7 +147,8 @@ fuzz-frame:
 	.build/fuzz/frame-reader $(FUZZ_RUN) -max_len=4096 .build/fuzz/frames
 
 # The observer's readers, which run as root, without its sockets and files. PART=0 tests only the
-# kernel's lists, 1 guests' configurations, 2 Proxmox's lists, 6 ARP on bridges, 7 router advertisements.
+# kernel's lists, 1 guests' configurations, 2 Proxmox's lists, 6 ARP on bridges, 7 router advertisements,
+# 8 DHCPv6.
 fuzz-host: export PART := $(PART)
 FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Netlink/NetlinkMessages.swift \
     Netlink/NetlinkSocket.swift Netlink/LinkRequest.swift Links/*.swift Neighbours/Neighbour.swift \
@@ -158,7 +159,7 @@ FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Net
     Listening/PortMemory.swift Listening/HeardList.swift Listening/HeardPort.swift Asking/*.swift \
     Bridges/ARPFrame.swift Bridges/BridgeSighting.swift Stream/BridgeCoding.swift \
     Stream/SDNCoding.swift Listening/PortLeases.swift Routers/RouterAdvertisement.swift \
-    Stream/RouterCoding.swift)
+    Stream/RouterCoding.swift Listening/DHCPv6Message.swift Listening/PortIPv6.swift)
 
 .PHONY: fuzz-host
 fuzz-host: fuzz-core

@@ -15,6 +15,8 @@ QUICK = """
 QUICK_WITHIN = [
     "GuestObservationTests.AddressChoiceTests",
     "GuestObservationTests.AddressEndTests",
+    "GuestObservationTests.GuestAdviceTests",
+    "GuestObservationTests.HeardIPv6Tests",
     "GuestObservationTests.HomeLifeTests",
 ]
 # These start pipam, pipamctl or pipam-observer. The others run while those are compiled.

@@ -203,8 +203,9 @@ enum ImportRules {
             .agent, "GuestObservation",
             [
                 "Problems", "Documents", "ConfigurationFiles", "StateStorage", "AgentStatus",
-                "ClusterMembership", "ProxmoxGuests", "GuardedFiles", "Inventory", "ClusterState",
-                "Proxmox", "HostNetwork", "HTTPClient", "Threads", "CSystemCalls", "Logging",
+                "ClusterMembership", "ProxmoxGuests", "GuardedFiles", "Inventory", "Planning",
+                "ClusterState", "Proxmox", "HostNetwork", "HTTPClient", "Threads", "CSystemCalls",
+                "Logging",
             ]),
         Target(
             .agent, "Provisioning",

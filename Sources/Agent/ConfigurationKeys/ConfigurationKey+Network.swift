@@ -5,7 +5,7 @@ extension ConfigurationKey {
             "Learn addresses from the traffic of VMs without a guest agent."),
         ConfigurationKey(
             "listening.ask", .boolean, default: "(off; setup proposes it)",
-            "If such a VM shows a second address, check by ARP which one it has."),
+            "Ask such a VM on its own port whether it still has its addresses."),
         ConfigurationKey(
             "listening.devices", .boolean, default: "(off; setup proposes it)",
             "Find devices and duplicate addresses by ARP on the bridges. Off if listening.enabled "

@@ -708,12 +708,24 @@ package nonisolated struct MessageLinkPrefix: Sendable {
 
   package var router: String = String()
 
-  /// 1: preferred, 2: deprecated, 3: ended.
+  /// 1: preferred, 2: deprecated, 3: ended; from level 6 on 4: expired, 5: withdrawn.
   package var status: UInt32 = 0
+
+  /// From level 6 on.
+  package var validSeconds: UInt32 {
+    get {_validSeconds ?? 0}
+    set {_validSeconds = newValue}
+  }
+  /// Returns true if `validSeconds` has been explicitly set.
+  package var hasValidSeconds: Bool {self._validSeconds != nil}
+  /// Clears the value of `validSeconds`. Subsequent reads from it will return its default value.
+  package mutating func clearValidSeconds() {self._validSeconds = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _validSeconds: UInt32? = nil
 }
 
 /// A device that is no guest, at one address. From level 4 on.
@@ -4953,6 +4965,17 @@ package nonisolated struct MessageInterface: @unchecked Sendable {
     set {_uniqueStorage()._inheritsVlan = newValue}
   }
 
+  /// From level 6 on.
+  package var usesDhcp: Bool {
+    get {_storage._usesDhcp}
+    set {_uniqueStorage()._usesDhcp = newValue}
+  }
+
+  package var addressesBeforeMove: [String] {
+    get {_storage._addressesBeforeMove}
+    set {_uniqueStorage()._addressesBeforeMove = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -5001,7 +5024,8 @@ package nonisolated struct MessageEndedAddress: Sendable {
   /// Clears the value of `found`. Subsequent reads from it will return its default value.
   package mutating func clearFound() {self._found = nil}
 
-  /// 1: its prefix has ended, 2: its lease is over, 3: another guest has leased it.
+  /// 1: its prefix has ended, 2: its lease is over, 3: another guest has leased it; from level 6
+  /// on 4: its NIC has moved, 5: it does not answer, 6: its DHCPv6 lease has run out.
   package var cause: UInt32 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -5191,6 +5215,9 @@ package nonisolated struct MessageAddress: Sendable {
 
   /// A Linux guest agent listed it last of several in its prefix. From level 5 on.
   package var isListedLast: Bool = false
+
+  /// The guest reported it after its prefix had run out. From level 6 on.
+  package var outlivesPrefix: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -6820,7 +6847,7 @@ package nonisolated struct MessageZoneBrake: Sendable {
 
   package var apex: String = String()
 
-  /// The removals and changes that the brake counts.
+  /// The removals and changes that the brake has counted before level 6.
   package var window: [MessageBrakeEvent] = []
 
   /// The sets that are held. What they would be without the brake is derived.
@@ -6838,6 +6865,19 @@ package nonisolated struct MessageZoneBrake: Sendable {
   /// Clears the value of `reason`. Subsequent reads from it will return its default value.
   package mutating func clearReason() {self._reason = nil}
 
+  /// From level 6 on.
+  package var passed: [MessageZoneBrake.PassedGuest] = []
+
+  /// Until when what is held waits for its guests to get their addresses back. From level 6 on.
+  package var recoveryEndSeconds: UInt64 {
+    get {_recoveryEndSeconds ?? 0}
+    set {_recoveryEndSeconds = newValue}
+  }
+  /// Returns true if `recoveryEndSeconds` has been explicitly set.
+  package var hasRecoveryEndSeconds: Bool {self._recoveryEndSeconds != nil}
+  /// Clears the value of `recoveryEndSeconds`. Subsequent reads from it will return its default value.
+  package mutating func clearRecoveryEndSeconds() {self._recoveryEndSeconds = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Reason: Sendable {
@@ -6854,6 +6894,26 @@ package nonisolated struct MessageZoneBrake: Sendable {
 
     package var allowed: UInt64 = 0
 
+    /// Guests are getting their addresses back; `asked` have not yet. From level 6 on.
+    package var isRecovering: Bool = false
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  /// A guest whose removal or change was let through within the hour.
+  package nonisolated struct PassedGuest: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var name: String = String()
+
+    package var atSeconds: UInt64 = 0
+
+    package var isFromSettings: Bool = false
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
@@ -6862,6 +6922,7 @@ package nonisolated struct MessageZoneBrake: Sendable {
   package init() {}
 
   fileprivate var _reason: MessageZoneBrake.Reason? = nil
+  fileprivate var _recoveryEndSeconds: UInt64? = nil
 }
 
 package nonisolated struct MessageBrakeEvent: Sendable {
@@ -8205,7 +8266,7 @@ nonisolated extension MessageHostLinks.Link.Kind: SwiftProtobuf._ProtoNameProvid
 
 nonisolated extension MessageLinkPrefix: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LinkPrefix"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}bridge\0\u{1}vlan\0\u{1}prefix\0\u{1}router\0\u{1}status\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}bridge\0\u{1}vlan\0\u{1}prefix\0\u{1}router\0\u{1}status\0\u{3}valid_seconds\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8218,12 +8279,17 @@ nonisolated extension MessageLinkPrefix: SwiftProtobuf.Message, SwiftProtobuf._M
       case 3: try { try decoder.decodeSingularStringField(value: &self.prefix) }()
       case 4: try { try decoder.decodeSingularStringField(value: &self.router) }()
       case 5: try { try decoder.decodeSingularUInt32Field(value: &self.status) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self._validSeconds) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if !self.bridge.isEmpty {
       try visitor.visitSingularStringField(value: self.bridge, fieldNumber: 1)
     }
@@ -8239,6 +8305,9 @@ nonisolated extension MessageLinkPrefix: SwiftProtobuf.Message, SwiftProtobuf._M
     if self.status != 0 {
       try visitor.visitSingularUInt32Field(value: self.status, fieldNumber: 5)
     }
+    try { if let v = self._validSeconds {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 6)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8248,6 +8317,7 @@ nonisolated extension MessageLinkPrefix: SwiftProtobuf.Message, SwiftProtobuf._M
     if lhs.prefix != rhs.prefix {return false}
     if lhs.router != rhs.router {return false}
     if lhs.status != rhs.status {return false}
+    if lhs._validSeconds != rhs._validSeconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -15079,7 +15149,7 @@ nonisolated extension MessageGuest.RunState: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Interface"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}mac\0\u{3}guest_name\0\u{1}bridge\0\u{1}vlan\0\u{3}routing_domain\0\u{3}is_link_down\0\u{1}addresses\0\u{1}gateways\0\u{1}heard\0\u{1}question\0\u{1}doubt\0\u{1}leases\0\u{1}ended\0\u{1}silent\0\u{3}lacks_dhcp_answer\0\u{3}inherits_vlan\0\u{2}G\u{4}attachment\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}mac\0\u{3}guest_name\0\u{1}bridge\0\u{1}vlan\0\u{3}routing_domain\0\u{3}is_link_down\0\u{1}addresses\0\u{1}gateways\0\u{1}heard\0\u{1}question\0\u{1}doubt\0\u{1}leases\0\u{1}ended\0\u{1}silent\0\u{3}lacks_dhcp_answer\0\u{3}inherits_vlan\0\u{3}uses_dhcp\0\u{3}addresses_before_move\0\u{2}E\u{4}attachment\0")
 
   fileprivate class _StorageClass {
     var _key: String = String()
@@ -15100,6 +15170,8 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
     var _silent: [String] = []
     var _lacksDhcpAnswer: Bool = false
     var _inheritsVlan: Bool = false
+    var _usesDhcp: Bool = false
+    var _addressesBeforeMove: [String] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -15128,6 +15200,8 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
       _silent = source._silent
       _lacksDhcpAnswer = source._lacksDhcpAnswer
       _inheritsVlan = source._inheritsVlan
+      _usesDhcp = source._usesDhcp
+      _addressesBeforeMove = source._addressesBeforeMove
     }
   }
 
@@ -15163,6 +15237,8 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
         case 15: try { try decoder.decodeRepeatedStringField(value: &_storage._silent) }()
         case 16: try { try decoder.decodeSingularBoolField(value: &_storage._lacksDhcpAnswer) }()
         case 17: try { try decoder.decodeSingularBoolField(value: &_storage._inheritsVlan) }()
+        case 18: try { try decoder.decodeSingularBoolField(value: &_storage._usesDhcp) }()
+        case 19: try { try decoder.decodeRepeatedStringField(value: &_storage._addressesBeforeMove) }()
         case 280: try { try decoder.decodeSingularMessageField(value: &_storage._attachment) }()
         default: break
         }
@@ -15227,6 +15303,12 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
       if _storage._inheritsVlan != false {
         try visitor.visitSingularBoolField(value: _storage._inheritsVlan, fieldNumber: 17)
       }
+      if _storage._usesDhcp != false {
+        try visitor.visitSingularBoolField(value: _storage._usesDhcp, fieldNumber: 18)
+      }
+      if !_storage._addressesBeforeMove.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._addressesBeforeMove, fieldNumber: 19)
+      }
       try { if let v = _storage._attachment {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 280)
       } }()
@@ -15257,6 +15339,8 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
         if _storage._silent != rhs_storage._silent {return false}
         if _storage._lacksDhcpAnswer != rhs_storage._lacksDhcpAnswer {return false}
         if _storage._inheritsVlan != rhs_storage._inheritsVlan {return false}
+        if _storage._usesDhcp != rhs_storage._usesDhcp {return false}
+        if _storage._addressesBeforeMove != rhs_storage._addressesBeforeMove {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -15603,7 +15687,7 @@ nonisolated extension MessageAttachment.Range: SwiftProtobuf.Message, SwiftProto
 
 nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Address"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}origin\0\u{1}device\0\u{3}device_mac\0\u{3}is_also_configured\0\u{3}is_given_up\0\u{3}is_listed_last\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}origin\0\u{1}device\0\u{3}device_mac\0\u{3}is_also_configured\0\u{3}is_given_up\0\u{3}is_listed_last\0\u{3}outlives_prefix\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -15618,6 +15702,7 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case 5: try { try decoder.decodeSingularBoolField(value: &self.isAlsoConfigured) }()
       case 6: try { try decoder.decodeSingularBoolField(value: &self.isGivenUp) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.isListedLast) }()
+      case 8: try { try decoder.decodeSingularBoolField(value: &self.outlivesPrefix) }()
       default: break
       }
     }
@@ -15649,6 +15734,9 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if self.isListedLast != false {
       try visitor.visitSingularBoolField(value: self.isListedLast, fieldNumber: 7)
     }
+    if self.outlivesPrefix != false {
+      try visitor.visitSingularBoolField(value: self.outlivesPrefix, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -15660,6 +15748,7 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if lhs.isAlsoConfigured != rhs.isAlsoConfigured {return false}
     if lhs.isGivenUp != rhs.isGivenUp {return false}
     if lhs.isListedLast != rhs.isListedLast {return false}
+    if lhs.outlivesPrefix != rhs.outlivesPrefix {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -18314,7 +18403,7 @@ nonisolated extension MessageZoneJournal.Step: SwiftProtobuf.Message, SwiftProto
 
 nonisolated extension MessageZoneBrake: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ZoneBrake"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}window\0\u{1}held\0\u{3}since_seconds\0\u{1}reason\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}window\0\u{1}held\0\u{3}since_seconds\0\u{1}reason\0\u{1}passed\0\u{3}recovery_end_seconds\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -18327,6 +18416,8 @@ nonisolated extension MessageZoneBrake: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 3: try { try decoder.decodeRepeatedMessageField(value: &self.held) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.sinceSeconds) }()
       case 5: try { try decoder.decodeSingularMessageField(value: &self._reason) }()
+      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.passed) }()
+      case 7: try { try decoder.decodeSingularUInt64Field(value: &self._recoveryEndSeconds) }()
       default: break
       }
     }
@@ -18352,6 +18443,12 @@ nonisolated extension MessageZoneBrake: SwiftProtobuf.Message, SwiftProtobuf._Me
     try { if let v = self._reason {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
     } }()
+    if !self.passed.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.passed, fieldNumber: 6)
+    }
+    try { if let v = self._recoveryEndSeconds {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 7)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -18361,6 +18458,8 @@ nonisolated extension MessageZoneBrake: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.held != rhs.held {return false}
     if lhs.sinceSeconds != rhs.sinceSeconds {return false}
     if lhs._reason != rhs._reason {return false}
+    if lhs.passed != rhs.passed {return false}
+    if lhs._recoveryEndSeconds != rhs._recoveryEndSeconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -18368,7 +18467,7 @@ nonisolated extension MessageZoneBrake: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension MessageZoneBrake.Reason: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageZoneBrake.protoMessageName + ".Reason"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}would_empty\0\u{1}asked\0\u{1}entries\0\u{1}allowed\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}would_empty\0\u{1}asked\0\u{1}entries\0\u{1}allowed\0\u{3}is_recovering\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -18380,6 +18479,7 @@ nonisolated extension MessageZoneBrake.Reason: SwiftProtobuf.Message, SwiftProto
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.asked) }()
       case 3: try { try decoder.decodeSingularUInt64Field(value: &self.entries) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.allowed) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.isRecovering) }()
       default: break
       }
     }
@@ -18398,6 +18498,9 @@ nonisolated extension MessageZoneBrake.Reason: SwiftProtobuf.Message, SwiftProto
     if self.allowed != 0 {
       try visitor.visitSingularUInt64Field(value: self.allowed, fieldNumber: 4)
     }
+    if self.isRecovering != false {
+      try visitor.visitSingularBoolField(value: self.isRecovering, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -18406,6 +18509,47 @@ nonisolated extension MessageZoneBrake.Reason: SwiftProtobuf.Message, SwiftProto
     if lhs.asked != rhs.asked {return false}
     if lhs.entries != rhs.entries {return false}
     if lhs.allowed != rhs.allowed {return false}
+    if lhs.isRecovering != rhs.isRecovering {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageZoneBrake.PassedGuest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageZoneBrake.protoMessageName + ".PassedGuest"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}at_seconds\0\u{3}is_from_settings\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.atSeconds) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isFromSettings) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    }
+    if self.atSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.atSeconds, fieldNumber: 2)
+    }
+    if self.isFromSettings != false {
+      try visitor.visitSingularBoolField(value: self.isFromSettings, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageZoneBrake.PassedGuest, rhs: MessageZoneBrake.PassedGuest) -> Bool {
+    if lhs.name != rhs.name {return false}
+    if lhs.atSeconds != rhs.atSeconds {return false}
+    if lhs.isFromSettings != rhs.isFromSettings {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

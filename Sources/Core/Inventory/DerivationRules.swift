@@ -242,4 +242,16 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// In an SDN zone without DHCP, the IPAM entry of a guest that is gone blocks nothing.
     package var ignoresOrphanedSDNEntries: Bool { level >= 5 }
+
+    /// Hosts ask VMs for heard IPv6 addresses, follow DHCPv6 leases, and let a prefix run out
+    /// without a successor.
+    package var checksIPv6: Bool { level >= 6 }
+
+    /// Reports say which NICs are configured for DHCP, and which addresses a NIC had before it
+    /// moved. No brake counts the loss of such an address.
+    package var followsMoves: Bool { level >= 6 }
+
+    /// The brake of our own zones counts each guest once, forgets one that is seen again, and goes
+    /// on holding while guests get their addresses back.
+    package var remembersBrakedGuests: Bool { level >= 6 }
 }

@@ -16,16 +16,24 @@ package struct Brake: Hashable, Sendable {
     /// Why the brake holds removals and changes.
     package enum Reason: Hashable, Sendable, CustomStringConvertible {
         /// There are too many within the window; `asked` includes those that were already done in
-        /// it.
-        case tooMany(asked: Int, entries: Int, allowed: Int)
+        /// it. `earlier` of them are in both numbers, although nobody knows whose they were.
+        case tooMany(asked: Int, entries: Int, allowed: Int, earlier: Int = 0)
         /// No entry would be left.
         case wouldEmpty(entries: Int)
+        /// Guests are getting their addresses back, as after a power cut, and some have not yet.
+        case recovering(waiting: Int)
 
         package var description: String {
             switch self {
-            case .tooMany(let asked, let entries, let allowed):
+            case .tooMany(let asked, let entries, let allowed, 0):
                 "\(asked) of \(entries) guests removed or changed within an hour, "
                     + "more than \(allowed)"
+            case .tooMany(let asked, let entries, let allowed, let earlier):
+                "\(asked - earlier) of \(entries - earlier) guests to remove or change, and "
+                    + "\(earlier) done within the last hour, together more than \(allowed)"
+            case .recovering(let waiting):
+                "guests are getting their addresses back, and \(waiting) "
+                    + (waiting == 1 ? "has" : "have") + " none yet"
             case .wouldEmpty(let entries):
                 entries == 1
                     ? "the last guest would be removed"
@@ -49,7 +57,7 @@ package struct Brake: Hashable, Sendable {
         let total = asked + recent
         let allowed = max(Self.free, min(count, entries * percent / 100))
         if total > allowed {
-            return .tooMany(asked: total, entries: entries, allowed: allowed)
+            return .tooMany(asked: total, entries: entries, allowed: allowed, earlier: recent)
         }
         return remaining == 0 ? .wouldEmpty(entries: entries - recent) : nil
     }

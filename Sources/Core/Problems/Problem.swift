@@ -27,7 +27,7 @@ package struct Problem: Hashable, Sendable {
     /// What a person can do.
     package let remedy: String
     /// The control API operation that fixes the problem; `nil` if there is none.
-    package let action: Action?
+    package var action: Action?
     /// How many further guests have the same problem.
     package var others = 0
     /// The subjects of its `keys`, where `subject` does not tell them: all guests of a list.

@@ -37,11 +37,11 @@ extension ProblemCode {
         remedy: "pipamctl guest show VMID says why, and what to do", see: "A name is not answered")
     package static let guestAddressSilent = Self(
         "guest_address_silent", .notice, .guests, title: "Address not in use",
-        "A running VM has not taken its configured address, or has let its lease run out.",
+        "A running VM does not use its published address, or has let its lease run out.",
         remedy: "check the network settings inside the VM; if it has the address, ping that")
     package static let guestDHCPUnanswered = Self(
         "guest_dhcp_unanswered", .notice, .guests, title: "No DHCP answer",
-        "A VM asks for a lease, and no DHCP server answers.",
+        "A guest asks for a lease, and no DHCP server answers.",
         remedy: "check the NIC's bridge and VLAN, and that the DHCP server has a free address")
     package static let guestAddressReused = Self(
         "guest_address_reused", .notice, .guests, title: "Name leads to another device",
@@ -53,7 +53,7 @@ extension ProblemCode {
         remedy: "give it an address in the present prefix, or let it use SLAAC")
     package static let networkUnmapped = Self(
         "network_unmapped", .notice, .guests, title: "No domain",
-        "Running guests have no name, since their network has no domain.",
+        "Running guests have no name or no A record, since their network has no domain.",
         remedy: "run pipamctl network add NAME PREFIX with --domain DOMAIN or --no-names",
         see: "A name is not answered")
     package static let guestNoAgent = Self(
@@ -72,7 +72,7 @@ extension ProblemCode {
         see: "A name is not answered")
     package static let guestNoAddress = Self(
         "guest_no_address", .notice, .guests, title: "No address known",
-        "A running guest has no name, since its address is unknown.",
+        "A running guest has no name or no A record, since its address is unknown.",
         remedy: "wait if it is starting; else check its network", see: "A name is not answered")
     package static let guestNoUsableName = Self(
         "guest_no_usable_name", .notice, .guests, title: "No usable name",

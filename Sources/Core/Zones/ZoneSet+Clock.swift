@@ -1,12 +1,7 @@
-import Planning
-
 extension ZoneSet {
     /// Clamps the times of brakes and keys to `now`. The leader checks all signatures again.
     package mutating func turnClockBack(to now: UInt64) {
-        for (apex, brake) in brakes {
-            brakes[apex]?.window.turnClockBack(to: now)
-            brakes[apex]?.sinceSeconds = min(brake.sinceSeconds, now)
-        }
+        for apex in brakes.keys { brakes[apex]?.turnClockBack(to: now) }
         for apex in signed.keys {
             guard let policy = signed[apex]?.policy, var keys = signed[apex]?.keys else { continue }
             for place in keys.indices {

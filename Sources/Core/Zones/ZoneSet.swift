@@ -91,6 +91,7 @@ package struct ZoneSet: Sendable {
             markSightings(in: &open)
             markEvidentChanges(in: &open)
         }
+        noteReturns(atSeconds: seconds)
         (guestChanges, evidentChanges) = (GuestChanges(), EvidentChanges())
         lastTouchedCount = open.values.reduce(0) { $0 + $1.count }
         touched = TouchedNames()

@@ -175,9 +175,11 @@ package final class HostObserver {
         if bridges.turn(orders, in: model.table, scanner: sender, at: now) {
             server.enqueue(.heard)
         }
+        let links = routers.links
         if routers.turn(isWanted: orders.hearsRouters, on: model, vms: listened, at: now) {
             server.enqueue(.advertised)
         }
+        if routers.links != links { server.enqueue(.routerLinks) }
         if listeningProblem != problem { server.enqueue(.listening) }
     }
 
@@ -253,7 +255,7 @@ package final class HostObserver {
         let problem = ports.problem
         for vmid in vmids {
             let taps = listened.contains(vmid) ? model.taps(of: vmid) : []
-            if ports.listen(on: taps, of: vmid, at: now) {
+            if ports.listen(on: taps, attached: model.attachments[vmid] ?? [:], of: vmid, at: now) {
                 server.enqueue(.guest(vmid))
             }
         }
@@ -358,6 +360,7 @@ package final class HostObserver {
         case .listening: .listening(problem: listeningProblem ?? "")
         case .heard: .heard(bridges.heard)
         case .advertised: .advertised(routers.heard)
+        case .routerLinks: .routerLinks(routers.links)
         case .scanned: scanner.result.map(HostFrame.scanned)
         case .other(let vmid): model.files.other(vmid, in: files)
         case .complete: .complete

@@ -18,9 +18,11 @@ enum NetworkDevices {
             case .lxc:
                 interface.addresses = containerAddresses(properties)
                 interface.gateways = gateways(properties)
+                interface.usesDHCP = properties["ip"] == "dhcp"
             case .qemu where hasCloudInit:
                 let requested = members[key.cloudInit] ?? ""
                 interface.addresses = cloudInitAddresses(PropertyString(requested))
+                interface.usesDHCP = PropertyString(requested)["ip"] == "dhcp"
                 if !interface.addresses.isEmpty {
                     interface.gateways = gateways(PropertyString(requested))
                 }

@@ -114,7 +114,7 @@ import Testing
         try hear([], deprecated: [old], valid: UInt32(valid), thenWait: end - 1)
         #expect(statuses == [.deprecated])
         wait(2)
-        #expect(statuses == [.ended])
+        #expect(statuses == [.withdrawn])
         try hear([old])
         #expect(statuses == [.preferred])
     }
@@ -140,10 +140,31 @@ import Testing
         #expect(statuses == [.deprecated, .preferred])
     }
 
-    @Test mutating func silenceAndOtherVLANsEndNothing() throws {
+    @Test mutating func aPrefixThatIsNoLongerAdvertisedLastsItsValidTime() throws {
+        try hear([old], thenWait: 86_399)
+        #expect(statuses == [.preferred])
+        wait(1)
+        #expect(statuses == [.expired] && host.reported[link]?[0].atLevelFive.status == .preferred)
+        try hear([new], from: 2)
+        #expect(statuses == [.ended, .preferred])
+    }
+
+    @Test(arguments: [false, true])
+    mutating func timeWithoutListeningProvesNothing(restarts: Bool) throws {
+        try hear([old], thenWait: 0)
+        now += .seconds(200_000)
+        if restarts { restart() } else { host.restartLifetimes(outside: [], at: now) }
+        wait(86_399)
+        host.restartLifetimes(outside: [link], at: now)
+        #expect(statuses == [.preferred])
+        wait(1)
+        #expect(statuses == [.expired])
+    }
+
+    @Test mutating func otherVLANsEndNothing() throws {
         try hear([old])
         try hear([new], from: 2, thenWait: 14_370)
-        try hear([new], deprecated: [old], vlan: 5, thenWait: 30 * 86_400)
+        try hear([new], deprecated: [old], vlan: 5, thenWait: 60_000)
         #expect(statuses == [.preferred, .preferred])
     }
 
@@ -171,7 +192,7 @@ import Testing
         try hear([new], deprecated: [old])
         #expect(statuses == [.ended, .preferred, .deprecated] && reports == 1)
         wait(7_200)
-        #expect(statuses == [.ended, .preferred, .ended])
+        #expect(statuses == [.ended, .preferred, .withdrawn])
     }
 
     // MARK: Bounds

@@ -39,6 +39,57 @@ import Zones
         #expect(try test.lookUp("web5.example.com") == ["10.0.0.6"])
     }
 
+    /// Gives guests other addresses while they are stopped, which the brake counts.
+    private mutating func readdress(_ vmids: Range<Int>, to network: Int) throws {
+        try report(vmids) { guest in
+            let address = InterfaceAddress("10.0.\(network).\(guest.id.vmid + 1)/8")
+            guest.runState = .stopped
+            guest.interfaces[0].addresses = address.map { [GuestAddress($0, origin: .agent)] } ?? []
+        }
+    }
+
+    @Test mutating func eachGuestCountsOnce() throws {
+        for network in 1...3 { try readdress(0..<5, to: network) }
+        #expect(test.state.zones.held.isEmpty)
+        try readdress(4..<8, to: 4)
+        try test.restart()
+        let reason = try #require(test.state.zones.held.first?.reason)
+        #expect("\(reason)" == "8 of 20 guests removed or changed within an hour, more than 5")
+    }
+
+    @Test mutating func aGuestThatIsSeenAgainNoLongerCounts() throws {
+        try report(0..<5) { $0.interfaces[0].addresses = [] }
+        try report(0..<5)
+        #expect(test.state.zones.brakes.isEmpty)
+    }
+
+    @Test mutating func whileGuestsReturnTheLastAreHeldForTenMinutes() throws {
+        try report(0..<13) { $0.interfaces[0].addresses = [] }
+        for vmid in 0..<12 {
+            try report(vmid..<vmid + 1)
+            #expect(test.addressSets == 20)
+        }
+        try test.restart()
+        #expect(
+            test.state.zones.held.map(\.reason)
+                == Array(repeating: .recovering(waiting: 1), count: 2))
+        try test.apply(.advance, after: 599)
+        #expect(test.addressSets == 20)
+        try test.apply(.advance, after: 1)
+        #expect(test.addressSets == 19 && test.state.zones.held.isEmpty)
+    }
+
+    @Test(arguments: [true, false])
+    mutating func whatIsLostWithAMovePassesIfTheGuestIsSeenThere(isSeen: Bool) throws {
+        try report(0..<10) { guest in
+            let nic = guest.interfaces[0]
+            guest.interfaces[0].addressesBeforeMove = nic.addresses.map(\.address.address)
+            guest.interfaces[0].addresses = isSeen ? nic.addresses(32) : []
+        }
+        #expect(try test.lookUp("web0.example.com", .aaaa).isEmpty == isSeen)
+        #expect(test.state.zones.brakes.isEmpty == isSeen)
+    }
+
     @Test mutating func renamedAndDestroyedGuestsAreNeitherHeldNorCounted() throws {
         try report(0..<10) { $0.name = "new\($0.id)" }
         try test.destroy(10..<20)

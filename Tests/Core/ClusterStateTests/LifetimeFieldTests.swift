@@ -2,7 +2,7 @@ import ClusterState
 import Inventory
 import Testing
 
-/// Leases, ended addresses and advertised prefixes are stored from level 5 on.
+/// Leases, ended addresses and advertised prefixes are stored from level 5 on, moves from level 6.
 @Suite struct LifetimeFieldTests {
     private let plainLinks = HostLinks(
         node: "pve1", links: [HostLink(name: "vmbr0", kind: .bridge(hasVLANs: true))],
@@ -54,6 +54,31 @@ import Testing
         #expect(guest.isBooting && guest.stoppedAtSeconds == 1_700_000_000)
         #expect(lab.state.links["pve1"] == links && lab.state.digest == digest)
         #expect(!lab.state.isChange(report) && !lab.state.isChange(links))
+    }
+
+    @Test func levelSixAddsMovesAndValidTimes() throws {
+        let earlier = try StateUnderTest(level: 5)
+        var (lab, report, links) = (try StateUnderTest(), try report(in: earlier), try links())
+        var nic = report.guest.interfaces[0]
+        (nic.usesDHCP, nic.addresses[0].outlivesPrefix) = (true, true)
+        nic.addressesBeforeMove = nic.ended.map(\.found.address.address)
+        nic.ended += zip(nic.ended, [.moved, .notAnswering, .leaseRunOut]).map {
+            EndedAddress($0.found, $1)
+        }
+        report.guest.interfaces = [nic]
+        links.prefixes = links.prefixes.mapValues { prefixes in
+            var prefixes = prefixes
+            (prefixes[0].status, prefixes[2].status) = (.expired, .withdrawn)
+            prefixes[1].validSeconds = 7_200
+            return prefixes
+        }
+        #expect(try earlier.state.readable(report) == self.report(in: earlier))
+        #expect(try earlier.state.readable(links) == self.links())
+        try lab.apply(.reportGuests([lab.state.readable(report)]))
+        try lab.apply(.reportLinks(lab.state.readable(links)))
+        try lab.restart()
+        #expect(lab.state.guest(numbered: 100)?.guest.interfaces == [nic])
+        #expect(lab.state.links["pve1"] == links)
     }
 
     @Test(arguments: UInt32(1)...4)

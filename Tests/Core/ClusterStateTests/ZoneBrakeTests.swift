@@ -38,8 +38,9 @@ import Zones
         }
     }
 
+    /// From level 6 on the last five wait for the others, see `GuestBrakeTests`.
     @Test func allOfNineStayAndSoDoesTheLastOne() throws {
-        var test = try StateUnderTest()
+        var test = try StateUnderTest(level: 5)
         try test.add(0..<9)
         try test.blank(0..<9)
         #expect(test.addressSets == 9)

@@ -192,7 +192,7 @@ import Zones
                 window: brake.window,
                 held: brake.held.values.map {
                     HeldSet(key: $0.key, current: $0.current, wanted: nil)
-                }, reason: brake.reason, sinceSeconds: brake.sinceSeconds)
+                }, reason: brake.reason, sinceSeconds: brake.sinceSeconds, passed: brake.passed)
         }
         other.restore(settings, hosts: [], brakes: saved)
         #expect(other.zones == zones.zones && other.brakes == zones.brakes)

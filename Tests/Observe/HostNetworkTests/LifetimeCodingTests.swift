@@ -40,6 +40,7 @@ import Testing
             .init(bridge: "vmbr0"): sent, .init(bridge: "vmbr0", vlan: VLANID(4094)): [sent[1]],
         ]
         try expectInStream(.advertised(heard))
+        try expectInStream(.routerLinks(Set(heard.keys)))
         expect(heard, from: content { $0.put(heard) }) { try $0.advertisements() }
     }
 
@@ -61,16 +62,18 @@ import Testing
         let plain = AddressCheck(key: "net0", tag: nil, address: try ip("10.0.0.5"))
         var full = AddressCheck(key: "net1", tag: VLANID(5), address: try ip("10.0.0.6"))
         (full.network, full.delaySeconds, full.isOfLease) = (CIDR("10.0.0.0/24"), delay, true)
+        var ipv6 = AddressCheck(key: "net0", tag: nil, address: try ip("2001:db8::5"))
+        ipv6.mayAsk = false
         let contest = AddressContest(
             key: "net0", tag: nil, old: plain.address, rivals: [full.address])
         let orders: [UInt32: PortOrders] = [
-            100: PortOrders(contests: [contest], checks: [plain, full]), 101: PortOrders(),
+            100: PortOrders(contests: [contest], checks: [plain, full, ipv6]), 101: PortOrders(),
         ]
         expect(orders, from: content { $0.put(orders) }) { try $0.portOrders() }
     }
 
-    @Test(arguments: ["2001:db8::/64", "0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/24"])
-    func aCheckThatARPCannotMakeIsRefused(text: String) throws {
+    @Test(arguments: ["ff02::/64", "::/64", "0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/24"])
+    func aCheckOfWhatNoGuestCanHaveIsRefused(text: String) throws {
         let network = try #require(CIDR(text))
         var inNetwork = AddressCheck(key: "net0", tag: nil, address: try ip("10.0.0.5"))
         inNetwork.network = network

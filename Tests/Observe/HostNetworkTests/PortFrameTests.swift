@@ -187,7 +187,8 @@ extension PortFrame {
             .discovery(let address), .leaseRequest(let address, _, _, _),
             .leaseGrant(let address, _, _, _), .leaseEnd(let address):
             address
-        case .leaseSearch, .serverSearch, .rapidSearch: nil
+        case .dhcpv6(let message): message.addresses.first?.address
+        case .leaseSearch, .serverSearch, .rapidSearch, .linkLocalProbe: nil
         }
     }
 }

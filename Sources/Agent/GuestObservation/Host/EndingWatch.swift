@@ -25,10 +25,8 @@ struct EndingWatch {
         let stored = await host.stateStore.read { $0.links[links.node]?.prefixes } ?? [:]
         prefixes = prefixes ?? HostPrefixes(stored, at: .now)
         prefixes?.adopt(stored, at: .now)
-        let heard = host.view.withValues { values in
-            defer { values.advertisements = [:] }
-            return values.advertisements
-        }
+        let (heard, listened) = host.view.withValues { $0.drainAdvertisements(at: .now) }
+        prefixes?.restartLifetimes(outside: listened, at: .now)
         prefixes?.fixedAddresses = fixedNetworks.map(\.network)
         // The guests follow in the next turn, when the state has the prefixes.
         if prefixes?.record(heard, on: links, at: .now) == true { host.view.signal.send() }

@@ -22,7 +22,9 @@ package final class HostView: Sendable {
         /// be asked.
         var plugged: Set<UInt32> = []
         /// The router advertisements that `HostWatch` has not read yet.
-        var advertisements: HostPrefixes.Advertisements = [:]
+        private var advertisements: HostPrefixes.Advertisements = [:]
+        /// Advertisements may have been missed since they were last read.
+        private var wasInterrupted = false
         /// When a VM with a guest agent was last heard with a new address.
         private(set) var renumberedAt: ContinuousClock.Instant?
         /// Containers whose addresses the host knows.
@@ -39,6 +41,8 @@ package final class HostView: Sendable {
         static let timeout = ObserverConnection.timeout
         /// The most unread advertisements of a link.
         private static let advertisementLimit = 128
+        /// Two of the observer's heartbeats.
+        private static let longestPause = Duration.seconds(10)
         /// Proxmox's list of guests is up to ten seconds old, and the host's copies of it differ.
         private static let quietAfter = Duration.seconds(30)
 
@@ -66,7 +70,23 @@ package final class HostView: Sendable {
             isAuthority(at: now) && changedAt.map { now - $0 >= Self.quietAfter } ?? false
         }
 
+        /// Removes and returns the router advertisements, with the links on which the observer has
+        /// listened for them all the time since the last call.
+        mutating func drainAdvertisements(at now: ContinuousClock.Instant)
+            -> (heard: HostPrefixes.Advertisements, links: Set<LinkPrefix.Link>)
+        {
+            defer { (advertisements, wasInterrupted) = ([:], false) }
+            return (
+                advertisements, wasInterrupted || !isListening(at: now) ? [] : picture.routerLinks
+            )
+        }
+
+        private func isListening(at now: ContinuousClock.Instant) -> Bool {
+            silence == nil && heardAt.map { now - $0 <= Self.longestPause } ?? false
+        }
+
         mutating func apply(_ event: ObserverConnection.Event, at now: ContinuousClock.Instant) {
+            if !isListening(at: now) { wasInterrupted = true }
             switch event {
             case .ended(let reason):
                 incoming = nil
@@ -232,7 +252,7 @@ extension HostFrame {
         switch self {
         case .guest(let guest): guest.kind == .qemu
         case .places, .departed, .complete: true
-        case .sdnLayout, .sdnEntries, .advertised: false
+        case .sdnLayout, .sdnEntries, .advertised, .routerLinks: false
         case .begin, .zones, .links, .elsewhere, .heartbeat, .listening, .heard, .scanned: false
         }
     }

@@ -177,7 +177,7 @@ package struct HostWatch: Sendable {
     }
 
     /// Guests to report although nothing changed: all after a new level or a restore, those that
-    /// the state still has on their former host, and those that wait for somebody else's address.
+    /// the state still has on their former host, and those that need a review.
     private func guestsToReportAgain(
         _ progress: inout Progress, _ now: ContinuousClock.Instant
     ) async -> Set<UInt32> {
@@ -194,7 +194,7 @@ package struct HostWatch: Sendable {
         return await stateStore.read { state in
             guests.filter { vmid in
                 guard let guest = state.guest(numbered: vmid)?.guest else { return true }
-                return guest.node != node || guest.interfaces.contains(where: \.hasUnusedHearing)
+                return guest.node != node || guest.needsReview
             }
         }.union(contested)
     }
@@ -233,8 +233,14 @@ extension HostLinks {
     }
 }
 
-extension GuestInterface {
-    fileprivate var hasUnusedHearing: Bool {
-        heard.contains { $0.evidence > .reply && !has($0.address) }
+extension Guest {
+    /// Its addresses may change without news of it: one that was heard may become free, a silent
+    /// one may no longer be its last, and a lease that outlasts its prefix may run out.
+    var needsReview: Bool {
+        interfaces.contains { nic in
+            nic.heard.contains { $0.evidence > .reply && !nic.has($0.address) }
+                || nic.silent.contains { $0.bitWidth == 128 }
+                || runState == .stopped && nic.hasIPv6Lease
+        }
     }
 }

@@ -2,23 +2,30 @@
 struct Absences<Part: Hashable & Sendable> {
     /// How long a part is kept.
     let length: Duration
+    /// If more guests than this miss parts, they have one cause, and all keep theirs until none has
+    /// come or gone for `length`; but at most five times as long.
+    private let crowd: Int
     private var starts: [UInt32: [Part: ContinuousClock.Instant]] = [:]
+    /// When a crowd was last joined, and when it last changed.
+    private var crowdTimes: (joined: ContinuousClock.Instant, changed: ContinuousClock.Instant)?
 
-    init(keptFor length: Duration) { self.length = length }
+    init(keptFor length: Duration, crowd: Int = .max) {
+        (self.length, self.crowd) = (length, crowd)
+    }
 
     /// When the next part has to be dropped; `nil` if none is kept.
     var nextReview: ContinuousClock.Instant? {
-        starts.values.lazy.compactMap { $0.values.min() }.min().map { $0 + length }
+        starts.values.lazy.compactMap { $0.values.min() }.min().map(end(ofAbsenceSince:))
     }
 
     /// The guests with parts that were kept long enough.
     func due(at now: ContinuousClock.Instant) -> Set<UInt32> {
-        Set(starts.filter { $0.value.values.contains { $0 + length <= now } }.keys)
+        Set(starts.filter { $0.value.values.contains { end(ofAbsenceSince: $0) <= now } }.keys)
     }
 
     /// The parts of a guest that were kept long enough.
     func overdue(of vmid: UInt32, at now: ContinuousClock.Instant) -> Set<Part> {
-        Set((starts[vmid] ?? [:]).filter { $0.value + length <= now }.keys)
+        Set((starts[vmid] ?? [:]).filter { end(ofAbsenceSince: $0.value) <= now }.keys)
     }
 
     /// Whether a part of the guest is missing.
@@ -27,13 +34,30 @@ struct Absences<Part: Hashable & Sendable> {
     /// Called while a part is missing. Returns `true` as long as it is kept.
     mutating func keep(_ part: Part, of vmid: UInt32, at now: ContinuousClock.Instant) -> Bool {
         let start = starts[vmid]?[part] ?? now
+        let isNew = starts[vmid] == nil
         starts[vmid, default: [:]][part] = start
-        return now < start + length
+        if isNew, starts.count > crowd { crowdTimes = (now, now) }
+        return now < end(ofAbsenceSince: start)
+    }
+
+    /// Gives the rest of a crowd more time, if a part of this guest is back.
+    mutating func noteReturn(
+        of vmid: UInt32, unless isMissing: (Part) -> Bool, at now: ContinuousClock.Instant
+    ) {
+        guard let times = crowdTimes, now < times.changed + length,
+            starts[vmid]?.contains(where: { !isMissing($0.key) && $0.value <= times.joined })
+                == true
+        else { return }
+        crowdTimes?.changed = now
     }
 
     /// Called when parts of a guest are back, except those that `isMissing` selects.
     mutating func end(of vmid: UInt32, unless isMissing: (Part) -> Bool = { _ in false }) {
         guard let left = starts[vmid]?.filter({ isMissing($0.key) }) else { return }
         starts[vmid] = left.isEmpty ? nil : left
+    }
+
+    private func end(ofAbsenceSince start: ContinuousClock.Instant) -> ContinuousClock.Instant {
+        min(max(start, crowdTimes?.changed ?? start) + length, start + length * 5)
     }
 }

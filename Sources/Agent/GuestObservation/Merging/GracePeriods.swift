@@ -1,15 +1,18 @@
 import Inventory
+import Planning
 
 /// Keeps some data of a guest for a moment after the sources stop seeing them.
 ///
 /// - The addresses of a family, for a minute. This only keeps the time: `AddressChoice` decides.
+///   Guests that start one after the other behind a late router lose theirs together, so that the
+///   brake holds all of them and not only the last ones.
 /// - The bridge of an interface, for three seconds: a VM that stops is first removed
 ///   from its bridges, and is shown with them afterwards.
 /// - That a VM runs while it migrates, for half a minute: the host that it leaves sees
 ///   its process end.
 /// - That a VM is booting, for two minutes.
 struct GracePeriods {
-    private var addresses = Absences<AddressFacts.Family>(keptFor: .seconds(60))
+    private var addresses = Absences<AddressFacts.Family>(keptFor: .seconds(60), crowd: Brake.free)
     /// Since when bridges have been missing, keyed by NIC.
     private var bridges = Absences<String>(keptFor: .seconds(3))
     /// Since when VMs' processes have been missing, keyed by the node that sees none.
@@ -71,6 +74,7 @@ struct GracePeriods {
     mutating func note(
         missing: Set<AddressFacts.Family>, of vmid: UInt32, at now: ContinuousClock.Instant
     ) {
+        addresses.noteReturn(of: vmid, unless: missing.contains, at: now)
         addresses.end(of: vmid, unless: missing.contains)
         for family in missing { _ = addresses.keep(family, of: vmid, at: now) }
     }

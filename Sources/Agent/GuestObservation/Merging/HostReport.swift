@@ -58,9 +58,7 @@ struct HostReport {
         }
         let (interfaces, knowledge) = addresses(
             of: host, on: configured, reported, known, hasAgent: configuration.isAgentEnabled)
-        guest.interfaces = interfaces.map {
-            $0.withLease(if: configuration.leasedFamilies?[$0.key])
-        }
+        guest.interfaces = host.kind == .lxc ? interfaces.map(\.withLease) : interfaces
         return GuestReport(guest: guest, addresses: knowledge)
     }
 
@@ -162,8 +160,8 @@ struct HostReport {
 
 extension GuestInterface {
     /// The only IPv4 address of a container with `ip=dhcp` is a lease, whose length is not known.
-    fileprivate func withLease(if leasedFamilies: [Int]?) -> GuestInterface {
-        guard leasedFamilies?.contains(32) == true, sightings(32).count == 1 else { return self }
+    fileprivate var withLease: GuestInterface {
+        guard usesDHCP, sightings(32).count == 1 else { return self }
         var interface = self
         interface.leases = sightings(32).map { Lease($0.address.address, isGranted: true) }
         return interface

@@ -32,6 +32,16 @@ struct HostPrefixes: Sendable {
         }
     }
 
+    /// Lets the valid times begin anew on the links where the host has not listened, since their
+    /// routers may have advertised meanwhile.
+    mutating func restartLifetimes(
+        outside listened: Set<LinkPrefix.Link>, at now: ContinuousClock.Instant
+    ) {
+        for link in lists.keys where !listened.contains(link) {
+            lists[link]?.restartLifetimes(at: now)
+        }
+    }
+
     /// Records advertisements and the passing of time. Returns whether `reported` has changed.
     mutating func record(
         _ heard: Advertisements, on host: HostLinks, at now: ContinuousClock.Instant
@@ -48,8 +58,10 @@ struct HostPrefixes: Sendable {
         for link in lists.keys { lists[link]?.review(at: now) }
         let present = lists.mapValues(\.prefixes).filter { !$0.value.isEmpty }
         // Two routers that take turns with one prefix are no change.
-        let statuses = { (prefixes: [LinkPrefix]) in prefixes.map { [$0.prefix: $0.status] } }
-        guard now >= budget.next, present.mapValues(statuses) != reported.mapValues(statuses) else {
+        let facts = { (prefixes: [LinkPrefix]) in
+            prefixes.map { [$0.prefix: [$0.status: $0.validSeconds]] }
+        }
+        guard now >= budget.next, present.mapValues(facts) != reported.mapValues(facts) else {
             return false
         }
         reported = present

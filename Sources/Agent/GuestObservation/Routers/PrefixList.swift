@@ -3,11 +3,11 @@ import Inventory
 
 /// The IPv6 prefixes of one link, and which of them have ended. It has no clock.
 ///
-///     preferred ── preferred time 0 ──> deprecated ── valid time over ──> ended
-///         └── left out, or past its time ──┴── and there is a successor ────^
+///     expired <── valid time over ── preferred ── preferred time 0 ──> deprecated ──> withdrawn
+///        └── left out, or past its time ─┴─ and there is a successor ──> ended <──┴───────┘
 ///
 /// A successor is a prefix of the same kind that a default router advertises as preferred. Any
-/// prefix that is advertised so is back. Silence ends none.
+/// prefix that is advertised so is back.
 struct PrefixList: Sendable {
     private typealias Instant = ContinuousClock.Instant
 
@@ -26,6 +26,19 @@ struct PrefixList: Sendable {
         var returns = 0
 
         var kind: AddressKind { AddressKind(of: known.prefix.network) }
+
+        /// The valid time of a router that may have advertised it just now.
+        var fullValidTime: Duration {
+            known.validSeconds.map { .seconds($0) }
+                ?? (known.status == .preferred ? defaultValidTime : shortestValidTime)
+        }
+
+        /// Takes a valid time as guests do (RFC 4862 section 5.5.3).
+        mutating func advertise(validSeconds: UInt32, isNewStatus: Bool, at now: Instant) {
+            validUntil = max(now + .seconds(validSeconds), min(validUntil, now + shortestValidTime))
+            let left = UInt32(clamping: (validUntil - now).components.seconds)
+            known.validSeconds = max(left, isNewStatus ? 0 : known.validSeconds ?? 0)
+        }
     }
 
     /// The most prefixes of a link.
@@ -36,8 +49,10 @@ struct PrefixList: Sendable {
     private static let omissionLength = Duration.seconds(10)
     /// Advertisements that were sent together arrive within this time.
     private static let burstLength = Duration.seconds(3)
-    /// Guests keep a deprecated address at least so long (RFC 4862 section 5.5.3).
+    /// No advertisement shortens a valid time below this (RFC 4862 section 5.5.3).
     private static let shortestValidTime = Duration.seconds(7_200)
+    /// For a prefix that was stored without its valid time (RFC 4861 section 6.2.1).
+    private static let defaultValidTime = Duration.seconds(30 * 86_400)
     /// Twice the longest pause between advertisements (RFC 4861 section 6.2.1).
     private static let staleLength = Duration.seconds(3_600)
 
@@ -46,7 +61,7 @@ struct PrefixList: Sendable {
     /// Configured and set addresses, whose ended prefixes are remembered for the notice about them.
     var fixedAddresses: [IPAddress] = []
 
-    /// Begins with the prefixes that the state has. Their times are not stored, since each
+    /// Begins with the prefixes that the state has. Their deadlines are not stored, since each
     /// advertisement changes them.
     init(_ stored: [LinkPrefix] = [], at now: ContinuousClock.Instant) {
         adopt(stored, at: now)
@@ -58,21 +73,29 @@ struct PrefixList: Sendable {
         let kept = new.sorted { $0.status.rawValue < $1.status.rawValue }.prefix(
             Self.limit - entries.count)
         entries =
-            new.filter(kept.contains).map {
-                Entry(
-                    known: $0,
-                    preferredUntil: $0.status == .preferred ? now + Self.staleLength : now,
-                    validUntil: now + Self.shortestValidTime)
+            new.filter(kept.contains).map { known in
+                var entry = Entry(
+                    known: known,
+                    preferredUntil: known.status == .preferred ? now + Self.staleLength : now,
+                    validUntil: now)
+                if !known.status.hasRunOut { entry.validUntil += entry.fullValidTime }
+                return entry
             } + entries
+    }
+
+    /// Gives each valid prefix its whole valid time again.
+    mutating func restartLifetimes(at now: ContinuousClock.Instant) {
+        for (index, entry) in entries.enumerated() where entry.known.status.isValid {
+            entries[index].validUntil = max(entry.validUntil, now + entry.fullValidTime)
+        }
     }
 
     var prefixes: [LinkPrefix] { entries.map(\.known).sorted { $0.prefix < $1.prefix } }
 
     mutating func record(_ advertisement: RouterAdvertisement, at now: ContinuousClock.Instant) {
         for prefix in advertisement.prefixes {
-            let index = place(of: prefix.network, from: advertisement.router, now)
+            let index = place(of: prefix, from: advertisement.router, now)
             var entry = entries[index]
-            let valid = now + .seconds(prefix.validSeconds)
             if prefix.preferredSeconds > 0 {
                 let isBack = entry.known.status != .preferred
                 if isBack {
@@ -82,11 +105,14 @@ struct PrefixList: Sendable {
                 let first =
                     isBack && entry.returns <= Self.returnLimit ? nil : entry.heard?.lowerBound
                 (entry.known.status, entry.heard) = (.preferred, (first ?? now)...now)
-            } else if entry.known.status == .preferred || now >= entry.validUntil && valid > now {
+            } else if entry.known.status == .preferred
+                || now >= entry.validUntil && prefix.validSeconds > 0
+            {
                 (entry.known.status, entry.heard) = (.deprecated, nil)
-                entry.validUntil = now + Self.shortestValidTime
             }
-            entry.validUntil = max(entry.validUntil, valid)
+            entry.advertise(
+                validSeconds: prefix.validSeconds,
+                isNewStatus: entry.known.status != entries[index].known.status, at: now)
             entry.preferredUntil = now + .seconds(prefix.preferredSeconds)
             (entry.known.router, entry.isFromDefaultRouter) = (
                 advertisement.router, advertisement.isDefault
@@ -121,10 +147,12 @@ struct PrefixList: Sendable {
                 && successors.compactMap(\.heard).contains {
                     $0.upperBound + Self.omissionLength >= entry.preferredUntil
                 }
-            let hasRunOut = entry.known.status == .deprecated && now >= entry.validUntil
             entries[index].leftOutSince = leftOutSince
-            if isOutlived || hasRunOut || now >= (leftOutSince ?? now) + Self.omissionLength {
+            if isOutlived || now >= (leftOutSince ?? now) + Self.omissionLength {
                 entries[index].known.status = .ended
+            } else if entry.known.status.isValid, now >= entry.validUntil {
+                entries[index].known.status =
+                    entry.known.status == .preferred ? .expired : .withdrawn
             }
         }
     }
@@ -138,13 +166,18 @@ struct PrefixList: Sendable {
     }
 
     /// Finds or makes the entry of a prefix.
-    private mutating func place(of prefix: CIDR, from router: IPAddress, _ now: Instant) -> Int {
-        if let index = entries.firstIndex(where: { $0.known.prefix == prefix }) { return index }
+    private mutating func place(
+        of prefix: RouterAdvertisement.Prefix, from router: IPAddress, _ now: Instant
+    ) -> Int {
+        let network = prefix.network
+        if let index = entries.firstIndex(where: { $0.known.prefix == network }) { return index }
         if entries.count >= Self.limit {
             entries.remove(at: leastNeeded(now))
         }
-        let known = LinkPrefix(prefix, router: router, status: .preferred)
-        entries.append(Entry(known: known, preferredUntil: now, validUntil: now))
+        let known = LinkPrefix(network, router: router, status: .preferred)
+        // Guests may have addresses in a deprecated prefix from before anybody listened.
+        let validUntil = prefix.preferredSeconds == 0 ? now + Self.shortestValidTime : now
+        entries.append(Entry(known: known, preferredUntil: now, validUntil: validUntil))
         return entries.count - 1
     }
 
@@ -157,7 +190,7 @@ struct PrefixList: Sendable {
         let stale = free.filter {
             now > (entries[$0].heard?.upperBound ?? entries[$0].preferredUntil) + Self.staleLength
         }
-        let isEnded = { (index: Int) in entries[index].known.status == .ended }
+        let isEnded = { (index: Int) in !entries[index].known.status.isValid }
         return stale.first(where: isEnded) ?? free.dropFirst(Self.limit / 4).first(where: isEnded)
             ?? stale.last ?? entries.count - 1
     }

@@ -9,7 +9,7 @@ struct EndingProblems {
     /// The notices about all guests, limited in number for each kind.
     var notices: [Problem] {
         let hasEndedPrefix = state.links.values.flatMap(\.prefixes.values).joined().contains {
-            $0.status == .ended
+            $0.status.isGivenUp
         }
         return state.guests.values.filter {
             $0.goneAtSeconds == nil && (hasEndedPrefix || $0.guest.stoppedAtSeconds != nil)
@@ -22,7 +22,7 @@ struct EndingProblems {
         let judge = HearingJudge(state)
         for nic in guest.interfaces {
             for address in nic.addresses.map(\.address.address) {
-                let isEnded = judge.prefixStatus(of: address, on: nic, of: guest) == .ended
+                let isEnded = judge.prefixStatus(of: address, on: nic, of: guest)?.isGivenUp == true
                 let device = judge.device(
                     at: ScopedAddress(address, in: nic.routingDomain), afterStopOf: guest)
                 guard isEnded || device != nil, state.isPublished(address, on: nic, of: guest)
@@ -66,4 +66,10 @@ struct EndingProblems {
             remedy: ProblemCode.guestAddressReused.remedy.replacing(
                 "VMID", with: "\(guest.id.vmid)"))
     }
+}
+
+extension LinkPrefix.Status {
+    /// Its router has replaced or withdrawn it. One that is merely no longer advertised may still
+    /// work for fixed addresses.
+    fileprivate var isGivenUp: Bool { self == .ended || self == .withdrawn }
 }

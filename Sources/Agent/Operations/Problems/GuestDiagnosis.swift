@@ -28,9 +28,12 @@ struct GuestDiagnosis: Sendable {
             return heard
         }
         if let ending = EndingProblems(state: state).notice(about: guest) { return ending }
-        guard let network = state.namelessness(of: guest.id)?.network else {
+        guard
+            let network = state.namelessness(of: guest.id)?.network
+                ?? MissingIPv4(of: guest.id, in: state)?.network
+        else {
             return Problem(nameless: guest, in: state, listening: listening)
-                ?? Problem(covered: guest.id, in: state)
+                ?? Problem(named: guest, in: state, &judge)
         }
         let name = network.proposedName(besides: Set(state.settings.networks.compactMap(\.name)))
         return Problem(

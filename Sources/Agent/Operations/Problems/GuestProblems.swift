@@ -3,10 +3,14 @@ import Control
 import Inventory
 import Problems
 import Records
+import TerminalText
 import Zones
 
 /// How many running guests have a name, and one notice for each reason why others have none.
 struct NamelessGuests: Sendable {
+    /// As many as a notice names guests.
+    private static let shownCommands = 3
+
     private(set) var count = StatusAnswer.GuestCount()
     private(set) var notices: [Problem] = []
 
@@ -15,7 +19,8 @@ struct NamelessGuests: Sendable {
     init(_ state: ReplicatedState, listening: ListeningChoice = .declined, path: String = "") {
         var groups: [Namelessness.Cause: [GuestID]] = [:]
         var (waiting, displaced) = ([GuestID](), Set<GuestID>())
-        var covered: [Problem] = []
+        var untrusted: [GuestID: String] = [:]
+        var ofNamed: [Problem] = []
         var unmapped = UnmappedNetworks()
         var judge = HearingJudge(state)
         for (id, entry) in state.guests
@@ -23,7 +28,10 @@ struct NamelessGuests: Sendable {
             count.running += 1
             guard let nameless = state.namelessness(of: id, &judge) else {
                 count.named += 1
-                covered += [Problem(covered: id, in: state)].compactMap(\.self)
+                if let network = MissingIPv4(of: id, in: state)?.network {
+                    unmapped.add(id, in: network)
+                }
+                ofNamed += [Problem(named: entry.guest, in: state, &judge)].compactMap(\.self)
                 continue
             }
             if nameless.cause != .chosen, state.isNamedAfterUpgrade(id) {
@@ -33,21 +41,31 @@ struct NamelessGuests: Sendable {
             } else {
                 groups[nameless.cause, default: []].append(id)
                 if nameless.isDisplaced { displaced.insert(id) }
+                untrusted[id] = nameless.reason.commandToName(id)
             }
         }
         if !waiting.isEmpty { notices.append(Problem(awaitingUpgrade: waiting.sorted())) }
         count.leftOut = groups[.chosen]?.count ?? 0
         notices +=
-            unmapped.notices(in: state, path: path) + covered.sorted().limitedByCode(state.mutes)
+            unmapped.notices(in: state, path: path) + ofNamed.sorted().limitedByCode(state.mutes)
         // `HearingProblems` has one notice for each guest that is refused or gets no lease.
         for cause in Namelessness.Cause.allCases where cause != .refused && cause != .noDHCPAnswer {
             guard let code = cause.code, let ids = groups[cause]?.sorted() else { continue }
-            let parts = [ids.filter { !displaced.contains($0) }, ids.filter(displaced.contains)]
+            let isApart = { (id: GuestID) in displaced.contains(id) || untrusted[id] != nil }
+            let parts = [ids.filter { !isApart($0) }, ids.filter(isApart)]
             notices += parts.flatMap { state.mutes.split($0, code) }.map { ids in
-                Problem(
+                let commands = ids.prefix(Self.shownCommands).compactMap { untrusted[$0] }
+                let (words, remedy) =
+                    commands.isEmpty
+                    ? (cause.words, cause.remedy)
+                    : (
+                        "a full name needs your consent",
+                        "to give it that name, run " + commands.joined(separator: " && ")
+                    )
+                return Problem(
                     code, .guests,
-                    "\(ids.count) without a name, \(cause.words): \(state.label(of: ids))",
-                    remedy: listening.advice(for: cause, count: ids.count) + cause.remedy
+                    "\(ids.count) without a name, \(words): \(state.label(of: ids))",
+                    remedy: listening.advice(for: cause, count: ids.count) + remedy
                         + "; if it needs no name, run pipamctl guest hide VMID",
                     action: displaced.contains(ids[0]) ? .setAddress : nil,
                     items: ids.map(\.description))
@@ -57,9 +75,35 @@ struct NamelessGuests: Sendable {
 }
 
 extension Problem {
+    /// The notice about a guest that has a name, but not for all of its addresses or not for IPv4;
+    /// `nil` if there is none, or if `UnmappedNetworks` or `HearingProblems` has it.
+    init?(named guest: Guest, in state: ReplicatedState, _ judge: inout HearingJudge) {
+        guard case .noAddress(let nic)? = MissingIPv4(of: guest.id, in: state),
+            judge.refusedAddress(of: guest, isNamed: true) == nil
+        else {
+            self.init(covered: guest.id, in: state)
+            return
+        }
+        let isSeen = guest.hasBeenObserved && guest.addressProblem == nil
+        let start = "\(state.label(of: [guest.id])) has no A record: its \(nic.placedKey) "
+        if nic.lacksDHCPAnswer
+            || isSeen && nic.addresses(32).allSatisfy({ !$0.origin.isConfigured })
+        {
+            self.init(
+                .guestDHCPUnanswered, .guest(guest.id.vmid),
+                start + "gets no IPv4 address from a DHCP server")
+        } else {
+            self.init(
+                .guestNoAddress, .guest(guest.id.vmid),
+                start + "is configured for IPv4, but was not seen with such an address",
+                remedy: isSeen ? "check its network settings" : ProblemCode.guestNoAgent.remedy)
+            if nic.usesDHCP { action = nil }
+        }
+    }
+
     /// The notice about a guest whose name is another's for some of its addresses, as when a record
     /// takes IPv4 and leaves it IPv6; `nil` if that is not so.
-    init?(covered id: GuestID, in state: ReplicatedState) {
+    private init?(covered id: GuestID, in state: ReplicatedState) {
         let zones = state.zones
         let covered = zones.hostClaims(of: id).first { claim in
             let set = zones.set(RecordSetKey(owner: claim.name, type: claim.address.recordType))
@@ -114,7 +158,7 @@ extension Namelessness {
             case .noAddress where guest.runState != .running: "start it"
             case .locked:
                 "if no task runs for it, run \(guest.kind == .lxc ? "pct" : "qm") unlock VMID"
-            case .other: "correct that"
+            case .other: reason.remedy(for: guest.id)
             case .chosen, .unmapped, .refused, .noAgent, .agentNotRunning, .noAddress,
                 .agentForbidden, .noUsableName, .taken, .booting, .noDHCPAnswer:
                 cause.remedy
@@ -140,6 +184,29 @@ extension Namelessness {
         case .noAgent, .agentNotRunning, .agentForbidden, .locked, .booting, .noDHCPAnswer:
             cause.words
         case .chosen, .unmapped, .refused, .noAddress, .noUsableName, .taken, .other: "\(reason)"
+        }
+    }
+}
+
+extension Withholding {
+    /// The command that gives a guest the full name that it may not take itself; `nil` for other
+    /// reasons.
+    fileprivate func commandToName(_ id: GuestID) -> String? {
+        guard case .notTrusted(let name, _) = self else { return nil }
+        return "pipamctl guest set \(id.vmid) --name \(name.shellWord)"
+    }
+
+    /// What to do about a reason whose cause is `Namelessness.Cause.other`.
+    fileprivate func remedy(for id: GuestID) -> String {
+        if let command = commandToName(id) { return "to give it that name, run \(command)" }
+        return switch self {
+        case .delegated, .staticZone:
+            "give it a name elsewhere: rename it in Proxmox, or run pipamctl guest set VMID "
+                + "--name NAME"
+        case .privateInPublicZone:
+            "give it a public address, or give its network a domain that is not marked public"
+        case .braked: "run pipamctl plan show, which lists what is held back"
+        default: "give it an address of its own, or a service name in its notes"
         }
     }
 }

@@ -8,6 +8,22 @@ struct HearingProblems {
     let state: ReplicatedState
     /// Hosts may ask VMs; `nil` if nobody has decided.
     let asks: Bool?
+    /// The present time in seconds since 1970, if advice to set an address should wait until
+    /// listening has had its time; `nil` for advice at once.
+    var nowSeconds: UInt64?
+
+    /// How long a VM that has only replied may take to send something itself.
+    private static let listeningSeconds: UInt64 = 120
+
+    /// Whether time alone may change a notice.
+    var isUnsettled: Bool {
+        state.guests.values.contains { entry in
+            entry.guest.interfaces.contains { nic in
+                nic.addresses(32).isEmpty
+                    && HearingJudge(state).replies(on: nic).contains(where: isFresh)
+            }
+        }
+    }
 
     /// The notices about all running guests, limited in number for each kind.
     var notices: [Problem] {
@@ -44,7 +60,7 @@ struct HearingProblems {
                 return notice(about: guest, doubt, on: nic)
             }
             if nic.lacksDHCPAnswer,
-                let address = nic.addresses.map(\.address.address).first(where: isPublished)
+                let address = nic.addresses(32).map(\.address.address).first(where: isPublished)
             {
                 return notice(about: guest, unanswered: nic, at: address)
             }
@@ -75,10 +91,9 @@ struct HearingProblems {
     private func notice(about guest: Guest, unanswered nic: GuestInterface, at address: IPAddress?)
         -> Problem
     {
-        let place = (nic.bridge ?? "its bridge") + (nic.vlan.map { ", VLAN \($0)" } ?? "")
         return Problem(
             .guestDHCPUnanswered, .guest(guest.id.vmid),
-            "\(state.label(of: [guest.id])) asks for a lease on \(nic.key) (\(place)), and no DHCP "
+            "\(state.label(of: [guest.id])) asks for a lease on \(nic.placedKey), and no DHCP "
                 + "server answers; "
                 + (address.map { "its name still leads to \($0)" } ?? "it has no name"))
     }
@@ -90,7 +105,9 @@ struct HearingProblems {
             $0.origin == .cloudInit && $0.address.address == address
         }
         let (cause, remedy) =
-            if nic.lease(of: address) != nil {
+            if address.bitWidth == 128, nic.heard.contains(where: { $0.address == address }) {
+                ("no longer answers there, and has no other address", "check its network settings")
+            } else if nic.lease(of: address) != nil {
                 (
                     "has not renewed that lease, and does not answer there",
                     "restart the DHCP client in it"
@@ -130,22 +147,49 @@ struct HearingProblems {
             reason =
                 "guest \(state.label(of: [other]))\(isStopped ? ", which is stopped," : "") has it"
         }
-        return Problem(
+        let setting = commandToSet(refused, of: guest)
+        var problem = Problem(
             .guestAddressRefused, .guest(guest.id.vmid),
             "\(state.label(of: [guest.id])) \(verb) \(refused.heard.address) on "
                 + "\(refused.interface.key) and has no name for it: \(reason)",
-            remedy: remedy(for: refused, of: guest))
+            remedy: remedy(for: refused, of: guest, setting: setting))
+        if setting == nil { problem.action = nil }
+        return problem
     }
 
-    private func remedy(for refused: RefusedAddress, of guest: Guest) -> String {
+    /// The command that gives a guest a refused address for good; `nil` if that would pin a lease,
+    /// or if listening may still show that it is one.
+    private func commandToSet(_ refused: RefusedAddress, of guest: Guest) -> String? {
+        var addresses = [(refused.heard.address, refused.interface)]
+        if refused.objection == .onlyReply {
+            // Addresses that are set take the place of those that were found.
+            addresses += guest.interfaces.flatMap { nic in
+                nic.addresses(32).map { ($0.address.address, nic) }
+            }
+        }
+        guard !addresses.contains(where: HearingJudge(state).isFromDHCP),
+            !isFresh(refused.heard)
+        else { return nil }
+        return "pipamctl guest set \(guest.id.vmid) "
+            + Set(addresses.map(\.0)).sorted().map { "--address \($0)" }.joined(separator: " ")
+    }
+
+    /// The VM has only just replied for the address.
+    private func isFresh(_ heard: HeardAddress) -> Bool {
+        heard.evidence == .reply && nowSeconds ?? .max < heard.sinceSeconds &+ Self.listeningSeconds
+    }
+
+    private func remedy(for refused: RefusedAddress, of guest: Guest, setting: String?) -> String {
         let (address, key) = (refused.heard.address, refused.interface.key)
         let agent = "install the QEMU guest agent in it"
         switch refused.objection {
         case .held(let use):
             if let other = use.guest {
-                let own = "pipamctl guest set \(guest.id.vmid) --address \(address) --replace"
+                let own =
+                    setting.map { "run \($0) --replace" }
+                    ?? "restart it, so that its host hears the DHCP server's answer"
                 return state.guests[other]?.guest.runState == .stopped
-                    ? "if it takes the place of guest \(other), run \(own); if not, give it "
+                    ? "if it takes the place of guest \(other), \(own); if not, give it "
                         + "another address"
                     : "give one of the two guests another address; if guest \(other) has given it "
                         + "up, ping its new address"
@@ -170,14 +214,19 @@ struct HearingProblems {
             return "if \(mac) is a bridge or bond in the VM, " + askingAdvice
                 + "give it the MAC address of \(key), or \(agent)"
         case .onlyReply:
-            // Addresses that are set take the place of those that were found.
-            let found = guest.interfaces.flatMap(\.addresses).map(\.address.address)
-            let all = Set(found.filter { $0.bitWidth == 32 } + [address]).sorted()
-            return "if the address is its own, run pipamctl guest set \(guest.id.vmid) "
-                + all.map { "--address \($0)" }.joined(separator: " ") + ", or \(agent)"
-        case .announcedByOthers, .notFromMAC, .unmapped, .prefixEnded:
+            let fixed = setting.map { "; if the address is not from DHCP, run \($0)" } ?? ""
+            return "ping another device from the VM, or \(agent); a leased address also counts "
+                + "from its next renewal" + fixed
+        case .announcedByOthers, .notFromMAC, .unmapped, .prefixEnded, .formerLink:
             return "if the address is its own, ping another device from the VM, or \(agent)"
         }
+    }
+}
+
+extension GuestInterface {
+    /// The NIC for a message: "net0 (vmbr0, VLAN 20)".
+    var placedKey: String {
+        "\(key) (\(bridge ?? "its bridge")\(vlan.map { ", VLAN \($0)" } ?? ""))"
     }
 }
 

@@ -192,14 +192,17 @@ package struct ProblemSurvey: Sendable {
         let began = ContinuousClock.now
         let nameless = NamelessGuests(
             state, listening: diagnosis.listening, path: files.settingsPath)
+        let hearing = HearingProblems(
+            state: state, asks: diagnosis.asksGuests,
+            nowSeconds: diagnosis.listening == .chosen ? store.clock() : nil)
         let heard =
-            HearingProblems(state: state, asks: diagnosis.asksGuests).notices
-            + EndingProblems(state: state).notices + EntryProblems(state: state).notices
+            hearing.notices + EndingProblems(state: state).notices
+            + EntryProblems(state: state).notices
             + LeaseProblems(state: state).notices
         let network = state.networkProblems(hasAPI: hasAPI, settledSeconds: settled)
         let survey = PartStatus.GuestSurvey(
             count: nameless.count, index: state.index, time: began..<ContinuousClock.now,
-            isUnsettled: network.isUnsettled)
+            isUnsettled: network.isUnsettled || hearing.isUnsettled)
         // A survey of a later state may have finished meanwhile.
         if let other = parts.current.guests, other.time.upperBound > start,
             other.index > survey.index

@@ -3,7 +3,8 @@ import Inventory
 import Problems
 import TerminalText
 
-/// One notice for each network whose guests have no name because nobody has mapped it.
+/// One notice for each network whose guests have no name, or no A record, because nobody has mapped
+/// it.
 struct UnmappedNetworks {
     /// How many networks get a notice of their own, those with the most guests first.
     private static let shownNetworks = 10
@@ -33,11 +34,12 @@ struct UnmappedNetworks {
             let name = network.proposedName(besides: names)
             names.insert(name)
             let verb = members.count == 1 ? "has" : "have"
+            let lack = members.contains { state.hasName($0.guest) } ? "A record" : "name"
             notices.append(
                 Problem(
                     .networkUnmapped, .guests,
-                    "\(Wording.count(members.count, "running guest")) in \(pool) \(verb) no name, "
-                        + "since that network has no domain: "
+                    "\(Wording.count(members.count, "running guest")) in \(pool) \(verb) no "
+                        + "\(lack), since that network has no domain: "
                         + state.label(of: members.map(\.guest)),
                     remedy: state.remedy(forUnmapped: network, as: name, path: path),
                     action: state.action(forUnmapped: network, as: name),

@@ -26,6 +26,18 @@ extension HearingJudge {
         return status(later.flatMap(\.self)) ?? status(own)
     }
 
+    /// Whether a guest has an address in a mapped network that was not found on this NIC: one that
+    /// the operator has set, or one of IPv4 on another NIC.
+    package func hasMappedAddress(_ guest: Guest, besides nic: GuestInterface) -> Bool {
+        (state.guests[guest.id]?.guest.interfaces ?? []).contains { other in
+            other.addresses.contains { found in
+                let address = found.address.address
+                return (found.origin == .assigned || other.key != nic.key && address.bitWidth == 32)
+                    && !found.isGivenUp && isMapped(address, on: other)
+            }
+        }
+    }
+
     /// Whether another guest runs, and a DHCP server has granted it the address.
     package func isLeasedToOther(_ address: IPAddress, on nic: GuestInterface, than guest: Guest)
         -> Bool
@@ -64,7 +76,8 @@ extension HearingJudge {
         else { return false }
         return guest.interfaces.contains { nic in
             nic.addresses.map(\.address.address).contains {
-                $0.bitWidth == 32 && isReused($0, on: nic, ofStopped: guest)
+                ($0.bitWidth == 32 || nic.lease(of: $0) != nil)
+                    && isReused($0, on: nic, ofStopped: guest)
             }
         }
     }

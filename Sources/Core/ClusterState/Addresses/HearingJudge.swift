@@ -9,6 +9,7 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
     case vlanNotCarried(VLANID)
     case unmapped
     case prefixEnded
+    case formerLink
     case otherNetwork
     case gateway
     case held(by: AddressUse)
@@ -17,11 +18,12 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
         switch self {
         case .onlyReply: "seen only in ARP replies, which VMs also send for others"
         case .announcedByOthers: "only announced, and another guest announced it too"
-        case .notFromMAC: "not derived from the MAC address, so it may be a temporary one"
+        case .notFromMAC: "neither leased nor derived from the MAC address, so it may be temporary"
         case .otherMAC(let mac): "it comes from \(mac), which is not the NIC's MAC address"
         case .vlanNotCarried(let tag): "it has VLAN tag \(tag), which the port does not carry"
         case .unmapped: "inside no network of [mapping]"
         case .prefixEnded: EndedAddress.Cause.prefixEnded.description
+        case .formerLink: EndedAddress.Cause.moved.description
         case .otherNetwork: "outside the networks of its bridge and VLAN"
         case .gateway: "a gateway's, which counts only from ARP requests"
         case .held(let use): "\(use) has it"
@@ -61,12 +63,12 @@ package struct HearingJudge {
     ) -> HearingObjection? {
         guard heard.evidence > .reply else { return .onlyReply }
         if let mac = heard.otherMAC, !hasAnswered { return .otherMAC(mac) }
-        if case .v6(let address) = heard.address {
+        if case .v6(let address) = heard.address, !heard.isIPv6Lease {
             guard interface.mac.map(address.isEUI64) ?? false else { return .notFromMAC }
         }
         if let tag = heard.tag, !carries(tag, interface, guest) { return .vlanNotCarried(tag) }
         let prefix = prefixStatus(of: heard.address, on: interface, of: guest)
-        if prefix == .ended { return .prefixEnded }
+        if let objection = objection(to: heard, on: interface, in: prefix) { return objection }
         let mayBeUnmapped =
             heard.address.bitWidth == 32
             ? rules.weighsEvidence
@@ -77,6 +79,19 @@ package struct HearingJudge {
             return .announcedByOthers
         }
         return prefix == nil && isElsewhere(heard, interface) ? .otherNetwork : nil
+    }
+
+    /// What the link's advertisements say against an IPv6 address.
+    private func objection(
+        to heard: HeardAddress, on interface: GuestInterface, in prefix: LinkPrefix.Status?
+    ) -> HearingObjection? {
+        guard heard.address.bitWidth == 128, prefix?.isValid != true else { return nil }
+        if prefix == .ended || prefix != nil && !heard.isIPv6Lease { return .prefixEnded }
+        // Guests keep their addresses through a move, and may go on sending from them.
+        if interface.addressesBeforeMove.contains(heard.address) { return .formerLink }
+        // Without a server's answer, a guest could make up a lease anywhere on the internet.
+        let isMadeUp = heard.evidence == .lease && prefix == nil
+        return isMadeUp && !isMapped(heard.address, on: interface) ? .otherNetwork : nil
     }
 
     /// Whether the address lies in a network whose guests get names.

@@ -35,12 +35,12 @@ extension GuestInterface {
         guard let prefix = found.shownNetwork else { return nil }
         let isHeard = found.origin == .heard
         let inner = isHeard ? heard.first { $0.address == found.address.address }?.tag : nil
-        let configured = inheritsVLAN ? nil : attachment.map(\.tag) ?? vlan
-        let isTrunk = NICName.isVLAN(found.device) && configured == nil
+        let isTrunk = NICName.isVLAN(found.device) && configuredTag == nil
         return NetworkSighting(
             pool: ClaimPool(prefix, in: routingDomain),
             source: isTrunk ? .trunk : hasUplink == false ? .isolatedGuest : .guest,
-            port: bridge.map { .init(bridge: $0, vlan: inner ?? vlan) }, tag: inner ?? configured,
+            port: bridge.map { .init(bridge: $0, vlan: inner ?? vlan) },
+            tag: inner ?? configuredTag,
             gateway: isHeard ? nil : gateways.first { $0.bitWidth == prefix.network.bitWidth },
             isHeard: isHeard)
     }
@@ -76,11 +76,11 @@ extension GuestAddress {
     /// The network that it is in, if it tells. DHCPv6 gives single addresses, out of a /64. The
     /// prefix of an address that was heard may be that of a wide mapping.
     fileprivate var shownNetwork: CIDR? {
-        guard origin != .heard else {
+        guard origin != .heard || address.prefixLength == 128 else {
             let usual = address.address.bitWidth == 32 ? 24 : 64
             return CIDR(address.address, prefixLength: max(address.prefixLength, usual))
         }
-        let isLeased = origin.isObserved && address.prefixLength == 128
+        let isLeased = (origin.isObserved || origin == .heard) && address.prefixLength == 128
         let shown = isLeased ? InterfaceAddress(address.address, prefixLength: 64) : address
         return shown?.showsNetwork == true ? shown?.network : nil
     }

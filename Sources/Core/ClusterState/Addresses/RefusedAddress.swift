@@ -9,6 +9,15 @@ package struct RefusedAddress: Hashable, Sendable {
 }
 
 extension HearingJudge {
+    /// Whether anything shows that a NIC has an IPv4 address from a DHCP server: its traffic, its
+    /// configuration, or the network's DHCP range.
+    package func isFromDHCP(_ address: IPAddress, on nic: GuestInterface) -> Bool {
+        nic.usesDHCP || nic.lease(of: address) != nil
+            || nic.heard.contains { $0.address == address && $0.evidence >= .lease }
+            || state.addressTable.dhcpRange(at: ScopedAddress(address, in: nic.routingDomain))
+                != nil
+    }
+
     /// The refused address that leaves an interface of the guest without a name; `nil` if there is
     /// none. Addresses heard beside an accepted one are ignored.
     ///
@@ -30,6 +39,19 @@ extension HearingJudge {
             ?? guest.interfaces.compactMap { answeredOnly(on: $0, of: guest) }.first
     }
 
+    /// The addresses that a NIC has only replied for, on its port or to a scan.
+    package func replies(on interface: GuestInterface) -> [HeardAddress] {
+        let scanned = (interface.mac.map(state.devices.addresses(of:)) ?? [])
+            .flatMap(state.devices.at).filter { device in
+                device.mac == interface.mac
+                    && !interface.heard.contains { $0.address == device.address }
+            }
+            .map { HeardAddress($0.address, evidence: .reply, sinceSeconds: $0.firstSeconds) }
+        return (interface.heard + scanned).filter {
+            $0.address.bitWidth == 32 && $0.evidence == .reply
+        }
+    }
+
     /// The one address that an interface without any answers for, and that nobody has. Linux sends
     /// by the first of two NICs in one network, so the second is heard only in replies, as a quiet
     /// VM is.
@@ -37,13 +59,9 @@ extension HearingJudge {
         guard !interface.addresses.contains(where: { $0.address.address.bitWidth == 32 }) else {
             return nil
         }
-        let scanned = (interface.mac.map(state.devices.addresses(of:)) ?? []).map(\.address)
-            .filter { address in !interface.heard.contains { $0.address == address } }
-            .map { HeardAddress($0, evidence: .reply, sinceSeconds: 0) }
-        let open = (interface.heard + scanned).filter { heard in
+        let open = replies(on: interface).filter { heard in
             let address = ScopedAddress(heard.address, in: interface.routingDomain)
-            return heard.address.bitWidth == 32 && heard.evidence == .reply
-                && !state.addressTable.isUsed(address, besidesRepliesOf: guest)
+            return !state.addressTable.isUsed(address, besidesRepliesOf: guest)
         }
         guard open.count == 1, let heard = open.first, isMapped(heard.address, on: interface) else {
             return nil

@@ -20,7 +20,8 @@ extension ZoneBrake {
         self.init(
             window: Brake.Window(message.window), held: held,
             reason: message.hasReason ? try Brake.Reason(message.reason) : nil,
-            sinceSeconds: message.sinceSeconds)
+            sinceSeconds: message.sinceSeconds, passed: try PassedGuests(message.passed),
+            recoveryEndSeconds: message.hasRecoveryEndSeconds ? message.recoveryEndSeconds : nil)
     }
 
     func message(for apex: DomainName) -> MessageZoneBrake {
@@ -30,7 +31,29 @@ extension ZoneBrake {
         message.held = held.values.sorted { $0.key < $1.key }.map(\.message)
         message.sinceSeconds = sinceSeconds
         if let reason { message.reason = reason.message }
+        message.passed = passed.messages
+        if let recoveryEndSeconds { message.recoveryEndSeconds = recoveryEndSeconds }
         return message
+    }
+}
+
+extension PassedGuests {
+    fileprivate init(_ messages: [MessageZoneBrake.PassedGuest]) throws(ClusterStateError) {
+        self.init()
+        for guest in messages {
+            add(
+                try FieldReading.name(guest.name, "passed_guest.name"),
+                Change(atSeconds: guest.atSeconds, isFromSettings: guest.isFromSettings))
+        }
+    }
+
+    fileprivate var messages: [MessageZoneBrake.PassedGuest] {
+        changes.sorted { $0.key < $1.key }.map { name, change in
+            var message = MessageZoneBrake.PassedGuest()
+            message.name = name.description
+            (message.atSeconds, message.isFromSettings) = (change.atSeconds, change.isFromSettings)
+            return message
+        }
     }
 }
 
@@ -72,9 +95,13 @@ extension Brake.Reason {
             let allowed = Int(exactly: message.allowed)
         else { throw .meaningless(field: "zone_brake.reason") }
         self =
-            message.wouldEmpty
-            ? .wouldEmpty(entries: entries)
-            : .tooMany(asked: asked, entries: entries, allowed: allowed)
+            if message.isRecovering {
+                .recovering(waiting: asked)
+            } else if message.wouldEmpty {
+                .wouldEmpty(entries: entries)
+            } else {
+                .tooMany(asked: asked, entries: entries, allowed: allowed)
+            }
     }
 
     fileprivate var message: MessageZoneBrake.Reason {
@@ -83,7 +110,10 @@ extension Brake.Reason {
         case .wouldEmpty(let entries):
             message.wouldEmpty = true
             message.entries = UInt64(clamping: entries)
-        case .tooMany(let asked, let entries, let allowed):
+        case .recovering(let waiting):
+            message.isRecovering = true
+            message.asked = UInt64(clamping: waiting)
+        case .tooMany(let asked, let entries, let allowed, _):
             message.asked = UInt64(clamping: asked)
             message.entries = UInt64(clamping: entries)
             message.allowed = UInt64(clamping: allowed)

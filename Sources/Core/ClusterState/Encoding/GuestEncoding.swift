@@ -130,7 +130,9 @@ extension GuestInterface {
         leases = try message.leases.map(Lease.init)
         ended = try message.ended.map(EndedAddress.init)
         silent = try FieldReading.addresses(message.silent, "interface.silent")
-        lacksDHCPAnswer = message.lacksDhcpAnswer
+        (lacksDHCPAnswer, usesDHCP) = (message.lacksDhcpAnswer, message.usesDhcp)
+        addressesBeforeMove = try FieldReading.addresses(
+            message.addressesBeforeMove, "interface.addresses_before_move")
     }
 
     var message: MessageInterface {
@@ -152,7 +154,8 @@ extension GuestInterface {
         message.leases = leases.map(\.message)
         message.ended = ended.map(\.message)
         message.silent = silent.map(\.description)
-        message.lacksDhcpAnswer = lacksDHCPAnswer
+        (message.lacksDhcpAnswer, message.usesDhcp) = (lacksDHCPAnswer, usesDHCP)
+        message.addressesBeforeMove = addressesBeforeMove.map(\.description)
         return message
     }
 }
@@ -165,7 +168,7 @@ extension GuestAddress {
             deviceMAC: message.hasDeviceMac
                 ? try FieldReading.mac(message.deviceMac, "address.device_mac") : nil)
         (isAlsoConfigured, isGivenUp) = (message.isAlsoConfigured, message.isGivenUp)
-        isListedLast = message.isListedLast
+        (isListedLast, outlivesPrefix) = (message.isListedLast, message.outlivesPrefix)
     }
 
     var message: MessageAddress {
@@ -175,7 +178,7 @@ extension GuestAddress {
         message.device = device
         if let deviceMAC { message.deviceMac = deviceMAC.bits }
         (message.isAlsoConfigured, message.isGivenUp) = (isAlsoConfigured, isGivenUp)
-        message.isListedLast = isListedLast
+        (message.isListedLast, message.outlivesPrefix) = (isListedLast, outlivesPrefix)
         return message
     }
 }

@@ -78,6 +78,7 @@ extension LinkPrefix {
         self.init(
             try FieldReading.network(message.prefix, "link_prefix.prefix"),
             router: try FieldReading.address(message.router, "link_prefix.router"), status: status)
+        validSeconds = message.hasValidSeconds ? message.validSeconds : nil
     }
 
     fileprivate func message(on link: Link) -> MessageLinkPrefix {
@@ -85,6 +86,7 @@ extension LinkPrefix {
         (message.bridge, message.vlan) = (link.bridge, UInt32(link.vlan?.number ?? 0))
         (message.prefix, message.router) = (prefix.description, router.description)
         message.status = UInt32(status.rawValue)
+        if let validSeconds { message.validSeconds = validSeconds }
         return message
     }
 }

@@ -152,9 +152,13 @@ extension ReplicatedState {
         of entry: GuestEntry, after former: Guest?, in claims: [StampedClaim]
     ) {
         guard rules.endsAddresses, let former else { return }
+        let naming = settings.naming
+        let lost = entry.guest.interfaces.flatMap { nic in
+            nic.addressesBeforeMove.filter { !nic.has($0) }.map(naming.selection.published)
+        }
+        if !lost.isEmpty { zones.noteLosses(Set(lost), in: claims) }
         let ended = former.endedAddresses.union(entry.guest.endedAddresses)
         guard !ended.isEmpty else { return }
-        let naming = settings.naming
         zones.noteEndings(
             Set(ended.map(naming.selection.published)),
             keeping: Set(entry.publishedAddresses(under: naming).map(\.address)), in: claims,
@@ -206,7 +210,7 @@ extension ReplicatedState {
 }
 
 extension Guest {
-    /// The addresses whose prefix or lease has ended, as the guest had them.
+    /// The addresses that have ended, as the guest had them.
     var endedAddresses: Set<IPAddress> {
         Set(interfaces.flatMap(\.ended).map(\.found.address.address))
     }

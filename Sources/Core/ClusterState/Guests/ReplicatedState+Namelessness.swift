@@ -77,7 +77,7 @@ extension ReplicatedState {
     }
 
     /// The network of the first of a guest's addresses, IPv4 before IPv6.
-    private func network(ofFirst counted: [AddressVerdict], in guest: Guest) -> Network? {
+    func network(ofFirst counted: [AddressVerdict], in guest: Guest) -> Network? {
         guard
             let first = counted.first(where: { $0.address.address.bitWidth == 32 })
                 ?? counted.first,

@@ -3,13 +3,22 @@ import Inventory
 extension GuestReport {
     /// Adds what only a restored backup knows: the leases, and each NIC's addresses of an IP
     /// version of which the new cluster has learnt nothing else.
-    mutating func complete(from backup: Guest, atSeconds now: UInt64) {
+    mutating func complete(from backup: Guest, by rules: DerivationRules, atSeconds now: UInt64) {
         let isUnseen = !guest.hasBeenObserved
         var isUnchanged = true
         for (index, var nic) in guest.interfaces.enumerated() {
             let former =
                 backup.interfaces.first(where: nic.isSameNIC) ?? GuestInterface(key: nic.key)
-            let widths = [32, 128].filter { isUnseen && !nic.contradicts(former, bitWidth: $0) }
+            // The backup's IPv6 addresses belong to the link that the NIC was on.
+            let hasMoved =
+                rules.followsMoves && !former.addresses.isEmpty
+                && !nic.hasConfiguredLink(of: former)
+            let widths = (hasMoved ? [32] : [32, 128]).filter {
+                isUnseen && !nic.contradicts(former, bitWidth: $0)
+            }
+            if nic.addressesBeforeMove.isEmpty {
+                nic.addressesBeforeMove = former.addressesBeforeMove
+            }
             let isKept = { (address: IPAddress) in widths.contains(address.bitWidth) }
             nic.addresses.removeAll { isKept($0.address.address) }
             nic.addresses = (nic.addresses + former.addresses.filter { isKept($0.address.address) })

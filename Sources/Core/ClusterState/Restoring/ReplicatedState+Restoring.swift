@@ -158,7 +158,7 @@ extension ReplicatedState {
                 guest: guest,
                 addresses: isSeen ? .observed : .unknown(reason: guest.addressProblem ?? .stopped))
             if rules.endsAddresses, let backup = guests[id]?.reported {
-                report.complete(from: backup, atSeconds: clockSeconds)
+                report.complete(from: backup, by: rules, atSeconds: clockSeconds)
             } else if rules.weighsEvidence {
                 report.joinHearing(with: guests[id]?.reported)
             }

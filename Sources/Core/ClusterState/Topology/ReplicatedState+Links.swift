@@ -9,6 +9,7 @@ extension ReplicatedState {
     /// The links without what members of an earlier version cannot read.
     package func readable(_ links: HostLinks) -> HostLinks {
         var links = links
+        if !rules.checksIPv6 { links.prefixes = links.prefixes.mapValues { $0.map(\.atLevelFive) } }
         if !rules.endsAddresses { links.prefixes = [:] }
         if !rules.knowsUplinks {
             links.hearing = .unknown
@@ -23,9 +24,10 @@ extension ReplicatedState {
 
     /// The report without what members of an earlier version cannot read.
     package func readable(_ report: GuestReport) -> GuestReport {
-        guard !rules.endsAddresses else { return report }
-        guard !rules.weighsEvidence else { return report.atLevelFour }
-        var report = report.atLevelFour.atLevelThree
+        guard !rules.followsMoves else { return report }
+        guard !rules.endsAddresses else { return report.atLevelFive }
+        guard !rules.weighsEvidence else { return report.atLevelFive.atLevelFour }
+        var report = report.atLevelFive.atLevelFour.atLevelThree
         guard !rules.believesEvidence else { return report }
         report.guest = report.guest.judgedByNames
         for index in report.guest.interfaces.indices {

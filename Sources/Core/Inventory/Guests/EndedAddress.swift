@@ -5,12 +5,20 @@ package struct EndedAddress: Hashable, Sendable {
     package enum Cause: UInt8, Hashable, Sendable, CustomStringConvertible {
         case prefixEnded = 1
         case leaseOver, leasedToOther
+        /// From level 6 on.
+        case moved, notAnswering, leaseRunOut
+
+        /// It is one of those that level 6 has added, which end only IPv6 addresses.
+        package var isOfLevelSix: Bool { rawValue >= Self.moved.rawValue }
 
         package var description: String {
             switch self {
             case .prefixEnded: "the router has replaced or withdrawn its prefix"
             case .leaseOver: "its lease is over, and another device uses it"
             case .leasedToOther: "another guest has leased it"
+            case .moved: "it belongs to the NIC's former bridge, VLAN or network"
+            case .notAnswering: "the VM no longer answers for it"
+            case .leaseRunOut: "its DHCPv6 lease has ended"
             }
         }
     }

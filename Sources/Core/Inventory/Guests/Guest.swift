@@ -59,7 +59,7 @@ package struct Guest: Hashable, Sendable {
     /// level 5.
     package var isBooting = false
     /// Since when the guest is known to be stopped, in seconds since 1970; `nil` unless it has an
-    /// IPv4 address that may be leased, and before level 5.
+    /// address that may be leased, and before level 5.
     package var stoppedAtSeconds: UInt64?
     /// What the operator has set. Empty in reports, and before level 4.
     package internal(set) var overrides = GuestOverrides()
@@ -139,6 +139,11 @@ package struct GuestInterface: Hashable, Sendable {
     package var silent: [IPAddress] = []
     /// The VM asks for a lease on this NIC, and no DHCP server answers. `false` before level 5.
     package var lacksDHCPAnswer = false
+    /// Its configuration has `ip=dhcp`. `false` before level 6.
+    package var usesDHCP = false
+    /// The addresses that it had before it moved to another link or IPv4 network, and that are not
+    /// known to work there; the latest last. Empty before level 6.
+    package var addressesBeforeMove: [IPAddress] = []
 
     /// An interface of which nothing but its key is known.
     package init(key: String) {
@@ -150,9 +155,29 @@ package struct GuestInterface: Hashable, Sendable {
         (inheritsVLAN, vlan) = (vlan == nil && found != nil, found)
     }
 
+    /// The VLAN tag in its configuration; `nil` for none.
+    package var configuredTag: VLANID? { inheritsVLAN ? nil : attachment.map(\.tag) ?? vlan }
+
+    /// Whether it is configured for the same bridge and tag as another NIC.
+    package func hasConfiguredLink(of other: GuestInterface) -> Bool {
+        bridge == other.bridge && configuredTag == other.configuredTag
+    }
+
     /// Whether its frames can leave the host without being routed; `nil` if that is not known.
     package var hasUplink: Bool? {
         attachment.flatMap { $0.doubt == nil && $0.bridge != nil ? !$0.uplinks.isEmpty : nil }
+    }
+
+    /// The addresses of a family, from any source.
+    ///
+    /// - `bitWidth`: 32 or 128.
+    package func addresses(_ bitWidth: Int) -> [GuestAddress] {
+        addresses.filter { $0.address.address.bitWidth == bitWidth }
+    }
+
+    /// Whether it has the address, from any source.
+    package func has(_ address: IPAddress) -> Bool {
+        addresses.contains { $0.address.address == address }
     }
 
     /// Whether the guest's configuration gives the interface this address.
@@ -247,6 +272,9 @@ package struct GuestAddress: Hashable, Sendable {
     /// A Linux guest agent listed the address last of several in its IPv6 prefix, as it does with
     /// the one that is not temporary. `false` before level 5.
     package var isListedLast = false
+    /// The guest reported the address after its prefix had run out, so that it does not depend on
+    /// router advertisements. `false` before level 6.
+    package var outlivesPrefix = false
 
     package init(
         _ address: InterfaceAddress, origin: Origin, device: String = "",

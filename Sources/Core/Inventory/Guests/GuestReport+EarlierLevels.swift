@@ -3,6 +3,15 @@
 // here may change. From level 4 on, `AddressChoice` decides before the report is made.
 
 extension GuestReport {
+    /// The report without the fields of level 6.
+    package var atLevelFive: GuestReport {
+        var report = self
+        for index in report.guest.interfaces.indices {
+            report.guest.interfaces[index].dropLevelSix()
+        }
+        return report
+    }
+
     /// The report without the fields of level 5.
     package var atLevelFour: GuestReport {
         var report = self
@@ -52,6 +61,12 @@ extension Guest {
 }
 
 extension GuestInterface {
+    fileprivate mutating func dropLevelSix() {
+        (usesDHCP, addressesBeforeMove) = (false, [])
+        ended.removeAll(where: \.cause.isOfLevelSix)
+        for index in addresses.indices { addresses[index].outlivesPrefix = false }
+    }
+
     fileprivate mutating func dropLevelFive() {
         (leases, ended, silent, lacksDHCPAnswer, inheritsVLAN) = ([], [], [], false, false)
         for index in addresses.indices { addresses[index].isListedLast = false }

@@ -53,6 +53,9 @@ package struct HeardAddress: Hashable, Sendable {
     /// ARP reply.
     package var weight: Int { otherMAC == nil ? 2 * Int(evidence.rawValue) : 3 }
 
+    /// The address is from a DHCPv6 lease.
+    package var isIPv6Lease: Bool { address.bitWidth == 128 && evidence >= .lease }
+
     /// The interface itself sent from the address, and did more than announce it.
     package var isFirm: Bool { otherMAC == nil && evidence > .announcement }
 }

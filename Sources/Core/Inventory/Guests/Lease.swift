@@ -1,4 +1,5 @@
-/// A DHCP lease of an IPv4 address. It has a length and no end, so that a renewal changes nothing.
+/// A DHCP lease; from level 6 on also one of DHCPv6. It has a length and no end, so that a renewal
+/// changes nothing.
 package struct Lease: Hashable, Sendable {
     package let address: IPAddress
     /// The lease time; `nil` if it is infinite, or if no server's answer was heard.

@@ -29,4 +29,9 @@ package struct Attachment: Hashable, Sendable {
         self.doubt = doubt
         self.tag = tag
     }
+
+    /// The bridge and VLAN; `nil` if the NIC is on no bridge, or its VLAN is not known.
+    package var link: LinkPrefix.Link? {
+        doubt == nil ? bridge.map { LinkPrefix.Link(bridge: $0, vlan: vlan) } : nil
+    }
 }

@@ -21,19 +21,41 @@ package struct LinkPrefix: Hashable, Sendable {
         case preferred = 1
         /// It is not preferred, and has no successor, as while the router restarts.
         case deprecated
-        /// Another prefix of its kind has taken its place, or its valid time is over.
+        /// Another prefix of its kind has taken its place. Before level 6, also for `withdrawn`.
         case ended
+        /// No router has advertised it for its valid time. From level 6 on.
+        case expired
+        /// It was deprecated, and its valid time is over. From level 6 on.
+        case withdrawn
+
+        /// Guests keep the addresses that they made in it.
+        package var isValid: Bool { self == .preferred || self == .deprecated }
+
+        /// Its valid time is over, and it has no successor.
+        package var hasRunOut: Bool { self == .expired || self == .withdrawn }
     }
 
     package let prefix: CIDR
     /// The link-local address of the router that last advertised it.
     package var router: IPAddress
     package var status: Status
+    /// The longest valid time that it has had with this status, which begins anew when a host has
+    /// not listened. `nil` before level 6.
+    package var validSeconds: UInt32?
 
     package init(_ prefix: CIDR, router: IPAddress, status: Status) {
         self.prefix = prefix
         self.router = router
         self.status = status
+    }
+}
+
+extension LinkPrefix {
+    /// The prefix as level 5 has it, where only a deprecated one runs out.
+    package var atLevelFive: LinkPrefix {
+        let former: Status =
+            status == .expired ? .preferred : status == .withdrawn ? .ended : status
+        return LinkPrefix(prefix, router: router, status: former)
     }
 }
 

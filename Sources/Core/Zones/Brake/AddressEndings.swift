@@ -1,8 +1,8 @@
 package import Inventory
 import Records
 
-/// What changed since the last commit because a prefix or a lease ended, or came back. It counts as
-/// a sighting, whether the guest runs or not.
+/// What changed since the last commit because an address ended with its prefix, lease or link, or
+/// came back. It counts as a sighting.
 struct AddressEndings: Sendable {
     fileprivate var addresses: Set<IPAddress> = []
     fileprivate var aliases: Set<DomainName> = []
@@ -29,6 +29,13 @@ extension ZoneSet {
         guestChanges.endings.addresses.formUnion(explained)
         guard explained == changed else { return }
         guestChanges.endings.aliases.formUnion(difference { $0.target == nil ? nil : $0.name })
+    }
+
+    /// Notes the addresses that a guest has lost with a move, also those whose removal is held.
+    /// They count only if it is seen with another address under its name.
+    package mutating func noteLosses(_ lost: Set<IPAddress>, in claims: [StampedClaim]) {
+        guard !GuestChanges.seenAddresses(of: claims).isEmpty else { return }
+        guestChanges.endings.addresses.formUnion(lost)
     }
 
     /// Whether endings explain all of a set's change.

@@ -10,6 +10,10 @@ struct GuestChanges: Sendable {
     /// Addresses that a name lost after its guest was seen with later ones: while a network is
     /// renumbered, guests have both.
     private var outdated: [DomainName: Set<IPAddress>] = [:]
+    /// The names under which a running guest is newly seen with an address.
+    private(set) var seenNames: Set<DomainName> = []
+    /// Those of them under which it had no address of that family.
+    private(set) var regainedNames: Set<DomainName> = []
     var endings = AddressEndings()
 
     /// A guest gave up an address under a name after it was seen with a later one there.
@@ -21,7 +25,9 @@ struct GuestChanges: Sendable {
     /// Notes how the claims of one guest changed.
     mutating func note(from former: [StampedClaim], to present: [StampedClaim]) {
         let seen = Self.seenAddresses(of: present)
-        fresh.formUnion(seen.subtracting(Self.seenAddresses(of: former)))
+        let new = seen.subtracting(Self.seenAddresses(of: former))
+        fresh.formUnion(new)
+        if !new.isEmpty { noteNames(of: new, from: former, to: present) }
         let had = Set(present.compactMap { $0.claim.address?.address })
         let lost = former.filter { claim in
             claim.claim.address.map { !had.contains($0.address) } ?? false
@@ -41,6 +47,19 @@ struct GuestChanges: Sendable {
             let key = RecordSetKey(owner: claim.claim.name, type: address.recordType)
             guard let order = latest[key], order > claim.addressOrder else { continue }
             outdated[key.owner, default: []].insert(address)
+        }
+    }
+
+    private mutating func noteNames(
+        of new: Set<IPAddress>, from former: [StampedClaim], to present: [StampedClaim]
+    ) {
+        let families = Set(former.compactMap { $0.hostAddress?.address.bitWidth })
+        for claim in present {
+            guard let address = claim.claim.address?.address, new.contains(address) else {
+                continue
+            }
+            seenNames.insert(claim.claim.name)
+            if !families.contains(address.bitWidth) { regainedNames.insert(claim.claim.name) }
         }
     }
 

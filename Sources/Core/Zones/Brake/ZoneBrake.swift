@@ -60,14 +60,22 @@ package struct HeldZone: Hashable, Sendable {
 
 /// The brake's state for one zone: recent removals and changes, and those it holds back.
 package struct ZoneBrake: Hashable, Sendable {
-    /// Removals and changes that were let through within the hour.
+    /// How long held changes wait after a guest has got its address back.
+    static let recoverySeconds: UInt64 = 600
+
+    /// How many removals and changes were let through within the hour, before level 6.
     package internal(set) var window = Brake.Window()
+    /// The guests that were let through within the hour, from level 6 on.
+    package internal(set) var passed = PassedGuests()
     /// The changes that are held back, keyed by owner and type.
     package private(set) var held: [RecordSetKey: HeldSet] = [:]
     /// Why sets are held; `nil` when none is.
     package internal(set) var reason: Brake.Reason?
     /// Since when something has been held, in seconds since 1970; 0 when nothing is.
     package internal(set) var sinceSeconds: UInt64 = 0
+    /// Until when what is held stays so, however little it is, in seconds since 1970; `nil` unless
+    /// guests are getting their addresses back.
+    package internal(set) var recoveryEndSeconds: UInt64?
 
     // Kept up to date, so that a commit need not go through everything that is held.
 
@@ -84,9 +92,12 @@ package struct ZoneBrake: Hashable, Sendable {
     ///
     /// - `held`: the published sets; `ZoneSet.restore` finds out what is wanted in their place.
     package init(
-        window: Brake.Window, held: [HeldSet], reason: Brake.Reason?, sinceSeconds: UInt64
+        window: Brake.Window, held: [HeldSet], reason: Brake.Reason?, sinceSeconds: UInt64,
+        passed: PassedGuests = PassedGuests(), recoveryEndSeconds: UInt64? = nil
     ) {
         self.window = window
+        self.passed = passed
+        self.recoveryEndSeconds = recoveryEndSeconds
         self.reason = reason
         self.sinceSeconds = sinceSeconds
         for set in held {
@@ -94,7 +105,22 @@ package struct ZoneBrake: Hashable, Sendable {
         }
     }
 
-    var isEmpty: Bool { held.isEmpty && window.events.isEmpty }
+    var isEmpty: Bool { held.isEmpty && window.events.isEmpty && passed.changes.isEmpty }
+
+    /// When held changes may next pass by themselves, in seconds since 1970.
+    var nextChangeSeconds: UInt64? {
+        [window.nextChangeSeconds, passed.nextChangeSeconds, recoveryEndSeconds]
+            .compactMap(\.self).min()
+    }
+
+    /// How many guests are held or have passed.
+    var guestCount: Int {
+        let both =
+            countedByGuest.count < passed.changes.count
+            ? countedByGuest.keys.count { passed.changes[$0] != nil }
+            : passed.changes.keys.count { countedByGuest[$0] != nil }
+        return countedByGuest.count + passed.changes.count - both
+    }
 
     /// How many new sets wait because a held one excludes them.
     var waiting: Int { held.count - counted }
@@ -120,9 +146,34 @@ package struct ZoneBrake: Hashable, Sendable {
         defer {
             held.removeAll()
             countedByGuest.removeAll()
-            (counted, removals, reason, sinceSeconds) = (0, 0, nil, 0)
+            (counted, removals, reason, sinceSeconds, recoveryEndSeconds) = (0, 0, nil, 0, nil)
         }
         return Array(held.values)
+    }
+
+    /// Counts the held guests as let through.
+    mutating func notePassing(atSeconds now: UInt64) {
+        for set in held.values where set.isCounted {
+            guard let name = set.current?.hostName else { continue }
+            passed.add(name, .init(atSeconds: now, isFromSettings: set.isFromSettings))
+        }
+    }
+
+    /// Stops counting the guests that are seen again. While they return, the others have time to.
+    mutating func noteReturns(_ changes: GuestChanges, atSeconds now: UInt64) {
+        let isBack = changes.regainedNames.contains {
+            countedByGuest[$0] != nil || passed.changes[$0] != nil
+        }
+        if isBack, reason != nil { recoveryEndSeconds = now &+ Self.recoverySeconds }
+        for name in changes.seenNames { passed.forgive(name) }
+    }
+
+    /// Clamps its times to `now`.
+    mutating func turnClockBack(to now: UInt64) {
+        window.turnClockBack(to: now)
+        passed.turnClockBack(to: now)
+        sinceSeconds = min(sinceSeconds, now)
+        recoveryEndSeconds = recoveryEndSeconds.map { min($0, now &+ Self.recoverySeconds) }
     }
 
     /// A held set of one of the types excludes this one.

@@ -23,7 +23,7 @@ extension ZoneSet {
 
     /// When the brake may next release held changes by itself, in seconds since 1970.
     package var nextDueSeconds: UInt64? {
-        brakes.values.lazy.filter { !$0.held.isEmpty }.compactMap(\.window.nextChangeSeconds).min()
+        brakes.values.lazy.filter { !$0.held.isEmpty }.compactMap(\.nextChangeSeconds).min()
     }
 
     /// Lets through everything that is held, and forgets what was counted within the hour.
@@ -58,6 +58,15 @@ extension ZoneSet {
 // MARK: - Commits
 
 extension ZoneSet {
+    /// Tells each brake which guests were seen since the last commit.
+    mutating func noteReturns(atSeconds seconds: UInt64) {
+        guard rules.remembersBrakedGuests, !guestChanges.seenNames.isEmpty else { return }
+        for apex in Array(brakes.keys) {
+            brakes[apex]?.noteReturns(guestChanges, atSeconds: seconds)
+            if brakes[apex]?.isEmpty == true { brakes[apex] = nil }
+        }
+    }
+
     /// Works out how one zone follows its claims, as far as the brake lets it.
     ///
     /// - `touched`: every set that may have changed since the last time.
@@ -109,23 +118,43 @@ extension ZoneSet {
         atSeconds seconds: UInt64
     ) -> Bool {
         brake.window.prune(atSeconds: seconds)
-        let recent = brake.window.count(atSeconds: seconds)
-        var (asked, entries, mayEmpty) = (brake.counted, count + brake.removals, false)
-        if rules.brakesGuests, asked > 0 {
-            (asked, entries) = (brake.countedByGuest.count, guestCount(apex, with: brake))
-            // One guest may be the last to go.
-            mayEmpty = asked == 1
+        brake.passed.prune(atSeconds: seconds)
+        if brake.recoveryEndSeconds ?? .max <= seconds { brake.recoveryEndSeconds = nil }
+        if let reason = objection(to: brake, of: apex, resultingIn: count, atSeconds: seconds) {
+            if brake.reason == nil { brake.sinceSeconds = seconds }
+            brake.reason = reason
+            return true
         }
+        if rules.remembersBrakedGuests {
+            brake.notePassing(atSeconds: seconds)
+        } else {
+            let passing = rules.brakesGuests ? brake.countedByGuest.count : brake.counted
+            brake.window.add(passing, atSeconds: seconds)
+        }
+        return false
+    }
+
+    private func objection(
+        to brake: ZoneBrake, of apex: DomainName, resultingIn count: Int, atSeconds seconds: UInt64
+    ) -> Brake.Reason? {
+        guard brake.counted > 0 else { return nil }
+        let (recent, held) = (brake.window.count(atSeconds: seconds), brake.countedByGuest.count)
+        let (asked, entries) =
+            rules.brakesGuests
+            ? (brake.guestCount, guestCount(apex, with: brake))
+            : (brake.counted, count + brake.removals)
+        // One guest may be the last to go.
+        let mayEmpty = rules.brakesGuests && held == 1
         let reason = settings.brake.objection(
             asked: asked, recent: recent, entries: entries + recent,
             remaining: brake.removals > 0 && !mayEmpty ? max(0, count - keyedCount(in: apex)) : 1)
-        guard let reason else {
-            brake.window.add(asked, atSeconds: seconds)
-            return false
+        return switch reason {
+        // Snapshots keep no more than these numbers.
+        case .tooMany(let asked, let entries, let allowed, _)?:
+            .tooMany(asked: asked, entries: entries, allowed: allowed)
+        case .wouldEmpty(let entries)?: .wouldEmpty(entries: entries - brake.guestCount + held)
+        case .recovering?, nil: brake.recoveryEndSeconds == nil ? nil : .recovering(waiting: held)
         }
-        if brake.reason == nil { brake.sinceSeconds = seconds }
-        brake.reason = reason
-        return true
     }
 
     /// Changes the sets of one zone; a zone that changes gets its next serial.
@@ -161,16 +190,17 @@ extension ZoneSet {
     /// The most sets of a zone that a commit goes through to count its guests.
     private static let countedSetLimit = 4_000
 
-    /// How many guests have sets in a zone, those of the brake included. For a larger zone, where
-    /// the brake's count decides and not its share, an upper limit.
+    /// How many guests have sets in a zone, those that the brake counts included. For a larger
+    /// zone, where the brake's count decides and not its share, an estimate.
     private func guestCount(_ apex: DomainName, with brake: ZoneBrake) -> Int {
         guard let zone = zones[apex], zone.count <= Self.countedSetLimit else {
-            return max(min(guestSetCount(apex), index.guestCount), brake.countedByGuest.count)
+            return max(min(guestSetCount(apex), index.guestCount), brake.guestCount)
         }
         let sets = zone.sets.values.lazy.filter {
             RecordType.published.contains($0.key.type) && !isOwn($0.key) && !isKeyed($0)
         }
-        return Set(sets.map(\.hostName)).union(brake.countedByGuest.keys).count
+        return Set(sets.map(\.hostName)).union(brake.countedByGuest.keys)
+            .union(brake.passed.changes.keys).count
     }
 
     /// How many sets of guests are in a zone.
@@ -211,9 +241,9 @@ extension ZoneSet {
         brakes = [:]
         for apex in zones.keys.sorted() {
             var brake = former[apex] ?? ZoneBrake()
-            let (reason, since) = (brake.reason, brake.sinceSeconds)
+            let kept = (brake.reason, brake.sinceSeconds, brake.recoveryEndSeconds)
             _ = brake.releaseAll()
-            (brake.reason, brake.sinceSeconds) = (reason, since)
+            (brake.reason, brake.sinceSeconds, brake.recoveryEndSeconds) = kept
             for loss in losses[apex] ?? [] {
                 brake.hold(loss)
             }

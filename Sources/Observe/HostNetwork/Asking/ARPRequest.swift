@@ -1,7 +1,7 @@
 package import Inventory
 
-/// An ARP request, the only kind of frame that the observer sends: to one guest on its own port, to
-/// one device, or broadcast in a scan.
+/// An ARP request that the observer sends: to one guest on its own port, to one device, or
+/// broadcast in a scan.
 package struct ARPRequest: Hashable, Sendable {
     /// A sender that no device has (RFC 7600). 0.0.0.0 would make some guests drop theirs.
     static let dummySender = IPAddress.v4(IPv4Address(bits: 0xC000_0008))

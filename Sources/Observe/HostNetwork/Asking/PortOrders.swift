@@ -49,13 +49,15 @@ package struct AddressContest: Hashable, Sendable {
     }
 }
 
-/// The agent's request that the observer ask a VM for a published IPv4 address: when the VM leases
-/// another one, and when it is due.
+/// The agent's request that the observer ask a VM for a published address. For IPv4 it does so when
+/// the VM leases another one, and when the check is due. For IPv6 see `NeighbourCheck`.
 package struct AddressCheck: Hashable, Sendable {
     /// How far a check has come. The numbers are sent to the agent.
     package enum Progress: UInt8, Hashable, Sendable {
         case asked = 1
         case answered, silent
+        /// A DHCPv6 lease has ended, and the VM does not answer or may not be asked.
+        case leaseRunOut
     }
 
     /// The interface's key in the configuration, such as `net0`.
@@ -70,6 +72,8 @@ package struct AddressCheck: Hashable, Sendable {
     /// The delay begins anew with each renewal. Otherwise the check is done once the address was
     /// heard.
     package var isOfLease = false
+    /// Whether the observer may ask for an IPv6 address. Otherwise it only follows its lease.
+    package var mayAsk = true
 
     package init(key: String, tag: VLANID?, address: IPAddress) {
         self.key = key

@@ -55,7 +55,7 @@ struct HeardList: Sendable {
         for lease: HeardAddress, isRenewal: Bool, sparing alive: [IPAddress],
         at now: ContinuousClock.Instant
     ) {
-        let leased = addresses.filter { $0.evidence >= .lease }.map(\.address)
+        let leased = addresses.filter { $0.evidence >= .lease && !$0.isIPv6Lease }.map(\.address)
         let isKnown = (leased + outdated).contains(lease.address)
         remove { [hearings] other in
             guard other.address.bitWidth == 32, other.tag == lease.tag, other.otherMAC == nil,
@@ -108,6 +108,6 @@ struct HeardList: Sendable {
 
     private func worth(_ heard: HeardAddress) -> Int {
         guard case .v6(let address) = heard.address else { return heard.weight }
-        return address.isEUI64(of: mac) ? heard.weight : 0
+        return heard.isIPv6Lease || address.isEUI64(of: mac) ? heard.weight : 0
     }
 }

@@ -25,6 +25,14 @@ package struct HeardPort: Hashable, Sendable {
         self.addresses = addresses
     }
 
+    /// The port as clusters before level 6 know it.
+    package var withoutIPv6Leases: HeardPort {
+        var port = self
+        port.addresses.removeAll(where: \.isIPv6Lease)
+        port.leases.removeAll { $0.address.bitWidth == 128 }
+        return port
+    }
+
     /// Returns the evidence for one address; `nil` if it was not heard on this port.
     package subscript(address: IPAddress) -> HeardAddress? {
         addresses.first { $0.address == address }

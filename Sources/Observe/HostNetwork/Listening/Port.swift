@@ -25,6 +25,8 @@ final class Port {
     private var isWatched = true
     private var samples = true
     private var hearsAnswers = true
+    /// The bridge and VLAN that the port was last in.
+    private var link: LinkPrefix.Link?
 
     /// Opens the packet socket; `nil` if the link has gone meanwhile.
     init?(
@@ -68,18 +70,31 @@ final class Port {
             }
             if tag == 0, let own = ARPFrame(buffer[..<count]), own.mac == tap.mac { arp(own) }
             memory.record(
-                frame, tag: VLANID(Int(tag)), at: Moment(now, seconds: WallClock.nowSeconds()))
+                frame, tag: VLANID(Int(tag)), isBroadcast: buffer[0] == 0xFF,
+                at: Moment(now, seconds: WallClock.nowSeconds()))
             adjust(at: now)
         }
     }
 
-    /// Advances the contests and checks and sends due ARP requests. Returns whether there is news
-    /// to report.
+    /// Notes where the port is. Returns whether it has moved, which changes `reported` at once: the
+    /// agent must not take what was heard on the former link for news of this one.
+    func attach(_ attachment: Attachment?, at now: ContinuousClock.Instant) -> Bool {
+        guard let new = attachment?.link else { return false }
+        defer { link = new }
+        guard link != nil, link != new else { return false }
+        memory.noteMove(at: now)
+        (reported, nextTurn) = (memory.heard, now)
+        return true
+    }
+
+    /// Advances the contests and checks, and sends the questions that are due. Returns whether
+    /// there is news to report.
     func review(at now: ContinuousClock.Instant) -> Bool {
         memory.hold(orders[tap.key])
         for request in memory.advance(to: Moment(now, seconds: WallClock.nowSeconds())) {
-            send(request)
+            send(request.frame)
         }
+        for solicitation in memory.drainSolicitations() { send(solicitation.frame) }
         adjust(at: now)
         let mayRead = now >= second.end || second.frames < Self.framesPerSecond
         if mayRead != isWatched, pipam_ports_watch(set, socket, mayRead) == 0 {
@@ -98,12 +113,12 @@ final class Port {
         return isReported
     }
 
-    /// Sends an ARP request. One that cannot be sent stays unanswered, which decides nothing.
-    private func send(_ request: ARPRequest) {
+    /// Sends a question. One that cannot be sent stays unanswered, which alone decides nothing.
+    private func send(_ encode: (_ port: MACAddress, _ guest: MACAddress) -> [UInt8]) {
         var octets = [UInt8](repeating: 0, count: 6)
         guard pipam_port_address(socket, &octets) == 0, let own = MACAddress(octets: octets[...])
         else { return }
-        let frame = request.frame(from: own, to: tap.mac)
+        let frame = encode(own, tap.mac)
         _ = Glibc.send(socket, frame, frame.count, 0)
     }
 

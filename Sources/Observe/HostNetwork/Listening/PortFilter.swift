@@ -2,14 +2,14 @@ import CNetlink
 import Inventory
 
 /// The BPF program that the kernel runs on each frame of a port. It passes the guest's ARP,
-/// neighbour discovery and DHCP from its MAC address, and DHCP answers for that address.
+/// neighbour discovery, DHCP and DHCPv6 from its MAC address, and servers' answers for that.
 struct PortFilter {
     /// The most octets of a frame that are passed on.
     static let frameOctets = 1_518
     /// The octets of a sample: the headers of Ethernet and IPv4, and no content.
     static let sampleOctets = 34
 
-    private enum Label { case other, arp, plain, client, keep, own, drop }
+    private enum Label { case other, dhcpv6, arp, plain, client, keep, own, drop }
 
     private enum Line {
         case label(Label)
@@ -59,8 +59,12 @@ struct PortFilter {
             .udp32(36), .equals(high, else: .drop), .udp16(40),
             .equals(low, then: .keep, else: .drop),
             .label(.other), .equals(0x0806, then: .arp), .equals(0x86DD, else: .drop),
-            .load8(20), .equals(58, else: .drop),
+            .load8(20), .equals(17, then: .dhcpv6), .equals(58, else: .drop),
             .load8(54), .equals(135, then: .client), .equals(136, then: .client, else: .drop),
+            .label(.dhcpv6), .load16(56), .equals(547, then: .client), .equals(546, else: .drop),
+            .load32(Self.direction), .equals(Self.outgoing, else: .drop),
+            .load32(0), .equals(high, else: .drop), .load16(4),
+            .equals(low, then: .keep, else: .drop),
             .label(.arp), .load32(Self.direction), .equals(Self.outgoing, then: .drop, else: .keep),
         ]
         lines += [.label(.client)] + fromGuest + [.label(.keep), .pass(octets: Self.frameOctets)]

@@ -18,6 +18,9 @@ package enum PortFrame: Hashable, Sendable {
     case source(IPAddress)
     /// An address that the guest uses or checks in neighbour discovery (RFC 4861).
     case discovery(IPAddress)
+    /// The guest checks its link-local address for duplicates, as it does when its NIC comes up.
+    case linkLocalProbe
+    case dhcpv6(DHCPv6Message)
     /// DHCPREQUEST (RFC 2131 section 4.3.2).
     ///
     /// - `isRenewal`: the guest has the address already.
@@ -42,7 +45,9 @@ package enum PortFrame: Hashable, Sendable {
         let found: PortFrame? =
             switch (frame.number(12, 2), isOutgoing, source == mac) {
             case (0x0806, false, _): Self.arp(frame.from(14), from: source, mac)
-            case (0x86DD, false, true): Self.ipv6(frame.from(14))
+            case (0x86DD, false, true): Self.ipv6(frame.from(14), isOutgoing: false)
+            case (0x86DD, true, _) where frame.number(0, 6) == mac.bits:
+                Self.ipv6(frame.from(14), isOutgoing: true)
             case (0x0800, true, _), (0x0800, false, true):
                 Self.ipv4(frame.from(14), isOutgoing: isOutgoing, mac)
             default: nil
@@ -71,11 +76,16 @@ package enum PortFrame: Hashable, Sendable {
         }
     }
 
-    private static func ipv6(_ packet: Octets) -> PortFrame? {
-        guard packet.number(6, 2) == 58 << 8 | 255, packet.number(60, 4) != nil else { return nil }
+    private static func ipv6(_ packet: Octets, isOutgoing: Bool) -> PortFrame? {
+        guard packet.number(6, 1) != 17 else {
+            return DHCPv6Message(packet.from(40), isOutgoing: isOutgoing).map(dhcpv6)
+        }
+        guard !isOutgoing, packet.number(6, 2) == 58 << 8 | 255, packet.number(60, 4) != nil
+        else { return nil }
         // Without a source it checks for duplicates of the target (RFC 4862 section 5.4.2).
         let hasSource = packet.number(8, 8) != 0
         switch packet.number(40, 1) {
+        case 135 where !hasSource && packet.number(48, 8) == 0xFE80 << 48: return .linkLocalProbe
         case 135: return packet.address(hasSource ? 8 : 48, 16).map(discovery)
         case 136: return packet.address(48, 16).map(discovery)
         default: return nil
@@ -154,6 +164,12 @@ struct Octets {
     func address(_ offset: Int, _ count: Int) -> IPAddress? {
         part(offset, count).flatMap { IPAddress(octets: $0) }
             .flatMap { AddressClass.rejection(of: $0) == nil ? $0 : nil }
+    }
+
+    /// The sum behind ICMPv6's checksum, of both addresses and the message (RFC 8200 section 8.1).
+    var icmpSum: UInt64 {
+        stride(from: 0, to: octets.count, by: 2).compactMap { number($0, 2) }
+            .reduce(UInt64(max(0, octets.count - 32) + 58), +)
     }
 
     /// The value of a DHCP option (RFC 2132 section 2).

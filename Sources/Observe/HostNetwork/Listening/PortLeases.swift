@@ -16,8 +16,16 @@ struct PortLeases: Sendable {
     /// How long a server may take to answer, and the guest when it is asked for its address.
     private static let timeouts = (server: Duration.seconds(20), guest: Duration.seconds(2))
 
-    /// Each lease with the guest's last message about it, the latest last.
-    private var entries: [(lease: Lease, time: ContinuousClock.Instant)] = []
+    private struct Entry {
+        let lease: Lease
+        /// The last message about it.
+        var time: ContinuousClock.Instant
+        /// The one before that, if the last is a renewal to which no answer was heard.
+        let timeBeforeRenewal: ContinuousClock.Instant?
+    }
+
+    /// The latest last.
+    private var entries: [Entry] = []
     private var searches: [VLANID?: Search] = [:]
 
     var leases: [Lease] { entries.map(\.lease).sorted { $0.address < $1.address } }
@@ -39,6 +47,7 @@ struct PortLeases: Sendable {
     /// A renewal never shortens a lease: some servers answer it with the time that is left.
     mutating func record(_ new: Lease, isRenewal: Bool, at now: ContinuousClock.Instant) {
         var lease = new
+        let before = isRenewal && !new.isGranted ? lastMessage(about: new.address) : nil
         if isRenewal, let known = entries.first(where: { $0.lease.address == new.address })?.lease {
             lease.isGranted = known.isGranted || new.isGranted
             lease.lengthSeconds =
@@ -46,8 +55,16 @@ struct PortLeases: Sendable {
                 ? new.lengthSeconds.map { max($0, known.lengthSeconds ?? 0) } : known.lengthSeconds
         }
         entries = entries.filter { $0.lease.address != new.address }.suffix(HeardAddress.limit - 1)
-        entries.append((lease, now))
+        entries.append(Entry(lease: lease, time: now, timeBeforeRenewal: before))
     }
+
+    /// The guest repeats its last renewal, which so has not extended the lease.
+    mutating func retractRenewal(of address: IPAddress) {
+        guard let index = entries.firstIndex(where: { $0.lease.address == address }) else { return }
+        entries[index].time = entries[index].timeBeforeRenewal ?? entries[index].time
+    }
+
+    mutating func forget(_ address: IPAddress) { entries.removeAll { $0.lease.address == address } }
 
     mutating func release(_ address: IPAddress, at now: ContinuousClock.Instant) {
         var lease = Lease(address, isGranted: false)

@@ -3,7 +3,7 @@ import Glibc
 import Inventory
 import Threads
 
-/// Listens on the ports of VMs, with one socket for each. It sends nothing but the ARP requests of
+/// Listens on the ports of VMs, with one socket for each. It sends nothing but the questions of
 /// contests and checks. Only one thread may use it.
 final class PortListeners {
     /// A port to listen on.
@@ -60,7 +60,12 @@ final class PortListeners {
     }
 
     /// Listens on these ports of a guest, and on no others. Returns whether `heard` changed.
-    func listen(on taps: [Tap], of vmid: UInt32, at now: ContinuousClock.Instant) -> Bool {
+    ///
+    /// - `attachments`: where they are, by the interface's key.
+    func listen(
+        on taps: [Tap], attached attachments: [String: Attachment], of vmid: UInt32,
+        at now: ContinuousClock.Instant
+    ) -> Bool {
         let former = portsByGuest[vmid] ?? []
         var kept = former.filter { taps.contains($0.tap) }
         let ended = former.filter { !taps.contains($0.tap) }
@@ -79,7 +84,9 @@ final class PortListeners {
             }
         }
         portsByGuest[vmid] = kept.isEmpty ? nil : kept
-        return ended.contains { $0.reported != HeardPort() }
+        let moved = kept.filter { $0.attach(attachments[$0.tap.key], at: now) }
+        for port in moved { schedule(port, after: now) }
+        return !moved.isEmpty || ended.contains { $0.reported != HeardPort() }
     }
 
     private func end(_ port: Port) {

@@ -1,7 +1,7 @@
 package import Inventory
 
-/// Learns a VM's addresses from the frames on one port, checks contested ones by ARP, and decides
-/// what the port's socket should pass and send. It has no clock: times are arguments.
+/// Learns a VM's addresses from the frames on one port, checks them by asking, and decides what
+/// the port's socket should pass and send. It has no clock: times are arguments.
 package struct PortMemory: Sendable {
     /// How long DHCP answers are heard: after the port was opened, and after a message of the
     /// guest.
@@ -18,6 +18,7 @@ package struct PortMemory: Sendable {
     /// A new lease that waits until the guest was asked for its published address.
     private var heldLease: (heard: HeardAddress, isRenewal: Bool)?
     private var list: HeardList
+    private var ipv6: PortIPv6
     /// The trials, keyed by the guest's own VLAN tag. A trial outlasts its contest, so that nothing
     /// settled is asked again when the agent restarts.
     private var trials: [VLANID?: AddressTrial] = [:]
@@ -37,7 +38,7 @@ package struct PortMemory: Sendable {
     private var now: ContinuousClock.Instant
 
     package init(of mac: MACAddress, at now: ContinuousClock.Instant) {
-        (list, openedAt) = (HeardList(of: mac), now)
+        (list, ipv6, openedAt) = (HeardList(of: mac), PortIPv6(at: now), now)
         (nextSample, answersEnd, self.now) = (now, now + Self.answerLength.first, now)
     }
 
@@ -48,9 +49,10 @@ package struct PortMemory: Sendable {
         port.doubts = open.compactMap { $0.doubt(at: now) }.sorted { $0.old < $1.old }
         port.missing = open.filter { $0.missingSince(at: now) != nil }.compactMap(\.contest.old)
             .sorted()
-        port.leases = leases.leases
+        port.leases = leases.leases + ipv6.leases.leases
         port.lacksDHCPAnswer = leases.unansweredFrom.map { now >= $0 } ?? false
         for check in checks { port.checks[check.order.address] = check.progress }
+        for (address, progress) in ipv6.results { port.checks[address] = progress }
         return port
     }
 
@@ -77,7 +79,7 @@ package struct PortMemory: Sendable {
     /// The next deadline at which `advance` has to be called; `nil` if there is none.
     package func nextChange(after now: ContinuousClock.Instant) -> ContinuousClock.Instant? {
         var times = [answersEnd, needsSamples ? nextSample : nil, leases.unansweredFrom]
-        times += checks.map(\.nextStep) + open.flatMap(\.changes)
+        times += checks.map(\.nextStep) + open.flatMap(\.changes) + ipv6.changes
         if !contested.isEmpty || !checks.isEmpty { times += probes.map(\.until) }
         return times.compactMap(\.self).filter { $0 > now }.min()
     }
@@ -86,7 +88,9 @@ package struct PortMemory: Sendable {
 
     /// Replaces the orders for this port.
     package mutating func hold(_ orders: PortOrders) {
-        checks = orders.checks.prefix(HeardAddress.limit).map { order in
+        ipv6.hold(orders.checks.filter { $0.address.bitWidth == 128 }, at: now)
+        let ipv4 = orders.checks.filter { $0.address.bitWidth == 32 }
+        checks = ipv4.prefix(HeardAddress.limit).map { order in
             var check =
                 checks.first { $0.order.address == order.address }
                 ?? LivenessCheck(order, lastSign: list.hearings[order.address]?.moment.instant)
@@ -112,8 +116,20 @@ package struct PortMemory: Sendable {
         }
     }
 
-    /// Advances contests and checks, and returns the ARP requests to send. Call it
-    /// after frames and at `nextChange`.
+    /// The port has moved to another bridge or VLAN, where nothing is known of IPv6 yet.
+    package mutating func noteMove(at now: ContinuousClock.Instant) {
+        ipv6 = PortIPv6(at: now)
+        list.remove { $0.address.bitWidth == 128 }
+    }
+
+    /// Removes and returns the neighbour solicitations that `advance` has found due.
+    package mutating func drainSolicitations() -> [NeighbourSolicitation] {
+        defer { ipv6.solicitations = [] }
+        return ipv6.solicitations
+    }
+
+    /// Advances contests and checks, and returns the ARP requests to send. Call it after frames and
+    /// at `nextChange`.
     package mutating func advance(to now: Moment) -> [ARPRequest] {
         self.now = now.instant
         probes.removeAll { $0.until <= now.instant }
@@ -139,6 +155,9 @@ package struct PortMemory: Sendable {
         questions = questions.filter { tags.contains($0.key) }
         trials = trials.filter { tags.contains($0.key) }
         return requests
+            + ipv6.advance(
+                to: now.instant, beside: checks.first?.order, isProbing: !probes.isEmpty,
+                list: &list)
     }
 
     private mutating func advanceChecks(to now: Moment) -> [ARPRequest] {
@@ -156,7 +175,14 @@ package struct PortMemory: Sendable {
     // MARK: Frames
 
     /// Records what a frame shows of the guest's addresses. `tag` is its VLAN tag on the port.
-    package mutating func record(_ frame: PortFrame, tag: VLANID? = nil, at now: Moment) {
+    package mutating func record(
+        _ frame: PortFrame, tag: VLANID? = nil, isBroadcast: Bool = false, at now: Moment
+    ) {
+        if tag == nil || frame != .linkLocalProbe {
+            ipv6.react(to: frame, isBroadcast: isBroadcast, at: now.instant) { [list] in
+                tag == nil && list.hearings[$0] == nil
+            }
+        }
         let heard = { (address: IPAddress, evidence: HeardAddress.Evidence) in
             HeardAddress(address, evidence: evidence, sinceSeconds: now.seconds, tag: tag)
         }
@@ -177,7 +203,12 @@ package struct PortMemory: Sendable {
             probes.append((address, now.instant + Self.probeLength))
             trials[tag]?.forget(address)
         case .source(let address): sample(heard(address, .traffic), at: now)
-        case .discovery(let address): if tag == nil { hear(heard(address, .request), at: now) }
+        case .discovery(let address): if tag == nil { ipv6.discover(address, in: &list, at: now) }
+        case .linkLocalProbe: break
+        case .dhcpv6(let message):
+            guard tag == nil else { return }
+            answersEnd = max(answersEnd, now.instant + Self.answerLength.later)
+            ipv6.record(message, in: &list, at: now)
         case .leaseSearch, .serverSearch, .rapidSearch, .leaseRequest, .leaseEnd, .leaseGrant:
             recordDHCP(frame, tag: tag, at: now)
         }
@@ -198,7 +229,7 @@ package struct PortMemory: Sendable {
             if checks[index].record(replyFor: address, to: asker, at: now) { isAnswer = true }
         }
         leases.noteAddress(in: tag)
-        return isAnswer
+        return ipv6.record(replyFor: address, to: asker) || isAnswer
     }
 
     private mutating func recordDHCP(_ frame: PortFrame, tag: VLANID?, at now: Moment) {
@@ -310,7 +341,7 @@ package struct PortMemory: Sendable {
     private mutating func hear(_ heard: HeardAddress, at now: Moment) {
         let hearing = list.add(heard, at: now)
         trials[heard.tag]?.hear(heard.address, hearing)
-        if heard.address.bitWidth == 32, heard.otherMAC == nil { leases.noteAddress(in: heard.tag) }
+        if heard.otherMAC == nil { leases.noteAddress(in: heard.tag) }
         for index in checks.indices where checks[index].order.address == heard.address {
             checks[index].hear(at: now.instant)
         }

@@ -40,15 +40,10 @@ package struct RouterAdvertisement: Hashable, Sendable {
             let length = packet.number(4, 2).map(Int.init), length >= 16,
             let message = packet.part(40, length).map(Octets.init),
             message.number(0, 2) == 134 << 8,
-            let prefixes = Self.prefixes(in: message.from(16)), Self.hasChecksum(packet, length)
+            let prefixes = Self.prefixes(in: message.from(16)),
+            packet.part(8, 32 + length).map(Octets.init)?.icmpSum.isMultiple(of: 0xFFFF) == true
         else { return nil }
         self.init(router: router, isDefault: message.number(6, 2) != 0, prefixes: prefixes)
-    }
-
-    /// The checksum covers length, protocol, both addresses and the message (RFC 8200 section 8.1).
-    private static func hasChecksum(_ packet: Octets, _ length: Int) -> Bool {
-        let words = stride(from: 8, to: 40 + length, by: 2).compactMap { packet.number($0, 2) }
-        return words.reduce(UInt64(length + 58), +).isMultiple(of: 0xFFFF)
     }
 
     /// `nil` if an option is empty or truncated.

@@ -25,6 +25,8 @@ final class RouterListeners {
     var isOutdated = false
     /// What the last turn has heard on each link, in the order of arrival.
     private(set) var heard: [LinkPrefix.Link: [RouterAdvertisement]] = [:]
+    /// The links on which an advertisement would be heard.
+    private(set) var links: Set<LinkPrefix.Link> = []
     /// Why a socket could not be opened; `nil` if all could.
     private(set) var problem: String?
 
@@ -46,6 +48,7 @@ final class RouterListeners {
             open(isWanted ? host.routerPlaces(mayListen: vms.contains) : [])
         }
         (nextRead, wasWanted, isOutdated) = (now + Self.interval, isWanted, false)
+        links = Set(sockets.filter { !$0.value.isOnRouter }.keys.map(\.link))
         if !found.isEmpty { heard = found }
         return !found.isEmpty
     }
@@ -95,6 +98,8 @@ extension HostModel {
 private final class AdvertisementSocket {
     private let place: RouterListeners.Place
     private let descriptor: Int32
+    /// The guest on this port advertises itself, and its own advertisements do not come back to it.
+    private(set) var isOnRouter = false
 
     /// Opens the socket; `nil` if the link has gone meanwhile.
     init?(_ place: RouterListeners.Place) throws(HostNetworkError) {
@@ -119,6 +124,7 @@ private final class AdvertisementSocket {
                 ? pipam_port_receive(descriptor, &buffer, buffer.count, &isForGuests, &tag)
                 : pipam_host_receive(descriptor, place.index, &buffer, buffer.count, &wasTagged)
             guard count != -EAGAIN else { break }
+            if count > 0, !isForGuests, tag == 0 { isOnRouter = true }
             guard count > 0, isForGuests, !wasTagged, tag == 0,
                 let advertisement = RouterAdvertisement(buffer[..<count]),
                 !advertisement.prefixes.isEmpty, advertisement != found.last

@@ -7,7 +7,7 @@ final class FrameServer {
     /// What a frame is about.
     enum Topic: Hashable {
         case begin, places, zones, links, complete, heartbeat, listening, heard, scanned
-        case sdnLayout, sdnEntries, advertised
+        case sdnLayout, sdnEntries, advertised, routerLinks
         case guest(UInt32)
         /// A guest of another host.
         case other(UInt32)
@@ -145,6 +145,7 @@ private final class Client {
     var portOrders: [UInt32: PortOrders]?
     var bridgeOrders: BridgeOrders?
     private var hasNamed = false
+    private var hasBridgeOrders = false
     /// The beginning of a request.
     private var request: [UInt8] = []
     private var number: UInt32 = 0
@@ -164,6 +165,7 @@ private final class Client {
         hasBegun = true
         topics = [.begin, .heartbeat, .places, .zones, .sdnLayout, .sdnEntries, .links]
         topics += guests.map { .guest($0) } + [.complete] + (hasNamed ? [.listening] : [])
+        if hasBridgeOrders { topics.append(.routerLinks) }
         waiting = Set(topics)
     }
 
@@ -203,6 +205,8 @@ private final class Client {
                 } else {
                     bridgeOrders = try? reader.bridgeOrders()
                     isGone = bridgeOrders == nil
+                    if hasBegun, !hasBridgeOrders { add(.routerLinks) }
+                    hasBridgeOrders = true
                 }
             case nil: isGone = true
             }

@@ -49,7 +49,7 @@ extension FrameWriter {
         put(check.address)
         put([check.network].compactMap(\.self)) { $0.put(network: $1) }
         put([check.delaySeconds].compactMap(\.self)) { $0.put($1) }
-        put(check.isOfLease)
+        for flag in [check.isOfLease, check.mayAsk] { put(flag) }
     }
 
     private mutating func put(_ contest: AddressContest) {
@@ -90,9 +90,11 @@ extension FrameReader {
         }
         port.missing = try few { reader throws(FrameError) in try reader.ip() }
         port.filtersMACs = try flag()
-        port.leases = try few { reader throws(FrameError) in try reader.lease() }
+        port.leases = try few(families: 2) { reader throws(FrameError) in try reader.lease() }
         port.lacksDHCPAnswer = try flag()
-        let checks = try few { reader throws(FrameError) in (try reader.ip(), try reader.u8()) }
+        let checks = try few(families: 2) { reader throws(FrameError) in
+            (try reader.ip(), try reader.u8())
+        }
         port.checks = Dictionary(checks) { $1 }.compactMapValues(AddressCheck.Progress.init)
         return port
     }
@@ -119,8 +121,9 @@ extension FrameReader {
         var check = AddressCheck(key: try text(), tag: VLANID(Int(try u32())), address: try ip())
         check.network = try few { reader throws(FrameError) in try reader.network() }.first
         check.delaySeconds = try few { reader throws(FrameError) in try reader.u32() }.first
-        check.isOfLease = try flag()
-        try Self.requireIPv4([check.address, check.network?.network])
+        (check.isOfLease, check.mayAsk) = (try flag(), try flag())
+        guard check.address.isUsable else { throw .malformed }
+        try Self.requireIPv4([check.network?.network])
         return check
     }
 
@@ -156,12 +159,12 @@ extension FrameReader {
         }
     }
 
-    /// A list that is no longer than that of a port's addresses.
+    /// A list that is no longer than that of a port's addresses, for each of so many IP versions.
     private mutating func few<Element>(
-        _ read: (inout Self) throws(FrameError) -> Element
+        families: Int = 1, _ read: (inout Self) throws(FrameError) -> Element
     ) throws(FrameError) -> [Element] {
         let elements = try list(read)
-        guard elements.count <= HeardAddress.limit else { throw .malformed }
+        guard elements.count <= families * HeardAddress.limit else { throw .malformed }
         return elements
     }
 

@@ -34,9 +34,11 @@ package enum HostFrame: Hashable, Sendable {
     case scanned(ScanAnswers)
     /// The router advertisements since the last such frame. A slow client misses some.
     case advertised([LinkPrefix.Link: [RouterAdvertisement]])
+    /// The links on which router advertisements would be heard.
+    case routerLinks(Set<LinkPrefix.Link>)
 
     /// The version of this format; it has to be the same at both ends.
-    static let version: UInt8 = 9
+    static let version: UInt8 = 10
     /// A longer frame ends the stream. The largest possible guest takes 2 MiB.
     static let maximumOctets = 4 << 20
     /// Length, number and kind stand before the content.
@@ -59,6 +61,7 @@ package enum HostFrame: Hashable, Sendable {
         case .heard: 11
         case .scanned: 12
         case .advertised: 13
+        case .routerLinks: 14
         }
     }
 
@@ -83,6 +86,7 @@ package enum HostFrame: Hashable, Sendable {
         case .heard(let heard): writer.put(heard)
         case .scanned(let scan): writer.put(scan)
         case .advertised(let heard): writer.put(heard)
+        case .routerLinks(let links): writer.put(links) { $0.put(link: $1) }
         case .heartbeat(let problem), .listening(let problem): writer.put(problem)
         }
         return writer.finished
@@ -110,6 +114,7 @@ package enum HostFrame: Hashable, Sendable {
         case 11: self = .heard(try reader.bridgeSightings())
         case 12: self = .scanned(try reader.scanAnswers())
         case 13: self = .advertised(try reader.advertisements())
+        case 14: self = .routerLinks(try reader.routerLinks())
         default: throw .malformed
         }
         guard reader.isAtEnd else { throw .malformed }

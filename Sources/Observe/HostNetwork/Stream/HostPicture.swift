@@ -18,6 +18,8 @@ package struct HostPicture: Hashable, Sendable {
     package private(set) var problem: String?
     /// Why the observer cannot listen on a requested VM port or bridge; `nil` if it can on all.
     package private(set) var listeningProblem: String?
+    /// The links on which the observer would hear router advertisements.
+    package private(set) var routerLinks: Set<LinkPrefix.Link> = []
     /// Whether the initial full state has arrived. Until then, a guest missing here may exist.
     package private(set) var isWhole = false
 
@@ -42,6 +44,7 @@ package struct HostPicture: Hashable, Sendable {
             guests[vmid] = nil
             return vmid
         case .elsewhere, .heard, .scanned, .advertised: break
+        case .routerLinks(let links): routerLinks = links
         case .complete: isWhole = true
         case .listening(let problem): listeningProblem = problem.isEmpty ? nil : problem
         case .heartbeat(let problem): self.problem = problem.isEmpty ? nil : problem

@@ -3,10 +3,14 @@ import Inventory
 extension FrameWriter {
     mutating func put(_ heard: [LinkPrefix.Link: [RouterAdvertisement]]) {
         put(heard) { writer, link in
-            writer.put(link.key.bridge)
-            writer.put(UInt32(link.key.vlan?.number ?? 0))
+            writer.put(link: link.key)
             writer.put(link.value) { $0.put($1) }
         }
+    }
+
+    mutating func put(link: LinkPrefix.Link) {
+        put(link.bridge)
+        put(UInt32(link.vlan?.number ?? 0))
     }
 
     private mutating func put(_ advertisement: RouterAdvertisement) {
@@ -23,13 +27,20 @@ extension FrameWriter {
 extension FrameReader {
     mutating func advertisements() throws(FrameError) -> [LinkPrefix.Link: [RouterAdvertisement]] {
         let links = try list { reader throws(FrameError) in
-            let link = LinkPrefix.Link(
-                bridge: try reader.text(), vlan: VLANID(Int(try reader.u32())))
+            let link = try reader.routerLink()
             return (
                 link, try reader.list { reader throws(FrameError) in try reader.advertisement() }
             )
         }
         return Dictionary(links) { $1 }
+    }
+
+    mutating func routerLinks() throws(FrameError) -> Set<LinkPrefix.Link> {
+        Set(try list { reader throws(FrameError) in try reader.routerLink() })
+    }
+
+    private mutating func routerLink() throws(FrameError) -> LinkPrefix.Link {
+        LinkPrefix.Link(bridge: try text(), vlan: VLANID(Int(try u32())))
     }
 
     private mutating func advertisement() throws(FrameError) -> RouterAdvertisement {

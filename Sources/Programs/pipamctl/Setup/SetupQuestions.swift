@@ -161,8 +161,8 @@ struct SetupQuestions {
             """
 
             VMs without a guest agent can get their names from the DHCP and ARP messages that
-            they send. The hosts then listen on their ports. If a VM is seen with two addresses,
-            an ARP probe on its own port finds out which one it has. The hosts also listen for
+            they send. The hosts then listen on their ports. A probe on a VM's own port, by ARP
+            or IPv6, finds out whether it still has an address. The hosts also listen for
             ARP on their bridges, so that printers and other devices are in the address table.
 
             """)
@@ -196,6 +196,7 @@ struct SetupQuestions {
 
             If a VM is seen with two addresses, an ARP probe on its own port can find out which
             one it has. Its name then follows a new address within 30 s instead of five minutes.
+            Another probe finds out when it has lost an IPv6 address.
 
             """)
         let question = settings.hearsDevices == nil ? "Do both of them" : "Probe such VMs"

@@ -156,7 +156,7 @@ import Testing
         #expect(hosts.questions.isEmpty)
         try wait(16)
         #expect(hosts.answer(100) == ["10.0.0.6"])
-        #expect(Set(hosts.questions.map(\.sender.description)) == ["192.0.0.8", "10.0.0.0"])
+        #expect(Set(hosts.senders.map(\.description)) == ["192.0.0.8", "10.0.0.0"])
     }
 
     @Test mutating func anAddressThatAnswersStaysAndIsAskedForLessAndLess() throws {
@@ -169,7 +169,7 @@ import Testing
                 try speak("10.0.0.6")
                 try wait(60)
             }
-            inquiries.append(hosts.questions.count { "\($0.target)" == "10.0.0.5" } / 3)
+            inquiries.append(hosts.questions.count { "\($0)" == "10.0.0.5" } / 3)
         }
         #expect(inquiries == [9, 10, 11] && hosts.state.index < 12)
         #expect(hosts.answer(100) == ["10.0.0.5"] && codes == [])
@@ -265,8 +265,8 @@ import Testing
         report.isChosen = true
         try hosts.apply(.reportGuests([report]))
         #expect(hosts.answer(100) == ["10.0.0.5"] && codes == ["guest_address_refused"])
-        let command = "pipamctl guest set 100 --address 10.0.0.5 --address 10.0.0.6,"
-        #expect(hosts.notices.allSatisfy { $0.remedy.contains(command) })
+        let command = "pipamctl guest set 100 --address 10.0.0.5 --address 10.0.0.6"
+        #expect(hosts.notices.allSatisfy { $0.remedy.hasSuffix(command) })
     }
 
     @Test mutating func eachVLANThatThePortCarriesHasAnAddress() throws {

@@ -219,11 +219,14 @@ import Testing
         #expect(codes == (inUse.isEmpty ? ["guest_dhcp_unanswered"] : []))
     }
 
-    @Test mutating func theIPv6AddressOfAnInstallerGoesAtTheNextBoot() throws {
+    @Test(arguments: [true, false])
+    mutating func theIPv6AddressOfAnInstallerGoesAtTheNextBoot(asks: Bool) throws {
+        hosts = try ListeningHosts(asks: asks)
         for (suffix, count) in [("be24:11ff:fe00:64", 1), ("9a1c:77e2:5b0d:e431", 0)] {
             try start()
             try lease("10.0.0.5")
-            try hosts.send([.discovery(try ip("2001:db8:1:0:\(suffix)"))], from: 100)
+            alive = ["10.0.0.5", "2001:db8:1:0:\(suffix)"]
+            try hosts.send([.discovery(try ip(alive[1]))], from: 100)
             try wait(125)
             try hosts.run(100, false)
             #expect(hosts.answer(100, .aaaa).count == count)
@@ -235,6 +238,7 @@ import Testing
         try hosts.send([.reply(sender: try ip("10.0.0.5"), to: try ip("10.0.0.2"))], from: 100)
         let holder = hosts.state.addressTable.entry(of: ScopedAddress(try ip("10.0.0.5"))).holder
         #expect(holder != nil && hosts.answer(100) == [])
+        try wait(120)
         #expect(hosts.notices.map { $0.remedy.contains("set 100 --address 10.0.0.5") } == [true])
     }
 

@@ -1,7 +1,10 @@
+import ClusterState
 import HostNetwork
 import Inventory
 import Problems
 import Testing
+
+@testable import AgentTestSupport
 
 /// A suite that plays VMs on the ports of `ListeningHosts`.
 protocol WireTests {
@@ -17,6 +20,13 @@ extension WireTests {
         if !hosts.isListening { try hosts.start() }
         try hosts.write(vmid, lines)
         try hosts.run(vmid)
+    }
+
+    /// Gives the addresses in 2001:db8:1::/64 names of their own.
+    mutating func mapIPv6() throws {
+        var settings = try SampleCluster().settings()
+        settings.naming.mappings[0].networks.append(try #require(CIDR("2001:db8:1::/64")))
+        try hosts.apply(.configure(settings))
     }
 
     func ip(_ text: String) throws -> IPAddress { try #require(IPAddress(text)) }
@@ -49,10 +59,7 @@ extension WireTests {
 
     mutating func wait(_ seconds: Int) throws {
         for _ in 0..<seconds {
-            try hosts.tick { [alive] _, request in
-                alive.contains("\(request.target)") || alive == ["any"]
-                    ? .reply(sender: request.target, to: request.sender) : nil
-            }
+            try hosts.tick { [alive] _, target in alive.contains("\(target)") || alive == ["any"] }
         }
     }
 

@@ -11,6 +11,7 @@ extension Home {
         var lan = NetworkRequest(network: "lan")
         (lan.prefix, lan.domain, lan.gateways) = ("192.168.1.0/24", "home.example", ["192.168.1.1"])
         (lan.ranges, lan.dhcp) = (["192.168.1.10-192.168.1.25"], ["192.168.1.100-192.168.1.109"])
+        lan.bridges = ["vmbr0", "vmbr1"]
         var key = UpdateKeyRequest(name: "router")
         key.client = .kea
         try await pipam.operate {

@@ -87,7 +87,7 @@ struct Home {
         let end = world.time + seconds
         while world.time < end {
             let step = min(end - world.time, World.beatSeconds - world.time % World.beatSeconds)
-            try pipam.hosts.pass(step, world.answer)
+            try pipam.hosts.pass(step, world.answers)
             world.pass(step)
             try deliver()
         }
@@ -149,6 +149,10 @@ struct Home {
         switch event {
         case .starts: try start()
         case _ where !world.isHeard: break
+        case .reloads:
+            world.note("pipam reads its configuration again")
+            try pipam.hosts.reload()
+            for (vmid, _) in world.running { world.poll(vmid) }
         case .stops, .restarts:
             world.note("pipam stops")
             world.isHeard = false
@@ -171,7 +175,7 @@ struct Home {
         for vmid in world.destroyed.keys where pipam.hosts.unreportedEnds.contains(vmid) {
             world.destroyed[vmid]?.times.power = world.time
         }
-        world.isHeard = true
+        (world.isHeard, world.silentSeconds) = (true, world.silentSeconds.map { _ in 0 })
         try pipam.hosts.start()
         for vmid in world.guests.keys {
             world.guests[vmid]?.times.port = world.time
@@ -194,7 +198,7 @@ struct Home {
         try await pipam.operate {
             try await $0.backups.restore(.init(text: Array(backup.text.utf8)))
         }
-        world.preferredSeconds = 0
+        (world.preferredSeconds, world.silentSeconds) = (0, world.silentSeconds.map { _ in 0 })
         (books, edits, restoredAt) = (backup.books, [], world.time)
         books.missing = books.missing.merging(backup.world.guests) { $1 }.filter {
             world.guests[$0.key] == nil

@@ -2,7 +2,7 @@ import Testing
 
 /// The shortest stories of faults that the seeds have found.
 extension HomeLifeTests {
-    private func live(
+    func live(
         _ kind: Machine.Kind?, habits: [Story.Habit] = [], _ events: [Event],
         title: String = #function
     ) async throws {
@@ -10,7 +10,7 @@ extension HomeLifeTests {
         try await Story(habits: habits, events: first + events + [.rest]).check(title)
     }
 
-    private func boot(_ vmid: UInt32, _ kind: Machine.Kind) -> [Event] {
+    func boot(_ vmid: UInt32, _ kind: Machine.Kind) -> [Event] {
         [.guest(vmid, .isCreated(kind, nics: 1, configured: nil)), .guest(vmid, .boots(0))]
     }
 

@@ -21,7 +21,9 @@ import Testing
             "alias without a target", "given address", "announced removal", "new domain", "undo",
             "restore", "no problem", "conflict", "end of entry_moved", "end of guest_name_taken",
             "end of guests_not_back", "end of record_target_missing", "copies", "routine",
-        ] + Machine.Kind.allCases.map { "named \($0)" } + Rack.Use.allCases.map { "use \($0)" }
+            "move", "expired prefix",
+        ] + Machine.IPv6.allCases.map { "\($0) IPv6" } + Machine.Kind.allCases.map { "named \($0)" }
+        + Rack.Use.allCases.map { "use \($0)" }
 
     /// `PIPAM_SEEDS` may name one seed, a range such as `1-400`, or `all` for ten times the usual.
     private func seeds() throws -> ClosedRange<UInt64> {

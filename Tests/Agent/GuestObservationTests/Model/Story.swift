@@ -42,6 +42,13 @@ enum GuestEvent {
     case losesDHCPClient(keepsAddress: Bool)
     case getsSharedAddress
     case forges(of: UInt32)
+    /// From inside, so that its port stays.
+    case reboots(with: Machine.IPv6)
+    /// To the bridge without IPv6, or back.
+    case moves
+    /// A container starts before the router does, and has no address until it `findsRouter`.
+    case bootsAlone
+    case findsRouter
 }
 
 enum DeviceEvent {
@@ -50,7 +57,7 @@ enum DeviceEvent {
     case leaves, changesMAC
 }
 
-enum RouterEvent { case getsNewPrefix, losesWAN, forgetsLeases }
+enum RouterEvent { case getsNewPrefix, losesWAN, forgetsLeases, dropsIPv6 }
 
 /// What the operator does.
 enum EditEvent {
@@ -88,7 +95,7 @@ enum RackEvent {
 }
 
 enum PipamEvent {
-    case stops, starts, restarts, isBackedUp
+    case stops, starts, restarts, reloads, isBackedUp
     /// The cluster is lost. A new one watches the guests for a while, and gets the last backup.
     case isRestored(afterSeconds: Int)
 }

@@ -15,7 +15,23 @@ struct Storyteller {
 
     static func story(seed: UInt64) -> Story {
         var teller = Storyteller(random: SeededRandom(seed: seed))
-        return teller.story(isOfRack: seed % 10 == 3, hasRoutine: seed % 40 == 5)
+        let story = teller.story(isOfRack: seed % 10 == 3, hasRoutine: seed % 40 == 5)
+        return seed.isMultiple(of: 2) ? teller.addingIPv6(to: story) : story
+    }
+
+    /// Strews in what changes IPv6 addresses.
+    private mutating func addingIPv6(to story: Story) -> Story {
+        var events: [Event] = []
+        for event in story.events {
+            let (vmid, way) = (random.pick(Self.vmids), random.pick(Machine.IPv6.allCases))
+            let reboot = Event.guest(vmid, .reboots(with: way))
+            let changes: [Event] = [
+                reboot, reboot, reboot, reboot, .guest(vmid, .moves), .guest(vmid, .moves),
+                .router(.dropsIPv6), .pipam(.reloads),
+            ]
+            events += (random.oneIn(5) ? [random.pick(changes)] : []) + [event]
+        }
+        return Story(habits: story.habits, events: events)
     }
 
     private mutating func story(isOfRack: Bool, hasRoutine: Bool) -> Story {

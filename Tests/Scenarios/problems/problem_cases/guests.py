@@ -20,13 +20,10 @@ def skip_boot(host, vmid):
 
 @case('guest_agent_not_running', slow=True)
 def a_vm_has_two_minutes_to_start_its_guest_agent(lab):
-    # Just after setup the agent reloads for its token, and a reload ends the two minutes.
-    lab.proxmox.add_vm(lab.follower, 202, 'early', agent='1')
-    lab.proxmox.start_guest_agent(202, '10.0.5.202')
-    is_named(lab, 'early', '10.0.5.202')
-    lab.settle()
     end = time.monotonic() + BOOT_SECONDS
     lab.proxmox.add_vm(lab.follower, 201, 'late', agent='1')
+    wait('the VM runs', lambda: 'running on' in lab.follower.run('pipamctl guest show 201'))
+    lab.follower.run('systemctl reload pipam')
     first = wait('a notice', lab.leader.problems, BOOT_SECONDS + PATIENCE_SECONDS)
     assert time.monotonic() >= end, f'while it boots: {first}'
     problem = lab.see('guest_agent_not_running')
@@ -101,12 +98,16 @@ def a_guest_is_renamed(lab):
 
 
 @case('guest_name_withheld')
-def a_guest_is_trusted_with_its_name(lab):
-    lab.proxmox.add_container(lab.follower, 223, f'www.shop.{DOMAIN}', '10.0.5.223')
+def a_guest_is_given_or_trusted_with_its_name(lab):
+    lab.proxmox.add_container(lab.follower, 230, f'db.prod.{DOMAIN}', '10.0.5.230')
     problem = lab.see('guest_name_withheld')
-    assert 'does not trust' in problem.type('pipamctl guest show VMID', lab.leader, VMID=223)
-    lab.proxmox.configure({'mapping': {DOMAIN: {'trust': 'all'}}})
+    problem.type(f'pipamctl guest set 230 --name db.prod.{DOMAIN}.', lab.leader)
     problem.ends()
+    is_named(lab, 'db.prod', '10.0.5.230')
+    lab.proxmox.add_container(lab.follower, 223, f'www.shop.{DOMAIN}', '10.0.5.223')
+    lab.see('guest_name_withheld')
+    assert 'does not trust' in lab.leader.run('pipamctl guest show 223')
+    lab.proxmox.configure({'mapping': {DOMAIN: {'trust': 'all'}}})
     is_named(lab, 'www.shop', '10.0.5.223')
 
 

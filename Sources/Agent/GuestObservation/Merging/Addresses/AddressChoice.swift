@@ -13,6 +13,8 @@ struct AddressChoice {
 
     /// - `judge`: learns which addresses the guest gets.
     init(_ facts: AddressFacts, judge: inout HearingJudge) {
+        var facts = facts
+        if !judge.rules.checksIPv6 { facts.ports = facts.ports?.mapValues(\.withoutIPv6Leases) }
         report = facts.report
         report.isChosen = true
         let nics = facts.nics
@@ -30,6 +32,7 @@ struct AddressChoice {
                 orders.contests += [link.contest(&judge)].compactMap(\.self)
                 orders.checks += link.checks(&judge)
             }
+            orders.checks += choice.ipv6Checks(judge)
         }
         report.guest.interfaces.removeAll { $0.isOtherNIC && $0.addresses.isEmpty }
         noteTimes(facts)
@@ -45,7 +48,8 @@ struct AddressChoice {
         let runState =
             report.guest.runState == .unknown ? facts.known?.runState : report.guest.runState
         let mayHaveLease =
-            runState == .stopped && nics.contains { !ipv4($0).allSatisfy($0.isConfigured) }
+            runState == .stopped
+            && nics.contains { $0.hasIPv6Lease || !ipv4($0).allSatisfy($0.isConfigured) }
         report.guest.stoppedAtSeconds =
             mayHaveLease ? min(facts.known?.stoppedAtSeconds ?? .max, facts.nowSeconds) : nil
     }

@@ -3,66 +3,49 @@ import HostNetwork
 import Inventory
 
 /// What ends an address, in the order in which it is applied. docs/HOST.md has a row for each.
-/// Silence is not among them.
+/// The silence of a whole guest is not among them.
 enum AddressEnd: String, CaseIterable {
     case prefixEnded = "prefix ended"
+    case moved
     case notReported = "not reported"
     case reconfigured
-    case leasedToOther = "leased to another"
     case leaseOver = "lease over"
     case newLease = "new lease"
     case notAnswering = "not answering"
     case missing
     case outweighed
-
-    /// The cause that the state keeps; `nil` if it forgets the address.
-    var storedCause: EndedAddress.Cause? {
-        switch self {
-        case .prefixEnded: .prefixEnded
-        case .leasedToOther: .leasedToOther
-        case .leaseOver: .leaseOver
-        case .notReported, .reconfigured, .newLease, .notAnswering, .missing, .outweighed: nil
-        }
-    }
 }
 
 extension NICChoice {
+    /// The cause that the state keeps of an address; `nil` if it forgets the address.
+    func storedCause(of found: GuestAddress, endedBy rule: AddressEnd, _ judge: HearingJudge)
+        -> EndedAddress.Cause?
+    {
+        switch rule {
+        case .prefixEnded: .prefixEnded
+        case .moved: .moved
+        case .leaseOver where isLeasedToOther(found, judge): .leasedToOther
+        case .leaseOver: leftBehind.contains(found) ? .leaseOver : .leaseRunOut
+        case .notAnswering: found.kind == .ipv4 ? nil : .notAnswering
+        case .notReported, .reconfigured, .newLease, .missing, .outweighed: nil
+        }
+    }
+
     func addresses(endedBy rule: AddressEnd, _ judge: inout HearingJudge) -> [GuestAddress] {
         switch rule {
         case .prefixEnded: interface.addresses(128).filter { isInEndedPrefix($0, judge) }
+        case .moved: leftOnFormerLink(judge)
         case .notReported: notReported(judge)
         case .reconfigured: reconfigured
-        case .leasedToOther:
+        case .leaseOver:
             leftBehind.filter {
-                judge.isLeasedToOther($0.address.address, on: interface, than: guest)
-            }
-        case .leaseOver: leftBehind.filter { isReusedAfterLease($0.address.address, judge) }
-        case .newLease: links(judge).flatMap { $0.displacedByLease() }
-        case .notAnswering: links(judge).flatMap { $0.notAnswering() }
-        case .missing: links(judge).flatMap { $0.missing(&judge) } + missingIPv6
+                isLeasedToOther($0, judge) || isReusedAfterLease($0.address.address, judge)
+            } + heardIPv6(checkedAs: .leaseRunOut)
+        case .newLease: links(judge).flatMap { $0.displacedByLease() } + displacedIPv6Leases
+        case .notAnswering: links(judge).flatMap { $0.notAnswering() } + silentIPv6(judge)
+        case .missing: links(judge).flatMap { $0.missing(&judge) } + missingIPv6(judge)
         case .outweighed: links(judge).flatMap { $0.outweighed(&judge) } + superseded(&judge)
         }
-    }
-
-    private func isInEndedPrefix(_ found: GuestAddress, _ judge: HearingJudge) -> Bool {
-        guard !found.origin.isConfigured, !found.isAlsoConfigured else { return false }
-        let address = found.address.address
-        if let status = prefixStatus(of: found, judge) {
-            return status == .ended && !facts.reported.isConfigured(address)
-        }
-        // The link has forgotten the prefix. Hosts that do not listen would never hear of its
-        // return.
-        return facts.former?.ended.contains { $0.found.address.address == address } == true
-            && (facts.guest.ports != nil || !facts.isSeen)
-    }
-
-    func prefixStatus(of found: GuestAddress, _ judge: HearingJudge) -> LinkPrefix.Status? {
-        var nic = interface
-        // A stopped guest is where it last was.
-        if nic.attachment == nil, nic.bridge == facts.former?.bridge {
-            nic.attachment = facts.former?.attachment
-        }
-        return judge.prefixStatus(of: found.address.address, on: nic, of: guest)
     }
 
     private func notReported(_ judge: HearingJudge) -> [GuestAddress] {
@@ -109,10 +92,18 @@ extension NICChoice {
         }
     }
 
-    /// The IPv4 addresses that a stopped guest had, and is not configured with.
+    /// The addresses that a stopped guest may have leased.
     private var leftBehind: [GuestAddress] {
         guard facts.guest.known?.runState == .stopped, let former = facts.former else { return [] }
-        return earlier.filter { $0.kind == .ipv4 && !former.isConfigured($0.address.address) }
+        return earlier.filter { found in
+            (found.kind == .ipv4 || isIPv6Lease(found))
+                && !former.isConfigured(found.address.address)
+        }
+    }
+
+    private func isLeasedToOther(_ found: GuestAddress, _ judge: HearingJudge) -> Bool {
+        leftBehind.contains(found)
+            && judge.isLeasedToOther(found.address.address, on: interface, than: guest)
     }
 
     private func isReusedAfterLease(_ address: IPAddress, _ judge: HearingJudge) -> Bool {
@@ -121,15 +112,6 @@ extension NICChoice {
         else { return false }
         return end <= facts.guest.nowSeconds
             && judge.isReused(address, on: interface, ofStopped: known)
-    }
-
-    /// The heard addresses in whose prefix the VM has booted with another, as after its installer.
-    private var missingIPv6: [GuestAddress] {
-        earlier.filter { found in
-            found.origin == .heard && found.kind != .ipv4
-                && facts.hasBootedWithout(found.address.address)
-                && facts.port.addresses.contains { found.address.network.contains($0.address) }
-        }
     }
 
     /// The hint, if the neighbour table has another. A heard IPv6 address outside the preferred
@@ -147,7 +129,7 @@ extension NICChoice {
                 + preferred.filter {
                     since($0) >= since(found) || prefixStatus(of: found, judge) != .deprecated
                 }
-            return found.origin <= .neighbour && !preferred.contains(found)
+            return found.origin <= .neighbour && !preferred.contains(found) && !isIPv6Lease(found)
                 && better.contains { $0.kind == found.kind && $0 != found }
         }
     }

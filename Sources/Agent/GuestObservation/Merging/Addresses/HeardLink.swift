@@ -53,9 +53,10 @@ struct HeardLink {
     /// A lease ends all that was known earlier and does not answer, even if it does not count
     /// itself.
     func displacedByLease() -> [GuestAddress] {
-        guard let lease = port.addresses.first(where: { $0.tag == tag && $0.evidence >= .lease }),
-            lease.sinceSeconds >= choice.facts.guest.seenSeconds
-        else { return [] }
+        let lease = port.addresses.first {
+            $0.tag == tag && $0.evidence >= .lease && !$0.isIPv6Lease
+        }
+        guard let lease, lease.sinceSeconds >= choice.facts.guest.seenSeconds else { return [] }
         let isWeighed = choice.facts.former?.heard.contains {
             ($0.address, $0.sinceSeconds) == (lease.address, lease.sinceSeconds)
                 && $0.evidence >= .lease
@@ -195,11 +196,7 @@ struct HeardLink {
             var check = AddressCheck(key: interface.key, tag: tag, address: found.address.address)
             check.network = network(of: check.address, &judge)
             if let lease = leases.first(where: { $0.address == check.address }) {
-                // Guests drop an address a little after its lease has run out.
-                let overdue = lease.lengthSeconds.map {
-                    UInt32(clamping: Int($0) + min(Int($0) / 8, 120) + 5)
-                }
-                check.delaySeconds = lease.isReleased ? Self.releaseSeconds : overdue
+                check.delaySeconds = lease.isReleased ? Self.releaseSeconds : lease.overdueSeconds
                 check.isOfLease = true
             } else if found.origin.isConfigured {
                 check.delaySeconds = AddressFacts.Boot.lengthSeconds
@@ -226,5 +223,12 @@ struct HeardLink {
                 InterfaceAddress(address, prefixLength: $0)?.network
             }
         return network.flatMap { AddressClass.rejection(of: $0.network) == nil ? $0 : nil }
+    }
+}
+
+extension Lease {
+    /// How long after the last renewal the address is gone, a little after the lease has run out.
+    var overdueSeconds: UInt32? {
+        lengthSeconds.map { UInt32(clamping: Int($0) + min(Int($0) / 8, 120) + 5) }
     }
 }

@@ -17,8 +17,8 @@ extension NICChoice {
         let lostLeases = (facts.former?.ended ?? []).filter {
             $0.cause != .prefixEnded && guest.runState != .running
         }
-        nic.ended = Array(
-            Set(nic.ended + lostLeases).sorted { $0.found < $1.found }.prefix(EndedAddress.limit))
+        let ended = (nic.ended + lostLeases).filter { !$0.cause.isOfLevelSix } + endedIPv6(judge)
+        nic.ended = Array(Set(ended).sorted { $0.found < $1.found }.prefix(EndedAddress.limit))
         nic.leases = leases(judge)
         guard facts.isListenedTo else { return nic }
         let counted = heard.filter { entry in
@@ -52,7 +52,7 @@ extension NICChoice {
         }
         var leases = known.map { lease in
             var lease = lease
-            if wasStopped, guest.runState == .running { lease.isReleased = false }
+            if facts.hasJustStarted { lease.isReleased = false }
             return lease
         }
         for var lease in facts.port.leases + ofContainer {
@@ -65,13 +65,13 @@ extension NICChoice {
         return leases.filter { interface.has($0.address) }.sorted { $0.address < $1.address }
     }
 
-    /// IPv4 is asked for. An IPv6 address is not, but a VM checks it for duplicates when it takes
-    /// it. Either stays silent through a migration, until there is a sign of it.
+    /// IPv4 and heard addresses are asked for. A configured IPv6 address is not, but a VM checks it
+    /// for duplicates when it takes it. Each stays silent through a migration, until it is heard.
     private func isSilent(_ found: GuestAddress) -> Bool {
         let (address, port) = (found.address.address, facts.port)
         guard isOnWire, !found.isGivenUp else { return false }
         let wasSilent = facts.former?.silent.contains(address) == true && port[address] == nil
-        guard address.bitWidth == 128 else {
+        guard address.bitWidth == 128, found.origin != .heard else {
             return facts.guest.mayAsk
                 && (port.checks[address] == .silent
                     || wasSilent && port.checks[address] != .answered)

@@ -22,10 +22,12 @@ struct NICChoice {
         (earlier, heard) = (facts.earlier, facts.heard)
         usesPort = facts.hasPort && report.addresses != .observed
         interface.ended = []
-        interface.addresses = (interface.addresses + earlier).map(updated).sorted()
-        for rule in AddressEnd.allCases { end(addresses(endedBy: rule, &judge), by: rule) }
+        interface.addresses = (marked(interface.addresses, judge) + earlier).map(updated).sorted()
+        interface.addressesBeforeMove = addressesBeforeMove(judge)
+        for rule in AddressEnd.allCases { end(addresses(endedBy: rule, &judge), by: rule, judge) }
         guard usesPort else { return }
-        for found in links(judge).compactMap({ $0.beginning(&judge) }) + laterIPv6(&judge) {
+        let ipv6 = laterIPv6(&judge) + leasedIPv6(&judge)
+        for found in links(judge).compactMap({ $0.beginning(&judge) }) + ipv6 {
             interface.addresses.append(found)
             judge.give(found.address.address, to: interface, of: guest)
         }
@@ -57,7 +59,9 @@ struct NICChoice {
     }
 
     /// A configured address stays on the NIC as given up, so that nobody else is given it.
-    private mutating func end(_ addresses: [GuestAddress], by rule: AddressEnd) {
+    private mutating func end(
+        _ addresses: [GuestAddress], by rule: AddressEnd, _ judge: HearingJudge
+    ) {
         guard !addresses.isEmpty else { return }
         let ended = Set(addresses).intersection(interface.addresses)
         interface.addresses = interface.addresses.compactMap { found in
@@ -66,10 +70,14 @@ struct NICChoice {
             givenUp.isGivenUp = true
             return found.origin.isConfigured ? givenUp : nil
         }
-        if rule == .notAnswering || rule == .missing { replaced += ended }
-        guard let cause = rule.storedCause else { return }
-        interface.ended += ended.map { EndedAddress($0, cause) }
-        let numbers = Set(ended.map(\.address.address))
+        if rule == .notAnswering || rule == .missing {
+            replaced += ended.filter { $0.kind == .ipv4 }
+        }
+        let stored = ended.compactMap { found in
+            storedCause(of: found, endedBy: rule, judge).map { EndedAddress(found, $0) }
+        }
+        interface.ended += stored
+        let numbers = Set(stored.map(\.found.address.address))
         heard.removeAll { [facts] in numbers.contains($0.address) && facts.port[$0.address] == nil }
     }
 
@@ -88,44 +96,6 @@ struct NICChoice {
         }
         let tags = Set(heard.compactMap(\.tag)).sorted { $0.number < $1.number }
         return ([nil] + tags).map { HeardLink(self, tag: $0) }
-    }
-
-    /// The latest global and the latest unique local address that were heard, where the NIC lacks
-    /// them, unless IPv6 is known otherwise. Beside one in a preferred prefix, only another such
-    /// counts.
-    func laterIPv6(_ judge: inout HearingJudge) -> [GuestAddress] {
-        let known = interface.addresses(128).filter { $0.origin != .heard }
-        guard usesPort, isAwake, guest.hasBeenObserved ? judge.rules.endsAddresses : known.isEmpty
-        else { return [] }
-        // A guest agent that is silent has not seen what came later, such as a new prefix.
-        let latest = heard.filter { entry in
-            guard let since = facts.port[entry.address]?.sinceSeconds else { return false }
-            return !guest.hasBeenObserved
-                || since >= facts.guest.seenSeconds
-                    && !known.contains { $0.address.network.contains(entry.address) }
-        }
-        .sorted { ($0.sinceSeconds, $0.address) > ($1.sinceSeconds, $1.address) }
-        let settled = preferredIPv6(judge).map(\.kind)
-        return [AddressKind.global, .uniqueLocal].compactMap { kind in
-            latest.filter { AddressKind(of: $0.address) == kind }.prefix {
-                settled.contains(kind) || !interface.has($0.address)
-            }
-            .filter {
-                !interface.has($0.address)
-                    && judge.objection(to: $0, on: interface, of: guest) == nil
-            }
-            .compactMap { judge.completed($0, on: interface) }.map {
-                GuestAddress($0, origin: .heard)
-            }
-            .first { !settled.contains(kind) || prefixStatus(of: $0, judge) == .preferred }
-        }
-    }
-
-    /// The NIC's heard addresses in prefixes that routers prefer.
-    func preferredIPv6(_ judge: HearingJudge) -> [GuestAddress] {
-        interface.addresses.filter {
-            $0.origin == .heard && prefixStatus(of: $0, judge) == .preferred
-        }
     }
 
     /// The neighbour table's address. It may be long out of date, so it counts only where nothing

@@ -25,6 +25,11 @@ struct NICFacts {
             && !reported.isOtherNIC
     }
 
+    /// The guest runs, and was last known to be stopped.
+    var hasJustStarted: Bool {
+        guest.known?.runState == .stopped && guest.report.guest.runState == .running
+    }
+
     var isListenedTo: Bool { hasPort && guest.ports != nil }
 
     /// What the port has now, and what it had before the observer or the guest started.
@@ -125,16 +130,6 @@ extension GuestAddress {
     var kind: AddressKind { AddressKind(of: address.address) }
 }
 
-extension GuestInterface {
-    /// - `bitWidth`: 32 or 128.
-    func addresses(_ bitWidth: Int) -> [GuestAddress] {
-        addresses.filter { $0.address.address.bitWidth == bitWidth }
-    }
-
-    /// It has the address, from any source.
-    func has(_ address: IPAddress) -> Bool { addresses.contains { $0.address.address == address } }
-}
-
 extension HeardAddress {
     /// With the evidence and the time from before the observer or the guest started.
     fileprivate func joined(with earlier: HeardAddress) -> HeardAddress {
@@ -143,4 +138,8 @@ extension HeardAddress {
         joined.prefixLength = prefixLength ?? earlier.prefixLength
         return joined
     }
+}
+
+extension GuestInterface {
+    var hasIPv6Lease: Bool { leases.contains { $0.address.bitWidth == 128 } }
 }

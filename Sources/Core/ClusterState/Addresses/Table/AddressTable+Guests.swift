@@ -59,10 +59,12 @@ extension AddressTable {
         let other = conflict(at: address)?.other.flatMap {
             $0.canBeReleased || resident.guest.runState != .running ? $0 : nil
         }
-        return rival(of: resident.guest, address) ?? other
-            ?? uses(of: address).first {
-                if case .range(_, .dhcp) = $0.usedBy { true } else { false }
-            }
+        return rival(of: resident.guest, address) ?? other ?? dhcpRange(at: address)
+    }
+
+    /// The DHCP range that an address lies in, as its use; `nil` if there is none.
+    func dhcpRange(at address: ScopedAddress) -> AddressUse? {
+        uses(of: address).first { if case .range(_, .dhcp) = $0.usedBy { true } else { false } }
     }
 
     /// The guests of this name in a network, sorted by VMID. Takes time for each guest there.

@@ -97,7 +97,11 @@ extension Home {
         let needsAsking =
             !guest.evidence.wasHeardLeasing
             || !found(vmid, answers).isSuperset(of: wanted(of: guest, vmid))
-        return world.isMuddled || guest.evidence.tookUnheard || !asks && needsAsking
+        let addresses = wanted(of: guest, vmid).union(found(vmid, answers)).compactMap {
+            IPAddress($0)
+        }
+        return addresses.contains(where: world.isMuddled) || guest.evidence.tookUnheard
+            || !asks && needsAsking
             || isNameContested(vmid) || isAddressContested(guest, vmid)
             || !setAddresses(of: vmid).isEmpty
     }

@@ -95,21 +95,6 @@ extension Home {
         }
     }
 
-    private mutating func checkIPv6(
-        of guest: Machine, _ vmid: UInt32, name: String, _ answers: Answers
-    ) throws {
-        // HOST.md: a prefix that no host has heard never ends, and one ends by its successor.
-        let unheard = (1...world.prefix).filter { !world.heardPrefixes.contains($0) }
-        guard world.preferredSeconds >= 60 else { return }
-        let found = answers[name, "AAAA"].subtracting(unheard.map(guest.ipv6))
-        let present = guest.ipv6(in: world.prefix)
-        try expect(
-            found.isSubset(of: [present]), "\(name) leads to \(found), and not only to \(present)")
-        guard guest.evidence.prefix == world.prefix, guest.addresses[0] != nil else { return }
-        try expect(found == [present] || answers.tell(of: vmid), "\(name) lacks \(present)")
-        if world.prefix > 1 { exercised.insert("new prefix") }
-    }
-
     private mutating func checkDevices(_ answers: Answers) throws {
         for (label, device) in world.devices.sorted(by: { $0.key < $1.key }) {
             guard let address = device.address else { continue }

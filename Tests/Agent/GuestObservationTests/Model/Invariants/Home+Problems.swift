@@ -46,7 +46,9 @@ extension Home {
             // DEVICES.md: the notice clears within ten minutes.
             return world.past[addresses[0], default: [:]].values.count { $0 > world.time - 600 } > 1
         case .guestAddressReused: return world.past[addresses[0], default: [:]].count > 1
-        default: return problem.vmids.contains { !isInOrder($0, answers) }
+        default:
+            return addresses.contains(where: world.isMuddled)
+                || problem.vmids.contains { !isInOrder($0, answers) }
         }
     }
 
@@ -57,7 +59,7 @@ extension Home {
         return isRight(guest, vmid, answers) && guest.evidence.isPlain
             && !world.hasLostAddresses(guest)
             && guest.addresses.values.allSatisfy { notebook.domain(of: $0) != nil }
-            && !world.isMuddled && !isNameContested(vmid) && !isAddressContested(guest, vmid)
+            && !isNameContested(vmid) && !isAddressContested(guest, vmid)
     }
 
     /// Every conflict of a running guest in the rack is one problem, and an error if both answer.

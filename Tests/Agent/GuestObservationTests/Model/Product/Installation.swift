@@ -48,7 +48,10 @@ struct Installation {
         for host in all {
             var bridge = HostLink(name: "vmbr0", kind: .bridge(hasVLANs: true))
             bridge.addresses = host.addresses.compactMap { InterfaceAddress($0, prefixLength: 24) }
-            let links = [HostLink(name: "eno1", kind: .nic, master: "vmbr0"), bridge]
+            let links = [
+                HostLink(name: "eno1", kind: .nic, master: "vmbr0"), bridge,
+                HostLink(name: "vmbr1", kind: .bridge(hasVLANs: true)),
+            ]
             try hosts.apply(
                 .reportLinks(HostLinks(node: host.name, links: links, hasPendingChanges: false)))
         }
@@ -117,7 +120,8 @@ struct Installation {
         case .advertisement(let preferred):
             let prefixes = try preferred.sorted { $0.key < $1.key }.map {
                 RouterAdvertisement.Prefix(
-                    try #require(CIDR($0.key)), validSeconds: 7_200, preferredSeconds: $0.value)
+                    try #require(CIDR($0.key)), validSeconds: UInt32(World.validSeconds),
+                    preferredSeconds: $0.value)
             }
             let router = try #require(IPAddress("fe80::1"))
             try hosts.advertise([

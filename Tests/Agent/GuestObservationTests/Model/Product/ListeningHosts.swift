@@ -15,14 +15,15 @@ import Zones
 /// pipam on two hosts, from the memory of each port to DNS and the notices, with a clock that is
 /// moved by hand. VMs are called `g` and their number.
 struct ListeningHosts {
-    /// Returns a VM's answer to a question on its port.
-    typealias Responder = (UInt32, ARPRequest) -> PortFrame?
+    /// Whether a VM answers for an address on its port.
+    typealias Responder = (UInt32, IPAddress) -> Bool
 
     static let nodes = ["pve1", "pve2"]
 
     var state: ReplicatedState
-    /// The questions that VMs were asked.
-    private(set) var questions: [ARPRequest] = []
+    /// The addresses that VMs were asked for, and the senders of the ARP requests among them.
+    private(set) var questions: [IPAddress] = []
+    private(set) var senders: Set<IPAddress> = []
     private(set) var now = Moment(.now, seconds: SampleCluster().seconds)
     /// The guests that were destroyed while pipam did not run.
     private(set) var unreportedEnds: [UInt32] = []
@@ -66,6 +67,15 @@ struct ListeningHosts {
         try reportGone(exchange(&unreportedEnds, with: []).filter { guests[$0] == nil })
     }
 
+    /// Gives the agents their configuration again.
+    mutating func reload() throws {
+        for (node, former) in merges {
+            merges[node] = GuestMerge(configuration, cluster: try #require(state.cluster))
+            merges[node]?.resume(from: former, at: now.instant)
+        }
+        try reportAll()
+    }
+
     mutating func stop() { (merges, ports, prefixes) = ([:], [:], [:]) }
 
     mutating func apply(_ body: Command.Body) throws {
@@ -89,7 +99,13 @@ struct ListeningHosts {
     mutating func write(_ vmid: UInt32, _ kind: Guest.Kind, _ settings: [String: String]) throws {
         guard settings != guests[vmid]?.guest.settings else { return }
         let new = HostGuest(vmid: vmid, kind: kind, settings: [:], isRunning: false)
+        let former = guests[vmid]?.guest.attachments["net0"]?.link
         guests[vmid, default: ("pve1", new)].guest.settings = settings
+        attach(vmid)
+        if guests[vmid]?.guest.attachments["net0"]?.link != former {
+            ports[vmid]?[0].noteMove(at: now.instant)
+            try reportChanges(of: vmid)
+        }
         try sendReport(vmid)
     }
 
@@ -111,14 +127,23 @@ struct ListeningHosts {
         if !ids.isEmpty { try apply(.reportGone(ids)) }
     }
 
-    /// Starts or stops a VM. Its port carries the VLANs 20 to 29.
+    /// Starts or stops a VM.
     mutating func run(_ vmid: UInt32, _ isRunning: Bool = true) throws {
-        let port = Attachment(
-            bridge: "vmbr0", vlan: nil, trunks: [20...29], uplinks: ["eno1"], path: [])
         guests[vmid]?.guest.isRunning = isRunning
         guests[vmid]?.guest.inside = nil
-        guests[vmid]?.guest.attachments = isRunning ? ["net0": port, "net1": port] : [:]
+        attach(vmid)
         try plug(vmid)
+    }
+
+    /// Puts the ports of a running guest on their bridges. They carry the VLANs 20 to 29.
+    private mutating func attach(_ vmid: UInt32) {
+        guard let guest = guests[vmid]?.guest else { return }
+        let nics = GuestConfiguration(guest.settings, kind: guest.kind).interfaces
+        guests[vmid]?.guest.attachments = [:]
+        for nic in nics where guest.isRunning {
+            guests[vmid]?.guest.attachments[nic.key] = Attachment(
+                bridge: nic.bridge, vlan: nic.vlan, trunks: [20...29], uplinks: ["eno1"], path: [])
+        }
     }
 
     mutating func migrate(_ vmid: UInt32) throws {
@@ -244,18 +269,22 @@ struct ListeningHosts {
             try sendReport(vmid)
         }
         if exchange(&reviewedIndex, with: state.index) != state.index {
-            for vmid in ports.keys.sorted().filter(hasUnusedHearing) { try sendReport(vmid) }
+            for vmid in ports.keys.sorted().filter(needsReview) { try sendReport(vmid) }
         }
-        for vmid in merges.values.flatMap({ $0.due(at: now.instant) }).sorted() {
-            try sendReport(vmid)
-        }
+        for node in merges.keys.sorted() { try reportWhatIsDue(on: node) }
         if state.nextDueSeconds ?? .max <= now.seconds { try apply(.advance) }
     }
 
-    private func hasUnusedHearing(_ vmid: UInt32) -> Bool {
-        (state.guest(numbered: vmid)?.guest.interfaces ?? []).contains { nic in
-            nic.heard.contains { $0.evidence > .reply && !nic.has($0.address) }
-        }
+    /// The guests that are due together share a command.
+    private mutating func reportWhatIsDue(on node: String) throws {
+        let due = (merges[node]?.due(at: now.instant) ?? []).sorted()
+        let reports = due.compactMap { report(of: $0, on: node) }.filter(state.isChange)
+        if !reports.isEmpty { try apply(.reportGuests(reports)) }
+        for vmid in due { try sendReport(vmid) }
+    }
+
+    private func needsReview(_ vmid: UInt32) -> Bool {
+        state.guest(numbered: vmid)?.guest.needsReview ?? false
     }
 
     private mutating func ask(_ respond: Responder) throws {
@@ -264,9 +293,17 @@ struct ListeningHosts {
             for nic in (ports[vmid] ?? []).indices {
                 ports[vmid]?[nic].hold(orders["net\(nic)"])
                 for request in ports[vmid]?[nic].advance(to: now) ?? [] {
-                    questions.append(request)
-                    guard let answer = respond(vmid, request) else { continue }
+                    questions.append(request.target)
+                    senders.insert(request.sender)
+                    guard respond(vmid, request.target) else { continue }
+                    let answer = PortFrame.reply(sender: request.target, to: request.sender)
                     ports[vmid]?[nic].record(answer, tag: request.tag, at: now)
+                }
+                for target in (ports[vmid]?[nic].drainSolicitations() ?? []).map(\.target) {
+                    questions.append(target)
+                    if respond(vmid, target) {
+                        ports[vmid]?[nic].record(.discovery(target), at: now)
+                    }
                 }
             }
             try reportChanges(of: vmid)
@@ -286,7 +323,8 @@ struct ListeningHosts {
     /// What `pipamctl status` says of guests.
     var notices: [Problem] {
         NamelessGuests(state).notices
-            + HearingProblems(state: state, asks: configuration.asksGuests).notices
+            + HearingProblems(state: state, asks: configuration.asksGuests, nowSeconds: now.seconds)
+            .notices
             + EndingProblems(state: state).notices
     }
 

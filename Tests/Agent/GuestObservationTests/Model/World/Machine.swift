@@ -10,6 +10,14 @@ struct Machine {
         case container = "a container"
     }
 
+    /// How it comes by its IPv6 address.
+    enum IPv6: String, CaseIterable {
+        case fromMAC = "an IPv6 address from its MAC address"
+        case random = "a random IPv6 address"
+        case leased = "an IPv6 address by DHCPv6"
+        case off = "no IPv6"
+    }
+
     /// What a host that listens could have learnt of the present addresses.
     struct Evidence {
         /// Somebody listened when it leased them.
@@ -39,6 +47,13 @@ struct Machine {
     var lost: Set<IPAddress> = []
     /// The prefixes in which its first NIC has an address.
     var prefixes: [Int] = []
+    var ipv6 = IPv6.fromMAC
+    /// Its first NIC is on the bridge on which no router advertises.
+    var isMoved = false
+    /// It has started before its router, and has no address yet.
+    var awaitsRouter = false
+    /// The addresses of others that it has sent from since its start.
+    var borrowed: Set<IPAddress> = []
     var isRunning = false
     /// The second NIC is disconnected.
     var isUnplugged = false
@@ -46,8 +61,9 @@ struct Machine {
     var client = (isDead: false, keepsAddresses: false)
     /// It also has the address that moves between VMs.
     var hasShared = false
-    /// Its last start or stop, renewal, change of address, and new listener on its port.
-    var times = (power: 0, renewal: 0, change: 0, port: 0)
+    /// Its last start or stop, renewal, change of address, new listener on its port, and router
+    /// advertisement.
+    var times = (power: 0, renewal: 0, change: 0, port: 0, advertisement: 0)
     var evidence = Evidence()
 
     /// The kernel or a guest agent tells its addresses.
@@ -62,9 +78,18 @@ struct Machine {
 
     func mac(_ nic: Int) -> String { "bc:24:11:00:0\(nic):\(String(serial, radix: 16))" }
 
-    func ipv6(in prefix: Int) -> String {
-        "2001:db8:1:\(prefix):be24:11ff:fe00:\(String(serial, radix: 16))"
+    /// The address that it has in a prefix, or would have in another way.
+    func address(in prefix: Int, _ way: IPv6? = nil) -> String? {
+        let (start, end) = ("2001:db8:1:\(prefix)", String(serial, radix: 16))
+        return switch way ?? ipv6 {
+        case .fromMAC: "\(start):be24:11ff:fe00:\(end)"
+        case .random: "\(start):9a1c:77e2:5b0d:\(end)"
+        case .leased: "\(start)::\(end)"
+        case .off: nil
+        }
     }
+
+    var ipv6Addresses: [String] { prefixes.compactMap { address(in: $0) } }
 
     /// Its file in Proxmox.
     var settings: [String: String] {
@@ -75,7 +100,8 @@ struct Machine {
                 kind == .container
                 ? "name=eth\(nic),hwaddr=\(mac(nic)),\((nic == 0 ? address : nil) ?? "ip=dhcp")"
                 : "virtio=\(mac(nic))"
-            settings["net\(nic)"] = "\(own),bridge=vmbr0,link_down=\(isUnplugged ? nic : 0)"
+            let bridge = nic == 0 && isMoved ? "vmbr1" : "vmbr0"
+            settings["net\(nic)"] = "\(own),bridge=\(bridge),link_down=\(isUnplugged ? nic : 0)"
         }
         guard kind != .container else { return settings }
         settings["smbios1"] = "uuid=\(serial)"
@@ -88,7 +114,9 @@ struct Machine {
     /// What `ip address` shows for each NIC.
     var inside: [[String]] {
         let further =
-            prefixes.map { ipv6(in: $0) + "/64" } + (hasShared ? ["\(World.shared)/24"] : [])
+            ipv6Addresses.map { $0 + (ipv6 == .leased ? "/128" : "/64") }
+            + (hasShared ? ["\(World.shared)/24"] : [])
+        guard !awaitsRouter else { return Array(repeating: [], count: nicCount) }
         return (0..<nicCount).map { nic in
             (addresses[nic].map { ["\($0)/24"] } ?? []) + (nic == 0 ? further : [])
         }

@@ -14,7 +14,6 @@ extension World {
             create(vmid, original.kind, configured: original.configured)
             note("it is a clone of \(source)")
             guests[vmid]?.fixed = original.fixed
-            isMuddled = isMuddled || original.fixed ?? original.configured != nil
         case (.isRenamed(let name), _?):
             note("\(vmid) is renamed \(name) in Proxmox")
             configure(vmid) { [isHeard] in
@@ -36,6 +35,17 @@ extension World {
             guests[vmid]?.times.port = time
             guard guest.serial.isMultiple(of: 2), !guest.client.isDead else { return }
             send(by: vmid) { [.announcement($0)] }
+        case (.moves, let guest?) where guest.fixed?.isInRack != true: move(vmid, guest)
+        case (.bootsAlone, let guest?) where guest.kind == .container && !guest.isRunning:
+            note("\(vmid) boots before the router")
+            configure(vmid) { [time] in
+                ($0.isRunning, $0.awaitsRouter, $0.times.power) = (true, true, time)
+            }
+            signs.append(.runs(vmid, true))
+            poll(vmid)
+        case (.findsRouter, let guest?) where guest.awaitsRouter:
+            guests[vmid]?.awaitsRouter = false
+            lease(vmid, 0, keeps: true)
         case (_, let guest?) where guest.isRunning && !guest.client.isDead:
             perform(event, inside: guest, vmid)
         default: break
@@ -51,6 +61,7 @@ extension World {
             renew(vmid)
         case .takes(let number, let announces) where speaks:
             take(.lan(number), by: vmid, announces: announces)
+        case .reboots(let way) where guest.fixed?.isInRack != true: reboot(vmid, with: way)
         case .togglesAgent where guest.kind == .agentVM:
             note("the guest agent of \(vmid) \(guest.isAgentDead ? "starts" : "dies")")
             guests[vmid]?.isAgentDead.toggle()
@@ -65,14 +76,14 @@ extension World {
             guests[vmid]?.client = (true, keeps)
         case .getsSharedAddress where speaks:
             note("\(vmid) gets the shared address \(Self.shared)")
-            isMuddled = true
+            guests[vmid]?.borrowed.insert(Self.shared)
             for other in guests.keys { guests[other]?.hasShared = other == vmid }
             signs.append(.frames(vmid, nic: 0, [.announcement(Self.shared)]))
         case .forges(let victim) where speaks && victim != vmid:
             guard let other = guests[victim], other.isRunning, let address = other.addresses[0]
             else { return }
             note("\(vmid) forges \(address)")
-            isMuddled = true
+            guests[vmid]?.borrowed.insert(address)
             signs.append(.frames(vmid, nic: 0, [.request(sender: address)]))
         default: break
         }
@@ -103,7 +114,7 @@ extension World {
         note("\(vmid) boots")
         configure(vmid) { [time] in
             ($0.isRunning, $0.isUnplugged, $0.client) = (true, false, (false, false))
-            ($0.prefixes, $0.lost, $0.times.power) = ([], [], time)
+            ($0.prefixes, $0.lost, $0.borrowed, $0.times.power) = ([], [], [], time)
             if choice == 1, $0.kind != .container { $0.fixed = nil }
         }
         signs.append(.runs(vmid, true))
@@ -114,6 +125,29 @@ extension World {
                 lease(vmid, choice, nic: nic, keeps: choice.isMultiple(of: 2))
             }
         }
+        advertise()
+        poll(vmid)
+    }
+
+    private mutating func reboot(_ vmid: UInt32, with way: Machine.IPv6) {
+        note("\(vmid) reboots from inside, with \(way.rawValue)")
+        guests[vmid]?.ipv6 = way
+        guests[vmid]?.prefixes = []
+        guests[vmid]?.evidence.prefix = nil
+        if way != .off { signs.append(.frames(vmid, nic: 0, [.linkLocalProbe])) }
+        renew(vmid)
+        // Without IPv6 and without a lease, only this shows a boot.
+        if let fixed = guests[vmid]?.fixed { signs.append(.frames(vmid, nic: 0, [.probe(fixed)])) }
+        advertise()
+        poll(vmid)
+    }
+
+    /// A running guest keeps its addresses. Back with its router, it makes them anew.
+    private mutating func move(_ vmid: UInt32, _ guest: Machine) {
+        note("\(vmid) moves to the bridge \(guest.isMoved ? "with" : "without") IPv6")
+        configure(vmid) { ($0.isMoved, $0.evidence.prefix) = (!guest.isMoved, nil) }
+        guard guest.isMoved, guest.isRunning else { return }
+        guests[vmid]?.prefixes = []
         advertise()
         poll(vmid)
     }

@@ -6,9 +6,13 @@ extension World {
     mutating func perform(_ event: RouterEvent) {
         switch event {
         case .getsNewPrefix:
-            (prefix, wanReturnsAt, preferredSeconds) = (prefix + 1, 0, 0)
+            (prefix, wanReturnsAt, preferredSeconds, silentSeconds) = (prefix + 1, 0, 0, nil)
             note("the provider replaces the prefix by 2001:db8:1:\(prefix)::/64")
             advertise()
+        case .dropsIPv6:
+            guard time >= wanReturnsAt + Self.beatSeconds, silentSeconds == nil else { return }
+            note("the router stops advertising")
+            silentSeconds = 0
         case .losesWAN:
             note("the WAN is down for ten minutes")
             wanReturnsAt = time + 600
@@ -20,18 +24,28 @@ extension World {
         }
     }
 
+    func hearsRouter(_ guest: Machine) -> Bool { silentSeconds == nil && !guest.isMoved }
+
     mutating func advertise() {
+        guard silentSeconds == nil else { return }
         var preferred: [String: UInt32] = ["fd00::/64": 3_600]
         preferred["2001:db8:1:\(prefix)::/64"] = time >= wanReturnsAt ? 3_600 : 0
         if habits.contains(.routerDeprecates) { preferred["2001:db8:1:\(prefix - 1)::/64"] = 0 }
         signs.append(.advertisement(preferred))
         if isHeard { heardPrefixes.insert(prefix) }
-        for (vmid, guest) in running
-        where !guest.prefixes.contains(prefix) && guest.fixed?.isInRack != true {
+        for (vmid, guest) in running where !guest.isMoved && guest.fixed?.isInRack != true {
+            guests[vmid]?.times.advertisement = time
+            guard !guest.prefixes.contains(prefix),
+                let address = guest.address(in: prefix).flatMap({ IPAddress($0) })
+            else { continue }
             guests[vmid]?.prefixes.append(prefix)
             if isHeard { guests[vmid]?.evidence.prefix = prefix }
-            let check = IPAddress(guest.ipv6(in: prefix)).map(PortFrame.discovery)
-            signs.append(.frames(vmid, nic: 0, [check].compactMap(\.self)))
+            let lease = [DHCPv6Message.Kind.request, .reply].map { kind in
+                let given = DHCPv6Message.Address(address, validSeconds: .max)
+                return PortFrame.dhcpv6(.init(kind, transaction: UInt32(time), addresses: [given]))
+            }
+            signs.append(
+                .frames(vmid, nic: 0, (guest.ipv6 == .leased ? lease : []) + [.discovery(address)]))
             poll(vmid)
         }
     }

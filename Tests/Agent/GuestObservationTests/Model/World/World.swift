@@ -21,6 +21,8 @@ struct World {
     }
 
     static let shared = IPAddress.lan(200)
+    /// The valid time of the router's prefixes.
+    static let validSeconds = 7_200
     /// Machines act at multiples of this time.
     static let beatSeconds = 15
 
@@ -37,8 +39,8 @@ struct World {
     var heardPrefixes: Set<Int> = []
     /// For how long the present prefix has been heard as the preferred one.
     var preferredSeconds = 0
-    /// An address was shared, copied or forged.
-    var isMuddled = false
+    /// For how long a listener has heard no advertisement; `nil` while the router sends them.
+    var silentSeconds: Int?
     /// When each MAC address last had an address.
     var past: [IPAddress: [String: Int]] = [:]
     var signs: [Sign] = []
@@ -86,12 +88,18 @@ struct World {
         return users
     }
 
-    func answer(of vmid: UInt32, to request: ARPRequest) -> PortFrame? {
-        guard let guest = guests[vmid], !hasLostAddresses(guest),
-            guest.addresses.values.contains(request.target)
-                || guest.hasShared && request.target == Self.shared
-        else { return nil }
-        return .reply(sender: request.target, to: request.sender)
+    /// The address was shared or forged by a guest that has not started anew since.
+    func isMuddled(_ address: IPAddress) -> Bool {
+        guests.values.contains { $0.borrowed.contains(address) }
+            || justDestroyed.values.contains { $0.borrowed.contains(address) }
+    }
+
+    func answers(_ vmid: UInt32, for address: IPAddress) -> Bool {
+        guard let guest = guests[vmid] else { return false }
+        guard address.bitWidth == 32 else { return guest.ipv6Addresses.contains("\(address)") }
+        return !hasLostAddresses(guest)
+            && (guest.addresses.values.contains(address)
+                || guest.hasShared && address == Self.shared)
     }
 
     // MARK: Time
@@ -123,7 +131,9 @@ struct World {
         advance(seconds)
         advertise()
         for (vmid, guest) in running {
-            if seconds > 7_200 { guests[vmid]?.prefixes.removeAll { $0 != prefix } }
+            if seconds > Self.validSeconds, guest.ipv6 != .leased || hearsRouter(guest) {
+                guests[vmid]?.prefixes.removeAll { $0 != prefix }
+            }
             renew(vmid)
             poll(vmid)
             guard guest.kind != .quietVM, !hasLostAddresses(guest) else { continue }
@@ -135,7 +145,15 @@ struct World {
 
     private mutating func advance(_ seconds: Int) {
         time += seconds
-        if isHeard, time >= wanReturnsAt { preferredSeconds += seconds }
+        if isHeard, time >= wanReturnsAt, silentSeconds == nil { preferredSeconds += seconds }
+        if isHeard { silentSeconds? += seconds }
+        for (vmid, guest) in running
+        where !hearsRouter(guest) && guest.ipv6 != .leased && !guest.prefixes.isEmpty
+            && time >= guest.times.advertisement + Self.validSeconds
+        {
+            guests[vmid]?.prefixes = []
+            poll(vmid)
+        }
         for (address, macs) in users { for mac in macs { past[address, default: [:]][mac] = time } }
     }
 
@@ -155,7 +173,10 @@ struct World {
             let former = earlier.guests[vmid].flatMap {
                 $0.serial == guest.serial && $0.times.change == guest.times.change ? $0 : nil
             }
-            let evidence = former?.evidence ?? .init(tookUnheard: hasUsedAddress(guest))
+            var evidence = former?.evidence ?? .init(tookUnheard: hasUsedAddress(guest))
+            if former?.ipv6 != guest.ipv6 || former?.isMoved != guest.isMoved {
+                evidence.prefix = nil
+            }
             guests[vmid]?.evidence = evidence
         }
     }

@@ -1,0 +1,215 @@
+import Inventory
+
+/// The IPv6 part of `PortMemory`: learns a VM's untagged addresses from neighbour discovery and
+/// DHCPv6, and checks those that the agent names. It has no clock.
+struct PortIPv6: Sendable {
+    private var checks: [NeighbourCheck] = []
+    private(set) var leases = PortLeases()
+    /// The guest's last message to DHCPv6 servers, until one answers it.
+    private var request: DHCPv6Message?
+    /// When the port was opened, or the guest's NIC last came up.
+    private var startedAt: ContinuousClock.Instant
+    /// When the guest's operating system last sent something.
+    private var lastLife: ContinuousClock.Instant?
+    /// Asks for an IPv4 address, to tell a silent address from a silent guest.
+    private var witness: Inquiry?
+    /// The guest has been asked for another address since the last solicitation.
+    private var hasAskedWitness = false
+    /// The solicitations that are due.
+    var solicitations: [NeighbourSolicitation] = []
+
+    init(at now: ContinuousClock.Instant) { startedAt = now }
+
+    /// The addresses that are silent, or whose lease has run out.
+    var results: [(address: IPAddress, progress: AddressCheck.Progress)] {
+        checks.compactMap { check in check.progress.map { (check.order.address, $0) } }
+    }
+
+    /// The deadlines at which `advance` has something to do.
+    var changes: [ContinuousClock.Instant?] {
+        checks.flatMap(\.changes) + [witness?.isOver == false ? witness?.nextStep : nil]
+    }
+
+    /// Replaces the checks.
+    mutating func hold(_ orders: [AddressCheck], at now: ContinuousClock.Instant) {
+        checks = orders.prefix(HeardAddress.limit).map { order in
+            var check =
+                checks.first { $0.order.address == order.address } ?? NeighbourCheck(order, at: now)
+            check.order = order
+            return check
+        }
+    }
+
+    /// Advances the checks, and takes what has ended out of the list. Returns the ARP requests to
+    /// send.
+    ///
+    /// - `ipv4`: a published IPv4 address that the guest may be asked for.
+    /// - `isProbing`: the guest has just checked an IPv4 address, and so is alive.
+    mutating func advance(
+        to now: ContinuousClock.Instant, beside ipv4: AddressCheck?, isProbing: Bool,
+        list: inout HeardList
+    ) -> [ARPRequest] {
+        if isProbing { (lastLife, witness) = (now, nil) }
+        for index in checks.indices {
+            let address = checks[index].order.address
+            let start = max(startedAt, leases.lastMessage(about: address) ?? startedAt)
+            if checks[index].advance(to: now, since: start, lastLife: lastLife) {
+                solicitations.append(NeighbourSolicitation(target: address))
+                hasAskedWitness = false
+            }
+        }
+        for (address, progress) in results {
+            list.remove { $0.address == address }
+            if progress == .leaseRunOut { leases.forget(address) }
+        }
+        if !hasAskedWitness,
+            checks.contains(where: { $0.needsWitness(at: now, lastLife: lastLife) })
+        {
+            askWitness(ipv4, among: list, at: now)
+        }
+        return witness?.advance(to: now) ?? []
+    }
+
+    /// A guest without IPv4 is asked for the latest of its other addresses.
+    private mutating func askWitness(
+        _ ipv4: AddressCheck?, among list: HeardList, at now: ContinuousClock.Instant
+    ) {
+        hasAskedWitness = true
+        guard let ipv4 else {
+            let other = list.hearings.filter { address, _ in
+                address.bitWidth == 128 && !checks.contains { $0.order.address == address }
+            }.max { $0.value.order < $1.value.order }
+            if let other { solicitations.append(NeighbourSolicitation(target: other.key)) }
+            return
+        }
+        witness = Inquiry(
+            for: [ipv4.address], in: [ipv4.network].compactMap(\.self), tag: ipv4.tag, pace: .quick,
+            at: now)
+    }
+
+    // MARK: Frames
+
+    /// Returns whether an ARP reply answers a request of ours.
+    mutating func record(replyFor address: IPAddress, to asker: IPAddress) -> Bool {
+        witness?.record(replyFor: address, to: asker) ?? false
+    }
+
+    /// Asks again if a frame shows that the guest is awake, or that its network changes.
+    ///
+    /// - `isNew`: whether the port has not heard an address yet.
+    mutating func react(
+        to frame: PortFrame, isBroadcast: Bool, at now: ContinuousClock.Instant,
+        isNew: (IPAddress) -> Bool
+    ) {
+        if frame == .linkLocalProbe { startedAt = now }
+        guard !checks.isEmpty else { return }
+        if frame.isFromSystem { lastLife = now }
+        let isChange = frame.showsChange(isNew: isNew)
+        for index in checks.indices {
+            if frame == .linkLocalProbe { checks[index].noteStart(at: now) }
+            if isChange { checks[index].noteChange(at: now) }
+            if frame.isFromSystem { checks[index].noteLife(isBroadcast: isBroadcast, at: now) }
+        }
+    }
+
+    /// Records an address from neighbour discovery.
+    mutating func discover(_ address: IPAddress, in list: inout HeardList, at now: Moment) {
+        // The reply may have passed before answers were heard, or confirms without naming it.
+        let isRequested =
+            request?.kind == .request && request?.addresses.map(\.address).contains(address) == true
+        if isRequested, leases.lastMessage(about: address) == nil {
+            leases.record(Lease(address, isGranted: false), isRenewal: false, at: now.instant)
+        }
+        let isLeased = leases.leases.contains { $0.address == address && !$0.isReleased }
+        hear(address, isLeased ? .lease : .request, in: &list, at: now)
+    }
+
+    /// Records a DHCPv6 message. A reply counts only if it answers the guest's own message.
+    mutating func record(_ message: DHCPv6Message, in list: inout HeardList, at now: Moment) {
+        guard message.kind != .reply else { return grant(message, in: &list, at: now) }
+        request = message
+        for address in message.addresses.map(\.address) {
+            switch message.kind {
+            case .renewal:
+                leases.record(Lease(address, isGranted: false), isRenewal: true, at: now.instant)
+                hear(address, .lease, in: &list, at: now)
+            case .repeatedRenewal: leases.retractRenewal(of: address)
+            case .release: leases.release(address, at: now.instant)
+            case .decline: withdraw(address, from: &list)
+            case .search, .request, .reply: break
+            }
+        }
+    }
+
+    private mutating func grant(_ reply: DHCPv6Message, in list: inout HeardList, at now: Moment) {
+        guard let asked = request, asked.transaction == reply.transaction,
+            asked.kind != .release, asked.kind != .decline
+        else { return }
+        request = nil
+        let isRenewal = asked.kind == .renewal || asked.kind == .repeatedRenewal
+        let succeeded = reply.addresses.filter { $0.isPreferred && $0.validSeconds > 0 }
+            .map { AddressKind(of: $0.address) }
+        let granted = reply.addresses.filter {
+            $0.validSeconds > 0
+                && ($0.isPreferred || !succeeded.contains(AddressKind(of: $0.address)))
+        }
+        // A new lease outdates the former ones of its kind.
+        let outdated = list.addresses.filter {
+            !isRenewal && $0.isIPv6Lease && succeeded.contains(AddressKind(of: $0.address))
+        }
+        for address in outdated.map(\.address) + reply.addresses.map(\.address)
+        where !granted.contains(where: { $0.address == address }) {
+            withdraw(address, from: &list)
+        }
+        for given in granted {
+            let length = given.validSeconds == .max ? nil : given.validSeconds
+            leases.record(
+                Lease(given.address, lengthSeconds: length, isGranted: true), isRenewal: isRenewal,
+                at: now.instant)
+            hear(given.address, .grant, in: &list, at: now)
+        }
+    }
+
+    private mutating func withdraw(_ address: IPAddress, from list: inout HeardList) {
+        leases.forget(address)
+        list.remove { $0.address == address }
+        for index in checks.indices where checks[index].order.address == address {
+            checks[index].endLease()
+        }
+    }
+
+    private mutating func hear(
+        _ address: IPAddress, _ evidence: HeardAddress.Evidence, in list: inout HeardList,
+        at now: Moment
+    ) {
+        let heard = HeardAddress(
+            address, evidence: evidence, prefixLength: evidence >= .lease ? 128 : nil,
+            sinceSeconds: now.seconds)
+        _ = list.add(heard, at: now)
+        for index in checks.indices where checks[index].order.address == address {
+            checks[index].hear()
+        }
+    }
+}
+
+extension PortFrame {
+    /// The guest's operating system has sent it, and neither its firmware nor a server.
+    fileprivate var isFromSystem: Bool {
+        switch self {
+        case .leaseGrant, .leaseSearch, .leaseRequest(_, _, _, isFirmware: true): false
+        case .dhcpv6(let message): message.kind != .reply
+        default: true
+        }
+    }
+
+    /// The guest gets or renews a lease, or takes another address.
+    fileprivate func showsChange(isNew: (IPAddress) -> Bool) -> Bool {
+        switch self {
+        case .leaseGrant, .leaseRequest(_, _, _, isFirmware: false), .probe: true
+        case .dhcpv6(let message): message.kind != .search
+        case .request(let address), .announcement(let address), .discovery(let address):
+            isNew(address)
+        default: false
+        }
+    }
+}
