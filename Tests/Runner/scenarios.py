@@ -125,6 +125,7 @@ SCENARIOS = [
     script("host_devices", seconds=60),
     *(script(f"host_duplicates-{way}", way, seconds=80) for way in ("guests", "devices")),
     script("host_duplicates-unheard", "unheard", seconds=20),
+    script("host_ipv6", seconds=300),
     script("host_leases-changes", "changes", seconds=90),
     script("host_leases-ends", "ends", seconds=150),
     script("host_leases-owners", "owners", seconds=60),

@@ -67,9 +67,11 @@ def stays(what: str, look, wanted, seconds: float) -> None:
 class Guest(Stack):
     """A container or a VM, stopped at first. Each of `nics` is the end of a NIC's line."""
 
-    def __init__(self, home: "Home", vmid: int, kind: str, nics=("",), **config: str):
+    def __init__(
+        self, home: "Home", vmid: int, kind: str, nics=("",), bridge="vmbr0", **config: str
+    ):
         super().__init__(f"g{vmid}", host_lab.mac(vmid), home.host.directory)
-        self.home, self.vmid, self.kind = home, vmid, kind
+        self.home, self.vmid, self.kind, self.bridge = home, vmid, kind, bridge
         self.address = f"192.168.1.{vmid}"
         self.config = {"hostname" if kind == "lxc" else "name": self.name, **config}
         self.wires: list[Wire] = []
@@ -82,12 +84,14 @@ class Guest(Stack):
         self.numbers = range(len(nics))
         for number, options in enumerate(nics):
             model = f"name=eth{number},hwaddr" if self.kind == "lxc" else "virtio"
-            line = f"{model}={host_lab.mac(self.vmid, number).upper()},bridge=vmbr0,{options}"
+            mac = host_lab.mac(self.vmid, number).upper()
+            line = f"{model}={mac},bridge={self.bridge},{options}"
             self.config[f"net{number}"] = line.rstrip(",")
         self.home.tell_api(do="set", vmid=self.vmid, config=self.config)
         text = "".join(f"{key}: {value}\n" for key, value in self.config.items())
-        self.home.host.files.put(self.vmid, self.kind, text)
-        self.home.host.files.tell()
+        with self.home.lock:
+            self.home.host.files.put(self.vmid, self.kind, text)
+            self.home.host.files.tell()
 
     def start(self, sysctls: str = "") -> "Guest":
         """Starts it without an address."""
@@ -100,9 +104,9 @@ class Guest(Stack):
                 lines.append(f"link add {port} type veth peer {card}")
             else:
                 port = f"tap{self.vmid}i{number}"
-                self.wires.append(Wire(port, f"card{number}"))
-                lines.append(f"link set card{number} {card}")
-            lines.append(f"link set {port} master vmbr0 up")
+                self.wires.append(Wire(port, f"card{self.vmid}i{number}"))
+                lines.append(f"link set card{self.vmid}i{number} {card}")
+            lines.append(f"link set {port} master {self.bridge} up")
         host_lab.ip(*lines)
         self.run(f"sysctl -w net.ipv4.conf.all.promote_secondaries=1 {sysctls}")
         if self.kind == "qemu" and self.home.is_listening and "agent" not in self.config:
@@ -147,10 +151,10 @@ class Guest(Stack):
         self.home.tell_api(do="set", vmid=self.vmid, agent={"interfaces": interfaces})
 
     def answer(self, kind: int = A):
-        return host_lab.ask(f"{self.name}.{DOMAIN}", kind=kind, seconds=10)
+        return self.home.resolve(f"{self.name}.{DOMAIN}", kind)
 
     def status(self):
-        return self.home.host.guest(self.vmid).get("status")
+        return self.home.ask(f"/v1/guests/{self.vmid}").get("status")
 
     def show(self) -> str:
         return self.home.type(f"pipamctl guest show {self.vmid}")
@@ -180,11 +184,11 @@ class Home:
         )
         self.router = Router(directory)
         self.api = ProxmoxServer(directory / "guests.json", [], "--nodes", "1")
-        self.api_lock = threading.Lock()
+        self.lock = threading.Lock()
         self.is_listening = False
 
     def tell_api(self, **fields) -> None:
-        with self.api_lock:
+        with self.lock:
             self.api.command(**fields)
 
     def start_pipam(self, settings: str = LISTENING) -> None:
@@ -206,6 +210,9 @@ class Home:
             connection.sock.connect(str(self.host.directory / "control"))
             connection.request("GET", path)
             return json.load(connection.getresponse())
+
+    def resolve(self, name: str, kind: int):
+        return host_lab.ask(name, kind=kind, seconds=10)
 
     def log_index(self) -> int:
         return self.ask("/v1/cluster")["applied_index"]

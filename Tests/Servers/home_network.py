@@ -72,12 +72,12 @@ class Stack:
         self.inside = ["nsenter", f"--net={host_lab.NAMESPACES}/{name}", "--"]
         self.programs: dict[str, subprocess.Popen] = {}
 
-    def plug_in(self, port: str) -> None:
+    def plug_in(self, port: str, bridge: str = "vmbr0") -> None:
         """Makes it a device behind one of the host's network cards."""
         host_lab.ip(
             f"netns add {self.name}",
             f"link add {port} type veth peer name eth0 address {self.mac} netns {self.name}",
-            f"link set {port} master vmbr0 up",
+            f"link set {port} master {bridge} up",
         )
         self.ip("link set lo up", "link set eth0 up")
 
@@ -135,11 +135,13 @@ class Router(Stack):
     # The shortest that dnsmasq grants.
     LEASE_SECONDS = 120
 
-    def __init__(self, directory):
-        super().__init__("router", "02:00:00:00:00:01", directory)
-        self.plug_in("eno0")
+    def __init__(self, directory, number: int = 0):
+        """It is on the bridge with this number, where 192.168.1.0/24 is followed by the others."""
+        super().__init__(f"router{number}", f"02:00:00:00:{number:02x}:01", directory)
+        self.network = f"192.168.{number + 1}"
+        self.plug_in(f"eno{number}", f"vmbr{number}")
         self.run("sysctl -w net.ipv6.conf.all.forwarding=1")
-        self.ip(f"address add {GATEWAY}/24 dev eth0")
+        self.ip(f"address add {self.network}.1/24 dev eth0")
         self.reserved: dict[str, str] = {}
 
     def dnsmasq(self, options: str) -> None:
@@ -161,11 +163,12 @@ class Router(Stack):
         )
         client.lease()
 
-    def radvd(self, *prefixes: str) -> None:
+    def radvd(self, *prefixes: str, valid: int = 86400) -> None:
         """Starts or reloads radvd. At SIGTERM it deprecates the global prefixes."""
         path = self.directory / "radvd.conf"
         blocks = "".join(
-            f"prefix {one}::/64 {{ DeprecatePrefix {'off' if one.startswith('fd') else 'on'}; }};\n"
+            f"prefix {one}::/64 {{ DeprecatePrefix {'off' if one.startswith('fd') else 'on'};\n"
+            f"AdvValidLifetime {valid}; AdvPreferredLifetime {min(valid, 14400)}; }};\n"
             for one in prefixes
         )
         path.write_text(
