@@ -76,7 +76,7 @@ struct NamelessGuests: Sendable {
 
 extension Problem {
     /// The notice about a guest that has a name, but not for all of its addresses or not for IPv4;
-    /// `nil` if there is none, or if `UnmappedNetworks` or `HearingProblems` has it.
+    /// `nil` if nothing is wrong, or if `UnmappedNetworks` or `HearingProblems` reports it.
     init?(named guest: Guest, in state: ReplicatedState, _ judge: inout HearingJudge) {
         guard case .noAddress(let nic)? = MissingIPv4(of: guest.id, in: state),
             judge.refusedAddress(of: guest, isNamed: true) == nil

@@ -132,6 +132,13 @@ import Zones
         #expect(six == [Self.own])
     }
 
+    @Test mutating func aStoppedVMLosesItWithItsTag() throws {
+        try boot()
+        try hosts.run(100, false)
+        try hosts.write(100, ["net0: virtio=\(ListeningHosts.mac(100)),bridge=vmbr0,tag=30"])
+        #expect(six == [] && hosts.answer(100) == ["10.0.0.5"])
+    }
+
     @Test mutating func aMoveEndsALeaseToo() throws {
         try boot(with: nil)
         try dhcp(.request, .reply)

@@ -51,8 +51,8 @@ extension NICChoice {
     func leasedIPv6(_ judge: inout HearingJudge) -> [GuestAddress] {
         guard hearsIPv6(judge) else { return [] }
         let leased = interface.addresses.filter(isIPv6Lease).map(\.kind)
-        return [AddressKind.global, .uniqueLocal].filter { !leased.contains($0) }.compactMap {
-            kind in
+        let lacking = [AddressKind.global, .uniqueLocal].filter { !leased.contains($0) }
+        return lacking.compactMap { kind in
             let leases = currentIPv6.filter {
                 $0.isIPv6Lease && AddressKind(of: $0.address) == kind
             }
@@ -90,8 +90,8 @@ extension NICChoice {
     func prefixStatus(of found: GuestAddress, _ judge: HearingJudge) -> LinkPrefix.Status? {
         var nic = interface
         // A stopped guest is where it last was.
-        if nic.attachment == nil, nic.bridge == facts.former?.bridge {
-            nic.attachment = facts.former?.attachment
+        if nic.attachment == nil, let former = facts.former, nic.hasConfiguredLink(of: former) {
+            nic.attachment = former.attachment
         }
         return judge.prefixStatus(of: found.address.address, on: nic, of: guest)
     }
