@@ -119,7 +119,10 @@ def check_secrets(agent: ReleasedAgent, expected: dict, label: str) -> None:
         name = f"{label}.{zone}"
         agent.run("record", "add", name, "TXT", "new").check_returncode()
         wait_for(lambda name=name: len(agent.dig("+dnssec", name, "TXT")) > 1, f"signed {name}")
+    # The archive of 0.5.0 lacks the secrets of keys that only got imported leases.
     for name, _, algorithm, *_ in expected.get("keys", []):
+        if name.startswith("dhcp") and name not in expected["secrets"]:
+            continue
         query = dns.message.make_query("lab.example", "SOA")
         query.use_tsig(dns.tsig.Key(name, expected["secrets"][name], algorithm))
         with mock.patch("time.time", return_value=time.time() + agent.offset):
@@ -160,7 +163,7 @@ def check_past(agent: ReleasedAgent, expected: dict) -> None:
         expect_all(f"the undo of {zone}", lines, found)
 
 
-def check_heard(agent: ReleasedAgent, expected: dict) -> None:
+def check_heard(agent: ReleasedAgent, expected: dict, is_restored: bool) -> None:
     for vmid, (evidence, addresses) in expected["heard"].items():
         (interface,) = agent.ask("guest", "show", vmid)["interfaces"]
         found = [[heard["address"], heard["evidence"]] for heard in interface["heard"]]
@@ -171,7 +174,8 @@ def check_heard(agent: ReleasedAgent, expected: dict) -> None:
         expect_all(f"the addresses of {vmid}", known, [one["value"] for one in guest["addresses"]])
         name = f"g{vmid}.heard.example"
         assert agent.dig(name) + agent.dig(name, "AAAA") == published, vmid
-        for words in notices:
+        # A backup's prefixes go to the host that reports its links, and here none does.
+        for words in (one for one in notices if not is_restored or one != ["guest_prefix_ended"]):
             assert all(word in json.dumps(guest["problem"]) for word in words), guest
     check_tables(agent, expected, {"devices"})
 
@@ -185,7 +189,7 @@ def check_aged(agent: ReleasedAgent, expected: dict) -> None:
 def check(agent: ReleasedAgent, stored: str, label: str) -> None:
     expected = agent.expected if "level" in agent.expected else in_later_form(agent.expected)
     if stored.startswith("heard"):
-        check_heard(agent, expected)
+        check_heard(agent, expected, stored.endswith(".backup"))
         return
     if stored == "aged":
         check_aged(agent, expected["aged"])
