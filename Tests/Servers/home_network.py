@@ -137,7 +137,7 @@ class Router(Stack):
 
     def __init__(self, directory, number: int = 0):
         """It is on the bridge with this number, where 192.168.1.0/24 is followed by the others."""
-        super().__init__(f"router{number}", f"02:00:00:00:{number:02x}:01", directory)
+        super().__init__(f"router{number}", f"02:00:00:00:{number:02x}:fe", directory)
         self.network = f"192.168.{number + 1}"
         self.plug_in(f"eno{number}", f"vmbr{number}")
         self.run("sysctl -w net.ipv6.conf.all.forwarding=1")
