@@ -14,6 +14,8 @@ import subprocess
 import sys
 import threading
 import time
+import unittest.mock
+import urllib.error
 import urllib.request
 
 import proxmox_host as host
@@ -106,6 +108,8 @@ def login_status(number: int) -> object:
     try:
         with urllib.request.urlopen(request, context=ssl._create_unverified_context()) as answer:
             return answer.status
+    except urllib.error.HTTPError as refusal:
+        return f"{refusal}: {refusal.read().decode()}"
     except OSError as error:
         return str(error)
 
@@ -130,11 +134,27 @@ class Page:
             assert process.wait(host.PATIENCE) == 0 or kind
 
 
+class API:
+    """Proxmox's API, whose certificate can be changed."""
+
+    def __init__(self) -> None:
+        self.context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+        self.context.sni_callback = lambda client, *_: setattr(client, "context", self.context)
+        with unittest.mock.patch("ssl.create_default_context", return_value=self.context):
+            host.serve_api()
+
+    def show(self, certificate: os.PathLike, key: os.PathLike) -> None:
+        """A context that is in use would fail handshakes between loading the one and the other."""
+        context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+        context.load_cert_chain(certificate, key)
+        self.context = context
+
+
 def in_file(name: str) -> bytes:
     return ssl.PEM_cert_to_DER_cert((PVE / "local" / name).read_text())
 
 
-def proxmox_certificate(api: ssl.SSLContext) -> None:
+def proxmox_certificate(api: API) -> None:
     from fakepve.certs import make_cert
 
     write("local/pve-ssl.key", pathlib.Path("/run/api/fakepve.key").read_text())
@@ -153,11 +173,11 @@ def proxmox_certificate(api: ssl.SSLContext) -> None:
             certificate, key, _ = make_cert("/run/api", name)
             write("local/pveproxy-ssl.key", pathlib.Path(key).read_text())
             write("local/pveproxy-ssl.pem", pathlib.Path(certificate).read_text())
-            api.load_cert_chain(certificate, key)
+            api.show(certificate, key)
             until(f"then one that was {name}", lambda: shown() == in_file("pveproxy-ssl.pem"))
         for ending in ("pem", "key"):
             (PVE / f"local/pveproxy-ssl.{ending}").unlink()
-        api.load_cert_chain(PVE / "local/pve-ssl.pem", PVE / "local/pve-ssl.key")
+        api.show(PVE / "local/pve-ssl.pem", PVE / "local/pve-ssl.key")
         until("and the first once these are deleted", lambda: shown() == in_file("pve-ssl.pem"))
         is_over.set()
         client.join()
@@ -183,15 +203,6 @@ def another_cluster() -> None:
         until("and so is the page's certificate", is_issued_by_ca)
 
 
-def serve_api() -> ssl.SSLContext:
-    """Returns the API's TLS context, through which its certificate can be changed."""
-    contexts, usual = [], ssl.create_default_context
-    ssl.create_default_context = lambda *purpose: contexts.append(usual(*purpose)) or contexts[-1]
-    host.serve_api()
-    ssl.create_default_context = usual
-    return contexts[-1]
-
-
 def main() -> None:
     if "PROXMOX_HOST" not in os.environ:
         os.environ["PROXMOX_HOST"] = "1"
@@ -204,7 +215,7 @@ def main() -> None:
     os.environ.update(PATH=f"{host.COMMANDS}:{os.environ['PATH']}", PVEUM_STATE=str(host.STATE))
     shutil.copytree(ROOT / "Sources/Serve/WebServing/page", "/run/page")
     os.mkdir("/run/pipam-files")
-    api = serve_api()
+    api = API()
     (PVE / ".members").chmod(0o440)
     copies = os.environ | {"RUNTIME_DIRECTORY": "/run/pipam-files"}
     subprocess.Popen(["sh", ROOT / "systemd/copy-files"], env=copies, group=host.AGENT)
