@@ -5,11 +5,22 @@ package func firstOf<Value: Sendable>(
     await withTaskGroup(of: Value?.self) { group in
         group.addTask { await work() }
         group.addTask {
-            try? await Task.sleep(for: timeout)
+            await pauseInSteps(for: timeout)
             return nil
         }
         let first = await group.next() ?? nil
         group.cancelAll()
         return first
+    }
+}
+
+/// A cancelled sleep keeps its timer, of about 700 bytes, until it would have ended. With steps
+/// that double, quick work under a long time limit leaves none behind for long.
+private func pauseInSteps(for duration: Duration) async {
+    let end = ContinuousClock.now + duration
+    var step = Duration.seconds(2)
+    while !Task.isCancelled, .now < end {
+        await Task.pause(for: min(step, end - .now))
+        step *= 2
     }
 }
