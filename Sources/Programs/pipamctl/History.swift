@@ -41,7 +41,7 @@ struct History: AsyncParsableCommand {
         help: ArgumentHelp(
             """
             Show about this many of the latest changes, up to 10000. Changes made together stay \
-            together.
+            together; without --json, those beyond this number and 200 are only counted.
             """, valueName: "number"))
     var limit = HistoryQuery.defaultLimit
 
@@ -75,6 +75,7 @@ struct History: AsyncParsableCommand {
         query.since = since?.seconds
         query.limit = limit
         guard follow else {
+            query.isBrief = !common.json
             return try await common.show(HistoryAPI.list(query), text: \.text, in: table)
         }
         try await common.withClient { client in try await follow(query, client) }

@@ -10,6 +10,7 @@ package enum HistoryAPI {
             Field("limit", \.limit, .number(1...HistoryQuery.maximumLimit)),
             Field("wait", \.waits, .flag),
             Field("own", \.isOwn, .flag),
+            Field("brief", \.isBrief, .flag),
         ])
 
     /// Undo a recent change.
@@ -35,6 +36,9 @@ package struct HistoryQuery: Hashable, Sendable {
     package var waits = false
     /// Only what this host's own files contain.
     package var isOwn = false
+    /// Of a log entry with more changes than the limit and its default, only count the rest. This
+    /// has no effect with `about` or `after`.
+    package var isBrief = false
 
     /// The limit unless another one is given.
     package static let defaultLimit = 200

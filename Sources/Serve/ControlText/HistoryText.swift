@@ -86,6 +86,9 @@ extension HistoryAnswer: TabularAnswer {
 
     private var remarks: String {
         var lines = (holders ?? []).map { "Now: \($0.sentence).".printable }
+        lines += (unlisted ?? []).map {
+            "Change \($0.index) has \(Wording.count($0.count, "more row")); --json shows all."
+        }
         lines += undoLines
         if isCut { lines.append("There are more changes; --limit shows them.") }
         if let begins { lines.append("The history begins at \(Wording.time(begins)).") }

@@ -381,6 +381,21 @@ import Testing
         files.finish()
     }
 
+    @Test(arguments: [(true, 50, 200), (true, 300, 300), (false, 50, 500)])
+    func aBriefQueryCountsTheRestOfALargeEntry(isBrief: Bool, limit: Int, listed: Int) throws {
+        let directory = try TemporaryDirectory()
+        var files = HistoryFiles(directory: directory.path, keptSeconds: 100)
+        for index: UInt64 in 1...2 {
+            try files.append((0..<500).flatMap { line(index, "\($0)") }, index: index, atSeconds: 1)
+        }
+        files.finish()
+        var query = HistoryQuery()
+        (query.isBrief, query.limit) = (isBrief, limit)
+        let found = HistoryReader(segments: files.segments, query: query, subject: nil).read()
+        #expect(found.items.map(\.subject) == (0..<listed).map { "\($0)" } && found.isCut)
+        #expect(found.unlisted == (isBrief ? [.init(index: 2, count: 500 - listed)] : []))
+    }
+
     @Test func anEntryBeyondTheLimitDoesNotHideOtherFiles() throws {
         let directory = try TemporaryDirectory()
         var segments: [HistoryFiles.Segment] = []

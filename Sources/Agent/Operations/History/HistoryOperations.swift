@@ -81,9 +81,11 @@ struct HistoryOperations: Sendable {
         do throws(OwnThreadError) {
             // Many files on a slow disk would block Swift's few threads.
             let found = try await OwnThread.run("pipam-read") { [reader] in reader.read() }
-            return HistoryAnswer(
+            var answer = HistoryAnswer(
                 index: seen, items: found.items, isCut: found.isCut,
                 begins: segments.first.flatMap { $0.after == 0 ? nil : $0.time }, gaps: found.gaps)
+            answer.unlisted = found.unlisted.isEmpty ? nil : found.unlisted
+            return answer
         } catch {
             throw .unavailable("the history cannot be read: \(error.reason)", remedy: "try again")
         }
@@ -94,6 +96,8 @@ struct HistoryOperations: Sendable {
         guard let cluster, !own.isComplete(for: query), query.after == nil else { return own }
         var (answer, request) = (own, query)
         (request.isOwn, request.waits) = (true, false)
+        // Earlier versions refuse this field.
+        request.isBrief = false
         let call = HistoryAPI.list(request)
         for member in await others(cluster) where !answer.isComplete(for: query) {
             // Another member may have it. If none has, the answer lists the gap.

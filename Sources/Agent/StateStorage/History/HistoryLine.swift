@@ -133,6 +133,22 @@ struct FileLines {
         }
     }
 
+    /// Calls `body` with the index and the items' lines of each log entry, all from the last to the
+    /// first, until it returns `false`. Any other line comes alone, without an index.
+    func forEachLogEntryFromTheEnd(_ body: (UInt64?, [ArraySlice<UInt8>]) -> Bool) {
+        var (index, lines, goesOn) = (UInt64?.none, [ArraySlice<UInt8>](), true)
+        forEachFromTheEnd { line, _ in
+            let next = HistoryLine.itemIndex(of: line)
+            if next == nil || next != index {
+                goesOn = lines.isEmpty || body(index, lines)
+                (index, lines) = (next, [])
+            }
+            lines.append(line)
+            return goesOn
+        }
+        if goesOn, !lines.isEmpty { _ = body(index, lines) }
+    }
+
     private static func read(_ path: String) -> [UInt8] {
         let file = open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { return [] }

@@ -65,6 +65,15 @@ package struct HistoryReader: Sendable {
         package var gaps: [HistoryGap] = []
         /// There are more items than the query's limit.
         package var isCut = false
+        /// How many lines of each log entry were passed over.
+        fileprivate var skipped: [UInt64: Int] = [:]
+
+        /// What a brief query leaves out of the listed log entries, oldest first.
+        package var unlisted: [UnlistedChanges] {
+            Set(items.map(\.index)).sorted().compactMap { index in
+                skipped[index].map { UnlistedChanges(index: index, count: $0) }
+            }
+        }
     }
 
     /// Finds the items that match the query, oldest first.
@@ -98,6 +107,7 @@ package struct HistoryReader: Sendable {
             let part = read(into: segment)
             found.items = part.items.filter { $0.index < end } + found.items
             found.gaps = part.gaps + found.gaps
+            found.skipped.merge(part.skipped.filter { $0.key < end }, uniquingKeysWith: +)
             if found.items.count > query.limit {
                 found.keep(last: query.limit)
                 // If all are of one log entry, earlier ones may be in the file before.
@@ -113,7 +123,7 @@ package struct HistoryReader: Sendable {
     private func read(into segment: HistoryFiles.Segment) -> Found {
         let traces = subject?.traces ?? []
         var found = Found()
-        func add(_ line: ArraySlice<UInt8>, _: Int) -> Bool {
+        func add(_ line: ArraySlice<UInt8>) -> Bool {
             if let after = query.after, let index = HistoryLine.itemIndex(of: line), index <= after
             {
                 return true
@@ -132,13 +142,23 @@ package struct HistoryReader: Sendable {
         }
         let lines = FileLines(path: segment.path)
         if query.after == nil {
-            lines.forEachFromTheEnd(add)
+            lines.forEachLogEntryFromTheEnd { index, lines in
+                if let index, lines.count > entryLimit {
+                    found.skipped[index, default: 0] += lines.count - entryLimit
+                }
+                return lines.suffix(entryLimit).allSatisfy(add)
+            }
             found.items.reverse()
             found.gaps.reverse()
         } else {
-            lines.forEach(add)
+            lines.forEach { line, _ in add(line) }
         }
         return found
+    }
+
+    /// How many lines of one log entry are decoded.
+    private var entryLimit: Int {
+        query.isBrief && subject == nil ? max(query.limit, HistoryQuery.defaultLimit) : .max
     }
 
     private func isWanted(_ item: HistoryItem) -> Bool {

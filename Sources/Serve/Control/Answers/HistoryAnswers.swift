@@ -141,6 +141,8 @@ package struct HistoryAnswer: Codable, Hashable, Sendable {
     package var holders: [AddressRow]?
     /// The log entries of the changes that can be undone; missing if there are none.
     package var undoable: [UInt64]?
+    /// What a brief answer leaves out; missing if it leaves out nothing.
+    package var unlisted: [UnlistedChanges]?
 
     package init(
         index: UInt64, items: [HistoryItem] = [], isCut: Bool = false, begins: UInt64? = nil,
@@ -152,5 +154,16 @@ package struct HistoryAnswer: Codable, Hashable, Sendable {
         self.begins = begins
         self.gaps = gaps
         self.hosts = hosts
+    }
+}
+
+/// Changes of one log entry that a brief answer only counts.
+package struct UnlistedChanges: Codable, Hashable, Sendable {
+    package let index: UInt64
+    package let count: Int
+
+    package init(index: UInt64, count: Int) {
+        self.index = index
+        self.count = count
     }
 }

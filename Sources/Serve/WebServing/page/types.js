@@ -101,7 +101,8 @@
  * @typedef {{subject: string, from: string[], to: string[]}} EditChange
  * @typedef {{lines: string[], undo?: number, warnings?: string[], fingerprint?: number}} EditReport
  * @typedef {{items: HistoryItem[], gaps: HistoryGap[], is_cut: boolean,
- *   undoable?: number[]}} HistoryAnswer
+ *   undoable?: number[], unlisted?: UnlistedChanges[]}} HistoryAnswer
+ * @typedef {{index: number, count: number}} UnlistedChanges
  * @typedef {{index: number, time: number, host: string, user?: string, login?: string,
  *   cause: string, comment?: string, subject: string, from: string[], to: string[],
  *   kind: string, name?: string, address?: string, guest?: number}} HistoryItem

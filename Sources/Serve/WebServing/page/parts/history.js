@@ -39,20 +39,24 @@ function timeOf(seconds) {
 /**
  * @param {Item[]} items The oldest first.
  * @param {number[]} [undoable] The indexes of those that get a button.
+ * @param {import('../types.js').UnlistedChanges[]} [unlisted]
  */
-export function historyTable(items, undoable = []) {
+export function historyTable(items, undoable = [], unlisted = []) {
   /** @type {Map<number, Item[]>} */
   const byIndex = new Map(items.map(({ index }) => [index, []]));
   for (const item of items) (byIndex.get(item.index) || []).push(item);
   const commands = [...byIndex.values()].reverse();
   const rows = commands.map((all) => {
     const [{ index, subject, time, host, user, cause, comment }] = all;
-    const summary = element('summary', {}, amount(all.length, 'change'), !user && ` · ${cause}`);
+    const rest = unlisted.find((one) => one.index === index)?.count || 0;
+    const count = (rest ? `${amount(all.length)} of ` : '') + amount(all.length + rest, 'change');
+    const summary = element('summary', {}, count, !user && ` · ${cause}`);
+    const story = rest ? `${storyOf([all[0]])} Many more things changed with it.` : storyOf(all);
     return [
       timeOf(time),
       line(authorOf(all[0]), host && muted(` on ${host}`)),
       [
-        element('p', {}, storyOf(all), comment && muted(` “${comment}”`)),
+        element('p', {}, story, comment && muted(` “${comment}”`)),
         element('details', {}, summary, all.map(itemLine)),
       ],
       undoable.includes(index) && undoButton(index, `Undo ${subjectText(subject)}`),

@@ -21,8 +21,8 @@ export async function activityView(place) {
   const since = hours > 0 ? Math.max(0, Math.floor(Date.now() / 1000 - hours * 3600)) : null;
   const limit = limitOf(place, ITEMS);
   /** @type {import('../types.js').HistoryAnswer} */
-  const history = await get('/v1/history', { about, since, limit });
-  const { items, gaps, is_cut: isCut } = history;
+  const history = await get('/v1/history', { about, since, limit, brief: 'true' });
+  const { items, gaps, unlisted, is_cut: isCut } = history;
   const undoable = place.session.may_change ? history.undoable : [];
   const authors = [...new Set(items.map(authorOf))].sort().map((name) => [name]);
   const chosen = items.filter((item) => !who || authorOf(item) === who);
@@ -40,8 +40,8 @@ export async function activityView(place) {
       'section',
       { class: 'close' },
       tools,
-      chosen.length ? historyTable(chosen, undoable) : nothing('No changes are known.'),
-      isCut && moreLink(limit),
+      chosen.length ? historyTable(chosen, undoable, unlisted) : nothing('No changes are known.'),
+      (isCut || unlisted) && moreLink(limit),
     ),
   ];
 }
