@@ -1124,6 +1124,16 @@ package nonisolated struct MessageOwnEntry: Sendable {
   /// Clears the value of `link`. Subsequent reads from it will return its default value.
   package mutating func clearLink() {self._link = nil}
 
+  /// A second name, which its PTR record gave it. From level 6 on.
+  package var reverseName: String {
+    get {_reverseName ?? String()}
+    set {_reverseName = newValue}
+  }
+  /// Returns true if `reverseName` has been explicitly set.
+  package var hasReverseName: Bool {self._reverseName != nil}
+  /// Clears the value of `reverseName`. Subsequent reads from it will return its default value.
+  package mutating func clearReverseName() {self._reverseName = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1132,6 +1142,7 @@ package nonisolated struct MessageOwnEntry: Sendable {
   fileprivate var _name: String? = nil
   fileprivate var _mac: UInt64? = nil
   fileprivate var _link: String? = nil
+  fileprivate var _reverseName: String? = nil
 }
 
 package nonisolated struct MessageOwnEntries: Sendable {
@@ -1405,6 +1416,16 @@ package nonisolated struct MessageRevision: Sendable {
   package var hasHostDomain: Bool {self._hostDomain != nil}
   /// Clears the value of `hostDomain`. Subsequent reads from it will return its default value.
   package mutating func clearHostDomain() {self._hostDomain = nil}
+
+  /// What the same person did afterwards that cannot be undone. From level 6 on.
+  package var laterRequest: String {
+    get {_laterRequest ?? String()}
+    set {_laterRequest = newValue}
+  }
+  /// Returns true if `laterRequest` has been explicitly set.
+  package var hasLaterRequest: Bool {self._laterRequest != nil}
+  /// Clears the value of `laterRequest`. Subsequent reads from it will return its default value.
+  package mutating func clearLaterRequest() {self._laterRequest = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1709,6 +1730,7 @@ package nonisolated struct MessageRevision: Sendable {
   fileprivate var _undoneOrder: UInt64? = nil
   fileprivate var _zoneChange: MessageZoneChangeRecord? = nil
   fileprivate var _hostDomain: String? = nil
+  fileprivate var _laterRequest: String? = nil
 }
 
 /// The parts of a backup that no other command carries. From level 2 on.
@@ -8868,7 +8890,7 @@ nonisolated extension MessageScopedAddress: SwiftProtobuf.Message, SwiftProtobuf
 
 nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".OwnEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}name\0\u{1}mac\0\u{1}note\0\u{3}since_seconds\0\u{1}order\0\u{1}aliases\0\u{1}link\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}name\0\u{1}mac\0\u{1}note\0\u{3}since_seconds\0\u{1}order\0\u{1}aliases\0\u{1}link\0\u{3}reverse_name\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8884,6 +8906,7 @@ nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self.order) }()
       case 7: try { try decoder.decodeRepeatedStringField(value: &self.aliases) }()
       case 8: try { try decoder.decodeSingularStringField(value: &self._link) }()
+      case 9: try { try decoder.decodeSingularStringField(value: &self._reverseName) }()
       default: break
       }
     }
@@ -8918,6 +8941,9 @@ nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._Mes
     try { if let v = self._link {
       try visitor.visitSingularStringField(value: v, fieldNumber: 8)
     } }()
+    try { if let v = self._reverseName {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 9)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8930,6 +8956,7 @@ nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs.order != rhs.order {return false}
     if lhs.aliases != rhs.aliases {return false}
     if lhs._link != rhs._link {return false}
+    if lhs._reverseName != rhs._reverseName {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -9281,7 +9308,7 @@ nonisolated extension MessageMutings: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Revision"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}order\0\u{1}index\0\u{1}seconds\0\u{1}person\0\u{1}request\0\u{1}steps\0\u{3}is_undone\0\u{3}undone_order\0\u{3}zone_change\0\u{4}\u{b}host_domain\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}order\0\u{1}index\0\u{1}seconds\0\u{1}person\0\u{1}request\0\u{1}steps\0\u{3}is_undone\0\u{3}undone_order\0\u{3}zone_change\0\u{4}\u{b}host_domain\0\u{3}later_request\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -9299,6 +9326,7 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 8: try { try decoder.decodeSingularUInt64Field(value: &self._undoneOrder) }()
       case 9: try { try decoder.decodeSingularMessageField(value: &self._zoneChange) }()
       case 20: try { try decoder.decodeSingularStringField(value: &self._hostDomain) }()
+      case 21: try { try decoder.decodeSingularStringField(value: &self._laterRequest) }()
       default: break
       }
     }
@@ -9339,6 +9367,9 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
     try { if let v = self._hostDomain {
       try visitor.visitSingularStringField(value: v, fieldNumber: 20)
     } }()
+    try { if let v = self._laterRequest {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 21)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -9353,6 +9384,7 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs._undoneOrder != rhs._undoneOrder {return false}
     if lhs._zoneChange != rhs._zoneChange {return false}
     if lhs._hostDomain != rhs._hostDomain {return false}
+    if lhs._laterRequest != rhs._laterRequest {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -254,4 +254,12 @@ package struct DerivationRules: Hashable, Sendable {
     /// The brake of our own zones counts each guest once, forgets one that is seen again, and goes
     /// on holding while guests get their addresses back.
     package var remembersBrakedGuests: Bool { level >= 6 }
+
+    /// Entries can trade addresses in one edit, and claims take last the address that one has left.
+    /// No entry follows its record onto another device or a broadcast address, and a new name in
+    /// its PTR record comes beside the old one.
+    package var guardsEntryMoves: Bool { level >= 6 }
+
+    /// A person's last edit notes their later claim, release or other change without an undo.
+    package var notesLaterChanges: Bool { level >= 6 }
 }

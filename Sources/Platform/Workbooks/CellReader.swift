@@ -1,11 +1,18 @@
 /// Collects the shared strings of a workbook, and then the cells of its sheets.
 final class CellReader {
+    private let styles: CellStyles
+    /// The file is from a program that cannot calculate, and may store 0 for each formula.
+    private let isUncalculated: Bool
+    private var rowsWithoutResult: [Int] = []
     private var strings: [String] = []
     private var rows: [(number: Int, cells: [String])] = []
     private var number = 0
     private var cells: [String] = []
     private var column = -1
     private var cellType: String?
+    private var style = 0
+    private var hasFormula = false
+    private var hasValue = false
     private var text = ""
     /// The present text only says how another is pronounced.
     private var isPhonetic = false
@@ -15,44 +22,89 @@ final class CellReader {
 
     private static let cellOctets = MemoryLayout<String>.size
 
+    init(styles: CellStyles, isUncalculated: Bool) {
+        (self.styles, self.isUncalculated) = (styles, isUncalculated)
+    }
+
     func handle(_ event: XMLReader.Event) {
         guard octetsLeft >= 0 else { return }
         switch event {
-        case .start("row", let attributes):
+        case .start(let name, let attributes): start(name, attributes)
+        case .end(let name, let text): end(name, text)
+        }
+    }
+
+    /// Gives a sheet the rows that were read from `part`, and starts the next one.
+    func finish(_ empty: Workbook.Sheet, from part: String) throws(Workbook.Failure)
+        -> Workbook.Sheet
+    {
+        guard octetsLeft >= 0 else { throw .tooLarge }
+        guard !isDamaged else { throw .damaged(part: part) }
+        var sheet = empty
+        (sheet.rows, sheet.rowsWithoutResult) = (rows, rowsWithoutResult)
+        (rows, rowsWithoutResult, number) = ([], [], 0)
+        return sheet
+    }
+
+    private func start(_ name: String, _ attributes: XMLReader.Attributes) {
+        switch name {
+        case "c":
+            column = attributes["r"].map(Self.column) ?? column + 1
+            (cellType, text, hasFormula, hasValue) = (attributes["t"], "", false, false)
+            style = attributes["s"].flatMap { Int($0) } ?? 0
+        case "v", "t": hasValue = true
+        case "row":
             number = attributes["r"].flatMap { UInt32($0) }.map { Int($0) } ?? number + 1
             (cells, column) = ([], -1)
-        case .start("c", let attributes):
-            column = attributes["r"].map(Self.column) ?? column + 1
-            (cellType, text) = (attributes["t"], "")
-        case .start("si", _): text = ""
-        case .start("rPh", _): isPhonetic = true
-        case .end("rPh", _): isPhonetic = false
-        case .end("t", let part), .end("v", let part):
-            // Excel escapes carriage returns.
-            if !isPhonetic { text += part.split(separator: "_x000D_").joined() }
-        case .end("si", _):
-            octetsLeft -= Self.cellOctets
-            strings.append(text)
-        case .end("c", _): finishCell()
-        case .end("row", _):
-            if !cells.isEmpty { rows.append((number, cells)) }
-            cells = []
+        case "si": text = ""
+        case "f": hasFormula = true
+        case "rPh": isPhonetic = true
         default: break
         }
     }
 
-    /// Returns the rows that were read from `part`, and starts the next sheet.
-    func finishSheet(_ part: String) throws(Workbook.Failure) -> [(number: Int, cells: [String])] {
-        guard octetsLeft >= 0 else { throw .tooLarge }
-        guard !isDamaged else { throw .damaged(part: part) }
-        defer { (rows, number) = ([], 0) }
-        return rows
+    private func end(_ name: String, _ part: String) {
+        switch name {
+        case "c": finishCell()
+        case "v", "t":
+            guard !isPhonetic else { return }
+            // Excel escapes carriage returns.
+            let mayHaveEscape = zip(part.utf8, part.utf8.dropFirst()).contains {
+                $0 == UInt8(ascii: "_") && $1 == UInt8(ascii: "x")
+            }
+            text += mayHaveEscape ? part.split(separator: "_x000D_").joined() : part
+        case "row":
+            if !cells.isEmpty { rows.append((number, cells)) }
+            cells = []
+        case "si":
+            octetsLeft -= Self.cellOctets
+            strings.append(text)
+        case "rPh": isPhonetic = false
+        default: break
+        }
+    }
+
+    /// The present cell's text; `nil` if it refers to a string that is not there.
+    private var shownText: String? {
+        switch cellType ?? "n" {
+        case "s": Int(text).flatMap { strings.indices.contains($0) ? strings[$0] : nil }
+        case "n": styles.text(ofNumber: text, style: style)
+        case "b": "\(text == "1")"
+        case "d": text.replacing("T00:00:00", with: "").replacing("T", with: " ")
+        default: text
+        }
     }
 
     private func finishCell() {
-        guard !text.isEmpty else { return }
-        let shared = Int(text).flatMap { strings.indices.contains($0) ? strings[$0] : nil }
-        guard let value = cellType == "s" ? shared : text, column >= 0 else {
+        if isUncalculated, hasFormula, cellType == nil, text == "0" { text = "" }
+        guard !text.isEmpty else {
+            // An empty text is a result too.
+            if hasFormula, cellType != "str" || !hasValue, rowsWithoutResult.last != number {
+                rowsWithoutResult.append(number)
+            }
+            return
+        }
+        guard let value = shownText, column >= 0 else {
             isDamaged = true
             return
         }
@@ -60,7 +112,7 @@ final class CellReader {
         octetsLeft -= value.utf8.count + missing * Self.cellOctets
         guard octetsLeft >= 0 else { return }
         cells += repeatElement("", count: missing)
-        cells[column] = cellType == "b" ? "\(value == "1")" : value
+        cells[column] = value
     }
 
     /// The column of a reference such as "AB12", counted from 0.

@@ -1,10 +1,14 @@
-/// The texts in the cells of an .xlsx file (ECMA-376). A formula counts with its stored result.
+/// The cells of an .xlsx file (ECMA-376), as a spreadsheet shows them. A formula counts with its
+/// stored result.
 package struct Workbook: Sendable {
     /// One tab of a workbook.
     package struct Sheet: Sendable {
         package let name: String
+        package let isHidden: Bool
         /// The rows that are not empty, with the numbers that a spreadsheet shows.
-        package let rows: [(number: Int, cells: [String])]
+        package var rows: [(number: Int, cells: [String])] = []
+        /// The numbers of the rows in which a formula has no stored result, and so counts as empty.
+        package internal(set) var rowsWithoutResult: [Int] = []
     }
 
     /// Why a file cannot be read as a workbook.
@@ -16,7 +20,7 @@ package struct Workbook: Sendable {
         case tooLarge
     }
 
-    package private(set) var sheets: [Sheet] = []
+    package var sheets: [Sheet] = []
 
     /// The most bytes that are unpacked, and the most that all cells may take.
     package static let limitOctets = 32 << 20
@@ -28,23 +32,42 @@ package struct Workbook: Sendable {
         var archive = try ZipArchive(octets, limitOctets: Self.limitOctets)
         let (index, links) = ("xl/workbook.xml", "xl/_rels/workbook.xml.rels")
         guard try archive.file(index) != nil else { throw .noWorkbook }
-        let tabs = try archive.attributes(of: "sheet", in: index, limit: Self.sheetLimit)
-        let parts = try archive.attributes(
-            of: "Relationship", in: links, limit: 4 * Self.sheetLimit)
-        let path = { (target: String) in
-            target.hasPrefix("/") ? String(target.dropFirst()) : "xl/\(target)"
+        let tabs = try archive.elements("sheet", in: index, limit: Self.sheetLimit) {
+            (
+                id: $0["id"],
+                sheet: Sheet(
+                    name: $0["name"] ?? "", isHidden: $0["state"] ?? "visible" != "visible")
+            )
         }
-        let reader = CellReader()
-        let strings = parts.first { $0["Type"]?.hasSuffix("/sharedStrings") == true }
-        if let target = strings?["Target"] { try archive.read(path(target), reader.handle) }
-        for tab in tabs {
-            guard let target = parts.first(where: { $0["Id"] == tab["id"] })?["Target"] else {
+        let parts = try archive.elements("Relationship", in: links, limit: 4 * Self.sheetLimit) {
+            (id: $0["Id"], type: $0["Type"] ?? "", path: $0["Target"].map(Self.path))
+        }
+        let styles = CellStyles()
+        try archive.read(index, styles.handle)
+        if let path = parts.first(where: { $0.type.hasSuffix("/styles") })?.path,
+            let content = try archive.file(path)
+        {
+            // Damaged styles cost no cell.
+            _ = XMLReader.read(content, handle: styles.handle)
+        }
+        let isUncalculated = try archive.elements("calcPr", in: index, limit: Self.sheetLimit) {
+            ["1", "true"].contains($0["fullCalcOnLoad"])
+        }
+        let reader = CellReader(styles: styles, isUncalculated: isUncalculated.contains(true))
+        if let path = parts.first(where: { $0.type.hasSuffix("/sharedStrings") })?.path {
+            try archive.read(path, reader.handle)
+        }
+        for (id, sheet) in tabs {
+            guard let path = parts.first(where: { $0.id == id })?.path else {
                 throw .damaged(part: links)
             }
-            try archive.read(path(target), reader.handle)
-            let rows = try reader.finishSheet(path(target))
-            sheets.append(Sheet(name: tab["name"] ?? "", rows: rows))
+            try archive.read(path, reader.handle)
+            sheets.append(try reader.finish(sheet, from: path))
         }
+    }
+
+    private static func path(of target: String) -> String {
+        target.hasPrefix("/") ? String(target.dropFirst()) : "xl/\(target)"
     }
 }
 
@@ -57,13 +80,14 @@ extension ZipArchive {
         }
     }
 
-    /// The attributes of each element of this name, of which there may be `limit`.
-    fileprivate mutating func attributes(of name: String, in part: String, limit: Int)
-        throws(Workbook.Failure) -> [[String: String]]
-    {
-        var found: [[String: String]] = []
+    /// Makes a value of each element of this name, of which there may be `limit`.
+    fileprivate mutating func elements<Value>(
+        _ name: String, in part: String, limit: Int,
+        as value: @escaping (XMLReader.Attributes) -> Value
+    ) throws(Workbook.Failure) -> [Value] {
+        var found: [Value] = []
         try read(part) {
-            if case .start(name, let all) = $0, found.count <= limit { found.append(all) }
+            if case .start(name, let all) = $0, found.count <= limit { found.append(value(all)) }
         }
         guard found.count <= limit else { throw .tooLarge }
         return found

@@ -1,11 +1,27 @@
 import CExpat
+import Glibc
 
 /// Reads an XML document with expat. Names lose the prefixes of their namespaces.
 final class XMLReader {
     enum Event {
-        case start(String, attributes: [String: String])
+        case start(String, Attributes)
         /// The end of an element, with the text since the tag before.
         case end(String, text: String)
+    }
+
+    /// The attributes of a tag. They can be read only while its event is handled.
+    struct Attributes {
+        /// Names and values in turn, up to a null pointer.
+        fileprivate let pairs: UnsafeMutablePointer<UnsafePointer<CChar>?>
+
+        subscript(name: String) -> String? {
+            var pair = pairs
+            while let key = pair[0], let value = pair[1] {
+                if XMLReader.localName(key) == name { return String(cString: value) }
+                pair += 2
+            }
+            return nil
+        }
     }
 
     private let parser: XML_Parser
@@ -45,19 +61,13 @@ final class XMLReader {
 
     private func stop() { XML_StopParser(parser, 0) }
 
-    /// - `pairs`: names and values of attributes in turn, up to a null pointer.
     private func start(
         _ name: UnsafePointer<CChar>?, _ pairs: UnsafeMutablePointer<UnsafePointer<CChar>?>?
     ) {
         depth += 1
-        guard depth <= Self.depthLimit, let name, var pairs else { return stop() }
-        var attributes: [String: String] = [:]
-        while let key = pairs[0], let value = pairs[1] {
-            attributes[Self.localName(key)] = String(cString: value)
-            pairs += 2
-        }
+        guard depth <= Self.depthLimit, let name, let pairs else { return stop() }
         text.removeAll(keepingCapacity: true)
-        handle(.start(Self.localName(name), attributes: attributes))
+        handle(.start(Self.localName(name), Attributes(pairs: pairs)))
     }
 
     private func end(_ name: UnsafePointer<CChar>?) {
@@ -68,8 +78,7 @@ final class XMLReader {
     }
 
     private static func localName(_ name: UnsafePointer<CChar>) -> String {
-        let name = String(cString: name)
-        return name.utf8.lastIndex(of: UInt8(ascii: ":")).map { String(name[$0...].dropFirst()) }
-            ?? name
+        String(
+            cString: strrchr(name, Int32(UInt8(ascii: ":"))).map { UnsafePointer($0 + 1) } ?? name)
     }
 }

@@ -60,9 +60,9 @@ struct Undo: AsyncParsableCommand {
             It undoes changes to guests, address entries, records, zones, networks, mutes and \
             keys' permissions, and withdraws a change that waits for approval. It refuses if the \
             item has changed since, or now has another holder. Repeating it changes nothing: give \
-            the numbers of earlier changes, the latest first. It cannot undo key add, key \
-            remove, a new secret and guest forget. On a terminal it shows what would change, and \
-            asks.
+            the numbers of earlier changes, the latest first. It cannot undo claims, releases, key \
+            add, key remove, a new secret and guest forget; without a number it stops at them. On \
+            a terminal it shows what would change, and asks.
             """)
 
     @OptionGroup var common: CommonOptions

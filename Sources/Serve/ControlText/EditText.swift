@@ -7,7 +7,9 @@ extension EditAnswer {
         let report =
             edit ?? EditReport(.init(rawValue: outcome.rawValue) ?? .done, changes: changes)
         let start = undoes.map { "\($0.sentence(isUndone: outcome == .unchanged))\n" } ?? ""
-        return start + (tables ?? []).text + report.text
+        let entry =
+            outcome == .unchanged ? address.map { "The entry has the address \($0).\n" } : nil
+        return start + (tables ?? []).text + report.text + (entry ?? "")
             + section("Warnings", warnings + (report.warnings ?? []))
     }
 }

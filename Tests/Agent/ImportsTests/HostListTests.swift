@@ -148,6 +148,27 @@ import Testing
         #expect(list.hosts.isEmpty && !list.report.warnings.isEmpty)
     }
 
+    @Test(arguments: [
+        ("192168178120", "192.168.178.120"), ("19216817820", "192.168.178.20"),
+        ("192168001010", "192.168.1.10"), ("10,120,130,140", "10.120.130.140"),
+        ("10120130140", nil), ("1921681120", nil), ("1,92168E+11", nil),
+    ])
+    func aNumberIsReadIfOnlyOneAddressFits(cell: String, address: String?) throws {
+        let list = try read("Name;LAN IP\nnas;\(cell)")
+        #expect(hosts(list).first == address.map { "\($0),nas" })
+        #expect(list.report.warnings.joined().contains("number"))
+    }
+
+    @Test func aSampleStandsForDistinctAddresses() throws {
+        for distinct in [200, 20_000] {
+            let rows = (0..<20_000).map { "10.0.\($0 % distinct / 200).\($0 % 200),h\($0)\n" }
+            let sample = try #require(
+                try ListSample(Array(("IP,Name\n" + rows.joined()).utf8), columns: nil))
+            let estimate = Set(sample.list.hosts.flatMap(\.addresses)).count * sample.oneIn
+            #expect(abs(estimate - distinct) < 2_000)
+        }
+    }
+
     @Test func aFixedBlankOfAWorkbookIsStoredAsAnExportReadsBack() {
         #expect(CellText.oneLine("Big\u{A0}TV") == "Big TV")
     }

@@ -141,12 +141,12 @@ private struct RandomList {
 }
 
 extension Subjects {
-    fileprivate func importList(_ text: String) async throws -> EditAnswer {
+    func importList(_ text: String) async throws -> EditAnswer {
         try await entries.importFile(.init(text: Array(text.utf8), dryRun: false))
     }
 
     /// The last numbers of the IPv4 addresses of a name in example.com, also through a CNAME.
-    fileprivate func hosts(of start: String) async -> [Int] {
+    func hosts(of start: String) async -> [Int] {
         guard let name = DomainName("\(start)example.com") else { return [] }
         return await entries.store.read { state in
             let alias = state.zones.set(RecordSetKey(owner: name, type: .cname))?.data.first

@@ -42,6 +42,47 @@ import Zones
         #expect(try cluster.lookUp("\(last).0.0.10.in-addr.arpa", .ptr) == ["d1.example.com."])
     }
 
+    @Test(arguments: [(UInt32(5), "new", [String]()), (6, "d1", ["10.0.0.1"])])
+    func aPointerRenamesItsEntryOnlyAtLevelFive(level: UInt32, name: String, old: [String]) throws {
+        var cluster = try cluster(devices: 1, level: level)
+        let set = RecordSet(
+            owner: try StateUnderTest.name("1.0.0.10.in-addr.arpa"), type: .ptr, ttlSeconds: 300,
+            data: [try StateUnderTest.name("new.example.com").wire])
+        try cluster.apply(.editRecords(RecordEdit([.init(set.key, set)])))
+        #expect(cluster.state.ownEntries.first?.name?.description == "\(name).example.com.")
+        #expect(try cluster.lookUp("new.example.com") == ["10.0.0.1"])
+        #expect(try cluster.lookUp("d1.example.com") == old)
+    }
+
+    @Test(arguments: [(UInt32(5), 2, 9), (6, 2, 1), (6, 1, 9)])
+    func anEntryDoesNotFollowItsRecordOntoAnotherDevice(level: UInt32, seen: Int, last: Int) throws
+    {
+        var cluster = try cluster(devices: 1, level: level)
+        let device = Device(try address(9).address, mac: try mac(seen), isReply: false)
+        let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")))
+        try cluster.apply(.reportDevices(DeviceReport([device], in: pool)))
+        let set = try record(1, at: 9)
+        try cluster.apply(.editRecords(RecordEdit([.init(set.key, set)])))
+        try cluster.restart()
+        #expect(cluster.state.ownEntries.map(\.address) == [try address(last)])
+        #expect((cluster.state.endedClaim(on: try address(1)) != nil) == (level == 6 && last == 9))
+    }
+
+    @Test(arguments: [(UInt32(5), "anna", false), (6, "anna", true), (6, "ben", false)])
+    func onlyOnesOwnClaimFollowsAnEdit(level: UInt32, claimant: String, isNoted: Bool) throws {
+        var state = try cluster(devices: 1, level: level).state
+        func apply(_ body: Command.Body, by name: String) throws {
+            let author = CommandAuthor(user: .init(number: 1, name: name), request: "asked")
+            _ = try state.apply(Command(body, atSeconds: state.clockSeconds, author: author))
+        }
+        try apply(.edit(.entries(EntryEdit([.init(from: try address(1), to: nil)]))), by: "anna")
+        let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")))
+        try apply(
+            .claim(ClaimRequest(pool: pool, key: .token("k"), strategy: .sequential)), by: claimant)
+        let revisions = try ReplicatedState(snapshot: state.snapshot()).revisions
+        #expect(revisions.map(\.laterRequest) == [nil, isNoted ? "asked" : nil])
+    }
+
     @Test(arguments: UInt64(1)...100) func anyImportKeepsEntriesWholeAndIsUndone(seed: UInt64)
         throws
     {

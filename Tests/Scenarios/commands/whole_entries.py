@@ -78,13 +78,24 @@ def aliases(site: Site) -> None:
 
 
 def record_edits(site: Site) -> None:
-    with undone(site, "record set printer.lab.example A 10.0.5.44"):
+    with undone(site, "record set printer.lab.example A 10.0.5.44") as edit:
+        site.expect("what is free", "10.0.5.30 is free" in edit["warnings"][0], True)
         site.expect("moved", records(site, "printer"), printer("30", "44"))
         site.expect("with its note", noted(site), ["10.0.5.44"])
     with undone(site, "record set 10.0.5.30 PTR laser.lab.example"):
-        site.expect("renamed", records(site, "laser"), printer("printer", "laser"))
-    taken = site.run("record set printer.lab.example A 10.0.5.12")
-    site.expect("a guest's address is refused", "guest 102" in taken.stderr, True)
+        both = {"printer.lab.example. A 10.0.5.30", "laser.lab.example. A 10.0.5.30"}
+        site.expect("both names answer", records(site, " A 10.0.5.30"), both)
+        with undone(site, "address set printer --address 10.0.5.44"):
+            moved = {record.replace("30", "44") for record in both}
+            site.expect("both move", records(site, " A 10.0.5.44"), moved)
+            with undone(site, "address remove laser"):
+                site.expect("both go", records(site, "laser") | records(site, "printer"), set())
+    for address, use in (("10.0.5.12", "guest 102"), ("10.0.5.255", "broadcast")):
+        before = site.facts()
+        failover = site.text(f"record set printer.lab.example A {address}")
+        site.expect("the entry stays", (use in failover, noted(site)), (True, ["10.0.5.30"]))
+        site.edit("record set printer.lab.example A 10.0.5.30")
+        site.expect("the way back", site.facts(), before)
     preview = site.text("record remove printer.lab.example --dry-run")
     site.expect("the entry is named", "10.0.5.30 stays without a name" in preview, True)
     with undone(site, "record remove printer.lab.example"):
@@ -98,6 +109,17 @@ def record_edits(site: Site) -> None:
         (site.lab.directory / "zone").write_text("$TTL 300\n" + "".join(lines))
         with undone(site, "zone import zone --zone lab.example"):
             site.expect("imported", records(site, "printer"), wanted)
+
+
+def edits_in_a_failover(site: Site) -> None:
+    (site.lab.directory / "hosts").write_text("10.0.5.35 shop\n")
+    site.edit("address import hosts")
+    site.edit("record set shop.lab.example A 10.0.5.12")
+    for line in ("set 10.0.5.35 --note broken", "set 10.0.5.35 --note broken", "import hosts"):
+        site.edit(f"address {line}")
+    site.edit("record set shop.lab.example A 10.0.5.35")
+    site.expect("whole", "10.0.5.35,shop.lab.example,,broken," in site.text("address export"), True)
+    site.edit("address remove shop")
 
 
 def domains(site: Site) -> None:
@@ -177,12 +199,35 @@ def links(site: Site) -> None:
     site.expect("and imported", exported(), rows)
 
 
+def claims(site: Site) -> None:
+    def claim(key: str) -> str:
+        return site.ask(f"address claim few --key {key}")["claim"]["address"]
+
+    site.edit("network add few 10.0.8.0/24 --range 10.0.8.50-10.0.8.52")
+    for _ in range(2):
+        said = site.text("address add few --name till.lab.example")
+        site.expect("the address is printed", "10.0.8.50" in said, True)
+    site.edit("address set till --address 10.0.8.9")
+    number = site.edit("address add 10.0.8.8 --note unrelated")["undo"]
+    site.expect("the old address is spared", claim("a"), "10.0.8.51")
+    restart(site)
+    site.wait_until_done("address add 10.0.8.8 --note unrelated")
+    site.expect("undo stops", "(address claim) cannot" in site.run("undo").stderr, True)
+    site.expect("it is taken last", [claim("b"), claim("c")], ["10.0.8.52", "10.0.8.50"])
+    for line in ("address confirm few --key a", "address release few --key a", "publish resume"):
+        site.text(line, site.nodes[1])
+        done = site.run("undo")
+        site.expect(line, (done.returncode, f"pipamctl undo {number}" in done.stderr), (1, True))
+    site.expect("by its number", site.edit(f"undo {number}")["outcome"], "done")
+
+
 def main() -> None:
     with Lab([container(102, "web", "10.0.5.12/24")], SETTINGS, count=2) as lab:
         site = Site(lab)
         wait_for_guests(lab, 1)
         wait_for(lambda: records(site, "NS pve2"), "the second name server")
-        for part in (aliases, record_edits, domains, targets, planned_guests, links, equal_digests):
+        parts = (aliases, record_edits, edits_in_a_failover, domains, targets, planned_guests)
+        for part in (*parts, links, claims, equal_digests):
             part(site)
             print(part.__name__.replace("_", " "), flush=True)
     print(f"{site.failures} of {site.checks} checks failed")

@@ -4,6 +4,8 @@
 PIPAM_PROGRAMS names the folder of the programs.
 """
 
+import csv
+import html
 import io
 import zipfile
 
@@ -12,10 +14,31 @@ from page_lab import Lab, Node, check, container, wait_for
 
 SETTINGS = '[mapping."lab.example"]\nnetworks = ["10.0.5.0/24"]\n'
 STRINGS = "<si><t>IP</t></si><si><r><t>n</t></r><r><t>as</t></r><rPh><t>nasu</t></rPh></si>"
+UNCALCULATED = '<calcPr fullCalcOnLoad="1"/>'
 LAN = """
 <row r="2"><c r="B2" t="s"><v>0</v></c><c r="D2" t="inlineStr"><is><t>Service</t></is></c></row>
 <row r="3"><c r="B3" t="str"><f>A1&amp;20</f><v>10.0.5.20</v></c><c r="D3" t="s"><v>1</v></c></row>
 """
+# A stored number, its format, and what a spreadsheet shows. 14 is the default format of dates.
+NUMBERS = [
+    (46027, 14, "2026-01-05"),
+    (46027, r"DD\.MM\.YYYY", "05.01.2026"),
+    (46027.5625, "[$-409]mmm d, yy h:mm AM/PM;@", "Jan 5, 26 1:30 PM"),
+    (1.5, "[h]:mm", "36:00"),
+    (0.255, "0.0%", "25.5%"),
+    (7, '"port "000', "port 007"),
+    (12.5, r"#,##0.00\ [$€-407]", "12.50 €"),
+    (0.1 + 0.2, "General", "0.3"),
+]
+
+
+def styles() -> str:
+    formats, cells = "", '<xf numFmtId="0"/>'
+    for number, (_, code, _) in enumerate(NUMBERS, 164):
+        formats += f'<numFmt numFmtId="{number}" formatCode="{html.escape(str(code))}"/>'
+        cells += f'<xf numFmtId="{code if isinstance(code, int) else number}"/>'
+    named = '<cellStyleXfs><xf numFmtId="9"/></cellStyleXfs>'
+    return f"<styleSheet><numFmts>{formats}</numFmts>{named}<cellXfs>{cells}</cellXfs></styleSheet>"
 
 
 def rows(*lines: str) -> str:
@@ -35,8 +58,11 @@ def workbook(strings: str = STRINGS, prologue: str = "", **sheets: str) -> bytes
     tabs = "".join(f'<sheet name="{name}" r:id="{name}"/>' for name in sheets)
     links = "".join(f'<Relationship Id="{name}" Target="{name}.xml"/>' for name in sheets)
     links += '<Relationship Type="relationships/sharedStrings" Target="/xl/strings.xml"/>'
+    links += '<Relationship Type="relationships/styles" Target="styles.xml"/>'
+    tabs = tabs.replace('name="Old"', 'name="Old" state="hidden"')
     files = {
-        "xl/workbook.xml": f"<workbook><sheets>{tabs}</sheets></workbook>",
+        "xl/styles.xml": styles(),
+        "xl/workbook.xml": f"<workbook><sheets>{tabs}</sheets>{UNCALCULATED}</workbook>",
         "xl/_rels/workbook.xml.rels": f"<Relationships>{links}</Relationships>",
         "xl/strings.xml": f"{prologue}<sst>{strings}</sst>",
     }
@@ -60,9 +86,33 @@ def reads(node: Node) -> None:
         check("a record after the undo", "films" in run(node, "record", "list"), False)
 
 
+def reads_what_is_shown(node: Node) -> None:
+    def row(last: int, cell: str) -> str:
+        return rows(f"10.0.5.{last}").replace("</row>", f"{cell}</row>")
+
+    notes = rows("IP,Note") + "".join(
+        row(100 + style, f'<c s="{style}"><v>{value}</v></c>')
+        for style, (value, _, _) in enumerate(NUMBERS, 1)
+    )
+    names = rows("IP,Name", "10.0.5.200,old") + row(201, '<c t="e"><f>X</f><v>#N/A</v></c>')
+    names += row(202, "<c><f>X</f><v/></c>") + row(203, '<c t="str"><f>""</f><v/></c>')
+    names += row(204, "<c><f>X</f><v>0</v></c>")
+    file = node.directory / "shown.xlsx"
+    file.write_bytes(workbook(LAN=notes, Old=names))
+    said = run(node, "address", "import", file)
+    says(said, "Old, line 1: this sheet is hidden", "line 3: #N/A is not", "line 4: a formula")
+    check("an empty result is no mistake", "line 5: a formula" in said, False)
+    entries = csv.DictReader(run(node, "address", "export").splitlines())
+    shown = [text for _, _, text in NUMBERS]
+    check("the cells", [one["note"] or one["name"] for one in entries], [*shown, "old.lab.example"])
+
+
 def refuses(node: Node) -> None:
     whole, shared = workbook(LAN=LAN), '<row><c t="s"><v>0</v></c></row>'
+    many = (f"10.1.{n >> 8}.{n & 255},h{n}.lab.example" for n in range(60_000))
     for content, words in (
+        # The mistake at its end is not reached.
+        (workbook(LAN=rows("IP,Name", *many, "10.0.5.300,tv")), "split the file"),
         (workbook(LAN=" " * (33 << 20)), "32 MiB"),
         (workbook(f"<si><t>{'a' * 30_000}</t></si>", LAN=shared * 2_000), "32 MiB"),
         (workbook(LAN='<row><c r="XFD1"><v>1</v></c></row>' * 200), "32 MiB"),
@@ -83,6 +133,7 @@ def main() -> None:
         node = lab.nodes[0]
         wait_for(lambda: "proxy.lab.example" in node.ctl("guest", "list"), "the guest")
         reads(node)
+        reads_what_is_shown(node)
         refuses(node)
 
 

@@ -1,6 +1,7 @@
 package import ClusterState
 package import Control
 import Inventory
+import Nameserver
 import TerminalText
 import Zones
 
@@ -10,17 +11,10 @@ extension HostList {
     /// - `columns`: the user's roles for columns, such as "Service=name,3=unused".
     package init(addressesIn octets: [UInt8], columns: String? = nil) throws(ControlError) {
         let format = OtherFileFormat(of: try PlainText.octets(of: octets))
-        if let format, [.configuration, .json, .yaml].contains(format), columns == nil,
-            let settings = try? RecordList(octets, format),
-            !settings.records.isEmpty || !settings.furtherRecords.isEmpty
-        {
+        if let format, columns == nil, let settings = try Self.settings(in: octets, format) {
             self.init()
             records = settings.records + settings.furtherRecords
-            let read = Set(records.map(\.data))
-            let found = RecordList.lines(of: octets).map(AddressCell.firstAddress)
-            leaveOut(
-                zip(1..., found).filter { format == .configuration || !read.contains($1 ?? "") },
-                since: "the line names no host that pipam reads")
+            for remark in settings.omissions { report.add(remark.reason, line: remark.line) }
         } else {
             try self.init(octets, columns: columns)
             if let format, [.json, .dhcpServer, .firewall, .webPage].contains(format),
@@ -47,6 +41,29 @@ extension HostList {
         }
         adoptRecords()
         try checkSize()
+    }
+
+    /// The hosts in the settings of another program; `nil` if the file may be a plain list.
+    private static func settings(in octets: [UInt8], _ format: OtherFileFormat) throws(ControlError)
+        -> ProgramSettings?
+    {
+        let read: ProgramSettings?
+        do {
+            read = try ProgramSettings(octets, format)
+        } catch {
+            // As a plain list, AdGuard Home's rewrites would name each host "answer".
+            guard RecordList.lines(of: octets).contains(where: { $0.contains(" answer: ") }) else {
+                return nil
+            }
+            throw .invalid(error.problem, remedy: "correct it; a name with * needs quotes")
+        }
+        guard let read else { return nil }
+        if !read.records.isEmpty || !read.furtherRecords.isEmpty { return read }
+        guard read.isRecognised else { return nil }
+        throw .invalid(
+            "these settings have no static lease or name that pipam reads"
+                + (read.omissions.first.map { "; line \($0.line): \($0.reason)" } ?? ""),
+            remedy: "write the hosts into a list, with lines like: 192.168.1.10 nas")
     }
 
     /// Makes hosts of A and AAAA records, and further names of the CNAMEs that lead to them.
@@ -83,11 +100,13 @@ extension HostList {
                 report.leaveOut(
                     ListReport.quoted("\(record.name) \(record.type)"), line: record.line,
                     since:
-                        "it leads to no address in the file; pipamctl zone import --merge reads it")
+                        "it leads to no address in the file; "
+                        + "pipamctl zone import --merge --zone ZONE reads it")
                 continue
             }
             named[name] = addresses
             hosts.append(ListedHost(record, at: addresses))
+            hosts[hosts.count - 1].isCNAME = true
         }
     }
 

@@ -9,6 +9,8 @@ import Workbooks
 package struct HostList: Sendable {
     package internal(set) var hosts: [ListedHost] = []
     package internal(set) var report = ListReport()
+    /// Rows that say nothing but a second name, and so count only for a zone.
+    private(set) var unnamed: [ListedHost] = []
     /// The rows that have a record type.
     var records: [ListedRecord] = []
     /// What refuses every import.
@@ -58,7 +60,7 @@ package struct HostList: Sendable {
     }
 
     /// Lists those of these lines that are not accounted for yet.
-    mutating func leaveOut(_ lines: [(line: Int, address: String?)], since reason: String) {
+    private mutating func leaveOut(_ lines: [(line: Int, address: String?)], since reason: String) {
         let known = Set(
             hosts.map(\.line) + records.map(\.line) + mistakes.map(\.line) + report.lines)
         for case (let line, let address?) in lines where !known.contains(line) {
@@ -68,7 +70,7 @@ package struct HostList: Sendable {
 
     // MARK: Files
 
-    private mutating func read(_ workbook: Workbook, _ choices: inout ColumnChoices)
+    mutating func read(_ workbook: Workbook, _ choices: inout ColumnChoices)
         throws(ControlError)
     {
         isDocument = true
@@ -76,10 +78,18 @@ package struct HostList: Sendable {
         for sheet in workbook.sheets {
             report.sheets.append((CellText.oneLine(String(sheet.name.prefix(64))), offset))
             sheets.append(sheet.rows.map { Table.Row(line: offset + $0.number, cells: $0.cells) })
-            offset += (sheet.rows.map(\.number).max() ?? 0) + 1
+            offset += ((sheet.rows.map(\.number) + sheet.rowsWithoutResult).max() ?? 0) + 1
         }
         try read(sheets.flatMap(Table.all), &choices)
         leaveOut(sheets.joined().map { ($0.line, $0.address) }, since: "it is in no table")
+        for (sheet, start) in zip(workbook.sheets, report.sheets.map(\.offset)) {
+            if sheet.isHidden, let first = sheet.rows.first {
+                report.add("this sheet is hidden, and is read too", line: start + first.number)
+            }
+            report.add(
+                "a formula is not read, since the file does not have its result; save the file in "
+                    + "a spreadsheet program", lines: sheet.rowsWithoutResult.map { start + $0 })
+        }
     }
 
     private mutating func read(_ lines: [String], _ choices: inout ColumnChoices)
@@ -112,6 +122,9 @@ package struct HostList: Sendable {
     private mutating func read(_ text: String, number: Int) {
         guard !text.allSatisfy(\.isWhitespace), !HostsLine.isComment(text) else { return }
         let line = HostsLine(text, number: number)
+        if text.hasPrefix("|"), let remark = RecordDocument.remark(onRule: text) {
+            report.add(remark, line: number)
+        }
         if let line { add(line.host, at: [line.address]) }
         if line?.isRegular != true {
             let reason = "expected an address and a name, such as: 192.0.2.1 nas"
@@ -182,9 +195,25 @@ package struct HostList: Sendable {
             let cells = columns.contents.map { row[$0] }.map {
                 AddressCell.isNetwork($0 + length) ? $0 + length : $0
             }
-            add(
-                ListedHost(row, columns), at: cells.filter { !CellText.isBlank($0, isUsed: true) })
+            let filled = cells.filter {
+                !CellText.isBlank($0, isUsed: true) || CellText.isError($0)
+            }
+            add(ListedHost(row, columns), at: filled.map { address(in: $0, line: row.line) })
+            for (column, cell) in row.cells.enumerated() where CellText.isError(cell) {
+                guard ![.unused, .address].contains(columns.roles[column] ?? .unused) else {
+                    continue
+                }
+                report.add(
+                    "\(cell) is not read, since it is the error of a formula", line: row.line)
+            }
         }
+    }
+
+    /// The cell, with the dots that a spreadsheet has taken out of its address.
+    private mutating func address(in cell: String, line: Int) -> String {
+        guard let address = NumberedAddress(cell)?.address else { return cell }
+        report.add("the number \(cell) is read as \(address)", line: line)
+        return "\(address)"
     }
 
     /// Adds a host with the addresses in these cells, and accounts for all that it does not get.
@@ -192,18 +221,29 @@ package struct HostList: Sendable {
         var host = host
         let line = host.line
         for text in cells {
-            let (cell, quoted) = (AddressCell(text), ListReport.quoted(text))
+            let cell = AddressCell(text)
+            var quoted: String { ListReport.quoted(text) }
             if !host.isUsed {
+                if host.secondName != nil {
+                    host.addresses = cell.hosts
+                    unnamed.append(host)
+                }
                 guard let address = AddressCell.firstAddress(in: text) else { continue }
                 report.leaveOut(address, line: line, since: "it has no name, MAC address or note")
             } else if cell.isMistyped {
                 mistakes.append(
                     (line, "\(quoted) is not an IP address", "correct it; nothing was imported"))
             } else if cell.hosts.isEmpty {
-                report.add("\(quoted) is not the address of one host, and is left out", line: line)
-                guard !isDocument, !host.names.isEmpty, !host.isDisabled else { continue }
+                let cause =
+                    NumberedAddress(text).map { _ in ", since \(NumberedAddress.cause)" } ?? ""
+                report.add(
+                    "\(quoted) is not the address of one host, and is left out\(cause)", line: line)
+                guard !isDocument, !host.names.isEmpty, !host.isDisabled, !host.lacksSecondName
+                else { continue }
                 doubts.append(
-                    .init(line: line, reason: "\(quoted) is not an IPv4 address or IPv6 address"))
+                    .init(
+                        line: line,
+                        reason: "\(quoted) is not an IPv4 address or IPv6 address\(cause)"))
             } else {
                 for word in cell.skipped.map(ListReport.quoted) {
                     report.leaveOut(word, line: line, since: "it is no plain address of the host")
@@ -215,13 +255,13 @@ package struct HostList: Sendable {
                 host.addresses += cell.hosts.filter { !NamingLine.isLocal($0) }
             }
         }
-        if !host.addresses.isEmpty { hosts.append(host) }
+        if host.isUsed, !host.addresses.isEmpty { hosts.append(host) }
     }
 }
 
 extension Workbook {
     /// Reads an .xlsx file; `nil` for text. Throws for any other archive or office document.
-    fileprivate static func read(_ octets: [UInt8]) throws(ControlError) -> Workbook? {
+    static func read(_ octets: [UInt8]) throws(ControlError) -> Workbook? {
         guard let format = OtherFileFormat(signatureOf: octets) else { return nil }
         do {
             return try Workbook(octets)

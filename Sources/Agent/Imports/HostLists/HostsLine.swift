@@ -15,7 +15,9 @@ struct HostsLine {
         var words = content.split { $0.isWhitespace || $0 == "," }.map(String.init)
         host = ListedHost(line: number)
         // Twelve digits without separators are the name of a Docker container.
-        let mac = words.firstIndex { MACAddress($0) != nil && !$0.allSatisfy(\.isHexDigit) }
+        let mac =
+            words.firstIndex { MACAddress($0) != nil && !$0.allSatisfy(\.isHexDigit) }
+            ?? words.indices.dropFirst().first { CellText.looksLikeMAC(words[$0]) }
         host.mac = mac.map { words.remove(at: $0) } ?? ""
         guard let place = words.firstIndex(where: AddressCell.looksLikeAddress),
             place == 0 || AddressCell.firstAddress(in: words[place]) != nil,
@@ -37,7 +39,7 @@ struct HostsLine {
         let after = words[(place + 1)...].drop(while: Self.isDash)
         let names = after.prefix { before.isEmpty && (CellText.isName($0) || $0 == "@") }
         let isPhrase = after.startIndex > place + 1 && !names.contains { $0.contains(".") }
-        host.names = isItem ? [phrase] : before.map { $0.filter { !":*`".contains($0) } }
+        host.names = isItem ? [phrase] : before.map(Self.withoutMarkup)
         host.names += isPhrase && !names.isEmpty ? [names.joined(separator: " ")] : Array(names)
         if host.names.allSatisfy({ CellText.isBlank($0) }) { host.names = [] }
         let rest = words[names.endIndex...].drop(while: Self.isDash).joined(separator: " ")
@@ -46,6 +48,10 @@ struct HostsLine {
         host.note = [rest[...], line[content.endIndex...]]
             .map { CellText.oneLine(String($0.drop { "#;/".contains($0) })) }
             .filter { !CellText.isBlank($0) }.joined(separator: "; ")
+    }
+
+    private static func withoutMarkup(_ word: String) -> String {
+        (word.hasPrefix("*.") ? "*" : "") + word.filter { !":*`".contains($0) }
     }
 
     private static func isDash(_ word: String) -> Bool { word.allSatisfy("-–—=:>→".contains) }

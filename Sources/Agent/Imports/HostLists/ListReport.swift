@@ -32,6 +32,16 @@ package struct ListReport: Sendable {
             Remark(line: line, text: "\(address) is left out, since \(reason)", reason: reason))
     }
 
+    /// Adds the same remark about several lines; for many, it stands once with their number.
+    mutating func add(_ text: String, lines: [Int]) {
+        guard lines.count >= Self.runLength, let first = lines.first, let last = lines.last else {
+            return remarks += lines.map { Remark(line: $0, text: text) }
+        }
+        add(
+            "\(text) (also in \(lines.count - 1) more lines, up to line \(row(of: last)))",
+            line: first)
+    }
+
     /// A user's text for a remark.
     package static func quoted(_ text: String) -> String {
         "\"\(CellText.oneLine(String(text.unicodeScalars.prefix(quoteLimit))))\""

@@ -11,6 +11,12 @@ package struct ListedHost: Sendable {
     package var note = ""
     package var link: String?
     package var routingDomain: String?
+    /// Its name is that of a CNAME record, which leads to the addresses.
+    package var isCNAME = false
+    /// A name that only a zone gets, see `TableColumns.secondNames`.
+    var secondName: (text: String, isShared: Bool)?
+    /// That column is empty, so the row may not be meant for a zone.
+    var lacksSecondName = false
     var ttl = ""
     /// Texts in columns of further names that are none. They are in the note.
     var phrases: [String] = []
@@ -18,6 +24,11 @@ package struct ListedHost: Sendable {
     var isMarkedUsed = false
     /// A zone gets no record for it.
     var isDisabled = false
+
+    /// `mac`, if an interface can have it.
+    package var interfaceMAC: MACAddress? {
+        MACAddress(mac).flatMap { $0.isMulticast || $0.bits == 0 ? nil : $0 }
+    }
 
     var isUsed: Bool {
         !names.isEmpty || !mac.isEmpty || !note.isEmpty || link != nil || isMarkedUsed
@@ -51,9 +62,22 @@ extension ListedHost {
                 phrases.append(CellText.oneLine(row[column]))
             }
         }
+        readSecondName(row, columns, besides: main, in: texts(.domain).first ?? "")
         var seen = Set(main.prefix(1).map { CellText.oneLine(row[$0]) })
         note = (phrases + texts(.note) + texts(.mac).dropFirst())
             .filter { seen.insert($0).inserted }.joined(separator: "; ")
+    }
+
+    private mutating func readSecondName(
+        _ row: Table.Row, _ columns: TableColumns, besides main: [Int], in domain: String
+    ) {
+        guard let (column, isShared) = columns.secondNames, !main.contains(column) else { return }
+        let text = row[column]
+        lacksSecondName = text.isEmpty
+        guard CellText.isName(text) || ["@", "*"].contains(text) else { return }
+        let whole = CellText.wholeName(text, in: columns.roles[column] == .domain ? "" : domain)
+        // A word such as "free" is a name only where the zone has it already.
+        secondName = (whole, isShared || CellText.isBlank(text))
     }
 
     /// A dot does not make one label absolute. People also write a host's whole name

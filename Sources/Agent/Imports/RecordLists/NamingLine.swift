@@ -12,8 +12,16 @@ struct NamingLine {
     private(set) var localNames = 0
     /// A zone of Unbound in which all names have the data of the zone's name.
     private(set) var redirectedZone: DomainName?
+    /// The line is a comment, or a setting of the server with addresses that are no host's.
+    private(set) var isAboutServer = false
     /// The line number, counted from 1.
     let number: Int
+
+    private static let serverSettings = [
+        "server", "rev-server", "listen-address", "dhcp-range", "dhcp-option", "dhcp-boot",
+        "domain", "bogus-nxdomain", "interface", "outgoing-interface", "control-interface",
+        "access-control", "private-address", "forward-addr", "stub-addr",
+    ]
 
     init(_ line: String, number: Int) {
         self.number = number
@@ -25,6 +33,7 @@ struct NamingLine {
             return
         }
         let setting = Self.withoutComment(line)
+        isAboutServer = setting.isEmpty || Self.serverSettings.contains(where: setting.hasPrefix)
         guard let place = setting.firstIndex(where: { $0 == "=" || $0 == ":" }) else { return }
         let key = String(setting[..<place]).withoutBlanksAround
         let value = String(setting[setting.index(after: place)...]).withoutBlanksAround
@@ -165,7 +174,7 @@ extension NamingLine {
         }
         guard let name, !words.contains("ignore") else { return }
         for address in words.compactMap({ IPAddress($0) }) { addHost(address, names: [name]) }
-        let mac = words.first { MACAddress($0) != nil }
+        let mac = words.first { MACAddress($0) != nil } ?? words.first(where: CellText.looksLikeMAC)
         for index in records.indices { records[index].mac = mac ?? "" }
     }
 

@@ -11,6 +11,8 @@ struct PiHoleSettings {
     let furtherRecords: [ListedRecord]
     /// For `zone import`, a warning for each of those lines that names a host.
     let warnings: [ZoneText.Remark]
+    /// For `address import`, a warning for each host of the owner's that gives no record.
+    let omissions: [ZoneText.Remark]
 
     /// Parses the lines of pihole.toml; `nil` for any other file.
     init?(_ file: [String]) {
@@ -30,6 +32,20 @@ struct PiHoleSettings {
         furtherRecords = others.flatMap { _, option, node in
             Self.items(of: node).flatMap {
                 NamingLine(option + ($0.text ?? ""), number: $0.line).records
+            }
+        }
+        omissions = ([("dns.hosts", "", dns["hosts"])] + others).flatMap { key, option, node in
+            Self.items(of: node).compactMap { item in
+                let line = NamingLine(option + (item.text ?? ""), number: item.line)
+                guard let text = item.text, line.records.isEmpty, !line.isAboutServer,
+                    !key.hasPrefix("misc") || AddressCell.firstAddress(in: text) != nil
+                else { return nil }
+                return ZoneText.Remark(
+                    line: item.line,
+                    reason:
+                        "\(ListReport.quoted(text)) in \(key) is left out, "
+                        + "since it lacks a name or a usable address"
+                )
             }
         }
         warnings = others.flatMap { key, option, node in

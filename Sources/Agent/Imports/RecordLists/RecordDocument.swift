@@ -9,6 +9,10 @@ struct RecordDocument {
     private(set) var records: [ListedRecord] = []
     /// What is left out or changed.
     private(set) var warnings: [ZoneText.Remark] = []
+    /// The records that are switched off.
+    private(set) var omissions: [ZoneText.Remark] = []
+    /// The lines with the owner's clients, if the file has all of AdGuard Home's settings.
+    private(set) var clientLines: Range<Int>?
 
     /// The most values that are read, each table and list among them: enough for the A and AAAA
     /// records of 100,000 guests in the form of PowerDNS, with nine values each.
@@ -28,6 +32,13 @@ struct RecordDocument {
     init(_ octets: [UInt8]) throws(DocumentError) {
         let documents = try YAMLDocument.readTexts(octets, maximumNodes: Self.maximumValues)
         for document in documents { gather(document, name: nil) }
+        if let root = documents.first, root["dns"]?["upstream_dns"] != nil,
+            case .table(let parts) = root.value
+        {
+            let lines = parts.drop { $0.key != "clients" }.map(\.node.line)
+            let start = lines.first ?? .max
+            clientLines = start..<max(start, lines.dropFirst().first ?? .max)
+        }
     }
 
     /// Collects the records in a node and below it.
@@ -50,7 +61,10 @@ struct RecordDocument {
                 for entry in entries { gather(entry.node, name: entry.key) }
                 return
             }
-            guard !fields.isDisabled else { return }
+            guard !fields.isDisabled else {
+                let reason = "\(ListReport.quoted(name)) is left out, since it is disabled"
+                return omissions.append(ZoneText.Remark(line: node.line, reason: reason))
+            }
             // With this answer, AdGuard Home lets the addresses of other servers pass.
             if type.isEmpty, let answer = fields.text(["answer"]), ["A", "AAAA"].contains(answer) {
                 warn(
@@ -60,18 +74,18 @@ struct RecordDocument {
             }
             add(Self.owner(name, fields), type, fields, line: node.line)
         case .string:
-            if name == "user_rules", let rule = node.text { noteRule(rule, line: node.line) }
+            if name == "user_rules", let remark = node.text.flatMap(Self.remark) {
+                warn(remark, line: node.line)
+            }
         case .integer, .boolean, .null, .unsupported: break
         }
     }
 
-    /// AdGuard Home's filtering rules may give addresses too, in two forms.
-    private mutating func noteRule(_ rule: String, line: Int) {
+    /// AdGuard Home's filtering rules may give addresses too, in two forms. `nil` for other rules.
+    static func remark(onRule rule: String) -> String? {
         let isRewrite = rule.contains("dnsrewrite=") && !["!", "#", "@"].contains(rule.first)
-        guard isRewrite || !NamingLine(rule, number: line).records.isEmpty else { return }
-        warn(
-            "the rule \(rule.prefix(120)) is left out; add its name with pipamctl record add",
-            line: line)
+        guard isRewrite || !NamingLine(rule, number: 0).records.isEmpty else { return nil }
+        return "the rule \(rule.prefix(120)) is left out; add its name with pipamctl record add"
     }
 
     private mutating func warn(_ reason: String, line: Int) {

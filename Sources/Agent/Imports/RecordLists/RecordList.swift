@@ -9,8 +9,8 @@ import Zones
 /// The records of a hosts file, a table, JSON, YAML or another DNS server's configuration.
 struct RecordList {
     private(set) var records: [ListedRecord] = []
-    /// Records that only `address import` reads.
-    private(set) var furtherRecords: [ListedRecord] = []
+    /// The records of a table's second column of names, keyed by `isShared`.
+    private var secondRecords: [Bool: [ListedRecord]] = [:]
     /// How a hosts file or table was read.
     private(set) var report = ListReport()
     /// The file names some hosts, and is no export of a whole zone.
@@ -34,30 +34,16 @@ struct RecordList {
         hasWholeNames = [.hosts, .configuration].contains(format)
         isOfHosts = hasWholeNames
         guard format.hasRecords else { return nil }
-        switch format {
-        case .configuration:
-            let lines = Self.lines(of: octets)
-            if let export = RouterExport(lines) {
-                (records, warnings) = (export.records, export.warnings)
-            } else if let settings = PiHoleSettings(lines) {
-                parse(settings.lines)
-                warnings += settings.warnings
-                furtherRecords = settings.furtherRecords
-            } else {
-                parse(lines.enumerated().map { NamingLine($1, number: $0 + 1) })
-            }
-        case .json, .yaml:
-            let document = try Self.document(Self.lines(of: octets), format)
-            (records, warnings) = (document.records, document.warnings)
-        default:
+        if let settings = try ProgramSettings(octets, format) {
+            (records, warnings) = (settings.records, settings.warnings)
+            guard !records.isEmpty || !warnings.isEmpty else { return nil }
+        } else {
             let list = try HostList(octets, columns: columns)
             guard format == .hosts || !list.report.tables.isEmpty && !list.hasUnreadRecords else {
                 throw OtherFileFormat.table.refusal
             }
             adopt(list)
-            return
         }
-        guard !records.isEmpty || !warnings.isEmpty else { return nil }
     }
 
     /// Each name of a host gets its addresses.
@@ -71,19 +57,43 @@ struct RecordList {
             seen.insert($0.line).inserted && seen.count <= ZoneText.remarkLimit
         }
         for host in list.hosts {
-            let names = host.isDisabled ? [] : host.names.compactMap { name($0, line: host.line) }
+            let names = host.isDisabled ? [] : host.names.compactMap { name($0, of: host) }
             for address in host.addresses.map(\.description) {
                 records += names.map {
                     ListedRecord(line: host.line, name: $0, ttl: host.ttl, data: address)
                 }
                 let reason = host.isDisabled ? "it is disabled" : "it has no name"
-                if names.isEmpty { report.leaveOut(address, line: host.line, since: reason) }
+                if names.isEmpty, host.isDisabled || host.secondName?.isShared != false {
+                    report.leaveOut(address, line: host.line, since: reason)
+                }
+            }
+        }
+        for host in list.hosts + list.unnamed where !host.isDisabled {
+            guard let (name, isShared) = host.secondName else { continue }
+            secondRecords[isShared, default: []] += host.addresses.map {
+                ListedRecord(line: host.line, name: name, ttl: host.ttl, data: "\($0)")
             }
         }
     }
 
+    /// The records of a table's second column of names, as far as they are valid and in the zone.
+    func secondNames(areShared: Bool, in apex: DomainName, ttlSeconds: UInt32) -> [ZoneTextRecord] {
+        var list = self
+        (list.records, list.problems) = (secondRecords[areShared] ?? [], [])
+        return list.text(in: apex, ttlSeconds: ttlSeconds).records.filter {
+            $0.key.owner.isAtOrBelow(apex)
+        }
+    }
+
     /// The text if it is a name, and else a label that is made of it.
-    private mutating func name(_ text: String, line: Int) -> String? {
+    private mutating func name(_ text: String, of host: ListedHost) -> String? {
+        let line = host.line
+        if host.secondName != nil, CellText.isName(text), text.allSatisfy(\.isASCII),
+            DomainName(text) == nil
+        {
+            report.leaveOut(ListReport.quoted(text), line: line, since: "it is not a domain name")
+            return nil
+        }
         if CellText.isName(text) || ["@", "*"].contains(text) { return text }
         guard let label = HostLabel.label(forPhrase: text) else { return nil }
         report.add("\(ListReport.quoted(text)) gets the name \(label)", line: line)
@@ -100,49 +110,9 @@ struct RecordList {
     }
 
     /// Decodes a line as UTF-8, or else as Latin 1, whose bytes are Unicode's first 256 letters.
-    private static func decoded(_ line: ArraySlice<UInt8>) -> String {
+    static func decoded(_ line: ArraySlice<UInt8>) -> String {
         String(validating: line, as: UTF8.self)
             ?? String(decoding: line.map(UInt16.init), as: UTF16.self)
-    }
-
-    private mutating func parse(_ lines: [NamingLine]) {
-        records = lines.flatMap(\.records)
-        let redirected = Set(lines.compactMap(\.redirectedZone))
-        if !redirected.isEmpty {
-            let targets = records.filter { $0.domainName.map { redirected.contains($0) } ?? false }
-            records += targets.map { record in
-                var below = record
-                below.name = "*.\(record.name)"
-                return below
-            }
-        }
-        guard let first = lines.first(where: { $0.localNames > 0 }) else { return }
-        let count = lines.reduce(0) { $0 + $1.localNames }
-        let reason =
-            """
-            \(Wording.count(count, "name")) left out whose address other computers cannot reach, \
-            such as 127.0.0.1, ::1 or 0.0.0.0
-            """
-        warnings.append(ZoneText.Remark(line: first.number, reason: reason))
-    }
-
-    private static func document(
-        _ lines: [String], _ format: OtherFileFormat
-    ) throws(ControlError) -> RecordDocument {
-        // Kea's settings are JSON with comments. Those that begin with # are valid in YAML.
-        let lines = lines.map { line in
-            let text = format == .json ? line.withoutBlanksAround : ""
-            let isComment = text.hasPrefix("//") || text.hasPrefix("/*") && text.hasSuffix("*/")
-            return isComment ? "" : line
-        }
-        do throws(DocumentError) {
-            return try RecordDocument(Array(lines.joined(separator: "\n").utf8))
-        } catch {
-            throw .invalid(
-                "the file is \(format.rawValue) with a mistake in line \(error.line): "
-                    + error.reason,
-                remedy: "correct it, or export the zone in the format of BIND")
-        }
     }
 
     /// The records as from a zone file, without SOA records, which belong to another server.

@@ -3,14 +3,19 @@ import Inventory
 import Nameserver
 import Records
 
-/// The static names in an export of RouterOS, which stand below its menu "/ip dns static":
-/// `add address=192.168.1.10 name=nas.home.lan ttl=1d type=A`.
+/// The static names and leases in an export of RouterOS. They stand below "/ip dns static" and
+/// "/ip dhcp-server lease": `add address=192.168.1.10 name=nas.home.lan ttl=1d type=A`.
 struct RouterExport {
     private(set) var records: [ListedRecord] = []
     /// Entries that are no records, and records for more than one name.
     private(set) var warnings: [ZoneText.Remark] = []
+    /// The static leases, which only `address import` reads.
+    private(set) var leases: [ListedRecord] = []
+    /// Disabled entries, and leases without an address.
+    private(set) var omissions: [ZoneText.Remark] = []
 
-    private static let menus = ["/ip dns static", "/ip/dns/static"]
+    private static let leaseMenus = ["/ip dhcp-server lease", "/ip/dhcp-server/lease"]
+    private static let menus = ["/ip dns static", "/ip/dns/static"] + leaseMenus
     /// The settings that hold the data, in the order of a zone file. Old versions write no type.
     private static let forms: [(type: String, numbers: [String], target: String)] = [
         ("", [], "address"), ("A", [], "address"), ("AAAA", [], "address"), ("CNAME", [], "cname"),
@@ -23,16 +28,50 @@ struct RouterExport {
         let menu = { (text: String) in Self.menus.first { text.hasPrefix($0) } }
         let hasMenu = lines.contains { menu($0) != nil }
         guard hasMenu || lines.contains(where: { $0.hasPrefix("add ") }) else { return nil }
-        var isWanted = !hasMenu
-        for entry in Self.entries(lines) {
-            var text = entry.text
+        var present = hasMenu ? nil : Self.menus.first
+        for (line, entry) in Self.entries(lines) {
+            var text = entry
             if text.hasPrefix("/") {
-                let present = menu(text)
-                isWanted = present != nil
+                present = menu(text)
                 text = String(text.dropFirst(present?.count ?? 0)).withoutBlanksAround
             }
-            if isWanted, text.hasPrefix("add ") { add(Self.settings(of: text), line: entry.line) }
+            guard let present, text.hasPrefix("add ") else { continue }
+            let settings = Self.settings(of: text)
+            if settings["disabled"] == "yes" {
+                omit(settings, line: line, since: "it is disabled")
+            } else if Self.leaseMenus.contains(present) || settings["mac-address"] != nil {
+                addLease(settings, line: line)
+            } else {
+                add(settings, line: line)
+            }
         }
+        nameLeases()
+    }
+
+    private mutating func addLease(_ settings: [String: String], line: Int) {
+        guard let address = settings["address"], IPAddress(address) != nil else {
+            return omit(settings, line: line, since: "the lease has no valid IP address")
+        }
+        leases.append(
+            ListedRecord(
+                line: line, name: "", data: address, mac: settings["mac-address"] ?? "",
+                note: CellText.oneLine(settings["comment"] ?? "")))
+    }
+
+    /// A lease has no name, so people write that into its comment.
+    private mutating func nameLeases() {
+        let named = Set(records.map(\.data))
+        for (place, lease) in leases.enumerated()
+        where !named.contains(lease.data) && CellText.mayBeName(lease.note, isLikely: false) {
+            (leases[place].name, leases[place].note) = (lease.note, "")
+        }
+    }
+
+    private mutating func omit(_ settings: [String: String], line: Int, since reason: String) {
+        let words = ["name", "address", "mac-address"].compactMap { settings[$0] }
+        let subject = ListReport.quoted(words.joined(separator: " "))
+        omissions.append(
+            ZoneText.Remark(line: line, reason: "\(subject) is left out, since \(reason)"))
     }
 
     /// Joins the lines that end with a backslash with the next ones, which are indented.
@@ -54,7 +93,6 @@ struct RouterExport {
     }
 
     private mutating func add(_ settings: [String: String], line: Int) {
-        guard settings["disabled"] != "yes" else { return }
         let type = settings["type"]?.uppercased()
         let form = Self.forms.first { form in
             type.map { $0 == form.type } ?? (settings[form.target] != nil)
@@ -110,7 +148,7 @@ extension RouterExport {
         while let octet = rest.popFirst(), octet != (isQuoted ? quote : blank) {
             octets.append(octet == UInt8(ascii: "\\") ? escaped(&rest) : octet)
         }
-        return String(decoding: octets, as: UTF8.self)
+        return RecordList.decoded(octets[...])
     }
 
     /// What follows a backslash: "\C3" is an octet, "\_" a space, "\"" a quote.

@@ -12,6 +12,10 @@ struct AddressCell {
     private static let rangeWords: Set = ["-", "–", "—", "~", "to", "bis", "..", "...", "…"]
 
     init(_ cell: String) {
+        if let address = IPAddress(cell) {
+            hosts = [address]
+            return
+        }
         let words = cell.split { $0 == "," || $0 == ";" || $0.isWhitespace }.map(String.init)
         let isRange = zip(words, words.dropFirst()).contains {
             Self.rangeWords.contains($0)
@@ -40,7 +44,14 @@ struct AddressCell {
             && InterfaceAddress(cell) == nil && !cell.contains("..")
     }
 
-    static func isHost(_ cell: String) -> Bool { !AddressCell(cell).hosts.isEmpty }
+    static func isHost(_ cell: String) -> Bool {
+        hasSeparator(cell) && !AddressCell(cell).hosts.isEmpty
+    }
+
+    /// Most texts have no dot and no colon, and so no address.
+    private static func hasSeparator(_ text: String) -> Bool {
+        text.utf8.contains { $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: ":") }
+    }
 
     static func isNetwork(_ cell: String) -> Bool { InterfaceAddress(cell)?.isEdge == true }
 
@@ -60,6 +71,8 @@ struct AddressCell {
 
     /// The first IP address within any text, IPv4 before IPv6.
     static func firstAddress(in text: String) -> String? {
+        guard hasSeparator(text) else { return nil }
+        if IPv4Address(text) != nil { return text }
         let (dot, colon) = (UInt8(ascii: "."), UInt8(ascii: ":"))
         let isDigit = { (octet: UInt8) in octet &- UInt8(ascii: "0") < 10 }
         for run in text.utf8.split(whereSeparator: { !isDigit($0) && $0 != dot }) {

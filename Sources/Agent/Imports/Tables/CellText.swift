@@ -12,8 +12,26 @@ enum CellText {
         "assigned", "allocated", "belegt", "reserviert", "aktiv",
     ]
     private static let answers: Set = ["yes", "no", "ja", "nein", "true", "false", "x", "dhcp"]
+    private static let errorWords: Set = [
+        "NULL", "NUM", "REF", "VALUE", "SPILL", "CALC", "ERROR", "ZAHL", "BEZUG", "WERT",
+    ]
     /// More words than these are a sentence, and no name.
     private static let nameWordLimit = 4
+
+    /// What spreadsheets in English and German show for a formula that has failed.
+    static func isError(_ cell: String) -> Bool {
+        guard cell.hasPrefix("#") else { return false }
+        let word = cell.dropFirst().dropLast()
+        return ["#N/A", "#NV", "#DIV/0!", "#NAME?"].contains(cell)
+            || cell.hasSuffix("!") && errorWords.contains(String(word))
+    }
+
+    /// Whether a word was meant as a MAC address, even if it is mistyped.
+    static func looksLikeMAC(_ word: String) -> Bool {
+        let groups = word.utf8.split(separator: UInt8(ascii: ":"), omittingEmptySubsequences: false)
+        return (5...7).contains(groups.count) && groups.allSatisfy { (1...4).contains($0.count) }
+            && groups.count(where: { $0.count == 2 }) >= groups.count - 1 && !word.hasPrefix("id:")
+    }
 
     /// The cell says nothing, or that the address is free.
     ///
@@ -21,7 +39,7 @@ enum CellText {
     static func isBlank(_ cell: String, isUsed: Bool = false) -> Bool {
         let text = cell.lowercased()
         let isStruckOut = text.hasPrefix("~~") && text.hasSuffix("~~")
-        return blanks.contains(text)
+        return blanks.contains(text) || isError(cell)
             || !isUsed && (isStruckOut || freeWords.contains(text.filter { !"()".contains($0) }))
     }
 
@@ -77,6 +95,7 @@ enum CellText {
     ///
     /// - `isList`: blanks separate names even if they have no domain.
     static func names(in cell: String, isList: Bool) -> [String]? {
+        if isName(cell) { return [cell] }
         // "gate / router" has two names, and "Router / Firewall" is a phrase.
         let lists = cell == cell.lowercased() ? cell.split(separator: " / ") : [cell[...]]
         let parts = lists.flatMap { $0.split(whereSeparator: ",;\n".contains) }.map { part in

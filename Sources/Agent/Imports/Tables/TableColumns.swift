@@ -8,6 +8,9 @@ struct TableColumns {
     private(set) var roles: [Int: ColumnRole] = [:]
     /// Columns of notes that name a row which has no name.
     private(set) var spareNames: [Int] = []
+    /// A second column of names for a zone, such as "Name" beside "Hostname". If it `isShared`, it
+    /// rather says where the hosts run.
+    private(set) var secondNames: (column: Int, isShared: Bool)?
     /// An unused column of prefix lengths, such as "/30". They tell networks from hosts.
     private(set) var prefixLengths: Int?
     /// The columns of each role, the most specific first.
@@ -39,6 +42,7 @@ struct TableColumns {
         findKnownColumns()
         prefixLengths = open.first { mostly($0) { $0.hasPrefix("/") } }
         if table.titles.isEmpty { findUntitledColumns() } else { findNames(in: table) }
+        if !chosen.values.contains(.name) { findSecondNames(besides: chosen) }
     }
 
     subscript(role: ColumnRole) -> [Int] { places[role] ?? [] }
@@ -85,7 +89,9 @@ struct TableColumns {
             !titles[column].mentions(ColumnTitle.foreignHints)
                 && (titles[column].mentions(["ip"])
                     || !titles[column].mentions(ColumnTitle.networkHints))
-                && values[column].contains { AddressCell.isHost($0.text) }
+                && (values[column].contains { AddressCell.isHost($0.text) }
+                    || titles[column].mentions(["ip"])
+                        && mostly(column) { NumberedAddress($0) != nil })
         }
         // "LAN IP" may stand beside "IPv6".
         if !known.isEmpty, self[.data].isEmpty, !self[.address].contains(where: hasIPv4) {
@@ -114,6 +120,17 @@ struct TableColumns {
             .link,
             titled(["link"]).filter { values[$0].map(\.text).contains(where: WebLink.isValid) })
         assignFirst(.mac, open.filter { titles[$0].mentions(["mac"]) && hasMACs($0) })
+    }
+
+    /// The column that would name records gives names also where another one names the hosts.
+    private mutating func findSecondNames(besides chosen: [Int: ColumnRole]) {
+        let first = ColumnTitle.recordNames.lazy.compactMap { [titles] word in
+            titles.firstIndex { $0.letters == word }
+        }.first
+        guard let first, roles[first] != .name, chosen[first] == nil else { return }
+        secondNames = (
+            first, titles[first].letters != "name" && distinctCount(first) < values[first].count
+        )
     }
 
     /// The same "Host" in many rows, or in some behind a "Service", is the one that they run on.

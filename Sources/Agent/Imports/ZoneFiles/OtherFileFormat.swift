@@ -165,6 +165,9 @@ enum OtherFileFormat: String {
             return .yaml
         }
         if word == "config" && words.count < 4 || word.hasPrefix("/") { return .configuration }
+        if words == ["package", "dhcp"] || word == "add" && last.contains("=") {
+            return .configuration
+        }
         if words.count > 1, IPAddress(String(word)) != nil,
             words.count == 2 || !isPartOfRecord(words[1].uppercased())
         {

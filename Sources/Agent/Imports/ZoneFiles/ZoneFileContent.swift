@@ -9,6 +9,8 @@ package import Zones
 package struct ZoneFileContent: Sendable {
     /// The record sets, without the SOA record and those that signing makes.
     package private(set) var sets: [RecordSetKey: RecordSet] = [:]
+    /// Further record sets of a table with two columns of names.
+    package private(set) var secondNames = SecondNames()
     /// The properties of the zone from the SOA record; `nil` without one.
     package private(set) var zone: StaticZone?
     /// Whether the file is a list of records, such as a hosts file or CSV, and no zone file.
@@ -102,7 +104,14 @@ package struct ZoneFileContent: Sendable {
             throw format.refusal
         }
         (isList, isOfHosts, report) = (true, list.isOfHosts, list.report)
-        return list.text(in: apex, ttlSeconds: ttlSeconds)
+        let text = list.text(in: apex, ttlSeconds: ttlSeconds)
+        secondNames = SecondNames(of: list, in: apex, ttlSeconds: ttlSeconds)
+        guard !text.records.contains(where: { $0.key.owner.isAtOrBelow(apex) }),
+            !secondNames.own.isEmpty
+        else { return text }
+        let second = list.secondNames(areShared: false, in: apex, ttlSeconds: ttlSeconds)
+        return ZoneText(
+            records: text.records + second, problems: text.problems, warnings: text.warnings)
     }
 
     /// The zone that the file names. It is never guessed, and never the root: a zone "." would
@@ -112,7 +121,9 @@ package struct ZoneFileContent: Sendable {
         case .named(let apex): return apex
         case .unnamed(var likely):
             if let other = OtherFileFormat(of: octets) {
-                guard let list = try RecordList(octets, other) else { throw other.refusal }
+                guard let list = try RecordList(octets, other) else {
+                    throw other.refusal
+                }
                 likely = list.likelyZone ?? likely
                 // A zone for some hosts would hide the rest of their public domain.
                 if list.isOfHosts, likely?.ancestors.contains(where: \.isPublicTopLevel) == true,

@@ -50,3 +50,10 @@ extension IPAddress {
         return (address, prefixed?.prefixLength)
     }
 }
+
+extension ScopedAddress {
+    /// What a command needs behind the address to find it; empty in the global routing domain.
+    var domainOption: String {
+        routingDomain == .global ? "" : " --routing-domain \(routingDomain)"
+    }
+}

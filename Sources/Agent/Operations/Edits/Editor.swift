@@ -131,10 +131,23 @@ extension PlannedEdit {
         let warnings =
             warnings(state) + gaps + state.zones.brokenLinks(after: removed)
             + namelessEntries(after: removed, in: state)
+            + freeAddresses(among: step?.vacatedAddresses ?? [], in: state)
         report.warnings = warnings.isEmpty ? nil : warnings
         var answer = answer(result, state)
         answer.edit = report
         return answer
+    }
+
+    /// A warning if entries have left addresses that nothing else holds.
+    private func freeAddresses(among left: [VacatedAddress], in state: ReplicatedState) -> [String]
+    {
+        let free = left.map(\.address).filter(state.addressTable.isUnreserved)
+        guard !free.isEmpty else { return [] }
+        let (subject, pronoun) =
+            free.count == 1
+            ? ("address \(free[0]) is", "it") : ("addresses \(free.sample()) are", "them")
+        let order = state.rules.guardsEntryMoves ? "; claims take \(pronoun) last" : ""
+        return ["the old \(subject) free now\(order)"]
     }
 
     /// A warning if entries outlast the records that an edit has removed.

@@ -45,12 +45,7 @@ extension PlannedEdit<EditAnswer> {
         guard
             Command(.edit(edit), atSeconds: state.clockSeconds).encodedOctets < StateStore
                 .maximumOctets - (4 << 10)
-        else {
-            throw .tooLarge(
-                "the changes take more than \(StateStore.maximumOctets >> 10) KiB, which is "
-                    + "about 10,000 rows",
-                remedy: "split the file, and import its parts one after the other")
-        }
+        else { throw .tooManyChanges }
         let isChange: Bool
         do { isChange = try edit.changesAnything(in: state) } catch { throw ControlError(error) }
         self.init(command: isChange ? .edit(edit) : nil) { result, state in
@@ -61,4 +56,12 @@ extension PlannedEdit<EditAnswer> {
             return answer
         }
     }
+}
+
+extension ControlError {
+    /// An import does not fit in one command.
+    static let tooManyChanges = ControlError.tooLarge(
+        "the changes take more than \(StateStore.maximumOctets >> 10) KiB, which is "
+            + "about 10,000 rows",
+        remedy: "split the file, and import its parts one after the other")
 }

@@ -5,9 +5,9 @@ import Inventory
 import Records
 import Zones
 
-/// The entries and records that a list adds and updates. A device gets its first name, and the
-/// others as aliases. Nothing is removed: a name or MAC address that cannot be used goes into the
-/// note.
+/// The entries and records that a list adds, moves and updates. A device gets its first name, and
+/// the others as aliases. Nothing is removed: a name or MAC address that cannot be used goes into
+/// the note.
 struct EntryImport {
     /// All that the list says about one address.
     private struct Draft {
@@ -21,15 +21,20 @@ struct EntryImport {
         var keptNames: [(line: Int, text: String)] = []
         var notes: [(line: Int, text: String)] = []
         var hasListedMAC = false
+        /// The lines that give the address a name, other than by a CNAME.
+        var namingLines: Set<Int> = []
 
         /// An address that is somebody else's only gets a note.
         var isDevice: Bool { holder == nil || former?.isNote == false }
     }
 
-    private(set) var report: ListReport
+    private var report: ListReport
+    /// The state that the edit is for, and the same after the list's moves.
+    private let original: ReplicatedState
     private let state: ReplicatedState
+    /// Where the entries that move come from, keyed by their new address.
+    private var origins: [ScopedAddress: ScopedAddress] = [:]
     private var drafts: [Draft] = []
-    private var places: [ScopedAddress: Int] = [:]
     /// Of several texts that come to one name, the one that gets it.
     private var spellings: [RecordSetKey: ImportedName] = [:]
     /// The address whose entry has each name.
@@ -39,43 +44,72 @@ struct EntryImport {
     private var records: [RecordSetKey: [[UInt8]]] = [:]
 
     init(_ list: HostList, into state: ReplicatedState) throws(ControlError) {
-        (self.state, report) = (state, list.report)
-        for host in list.hosts {
-            guard host.note.utf8.count <= OwnEntry.noteLimitOctets else {
-                throw .invalid(
-                    "\(report.place(of: host.line)): the note is longer than "
-                        + "\(OwnEntry.noteLimitOctets) bytes",
-                    remedy: "shorten it; nothing was imported")
-            }
-            let domain = try host.routingDomain.map(RoutingDomain.checked)
-            for address in host.addresses { add(host, at: state.scoped(address, in: domain)) }
+        let placement = try ImportPlacement(list, in: state)
+        let moves = placement.changes
+        (original, report) = (state, placement.report)
+        self.state = moves.isEmpty ? state : try Self.applying(moves, to: state)
+        for move in moves { if let new = move.new { origins[new.address] = move.former } }
+        for (address, hosts) in placement.groups {
+            let place = start(address)
+            for host in hosts { add(host, at: place) }
         }
         for place in drafts.indices { chooseNames(at: place) }
         placeFurtherNames()
         for place in drafts.indices { writeNote(at: place) }
     }
 
+    private static func applying(_ moves: [EntryEdit.Change], to state: ReplicatedState)
+        throws(ControlError) -> ReplicatedState
+    {
+        let trial = state.trying(
+            Command(.edit(.entries(EntryEdit(moves))), atSeconds: state.clockSeconds))
+        if let refusal = trial.step.outcome.refusal { throw ControlError(refusal) }
+        return trial.state
+    }
+
+    /// The remarks about single lines, then the addresses at which rows were joined.
+    var warnings: [String] {
+        let joined = drafts.filter { draft in
+            let main = draft.names.first { $0.name == draft.entry.name }?.line
+            let new = Set(draft.entry.aliases).subtracting(draft.former?.aliases ?? [])
+            return draft.namingLines.count > 1
+                && draft.names.contains {
+                    $0.line != main && draft.namingLines.contains($0.line)
+                        && $0.name.map(new.contains) == true
+                }
+        }.map(\.entry.address)
+        guard !joined.isEmpty else { return report.warnings }
+        return report.warnings + [
+            "rows with the same address count as one device with aliases: \(joined.sample(20)); "
+                + "if they are different devices, give each its own address"
+        ]
+    }
+
     var edit: EntryEdit {
         let changed = drafts.filter { draft in
-            draft.entry != state.ownEntry(at: draft.entry.address)
-                && (draft.isDevice || !draft.entry.note.isEmpty || draft.entry.link != nil)
+            origins[draft.entry.address] != nil
+                || draft.entry != state.ownEntry(at: draft.entry.address)
+                    && (draft.isDevice || !draft.entry.note.isEmpty || draft.entry.link != nil)
         }
+        let left = Set(origins.values)
         var edit = EntryEdit(
             changed.sorted { $0.entry.address < $1.entry.address }
-                .map { EntryEdit.Change(from: $0.former?.address, to: $0.entry) })
+                .map { draft in
+                    let address = draft.entry.address
+                    let former = left.contains(address) ? nil : draft.former?.address
+                    return EntryEdit.Change(from: origins[address] ?? former, to: draft.entry)
+                })
         edit.records = records.sorted { $0.key < $1.key }.map { key, data in
             RecordSet(owner: key.owner, type: key.type, ttlSeconds: 0, data: data)
         }
-        return edit.expecting(state)
+        return edit.expecting(original)
     }
 
     // MARK: Rows
 
-    private mutating func add(_ host: ListedHost, at address: ScopedAddress) {
-        guard address.address.isUsable else {
-            return report.leaveOut("\(address)", line: host.line, since: "no host can have it")
-        }
-        let place = places[address] ?? start(address)
+    private mutating func add(_ host: ListedHost, at place: Int) {
+        let address = drafts[place].entry.address
+        if !host.names.isEmpty, !host.isCNAME { drafts[place].namingLines.insert(host.line) }
         drafts[place].notes.append((host.line, host.note))
         do throws(ControlError) {
             let link = try WebLink.checked(host.link ?? "", under: state.rules)
@@ -83,14 +117,7 @@ struct EntryImport {
         } catch {
             report.leaveOut("the link of \(address)", line: host.line, since: error.problem)
         }
-        let mac = MACAddress(host.mac).flatMap { $0.isMulticast || $0.bits == 0 ? nil : $0 }
-        if let mac, drafts[place].isDevice, !drafts[place].hasListedMAC {
-            (drafts[place].entry.mac, drafts[place].hasListedMAC) = (mac, true)
-        } else if mac == nil
-            || mac != drafts[place].entry.mac ?? drafts[place].holder?.interface?.mac
-        {
-            drafts[place].notes.append((host.line, host.mac))
-        }
+        if !host.mac.isEmpty { addMAC(of: host, at: place) }
         let names = host.names.map { ImportedName($0, line: host.line, at: address, in: state) }
         // A hosts file gives a name with and without its domain.
         let whole = Dictionary(grouping: names.filter { $0.written != nil && $0.isExact }) {
@@ -104,13 +131,29 @@ struct EntryImport {
         }
     }
 
+    private mutating func addMAC(of host: ListedHost, at place: Int) {
+        let (mac, hasOther) = (host.interfaceMAC, drafts[place].hasListedMAC)
+        if let mac, drafts[place].isDevice, !hasOther {
+            (drafts[place].entry.mac, drafts[place].hasListedMAC) = (mac, true)
+            return
+        }
+        guard mac == nil || mac != drafts[place].entry.mac ?? drafts[place].holder?.interface?.mac
+        else { return }
+        drafts[place].notes.append((host.line, host.mac))
+        guard mac == nil || hasOther else { return }
+        let reason =
+            mac == nil ? "it is not a valid MAC address" : "an entry has only one MAC address"
+        report.add(
+            "\(ListReport.quoted(host.mac)) is only kept in the note, since \(reason)",
+            line: host.line)
+    }
+
     private mutating func start(_ address: ScopedAddress) -> Int {
         let editable = state.editableEntry(at: address)
         let holder = state.objection(
             to: OwnEntry(address, name: .root), after: editable.map { OwnEntry($0.address) })
         // A record that leads to a guest does not become an entry.
         let former = holder == nil ? editable : state.ownEntry(at: address)
-        places[address] = drafts.count
         drafts.append(Draft(entry: former ?? OwnEntry(address), former: former, holder: holder))
         return drafts.count - 1
     }
@@ -161,9 +204,7 @@ extension EntryImport {
             let isMain = needsName && !isPresent && canBeMain(name)
             let isNew = !isPresent && (isMain || !name.answers(in: state))
             if isNew, let reason = objection(to: name, of: draft, isMain: isMain) {
-                drafts[place].keptNames.append((name.line, name.text))
-                let text = ListReport.quoted(name.text)
-                report.add("\(text) is only kept in the note, since \(reason)", line: name.line)
+                keepInNote(name, at: place, since: reason)
                 continue
             }
             guard let key = name.key else { continue }
@@ -175,6 +216,16 @@ extension EntryImport {
             }
             keepSpelling(of: name, at: place)
         }
+    }
+
+    /// An entry whose record leads elsewhere for now still knows its name, and needs no note.
+    private mutating func keepInNote(_ name: ImportedName, at place: Int, since reason: String) {
+        let text = ListReport.quoted(name.text)
+        if let given = state.givenName(ofEntryAt: name.address), given == name.name {
+            return report.leaveOut(text, line: name.line, since: reason)
+        }
+        drafts[place].keptNames.append((name.line, name.text))
+        report.add("\(text) is only kept in the note, since \(reason)", line: name.line)
     }
 
     /// Whether the guest or host that has the address has this name too.

@@ -2,7 +2,6 @@ import AddressAllocation
 import ClusterState
 import Control
 import ControlServing
-import Imports
 import Inventory
 
 /// Edits, imports and exports entries: the addresses that the operator keeps for non-guests.
@@ -211,31 +210,15 @@ struct EntryOperations: Sendable {
         return try plan(.init(from: former.address, to: nil), request, in: state)
     }
 
-    func importFile(_ request: EntryImportRequest) async throws(ControlError)
-        -> EditAnswer
-    {
-        let list = try HostList(addressesIn: request.text, columns: request.columns)
-        return try await editor.run(request) { _, state throws(ControlError) in
-            try state.rules.require("address import")
-            let plan = try EntryImport(list, into: state)
-            let (edit, report) = (plan.edit, plan.report)
-            return try PlannedEdit(.entries(edit), in: state) { answer, _ in
-                answer.warnings = report.warnings
-                answer.tables = report.tables
-            }
-        }
-    }
-
-    func export() async throws(ControlError) -> String {
-        HostList.text(of: await store.read { $0.ownEntries })
-    }
-
     private static func plan(
         _ change: EntryEdit.Change, _ request: EntryRequest, claim: ClaimKey? = nil,
         in state: ReplicatedState
     ) throws(ControlError) -> PlannedEdit<EditAnswer> {
-        let edit = EntryEdit([change], replaces: request.replace, claim: claim).expecting(state)
         let former = change.former.flatMap(state.editableEntry)
+        // Written as it is, an entry would stop waiting for a record that leads elsewhere.
+        let isRepeat = former?.name == nil && change.new == former && request.name == nil
+        let edit = EntryEdit(isRepeat ? [] : [change], replaces: request.replace, claim: claim)
+            .expecting(state)
         return try PlannedEdit(.entries(edit), in: state) { answer, state in
             answer.warnings = state.warnings(after: change)
             answer.address = change.new?.address.address.description
@@ -279,12 +262,14 @@ extension ReplicatedState {
         try refuseEdge(new.address)
     }
 
-    /// The entry that a request names, by its address or its name.
+    /// The entry that a request names, by its address, its name, or else its reverse name.
     fileprivate func existingEntry(_ request: EntryRequest) throws(ControlError) -> OwnEntry {
         let text = request.address.lowercased()
-        let named = ownEntries.filter { entry in
-            entry.name.map { $0 == DomainName(text) || "\($0)".hasPrefix("\(text).") } ?? false
+        let isMeant = { (name: DomainName?) in
+            name.map { $0 == DomainName(text) || "\($0)".hasPrefix("\(text).") } ?? false
         }
+        var named = ownEntries.filter { isMeant($0.name) }
+        if named.isEmpty { named = ownEntries.filter { isMeant($0.reverseName) } }
         if IPAddress(text) == nil, let first = named.first {
             guard named.count > 1 else { return first }
             let addresses = named.map(\.address).sorted().map { "\($0)" }.joined(separator: ", ")

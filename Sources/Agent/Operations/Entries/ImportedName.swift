@@ -38,6 +38,12 @@ struct ImportedName {
         name.map { RecordSetKey(owner: $0, type: address.address.recordType) }
     }
 
+    /// The first label of the name, also where the address has no domain to complete it.
+    var label: [UInt8]? {
+        (name ?? written)?.labels.first.map(Array.init)
+            ?? HostLabel.label(forPhrase: text).map { Array($0.utf8) }
+    }
+
     /// Whether the text is the name, with or without its domain.
     var isExact: Bool {
         guard let name else { return false }

@@ -28,11 +28,12 @@ struct UndoOperations: Sendable {
                     ?? "no recent change of \(person) is kept",
                 remedy: "pipamctl history names the changes that can be undone")
         }
-        guard !revision.isFinal else {
+        let later = request.index == nil && !revision.isUndone ? revision.laterRequest : nil
+        guard !revision.isFinal, later == nil else {
             let change = request.index.map { "change \($0)" } ?? "the last change of \(person)"
+            let command = HistoryItem.command(for: later ?? revision.request)
             throw .conflict(
-                "\(change) (\(HistoryItem.command(for: revision.request))) cannot be undone",
-                remedy: "to undo an earlier one, give its number from pipamctl history")
+                "\(change) (\(command)) cannot be undone", remedy: remedy(from: revision, state))
         }
         try revision.requireAccess()
         let undone = EditAnswer.Undone(
@@ -43,6 +44,18 @@ struct UndoOperations: Sendable {
             answer.undoes = undone
             answer.warnings += warnings
         }
+    }
+
+    /// Names the same person's latest edit up to `last` that can be undone.
+    private static func remedy(from last: Revision, _ state: ReplicatedState) -> String {
+        let earlier = state.revisions.last {
+            $0.order <= last.order && $0.person == last.person && $0.isUndoableByCaller
+        }
+        guard let earlier, let index = earlier.index else {
+            return "to undo an earlier one, give its number from pipamctl history"
+        }
+        return "to undo the edit before it (\(HistoryItem.command(for: earlier.request))), "
+            + "run pipamctl undo \(index)"
     }
 }
 

@@ -25,9 +25,7 @@ struct EntryProblems {
 
     /// The beginning of a command that changes the entry at an address.
     private func edit(_ address: ScopedAddress) -> String {
-        let domain = address.routingDomain
-        return "pipamctl address set \(address.address)"
-            + (domain == .global ? "" : " --routing-domain \(domain)")
+        "pipamctl address set \(address.address)\(address.domainOption)"
     }
 
     private func objection(toMoving entry: OwnEntry, to address: IPAddress) -> AddressUse? {

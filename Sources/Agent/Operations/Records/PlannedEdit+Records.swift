@@ -53,10 +53,11 @@ extension PlannedEdit<RecordChangeAnswer> {
             self.init(nil, review, remarks: remarks)
             return
         }
-        for move in edit.moves(in: state) where !edit.takesNames { try move.check(in: state) }
+        let staying = edit.moves(in: state).compactMap { $0.warning(in: state) }
         let takesNames = try review.takesNames(replace: edit.takesNames, isDryRun: isDryRun)
         self.init(
             .editRecords(RecordEdit(edit.changes, takesNames: takesNames, in: edit.zone)), review)
+        warnings = { _ in staying }
     }
 
     /// Checks the requested version or absence, even if nothing would change.
@@ -79,15 +80,12 @@ extension PlannedEdit<RecordChangeAnswer> {
 }
 
 extension EntryMove {
-    /// Throws if the entry cannot go with its record.
-    fileprivate func check(in state: ReplicatedState) throws(ControlError) {
-        let edge = state.shownNetwork(withEdge: target).map {
-            "is the network or broadcast address of \($0)"
+    /// `nil` if the entry goes with its record.
+    fileprivate func warning(in state: ReplicatedState) -> String? {
+        obstacle(in: state).map {
+            "\(target) \($0), so the entry stays at \(entry.address), and has its name again "
+                + "when the record leads back there"
         }
-        guard let reason = objections(in: state).first?.phrase ?? edge else { return }
-        throw .conflict(
-            "the entry for \(entry.address) cannot move with its record: \(target) \(reason)",
-            remedy: "choose another address, or use --replace to change the record anyway")
     }
 }
 

@@ -42,7 +42,7 @@ struct ImportPlan: Sendable {
         }
         let isNew = state.zones.zones[apex] == nil
         let isConfigured = !isNew && !state.zones.isStaticZone(apex)
-        var selection = ImportSelection(file, state)
+        var selection = ImportSelection(file, request, state)
         if request.merge { selection.keepPresentRecords(file, state) }
         let leases = try selection.settleLeases(file, key: request.key, state)
         (sets, keyed) = (selection.sets, leases?.steps.keyed ?? [])

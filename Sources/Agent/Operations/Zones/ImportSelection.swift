@@ -17,8 +17,9 @@ struct ImportSelection {
     /// How many record sets are named for each reason; of further ones only the number is given.
     private static let namedSets = 50
 
-    init(_ file: ZoneFileContent, _ state: ReplicatedState) {
+    init(_ file: ZoneFileContent, _ request: ZoneImportRequest, _ state: ReplicatedState) {
         sets = file.sets
+        if !file.secondNames.lines.isEmpty { addSecondNames(file, request, state) }
         if state.rules.separatesZones { leaveOutInnerZones(file, state) }
         leaveOutSigners(file, state)
         leaveOutRedirected(file)
@@ -120,6 +121,44 @@ struct ImportSelection {
             RecordRemark(.warning, "DHCP leases at \(count) (\(leases.sample())) \(fate)"))
     }
 
+    /// Adds the names of a table's second column. A row that gets one of its two names is no reason
+    /// to refuse the file, or to take the other from a guest.
+    private mutating func addSecondNames(
+        _ file: ZoneFileContent, _ request: ZoneImportRequest, _ state: ReplicatedState
+    ) {
+        let (second, present) = (file.secondNames, state.zones.statics.sets)
+        let isTaken = { (set: RecordSet) -> Bool in
+            let (name, alias) = (set.key.owner, RecordSetKey(owner: set.key.owner, type: .cname))
+            guard present[set.key] == nil else { return false }
+            if file.sets[alias] != nil || request.merge && present[alias] != nil { return true }
+            return name != file.apex && state.zones.obstacle(at: name) == .reserved(name)
+                || !state.zones.occupants(of: name, losingTo: set.key.type).isEmpty
+        }
+        // Where both columns have a name, it goes on answering as it does.
+        let offered = (second.own + second.shared.filter { present[$0.key] != nil }).filter { set in
+            guard let first = file.sets[set.key]?.data else { return true }
+            guard first != set.data else { return false }
+            let now = present[set.key]?.data
+            return now == set.data || now != first && first.allSatisfy(set.data.contains)
+        }
+        let added = offered.filter { !isTaken($0) }
+        let named = Set(added.flatMap(\.data))
+        let yielding =
+            request.replace ? [] : file.sets.values.filter { named.isSuperset(of: $0.data) }
+        skipWithWarning((offered + yielding).filter(isTaken).map(\.key), file) {
+            "\($0): left out, since the name is in use"
+        }
+        for set in added { sets[set.key] = set }
+        let new = Set(
+            added.map(\.key).filter { (present[$0] ?? file.sets[$0]) == nil }.map(\.owner))
+        guard !new.isEmpty, !file.isBroken else { return }
+        remarks.append(
+            RecordRemark(
+                .warning,
+                "two columns have names, so the zone also gets \(new.sorted().sample()); "
+                    + "--column TITLE=name reads only one of them"))
+    }
+
     /// Leaves out records of zones inside this one, except delegations and glue.
     private mutating func leaveOutInnerZones(_ file: ZoneFileContent, _ state: ReplicatedState) {
         let servers = file.sets.values.filter { $0.key.type == .ns }.flatMap(\.data)
@@ -214,7 +253,7 @@ struct ImportSelection {
         for key in keys { sets[key] = nil }
         let ordered = keys.sorted { (file.lines[$0] ?? 0, $0) < (file.lines[$1] ?? 0, $1) }
         remarks += ordered.prefix(Self.namedSets).map { key in
-            RecordRemark(.warning, line: file.lines[key], text(key))
+            RecordRemark(.warning, line: file.lines[key] ?? file.secondNames.lines[key], text(key))
         }
         let rest = ordered.count - Self.namedSets
         if rest > 0 {

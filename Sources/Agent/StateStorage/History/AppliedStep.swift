@@ -105,6 +105,9 @@ package struct AppliedStep: Sendable {
     /// The record sets that left the zones, as far as the history lists them.
     package var removedSets: [RecordSetKey] { sets.filter { $0.present == nil }.map(\.key) }
 
+    /// The addresses that entries have moved away from.
+    package var vacatedAddresses: [VacatedAddress] { VacatedAddress.all(after: editSteps) }
+
     /// Applies a command to a copy of the state, outside the log.
     package init(trying command: Command, on state: inout ReplicatedState) {
         let context = CommandContext(command, in: state)

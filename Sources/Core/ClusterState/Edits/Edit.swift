@@ -58,7 +58,7 @@ package struct EntryEdit: Hashable, Sendable {
         }
     }
 
-    /// The changes to make, at most one for each address.
+    /// The changes to make. At most one leaves each address, and at most one gets it.
     package let changes: [Change]
     /// Guests and other addresses that have the names lose them; otherwise the edit is refused.
     package let replaces: Bool
@@ -169,6 +169,10 @@ package struct Revision: Hashable, Sendable {
     var zoneChange: ZoneChangeRecord?
     /// For a change of a network, the hosts' domain before its approval. From level 5 on.
     var hostDomain: DomainName?
+    /// The same person's latest request after it that left no revision and cannot be undone, such
+    /// as a claim. Revisions of their own would let a day's claims push out all edits. From level 6
+    /// on.
+    package internal(set) var laterRequest: String?
 
     /// The change cannot be undone. It is kept so that `undo` does not reach past it.
     package var isFinal: Bool { steps.isEmpty }

@@ -12,14 +12,19 @@ extension EditPlan {
         else {
             throw .tooMany(.entries)
         }
+        let left = removeMovingEntries(of: edit)
         for change in edit.changes {
             let former = change.former.flatMap(state.editableEntry)
             if let address = change.former, former == nil { throw .noEntry(address) }
-            if let new = change.new { try check(new, after: former, edit) }
-            if let former { remove(former) }
+            if let new = change.new { try check(new, after: former, edit, left: left) }
+            if let former, !left.contains(former.address) { remove(former) }
             guard let new = change.new else { continue }
             try checkAliases(of: new, after: former, replaces: edit.replaces)
-            add(new, formerName: change.former.flatMap { state.entries.all[$0]?.name })
+            // An entry waits for its record through edits, but for one that only clears its name.
+            let waits =
+                !new.aliases.isEmpty
+                || state.rules.guardsEntryMoves && former?.name == nil && new != former
+            add(new, formerName: waits ? change.former.flatMap(state.givenName) : nil)
         }
         guard edit.records.isEmpty || state.rules.keepsEntriesWhole else {
             throw .levelUnsupported(.someMember)
@@ -29,6 +34,15 @@ extension EditPlan {
         {
             throw refusal
         }
+    }
+
+    /// Takes all moving entries away, so that others can follow them. Returns where they were.
+    private mutating func removeMovingEntries(of edit: EntryEdit) -> Set<ScopedAddress> {
+        guard state.rules.guardsEntryMoves, edit.changes.count > 1 else { return [] }
+        let moving = edit.changes.filter { $0.former != $0.new?.address }
+            .compactMap { $0.former.flatMap(state.ownEntry) }
+        for entry in moving { remove(entry) }
+        return Set(moving.map(\.address))
     }
 
     /// Throws if another edit got in between since this one was planned.
@@ -48,13 +62,19 @@ extension EditPlan {
         }
     }
 
-    private mutating func check(_ new: OwnEntry, after former: OwnEntry?, _ edit: EntryEdit)
-        throws(Refusal)
-    {
-        guard new.note.utf8.count <= OwnEntry.noteLimitOctets, entries[new.address] == nil else {
-            throw .unusableEdit(.duplicateOrLongEntry(new.address))
-        }
-        if let use = state.objection(to: new, after: former, claim: edit.claim) {
+    /// - `left`: the addresses whose entries move in the same edit.
+    private mutating func check(
+        _ new: OwnEntry, after former: OwnEntry?, _ edit: EntryEdit, left: Set<ScopedAddress>
+    ) throws(Refusal) {
+        let follows = left.contains(new.address) && entries[new.address] == .some(nil)
+        guard new.note.utf8.count <= OwnEntry.noteLimitOctets,
+            entries[new.address] == nil || follows
+        else { throw .unusableEdit(.duplicateOrLongEntry(new.address)) }
+        let use =
+            follows
+            ? state.objection(toSuccessor: new)
+            : state.objection(to: new, after: former, claim: edit.claim)
+        if let use {
             throw .addressTaken(.address(new.address, use: use))
         }
         guard let key = new.recordKey, key != former?.recordKey else { return }
@@ -105,6 +125,11 @@ extension ReplicatedState {
         let uses = addressTable.objections(
             to: new.address, for: .entry(new, former: former?.address, claim: claim))
         return former == nil && new.isNote ? uses.first { $0.entry != nil } : uses.first
+    }
+
+    /// Why an entry cannot have its address once the entry that is there has left.
+    package func objection(toSuccessor new: OwnEntry) -> AddressUse? {
+        objection(to: new, after: OwnEntry(new.address))
     }
 
     /// Why no entry can have an alias; `nil` if only own records or a guest may be in the way.

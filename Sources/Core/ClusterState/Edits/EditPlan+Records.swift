@@ -28,8 +28,24 @@ package struct EntryMove: Sendable {
         }.sorted { $0.entry.address < $1.entry.address }
     }
 
+    /// Why the entry cannot go with its record, as words to follow the target; `nil` if it can.
+    package func obstacle(in state: ReplicatedState) -> String? {
+        objections(in: state).first?.phrase ?? sighting(in: state)
+    }
+
+    /// What hosts have seen that speaks against the target.
+    fileprivate func sighting(in state: ReplicatedState) -> String? {
+        guard state.rules.guardsEntryMoves else { return nil }
+        if let prefix = state.shownNetwork(withEdge: target) {
+            return "is the network or broadcast address of \(prefix)"
+        }
+        let seen = state.devices.at(target).map(\.mac)
+        guard let own = entry.mac, let other = seen.first, !seen.contains(own) else { return nil }
+        return "belongs to the device \(other)"
+    }
+
     /// The uses that keep the entry from its new address. Other names may lead there too.
-    package func objections(in state: ReplicatedState) -> [AddressUse] {
+    fileprivate func objections(in state: ReplicatedState) -> [AddressUse] {
         var moved = entry
         moved.address = target
         return state.addressTable.objections(to: target, for: .entry(moved, former: entry.address))
@@ -67,7 +83,8 @@ extension EditPlan {
             let isRenamed = others.count == 1 && !moving.contains(entry.address)
             followRecord(of: entry, newName: isRenamed ? others.first : nil)
         }
-        carryOut(possible(moves), restamping: !isImport)
+        let wanted = moves.filter { isImport || $0.sighting(in: state) == nil }
+        carryOut(possible(wanted), restamping: !isImport)
         for key in changes.keys.sorted() where !isImport && key.type == .ptr { followPointer(key) }
         for key in changes.keys { records[key] = nil }
     }
@@ -98,17 +115,22 @@ extension EditPlan {
         }
     }
 
-    /// A PTR record that gets an unused name in our zones renames its entry. Any other name is only
-    /// a reverse name that the operator chose.
+    /// An unused name in our zones that an entry's PTR record gets becomes its second name; at
+    /// level 5 it renames the entry. Any other is only a reverse name that the operator chose.
     private mutating func followPointer(_ key: RecordSetKey) {
         guard let address = IPAddress(reverseName: key.owner).map({ ScopedAddress($0) }),
             entries[address] == nil, let entry = state.ownEntry(at: address),
-            let former = entry.name, state.zones.statics.sets[key]?.data == [former.wire],
+            let former = entry.reverseName ?? entry.name,
+            state.zones.statics.sets[key]?.data == [former.wire],
             let data = set(key)?.data, data.count == 1, let name = DomainName(wire: data[0]),
             case .success = GivenName.read("\(name)"), state.zones.leadsNowhere(name),
             isFree(name, for: entry, as: address.address.recordType)
         else { return }
-        rename(entry, to: name)
+        guard state.rules.guardsEntryMoves else { return rename(entry, to: name) }
+        var named = state.entries.all[address] ?? entry
+        named.reverseName = name
+        entries[address] = named
+        addReverseName(of: named)
     }
 
     /// The moves whose target is free, or is left by an entry that moves too.

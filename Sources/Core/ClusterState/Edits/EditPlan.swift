@@ -55,10 +55,11 @@ struct EditPlan {
         if state.rules.keepsEntriesWhole, let stored = state.entries.all[entry.address] {
             for pointer in pointers(of: stored) { setData([], at: pointer) }
         }
-        guard let key = entry.recordKey else { return }
-        setData((set(key)?.data ?? []).filter { $0 != entry.address.address.octets }, at: key)
-        if let pointer = pointerKey(of: entry), set(pointer)?.data == [key.owner.wire] {
-            setData([], at: pointer)
+        for case let key? in [entry.recordKey, entry.reverseNameKey] {
+            setData((set(key)?.data ?? []).filter { $0 != entry.address.address.octets }, at: key)
+            if let pointer = pointerKey(of: entry), set(pointer)?.data == [key.owner.wire] {
+                setData([], at: pointer)
+            }
         }
     }
 
@@ -76,15 +77,18 @@ struct EditPlan {
 
     /// Adds an entry with its records. A PTR record of a guest or of the operator's stays.
     ///
-    /// - `formerName`: where its aliases lead if it has no name, since that record was removed.
+    /// - `formerName`: the name that it keeps pointing to if it has none, since that record was
+    ///   removed or leads elsewhere.
     mutating func add(_ new: OwnEntry, formerName: DomainName? = nil) {
         var entry = new
-        if !new.aliases.isEmpty { entry.name = new.name ?? formerName }
+        entry.name = new.name ?? formerName
+        if (new.aliases + [new.name]).contains(new.reverseName) { entry.reverseName = nil }
         entry.aliases = entry.name == nil ? [] : Set(entry.aliases).sorted()
         let present = state.entries.all[entry.address]
         entry.sinceSeconds = present?.sinceSeconds ?? state.clockSeconds
         entry.order = present?.order ?? state.order
         entries[entry.address] = entry
+        addReverseName(of: entry)
         guard let key = entry.recordKey else { return }
         for alias in entry.aliases {
             setData([key.owner.wire], at: RecordSetKey(owner: alias, type: .cname))
@@ -94,8 +98,16 @@ struct EditPlan {
         addPointer(of: entry)
     }
 
-    mutating func addPointer(of entry: OwnEntry) {
-        guard let name = entry.name, let pointer = pointerKey(of: entry), set(pointer) == nil,
+    mutating func addReverseName(of entry: OwnEntry) {
+        guard let key = entry.reverseNameKey else { return }
+        setData((set(key)?.data ?? []) + [entry.address.address.octets], at: key)
+        addPointer(of: entry, to: key.owner)
+    }
+
+    /// - `target`: `nil` for the entry's name.
+    mutating func addPointer(of entry: OwnEntry, to target: DomainName? = nil) {
+        guard let name = target ?? entry.name, let pointer = pointerKey(of: entry),
+            set(pointer) == nil,
             state.zones.occupants(of: pointer.owner).isEmpty
         else { return }
         setData([name.wire], at: pointer)

@@ -12,6 +12,9 @@ package struct OwnEntry: Hashable, Sendable {
     /// Its further names, each an own CNAME record that leads to `name`; stored sorted. One whose
     /// record is gone or leads elsewhere does not count. From level 5 on.
     package var aliases: [DomainName] = []
+    /// A second name, which the operator put into its PTR record, and for which pipam made an A or
+    /// AAAA record. It counts while both are there. From level 6 on.
+    package internal(set) var reverseName: DomainName?
     package var mac: MACAddress?
     package var note: String
     /// See `WebLink`. From level 5 on.
@@ -48,7 +51,8 @@ package struct OwnEntry: Hashable, Sendable {
     /// Its name, aliases, MAC address, link and note in quotes, as far as it has them.
     package var phrases: [String] {
         let quoted = note.isEmpty ? nil : "\"\(note)\""
-        let rest = [mac?.description, link.map { "link \($0)" }, quoted].compactMap(\.self)
+        let reverse = reverseName.map { "reverse name \($0)" }
+        let rest = [reverse, mac?.description, link.map { "link \($0)" }, quoted].compactMap(\.self)
         return (name.map { ["\($0)"] } ?? []) + aliases.map { "alias \($0)" } + rest
     }
 
@@ -61,6 +65,11 @@ package struct OwnEntry: Hashable, Sendable {
     /// The key of its A or AAAA record.
     var recordKey: RecordSetKey? {
         name.map { RecordSetKey(owner: $0, type: address.address.recordType) }
+    }
+
+    /// The key of the A or AAAA record of its reverse name.
+    var reverseNameKey: RecordSetKey? {
+        reverseName.map { RecordSetKey(owner: $0, type: address.address.recordType) }
     }
 }
 
@@ -120,6 +129,13 @@ extension ReplicatedState {
         }
         let set = entry.recordKey.flatMap { zones.statics.sets[$0] }
         if set?.data.contains(address.address.octets) != true { entry.name = nil }
+        if let key = entry.reverseNameKey {
+            let pointer = RecordSetKey(owner: DomainName(reverseOf: address.address), type: .ptr)
+            let isWhole =
+                zones.statics.sets[pointer]?.data == [key.owner.wire]
+                && zones.statics.sets[key]?.data.contains(address.address.octets) == true
+            if !isWhole { entry.reverseName = nil }
+        }
         return entry
     }
 
@@ -129,6 +145,11 @@ extension ReplicatedState {
         ownEntry(at: address)
             ?? zones.statics.addresses[address].first { $0.type != .ptr }
             .map { OwnEntry(address, name: $0.owner) }
+    }
+
+    /// The name that an entry has, or will have again when that record leads back to it.
+    package func givenName(ofEntryAt address: ScopedAddress) -> DomainName? {
+        entries.all[address]?.name
     }
 
     /// The domain in which an address gets its name; `nil` if its network has none.

@@ -46,7 +46,19 @@ extension ReplicatedState {
         lastSteps += steps
     }
 
+    /// Remembers the addresses that entries leave, until an entry has them again.
+    private mutating func rememberVacatedAddresses(after steps: [EditStep]) {
+        for case .entry(let address, nil, let new?) in steps where !new.isNote {
+            guard let ended = endedClaim(on: address),
+                ended.key == VacatedAddress(address: address).key
+            else { continue }
+            endedClaims.remove(ended.slot)
+        }
+        remember(ended: VacatedAddress.all(after: steps).compactMap { $0.endedClaim(in: self) })
+    }
+
     private mutating func make(_ steps: [EditStep], by node: NodeID?) {
+        if rules.guardsEntryMoves { rememberVacatedAddresses(after: steps) }
         for step in steps {
             switch step {
             case .record(let place, _, let new):

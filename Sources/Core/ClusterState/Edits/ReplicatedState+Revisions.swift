@@ -35,6 +35,7 @@ extension ReplicatedState {
     /// Called after the command has made its steps.
     mutating func keepRevision(of steps: [EditStep], _ command: Command) {
         if case .reverseZone(let reversal) = command.body { followReversal(of: reversal.apex) }
+        if endsUndo(command) { noteLaterRequest(of: command.author) }
         let isFinal = rules.unifiesEdits && isFinal(command.body, steps)
         let steps = steps.filter { step in
             guard case .zone(let apex) = step else { return !step.changesNothing }
@@ -65,6 +66,28 @@ extension ReplicatedState {
         case (_, .zone(let apex)?): reversibleVersion(of: apex) == nil
         default: false
         }
+    }
+
+    /// Whether a command that leaves no revision keeps `undo` from the edit before it. Approvals
+    /// only complete that edit, and the edits of a restored backup have no number to be undone by.
+    private func endsUndo(_ command: Command) -> Bool {
+        switch command.body {
+        case .claim, .settleClaim, .allocate(.keep), .freeAddress, .configure, .pausePublishing,
+            .signZone, .unsignZone, .allowReplacement, .forgetProvider:
+            return true
+        case .settleSettings:
+            let last = revisions.last { $0.person == command.author?.person }
+            if case .network? = last?.steps.first { return false }
+            return true
+        default: return false
+        }
+    }
+
+    mutating func noteLaterRequest(of author: CommandAuthor?) {
+        guard rules.notesLaterChanges, let author,
+            let place = revisions.lastIndex(where: { $0.person == author.person })
+        else { return }
+        revisions[place].laterRequest = author.request
     }
 
     /// Gives the latest revision the change of its zone, and drops those that have no room.

@@ -52,6 +52,9 @@ extension OwnEntry {
         (sinceSeconds, order) = (message.sinceSeconds, message.order)
         link = message.hasLink ? message.link : nil
         aliases = try FieldReading.names(message.aliases, "own_entry.aliases")
+        if message.hasReverseName {
+            reverseName = try FieldReading.name(message.reverseName, "own_entry.reverse_name")
+        }
     }
 
     var message: MessageOwnEntry {
@@ -59,6 +62,7 @@ extension OwnEntry {
         message.address = address.message
         if let name { message.name = name.description }
         message.aliases = aliases.map(\.description)
+        if let reverseName { message.reverseName = reverseName.description }
         if let mac { message.mac = mac.bits }
         if let link { message.link = link }
         (message.note, message.sinceSeconds, message.order) = (note, sinceSeconds, order)
@@ -254,7 +258,8 @@ extension ReplicatedState {
                 zoneChange: message.hasZoneChange
                     ? try ZoneChangeRecord(message.zoneChange, after: nil) : nil,
                 hostDomain: message.hasHostDomain
-                    ? try FieldReading.name(message.hostDomain, "revision.host_domain") : nil))
+                    ? try FieldReading.name(message.hostDomain, "revision.host_domain") : nil,
+                laterRequest: message.hasLaterRequest ? message.laterRequest : nil))
     }
 }
 
@@ -266,6 +271,7 @@ extension Revision {
         (message.person, message.request) = (person, request)
         message.steps = steps.map(\.message)
         if let hostDomain { message.hostDomain = hostDomain.description }
+        if let laterRequest { message.laterRequest = laterRequest }
         if let undoneOrder { message.undoneOrder = undoneOrder }
         if let zoneChange, case .zone(let apex)? = steps.first {
             message.zoneChange = zoneChange.message(of: zoneChange.formers[...], for: apex)

@@ -30,6 +30,11 @@ package struct AddressTable {
         return AddressEntry(address: address, holder: holder, others: uses, isConflict: isConflict)
     }
 
+    /// Whether at most a range or a sighting speaks against giving an address out.
+    package func isUnreserved(_ address: ScopedAddress) -> Bool {
+        uses(of: address).allSatisfy { !$0.useKind.countsAsUsed || $0.useKind.row.chosen == .last }
+    }
+
     /// Whether more is known of an address than that a guest has replied for it.
     func isUsed(_ address: ScopedAddress, besidesRepliesOf guest: Guest) -> Bool {
         uses(of: address).contains { use in

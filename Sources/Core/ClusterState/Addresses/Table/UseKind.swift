@@ -60,7 +60,10 @@ enum UseKind: CaseIterable, Sendable {
         case .destroyedGuest: Row("a destroyed guest", .yes, .yes, .yes, .yes, .yes)
         case .range:
             Row("a DHCP or reserved range, a broadcast address", .own, .own, .no, .yes, .own)
-        case .endedClaim: Row("a claim that has ended", .last, .yes, .yes, .yes, .yes)
+        case .endedClaim:
+            Row(
+                "a claim that has ended, or an entry that has moved away", .last, .yes, .yes, .yes,
+                .yes)
         }
     }
 

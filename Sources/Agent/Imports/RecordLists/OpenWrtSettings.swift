@@ -1,0 +1,124 @@
+import Documents
+import Inventory
+import Nameserver
+
+/// The static leases and names in OpenWrt's /etc/config/dhcp, also as `uci show dhcp` prints it.
+struct OpenWrtSettings {
+    private struct Section {
+        let line: Int
+        let type: String
+        var options: [String: [String]] = [:]
+
+        /// The items of a list, or the words of an option.
+        subscript(name: String) -> [String] {
+            (options[name] ?? []).flatMap {
+                $0.split(whereSeparator: \.isWhitespace).map(String.init)
+            }
+        }
+    }
+
+    private(set) var records: [ListedRecord] = []
+    /// The leases without a name, which only `address import` reads.
+    private(set) var namelessLeases: [ListedRecord] = []
+    /// The hosts that are left out.
+    private(set) var warnings: [ZoneText.Remark] = []
+
+    private static let hostTypes = ["host", "domain", "hostrecord"]
+
+    /// `nil` for the file of another program.
+    init?(_ lines: [String]) {
+        let sections = Self.sections(in: lines)
+        guard sections.contains(where: { (Self.hostTypes + ["dnsmasq"]).contains($0.type) }) else {
+            return nil
+        }
+        for section in sections where Self.hostTypes.contains(section.type) { addHost(section) }
+        let servers = sections.filter { $0.type == "dnsmasq" }
+        for server in servers {
+            records += server["address"].flatMap {
+                NamingLine("address=\($0)", number: server.line).records
+            }
+        }
+        // A host's short name also answers in the router's domain.
+        let (names, domain) = (
+            Set(records.map(\.name)), ".\(servers.first?["domain"].first ?? "lan")"
+        )
+        for section in sections where section.type == "cname" {
+            guard let target = section["target"].first else { continue }
+            let short = target.hasSuffix(domain) ? String(target.dropLast(domain.count)) : target
+            records += section["cname"].map {
+                ListedRecord(
+                    line: section.line, name: $0, type: "CNAME",
+                    data: names.contains(short) ? short : target)
+            }
+        }
+    }
+
+    private mutating func addHost(_ section: Section) {
+        let (names, addresses, macs) = (section["name"], section["ip"], section["mac"])
+        let isDisabled = section["enable"].first.flatMap { Bool(listed: $0) } == false
+        let isUsable =
+            !addresses.isEmpty
+            && addresses.allSatisfy { IPAddress($0).map(NamingLine.isLocal) == false }
+        guard isUsable, !isDisabled else {
+            let subject = ListReport.quoted((names + addresses + macs).joined(separator: " "))
+            let reason = isDisabled ? "it is disabled" : "it has no usable IP address"
+            return warnings.append(
+                ZoneText.Remark(
+                    line: section.line, reason: "\(subject) is left out, since \(reason)"))
+        }
+        for address in addresses {
+            var record = ListedRecord(
+                line: section.line, name: "", data: address, mac: macs.first ?? "",
+                note: CellText.oneLine(macs.dropFirst().joined(separator: "; ")))
+            if names.isEmpty { namelessLeases.append(record) }
+            for name in names {
+                record.name = name
+                records.append(record)
+                record.mac = ""
+            }
+        }
+    }
+
+    private static func sections(in lines: [String]) -> [Section] {
+        var sections: [Section] = []
+        for (number, line) in zip(1..., lines) {
+            let words = statement(line.withoutBlanksAround)
+            guard words.count > 1 else { continue }
+            if words[0] == "config" {
+                sections.append(Section(line: number, type: words[1]))
+            } else if ["option", "list"].contains(words[0]), !sections.isEmpty {
+                sections[sections.count - 1].options[words[1], default: []] += words.dropFirst(2)
+            }
+        }
+        return sections
+    }
+
+    /// The words of a line. `dhcp.@host[0].name='nas'` is the same as `option name 'nas'`.
+    private static func statement(_ line: String) -> [String] {
+        guard line.hasPrefix("dhcp."), let mark = line.firstIndex(of: "=") else {
+            return words(line[...])
+        }
+        let path = line[..<mark].split(separator: ".")
+        return (path.count > 2 ? ["option", String(path[2])] : ["config"])
+            + words(line[mark...].dropFirst())
+    }
+
+    /// Splits a line at blanks outside quotes, up to a comment.
+    private static func words(_ line: Substring) -> [String] {
+        var (words, quote) = ([""], Character?.none)
+        for letter in line {
+            if letter == quote {
+                quote = nil
+            } else if quote == nil, "'\"".contains(letter) {
+                quote = letter
+            } else if quote == nil, letter == "#" {
+                break
+            } else if quote == nil, letter.isWhitespace {
+                words.append("")
+            } else {
+                words[words.count - 1].append(letter)
+            }
+        }
+        return words.filter { !$0.isEmpty }
+    }
+}

@@ -1,0 +1,113 @@
+import Control
+import Documents
+import Inventory
+import Nameserver
+import TerminalText
+
+/// The records in the configuration of a router or resolver, or in JSON or YAML.
+struct ProgramSettings {
+    private(set) var records: [ListedRecord] = []
+    /// Records that only `address import` reads, such as static leases.
+    private(set) var furtherRecords: [ListedRecord] = []
+    /// What `zone import` leaves out or changes.
+    private(set) var warnings: [ZoneText.Remark] = []
+    /// The file is certainly that of a known program, whether or not it has hosts.
+    private(set) var isRecognised = true
+    private let lines: [String]
+    /// The hosts that the program's reader has left out.
+    private var skipped: [ZoneText.Remark] = []
+    /// Whether an address on a line that was not read may be one of the owner's hosts.
+    private var mayBeHost: (_ line: Int, _ address: String) -> Bool = { _, _ in false }
+
+    /// `nil` for other formats. Throws for JSON or YAML with a syntax error.
+    init?(_ octets: [UInt8], _ format: OtherFileFormat) throws(ControlError) {
+        guard [.configuration, .json, .yaml].contains(format) else { return nil }
+        lines = RecordList.lines(of: octets)
+        if format == .configuration {
+            readConfiguration()
+        } else {
+            adopt(try Self.document(lines, format))
+        }
+    }
+
+    /// What `address import` leaves out.
+    var omissions: [ZoneText.Remark] {
+        let known = Set(records.map(\.line) + skipped.map(\.line))
+        return skipped
+            + zip(1..., lines).compactMap { number, line in
+                guard !known.contains(number), let address = AddressCell.firstAddress(in: line),
+                    mayBeHost(number, address)
+                else { return nil }
+                let reason = "\(address) is left out, since the line names no host that pipam reads"
+                return ZoneText.Remark(line: number, reason: reason)
+            }
+    }
+
+    private mutating func adopt(_ document: RecordDocument) {
+        (records, warnings) = (document.records, document.warnings)
+        (skipped, isRecognised) = (warnings + document.omissions, document.clientLines != nil)
+        let (read, clients) = (Set(records.map(\.data)), document.clientLines)
+        mayBeHost = { clients?.contains($0) != false && !read.contains($1) }
+    }
+
+    private mutating func readConfiguration() {
+        if let export = RouterExport(lines) {
+            (records, furtherRecords) = (export.records, export.leases)
+            (warnings, skipped) = (export.warnings, export.warnings + export.omissions)
+            let reason = "static leases are left out; try pipamctl address import"
+            warnings += export.leases.prefix(1).map { .init(line: $0.line, reason: reason) }
+        } else if let settings = PiHoleSettings(lines) {
+            parse(settings.lines)
+            warnings += settings.warnings
+            (furtherRecords, skipped) = (settings.furtherRecords, settings.omissions)
+        } else if let settings = OpenWrtSettings(lines) {
+            (records, furtherRecords) = (settings.records, settings.namelessLeases)
+            (warnings, skipped) = (settings.warnings, settings.warnings)
+        } else {
+            let parsed = zip(lines, 1...).map(NamingLine.init)
+            parse(parsed)
+            isRecognised = false
+            mayBeHost = { number, _ in !parsed[number - 1].isAboutServer }
+        }
+    }
+
+    private mutating func parse(_ lines: [NamingLine]) {
+        records = lines.flatMap(\.records)
+        let redirected = Set(lines.compactMap(\.redirectedZone))
+        if !redirected.isEmpty {
+            let targets = records.filter { $0.domainName.map { redirected.contains($0) } ?? false }
+            records += targets.map { record in
+                var below = record
+                below.name = "*.\(record.name)"
+                return below
+            }
+        }
+        guard let first = lines.first(where: { $0.localNames > 0 }) else { return }
+        let count = lines.reduce(0) { $0 + $1.localNames }
+        let reason =
+            """
+            \(Wording.count(count, "name")) left out whose address other computers cannot reach, \
+            such as 127.0.0.1, ::1 or 0.0.0.0
+            """
+        warnings.append(ZoneText.Remark(line: first.number, reason: reason))
+    }
+
+    private static func document(
+        _ lines: [String], _ format: OtherFileFormat
+    ) throws(ControlError) -> RecordDocument {
+        // Kea's settings are JSON with comments. Those that begin with # are valid in YAML.
+        let lines = lines.map { line in
+            let text = format == .json ? line.withoutBlanksAround : ""
+            let isComment = text.hasPrefix("//") || text.hasPrefix("/*") && text.hasSuffix("*/")
+            return isComment ? "" : line
+        }
+        do throws(DocumentError) {
+            return try RecordDocument(Array(lines.joined(separator: "\n").utf8))
+        } catch {
+            throw .invalid(
+                "the file is \(format.rawValue) with a mistake in line \(error.line): "
+                    + error.reason,
+                remedy: "correct it, or export the zone in the format of BIND")
+        }
+    }
+}

@@ -1,0 +1,30 @@
+import Inventory
+import Nameserver
+package import Records
+
+/// The record sets from a table's second column of names, such as "Name" beside "Hostname". A zone
+/// may have its names from either column, so an import has to keep both.
+package struct SecondNames: Sendable {
+    /// From a column with a name for each host.
+    package private(set) var own: [RecordSet] = []
+    /// From a column whose values repeat, which rather says where the hosts run.
+    package private(set) var shared: [RecordSet] = []
+    /// The line where each record set begins.
+    package private(set) var lines: [RecordSetKey: Int] = [:]
+
+    init() {}
+
+    init(of list: RecordList, in apex: DomainName, ttlSeconds: UInt32) {
+        own = sets(of: list.secondNames(areShared: false, in: apex, ttlSeconds: ttlSeconds))
+        shared = sets(of: list.secondNames(areShared: true, in: apex, ttlSeconds: ttlSeconds))
+    }
+
+    private mutating func sets(of records: [ZoneTextRecord]) -> [RecordSet] {
+        lines.merge(records.map { ($0.key, $0.line) }, uniquingKeysWith: min)
+        return Dictionary(grouping: records, by: \.key).map { key, records in
+            RecordSet(
+                owner: key.owner, type: key.type, ttlSeconds: records.map(\.ttlSeconds).min() ?? 0,
+                data: records.map(\.data))
+        }
+    }
+}

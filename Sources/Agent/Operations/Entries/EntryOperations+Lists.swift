@@ -1,0 +1,44 @@
+import ClusterState
+import Control
+import Imports
+import StateStorage
+
+extension EntryOperations {
+    /// With this many changes in a sample, its estimate is off by about 7 percent.
+    private static let reliableChanges = 200
+    /// How far an estimate has to exceed the limit, so that no list that fits is refused.
+    private static let marginPercent = 140
+
+    func importFile(_ request: EntryImportRequest) async throws(ControlError) -> EditAnswer {
+        if let sample = try ListSample(request.text, columns: request.columns) {
+            try await store.catchUp()
+            try Self.checkSize(by: sample, await store.state)
+        }
+        let list = try HostList(addressesIn: request.text, columns: request.columns)
+        return try await editor.run(request) { _, state throws(ControlError) in
+            try state.rules.require("address import")
+            let plan = try EntryImport(list, into: state)
+            let (edit, warnings) = (plan.edit, plan.warnings)
+            return try PlannedEdit(.entries(edit), in: state) { answer, _ in
+                answer.warnings = warnings
+                answer.tables = list.report.tables
+            }
+        }
+    }
+
+    func export() async throws(ControlError) -> String {
+        HostList.text(of: await store.read { $0.ownEntries })
+    }
+
+    /// Refuses a list that clearly cannot fit, without reading all of it. Its length alone does not
+    /// tell, since free addresses and unchanged entries take no room.
+    private static func checkSize(by sample: ListSample, _ state: ReplicatedState)
+        throws(ControlError)
+    {
+        guard let edit = try? EntryImport(sample.list, into: state).edit,
+            edit.changes.count >= reliableChanges
+        else { return }
+        let octets = Command(.edit(.entries(edit)), atSeconds: 0).encodedOctets * sample.oneIn
+        if octets * 100 > StateStore.maximumOctets * marginPercent { throw .tooManyChanges }
+    }
+}

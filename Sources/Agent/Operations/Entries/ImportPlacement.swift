@@ -1,0 +1,233 @@
+import ClusterState
+import Control
+import Imports
+import Inventory
+
+/// Decides which rows of a list count for each address, and which entries they move. Rows are left
+/// out where they would put one device's name, MAC address or note on another.
+struct ImportPlacement {
+    /// An entry that the list has only at another address.
+    private struct Move {
+        let entry: OwnEntry
+        let target: ScopedAddress
+        /// The rows that say so; at least one.
+        let rows: [ListedHost]
+
+        var moved: OwnEntry {
+            var moved = entry
+            moved.address = target
+            return moved
+        }
+
+        var command: String {
+            "pipamctl address set \(entry.address.address) --address \(target.address)"
+                + target.domainOption
+        }
+    }
+
+    private(set) var report: ListReport
+    private let state: ReplicatedState
+    /// In the order of the list.
+    private var addresses: [ScopedAddress] = []
+    private var rows: [ScopedAddress: [ListedHost]] = [:]
+    /// The entries that have no row at their own address, by the first label of their names.
+    private var unlisted: [[UInt8]: [OwnEntry]] = [:]
+    /// Keyed by target.
+    private var moves: [ScopedAddress: Move] = [:]
+    /// Entries that were meant to move, and do not.
+    private var staying: [OwnEntry] = []
+
+    init(_ list: HostList, in state: ReplicatedState) throws(ControlError) {
+        (self.state, report) = (state, list.report)
+        for host in list.hosts { try add(host) }
+        for entry in state.ownEntries.sorted(by: { $0.address < $1.address }) {
+            guard let label = entry.name?.labels.first, !isListedInPlace(entry) else { continue }
+            unlisted[Array(label), default: []].append(entry)
+        }
+        for address in addresses {
+            settleRivals(at: address)
+            if let move = takeMove(by: rows[address] ?? [], to: address) { consider(move) }
+        }
+        dropBlockedMoves()
+        reportTwins()
+    }
+
+    /// The rows to import, by address.
+    var groups: [(address: ScopedAddress, hosts: [ListedHost])] {
+        addresses.compactMap { address in rows[address].map { (address, $0) } }
+    }
+
+    /// The moves alone, in the order of the list.
+    var changes: [EntryEdit.Change] {
+        addresses.compactMap { moves[$0] }.map { .init(from: $0.entry.address, to: $0.moved) }
+    }
+
+    private mutating func add(_ host: ListedHost) throws(ControlError) {
+        guard host.note.utf8.count <= OwnEntry.noteLimitOctets else {
+            throw .invalid(
+                "\(report.place(of: host.line)): the note is longer than "
+                    + "\(OwnEntry.noteLimitOctets) bytes",
+                remedy: "shorten it; nothing was imported")
+        }
+        let domain = try host.routingDomain.map(RoutingDomain.checked)
+        for address in host.addresses.map({ state.scoped($0, in: domain) }) {
+            guard address.address.isUsable else {
+                report.leaveOut("\(address)", line: host.line, since: "no host can have it")
+                continue
+            }
+            if rows[address] == nil { addresses.append(address) }
+            rows[address, default: []].append(host)
+        }
+    }
+
+    private mutating func leaveOut(_ address: ScopedAddress, since reason: String) {
+        for line in Set((rows.removeValue(forKey: address) ?? []).map(\.line)) {
+            report.leaveOut("\(address)", line: line, since: reason)
+        }
+    }
+
+    // MARK: Two devices at one address
+
+    /// Keeps the rows of the device that has the address already, or else of the first one.
+    private mutating func settleRivals(at address: ScopedAddress) {
+        guard let all = rows[address], all.count > 1 else { return }
+        let devices = all.filter { $0.interfaceMAC != nil }
+        let known =
+            state.ownEntry(at: address)?.mac
+            ?? state.addressTable.occupant(of: address)?.interface?.mac
+        guard let kept = devices.first(where: { $0.interfaceMAC == known }) ?? devices.first else {
+            return
+        }
+        // A laptop may have one name and address for cable and Wi-Fi.
+        let isRival = { (host: ListedHost) in
+            (host.interfaceMAC ?? kept.interfaceMAC) != kept.interfaceMAC
+                && (host.names.isEmpty || host.names != kept.names)
+        }
+        rows[address] = all.filter { !isRival($0) }
+        for rival in all.filter(isRival) {
+            report.add(
+                "conflict: \(rival.device) is left out, since \(report.place(of: kept.line)) gives "
+                    + "\(address) to \(kept.device); give one of them another address",
+                line: rival.line)
+            if let move = takeMove(by: [rival], to: address) { staying.append(move.entry) }
+        }
+    }
+
+    /// Lists the new entries whose MAC address has an entry that the list does not mention.
+    private mutating func reportTwins() {
+        let leaving = Set(moves.values.map(\.entry.address))
+        let rest = state.ownEntries.filter {
+            rows[$0.address] == nil && !leaving.contains($0.address)
+        }
+        let byMAC = Dictionary(grouping: rest, by: \.mac)
+        for (address, hosts) in groups where moves[address] == nil {
+            guard let host = hosts.first(where: { $0.interfaceMAC != nil }),
+                let mac = host.interfaceMAC,
+                state.ownEntry(at: address)?.mac != mac,
+                let twin = byMAC[mac]?.map(\.address).filter({
+                    $0.address.bitWidth == address.address.bitWidth
+                }).min()
+            else { continue }
+            report.add(
+                "\(mac) also has the entry for \(twin), which stays; if the device has left it, "
+                    + "run pipamctl address remove \(twin.address)\(twin.domainOption)",
+                line: host.line)
+        }
+    }
+
+    // MARK: Moves
+
+    private func names(in hosts: [ListedHost], at address: ScopedAddress) -> [DomainName] {
+        hosts.flatMap(\.names).compactMap { ImportedName($0, line: 0, at: address, in: state).name }
+    }
+
+    private func isListedInPlace(_ entry: OwnEntry) -> Bool {
+        let own = rows[entry.address] ?? []
+        return entry.mac != nil && own.contains { $0.interfaceMAC == entry.mac }
+            || names(in: own, at: entry.address).contains { $0 == entry.name }
+    }
+
+    /// Finds the entry elsewhere whose name these rows have. Each is found once.
+    private mutating func takeMove(by hosts: [ListedHost], to target: ScopedAddress) -> Move? {
+        guard !unlisted.isEmpty else { return nil }
+        let mac = hosts.lazy.compactMap(\.interfaceMAC).first
+        for text in hosts.flatMap(\.names) {
+            let given = ImportedName(text, line: 0, at: target, in: state)
+            guard let label = given.label, !given.answers(in: state) else { continue }
+            let place = unlisted[label]?.firstIndex { entry in
+                // In another network's domain, only the MAC address shows that it is the same name.
+                let isSameDevice = mac != nil && mac == entry.mac
+                return entry.address != target
+                    && entry.address.routingDomain == target.routingDomain
+                    && entry.address.address.bitWidth == target.address.bitWidth
+                    && (given.name == entry.name
+                        || isSameDevice
+                            && ImportedName(text, line: 0, at: entry.address, in: state).name
+                                == entry.name)
+            }
+            guard let place, let entry = unlisted[label]?.remove(at: place) else { continue }
+            return Move(entry: entry, target: target, rows: hosts)
+        }
+        return nil
+    }
+
+    private mutating func consider(_ move: Move) {
+        let (entry, mac) = (move.entry, move.rows.lazy.compactMap(\.interfaceMAC).first)
+        if mac != nil, mac == entry.mac, state.rules.guardsEntryMoves {
+            moves[move.target] = move
+            return
+        }
+        // Rows at a guest's or claim's address make no device of it.
+        guard state.objection(toSuccessor: move.moved) == nil else { return }
+        let fact = "\(entry.name ?? .root) has its entry at \(entry.address)"
+        let freeing = "move or remove what is at \(move.target), then run \(move.command)"
+        let isOnlyIt =
+            (mac ?? entry.mac) == (entry.mac ?? mac)
+            && names(in: move.rows, at: move.target).allSatisfy {
+                $0 == entry.name || entry.aliases.contains($0)
+            }
+        if isOnlyIt {
+            let isFree = state.objection(to: move.moved, after: entry) == nil
+            leaveOut(
+                move.target,
+                since: "\(fact); to move it, " + (isFree ? "run \(move.command)" : freeing))
+            staying.append(entry)
+        } else if rows[entry.address] == nil {
+            report.add("\(fact); to move it, \(freeing)", line: move.rows[0].line)
+        }
+    }
+
+    /// An entry that stays keeps others from its address, which may then have to stay too.
+    private mutating func dropBlockedMoves() {
+        let leaving = Set(moves.values.map(\.entry.address))
+        for move in addresses.compactMap({ moves[$0] }) {
+            let use =
+                leaving.contains(move.target)
+                ? state.objection(toSuccessor: move.moved)
+                : state.objection(to: move.moved, after: move.entry)
+            let edge = state.shownNetwork(withEdge: move.target).map {
+                "is the network or broadcast address of \($0)"
+            }
+            if let phrase = use?.phrase ?? edge { drop(move.target, since: "it \(phrase)") }
+        }
+        while let entry = staying.popLast() {
+            drop(entry.address, since: "\(entry.name ?? .root) stays there")
+        }
+    }
+
+    private mutating func drop(_ address: ScopedAddress, since reason: String) {
+        guard let entry = moves.removeValue(forKey: address)?.entry else {
+            return leaveOut(address, since: reason)
+        }
+        leaveOut(address, since: "\(reason); \(entry.name ?? .root) stays at \(entry.address)")
+        staying.append(entry)
+    }
+}
+
+extension ListedHost {
+    /// Its first name and its MAC address, for a remark.
+    fileprivate var device: String {
+        let mac = interfaceMAC?.description ?? ""
+        return names.first.map { "\(ListReport.quoted($0)) (\(mac))" } ?? mac
+    }
+}
