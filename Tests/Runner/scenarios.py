@@ -164,6 +164,7 @@ SCENARIOS = [
     script("three_hosts", SHIPPED, seconds=40),
     # upgrades
     script("released_answers", before=ISOLATED),
+    script("released_commands", before=ISOLATED, seconds=60),
     script("released_state", seconds=40),
     # Outside Tests/Scenarios
     shell("lint", "make lint", (), tiers=("check", "test"), computes=True, builds=True),

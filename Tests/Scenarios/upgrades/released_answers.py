@@ -26,66 +26,11 @@ import time
 import urllib.request
 from collections.abc import Iterator
 
+from accepted.differences import EXCHANGES
 from page_lab import DEADLINE, HERE, PROGRAMS, ROOT, Lab, Server, check, container, wait_for
 
 RELEASE = "0.4.0"
 RECORDING = ROOT / f"Tests/Recordings/control-{RELEASE}.txt"
-# What differs on purpose: the start of the request, the recorded text, today's, and the reason.
-# An empty recorded text stands for the whole answer.
-DELIBERATE: list[tuple[str, str, str, str]] = [
-    ("POST keys/", "pipam, nsupdate |", "pipam, nsupdate, proxmox |", "there is one more client"),
-    ("POST records/", "; records of guests go with their guests", "", "no guest has that name"),
-    (
-        "POST keys/add",
-        "algorithm and secret.",
-        r"algorithm and secret.\n# There, turn on \"Override client update\" and "
-        r"\"Update on renew\".",
-        "OPNsense has both off by default",
-    ),
-    (
-        'POST addresses/claim {"subnet":"10.0.5.0/24","key":"b","strategy":"exact",'
-        '"address":"10.0.5.11"}',
-        "",
-        "409 address_conflict | in use by guest 101 (db) | ask for another address, or give that "
-        "guest another one; a claim for that guest needs its VMID or name, and VM.Config.Network "
-        "on it",
-        "a number alone does not get a guest's address, as in 0.3.0",
-    ),
-    (
-        'POST addresses/add {"address":"10.0.5.45","mac":"00:00:5e:00:53:07"',
-        '"warnings":[]',
-        '"warnings":["00:00:5e:00:53:07 also has the entry for 10.0.5.44, which stays"]',
-        "one device rarely has two addresses on purpose",
-    ),
-    (
-        'POST networks/add {"network":"held","prefix":"10.0.9.0/24"',
-        "",
-        '200 {"name":"held","named_guests":0,"outcome":"added","prefix":"10.0.9.0/24"}',
-        "a second domain does not rename the hosts",
-    ),
-    (
-        "",
-        "not a text of 1 to 1004 visible ASCII characters",
-        "empty, too long, or not a name",
-        "that bound is of escaped names, and helps nobody",
-    ),
-    *(
-        (
-            start,
-            "",
-            f'400 invalid | "{given}" is not a legal host name; "{legal}" would be | use only '
-            "letters, digits and hyphens in a name",
-            "a name is proposed",
-        )
-        for start, given, legal in (
-            ("GET guests?name=a%20b", "a b", "a-b"),
-            ('POST guests/101/set {"name":"a b"}', "a b", "a-b"),
-            ('POST guests/101/set {"name":"ü b"}', "ü b", "ue-b"),
-            ('POST guests/101/set {"aliases":["ü b"]}', "ü b", "ue-b"),
-            ('POST static-zones/add {"zone":"ü b"}', "ü b", "ue-b"),
-        )
-    ),
-]
 
 SETTINGS = """\
 [mapping."lab.example"]
@@ -250,7 +195,7 @@ def differences(request: str, recorded: str, answer: str) -> list[str]:
         return [] if wanted == answer else [f"was {wanted:.300}\n    is  {answer:.300}"]
 
     changed = recorded
-    for start, old, new, _ in DELIBERATE:
+    for start, old, new, _ in EXCHANGES:
         if request.startswith(start):
             changed = changed.replace(old, new) if old else new
     return against(expand(recorded)) and against(expand(changed))
@@ -311,13 +256,17 @@ def check_coverage(lines: list[str]) -> None:
     check("no operation lacks an exchange", missing, [])
 
 
+def isolate() -> None:
+    if subprocess.check_output(["ip", "link", "show", "up"]):
+        sys.exit("the agent must not see this machine's networks: run this with unshare --net")
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
     parser.add_argument("--record", action="store_true", help="write the answers anew")
     play = record if parser.parse_args().record else replay
-    if subprocess.check_output(["ip", "link", "show", "up"]):
-        sys.exit("the agent must not see this machine's networks: run this with unshare --net")
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    isolate()
     lines = RECORDING.read_text().splitlines()
     play(lines)
     check_coverage(lines)
