@@ -136,6 +136,8 @@ def domains(site: Site) -> None:
         site.expect(f"Kea for {key}", f'suffix": "{domain}.example."' in recipe, True)
     site.edit("record set camera.aaa.example A 10.0.6.9 --ttl 77")
     site.edit("address add 10.0.6.8 --name early.lab.example")
+    site.edit("address add 10.0.6.7 --name camera2")
+    site.edit("record set 10.0.6.7 PTR camera3.aaa.example")
     before = records(site, "camera")
     for domain in ("home", "lab", "iot.aaa"):
         with undone(site, f"network set iot --domain {domain}.example", waits=True):

@@ -38,6 +38,11 @@ extension EditPlan {
                 if predecessors[target] == source { entry.aliases[place] = new }
             }
             entry.aliases.sort()
+            if let key = entry.reverseNameKey, let new = successor(key.owner, key.type),
+                isFree(new, for: entry, as: key.type, overKeys: isUndo)
+            {
+                moveReverseName(of: &entry, to: new)
+            }
             entries[entry.address] = entry
             let type = entry.address.address.recordType
             if let new = successor(name, type), isFree(new, for: entry, as: type, overKeys: isUndo)
@@ -77,6 +82,15 @@ extension EditPlan {
         guard let key = entry.recordKey else { return }
         move(entry.address.address.octets, from: key, to: RecordSetKey(owner: name, type: key.type))
         redirect(entry, to: name)
+    }
+
+    private mutating func moveReverseName(of entry: inout OwnEntry, to name: DomainName) {
+        guard let key = entry.reverseNameKey else { return }
+        let address = entry.address.address
+        move(address.octets, from: key, to: RecordSetKey(owner: name, type: key.type))
+        let pointer = RecordSetKey(owner: DomainName(reverseOf: address), type: .ptr)
+        if let former = set(pointer) { records[pointer] = former.replacing([name.wire]) }
+        entry.reverseName = name
     }
 
     /// Lets an entry, its aliases and its PTR record lead to another name.
