@@ -86,6 +86,7 @@ import Testing
                 ], [8, 9]
             ),
             (piHole, ["10.0.0.2 nas"], [4, 8]),
+            ("[dns]\n  hosts = []\n  cnameRecords = []", [], []),
             (adGuard, ["10.0.0.2 *.nas.lan"], [5, 10, 15]),
             (
                 "#dhcp-host=x,10.0.0.8\nserver=192.0.2.53\n"

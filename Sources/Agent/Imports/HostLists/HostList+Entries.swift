@@ -15,6 +15,7 @@ extension HostList {
             self.init()
             records = settings.records + settings.furtherRecords
             for remark in settings.omissions { report.add(remark.reason, line: remark.line) }
+            if records.isEmpty { return }
         } else {
             try self.init(octets, columns: columns)
             if let format, [.json, .dhcpServer, .firewall, .webPage].contains(format),
@@ -58,7 +59,9 @@ extension HostList {
             throw .invalid(error.problem, remedy: "correct it; a name with * needs quotes")
         }
         guard let read else { return nil }
-        if !read.records.isEmpty || !read.furtherRecords.isEmpty { return read }
+        if read.hasHostLists || !read.records.isEmpty || !read.furtherRecords.isEmpty {
+            return read
+        }
         guard read.isRecognised else { return nil }
         throw .invalid(
             "these settings have no static lease or name that pipam reads"

@@ -13,6 +13,8 @@ struct ProgramSettings {
     private(set) var warnings: [ZoneText.Remark] = []
     /// The file is certainly that of a known program, whether or not it has hosts.
     private(set) var isRecognised = true
+    /// The file has lists of hosts, which may well be empty.
+    private(set) var hasHostLists = false
     private let lines: [String]
     /// The hosts that the program's reader has left out.
     private var skipped: [ZoneText.Remark] = []
@@ -57,6 +59,7 @@ struct ProgramSettings {
             let reason = "static leases are left out; try pipamctl address import"
             warnings += export.leases.prefix(1).map { .init(line: $0.line, reason: reason) }
         } else if let settings = PiHoleSettings(lines) {
+            hasHostLists = true
             parse(settings.lines)
             warnings += settings.warnings
             (furtherRecords, skipped) = (settings.furtherRecords, settings.omissions)
