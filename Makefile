@@ -2,11 +2,9 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
-# Debian's packages: what the programs link, what the Swift toolchain needs, and all that a build needs.
-LIBRARIES := libldns-dev libidn2-dev libssl-dev libcurl4-openssl-dev libjansson-dev libyaml-dev \
-    libminizip-dev zlib1g-dev libexpat1-dev
-TOOLCHAIN := binutils ca-certificates g++ libncurses6 libsqlite3-0 libxml2 tzdata
-BUILD_PACKAGES := $(LIBRARIES) $(TOOLCHAIN) pkg-config golang-go golang-etcd-server-dev
+# Debian's packages: what the sources need, and what the Swift toolchain needs.
+SOURCE_PACKAGES := $(shell cut -d ' ' -f 1 tools/build-packages)
+BUILD_PACKAGES := $(SOURCE_PACKAGES) ca-certificates libncurses6 libsqlite3-0 libxml2 tzdata
 # SwiftPM compiles all manifests again if any variable has changed, so it does not get those of make.
 # It leaves folders in TMPDIR. Huge pages save the compiler a tenth of its time.
 SWIFT := env $(addprefix -u ,MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES MAKE_TERMOUT MAKE_TERMERR SHLVL \
@@ -31,18 +29,13 @@ PRODUCTS := pipam pipamctl pipam-observer
 SHIPPED := .build/shipped
 export PIPAM_PROGRAMS ?= $(SHIPPED)
 PROGRAMS := $(if $(filter $(SHIPPED),$(PIPAM_PROGRAMS)),shipped,build)
-# The consensus engine: etcd's, as an archive that SwiftPM finds through pkg-config.
-ENGINE := .build/etcdraft
-ifeq ($(findstring $(CURDIR)/$(ENGINE),$(PKG_CONFIG_PATH)),)
-export PKG_CONFIG_PATH := $(CURDIR)/$(ENGINE)$(if $(PKG_CONFIG_PATH),:$(PKG_CONFIG_PATH))
-endif
 
 .PHONY: help
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
 
 .PHONY: dependencies
-dependencies:
+dependencies: ## Install Debian's packages that swift build needs (asks sudo)
 	@tools/check-swift --early
 	@tools/install-packages $(BUILD_PACKAGES)
 	@tools/check-swift
@@ -50,7 +43,7 @@ dependencies:
 
 .PHONY: libraries
 libraries:
-	@tools/install-packages $(LIBRARIES)
+	@tools/install-packages $(filter lib% zlib%,$(SOURCE_PACKAGES))
 
 .PHONY: servers
 servers: dependencies ## Install the servers that tests start; none is enabled as a service
@@ -60,16 +53,12 @@ servers: dependencies ## Install the servers that tests start; none is enabled a
 fetch: dependencies
 	@[ -f .build/workspace-state.json ] || $(SWIFT) package resolve
 
-.PHONY: engine
-engine: dependencies ## Build the consensus engine from Debian's etcd packages
-	@Sources/System/CEtcdRaft/build $(ENGINE)
-
 .PHONY: build
-build: dependencies engine ## Build the programs (debug)
+build: dependencies ## Build the programs (debug)
 	@for product in $(PRODUCTS); do $(DEBUG) --product $$product || exit 1; done
 
 .PHONY: release
-release: dependencies engine ## Build the programs as they are shipped
+release: dependencies ## Build the programs as they are shipped
 	@for product in $(PRODUCTS); do $(RELEASE) --product $$product || exit 1; done
 
 .PHONY: deb
@@ -132,7 +121,7 @@ upgrade-test: servers ## Upgrade a cluster under queries (OLD=pipam of the relea
 
 .PHONY: netbox-test
 netbox-test: BUILD_PACKAGES += debhelper
-netbox-test: servers engine $(PROGRAMS) ## Show guests at a real NetBox (ARGS="--guests 60 --rounds 5" for less)
+netbox-test: servers $(PROGRAMS) ## Show guests at a real NetBox (ARGS="--guests 60 --rounds 5" for less)
 	PIPAM_TESTS=NetBoxTests $(DEBUG) --product pipamPackageTests
 	Tests/NetBox/server swift test --skip-build --no-parallel --filter '^NetBoxTests\.'
 	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/netbox_guests.py \
@@ -146,7 +135,7 @@ bench: BENCHED := $(if $(filter netbox,$(ONLY)),netbox-bench,collect-bench power
     cluster-bench zone-server dns-bench)
 # It builds its programs itself, and no package.
 bench: export PIPAM_PROGRAMS := $(CURDIR)/.build/release
-bench: servers engine ## Measure against others (ONLY=name for one of them, ARGS= for its options)
+bench: servers ## Measure against others (ONLY=name for one of them, ARGS= for its options)
 	@# The one of NetBox has no agent.
 	$(if $(filter netbox,$(ONLY)),,$(RELEASE) --product pipam)
 	$(if $(filter netbox,$(ONLY)),,$(RELEASE) --product pipam-observer)
@@ -162,19 +151,19 @@ bench: servers engine ## Measure against others (ONLY=name for one of them, ARGS
 	done
 
 .PHONY: soak
-soak: servers engine ## Change a zone a million times under queries and transfers (ARGS=--commits n)
+soak: servers ## Change a zone a million times under queries and transfers (ARGS=--commits n)
 	PIPAM_BENCHMARKS=1 $(RELEASE) --product zone-server
 	.build/servers/bin/python Benchmarks/dns/soak $(ARGS)
 
 .PHONY: simulate
-simulate: engine ## Simulate clusters (SEEDS=n from FIRST=n on, NODES=3|5, KIND=elections, or one SEED=n)
+simulate: dependencies ## Simulate clusters (SEEDS=n from FIRST=n on, NODES=3|5, KIND=elections, or one SEED=n)
 	$(RELEASE) --product simulate
 	@Tests/Simulation/simulate/run .build/release/simulate $(if $(NODES),--nodes $(NODES)) \
 	    $(if $(KIND),--kind $(KIND)) \
 	    $(if $(SEED),--first $(SEED) --seeds 1,--first $(or $(FIRST),0) --seeds $(or $(SEEDS),500))
 
 .PHONY: mutants
-mutants: engine ## Plant faults and demand that simulation or model finds each (ONLY=name for one)
+mutants: dependencies ## Plant faults and demand that simulation or model finds each (ONLY=name for one)
 	@Tests/Mutants/run $(ONLY)
 
 include Tests/Fuzz/rules.mk
@@ -182,9 +171,9 @@ include Tests/Fuzz/rules.mk
 .PHONY: lint
 lint: BUILD_PACKAGES += $(LINTERS)
 lint: dependencies ## Check Swift's format and the scripts; TidyTests checks the walls between modules
-	swift format lint --strict --recursive --parallel Sources Tests Package.swift
+	swift format lint --strict --recursive --parallel Plugins Sources Tests Package.swift
 	@Tests/Lint/run
 
 .PHONY: format
 format: ## Bring the sources into the format
-	swift format --in-place --recursive --parallel Sources Tests Package.swift
+	swift format --in-place --recursive --parallel Plugins Sources Tests Package.swift

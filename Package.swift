@@ -1,5 +1,9 @@
-// swift-tools-version: 6.2
+// swift-tools-version: 6.3
 import PackageDescription
+
+#if !os(Linux)
+    #error("pipam is built on Debian only; use the container in .devcontainer")
+#endif
 
 /// Every target of ours: no warning survives, the upcoming features of the style guide.
 let strict: [SwiftSetting] = [
@@ -141,7 +145,11 @@ let edges: [Target] = [
     .target(
         name: "Consensus",
         dependencies: ["GuardedFiles", "OpenSSL", "Threads", "CEtcdRaft", "CSystemCalls", log],
-        path: "Sources/Agree/Consensus", swiftSettings: strict),
+        path: "Sources/Agree/Consensus", swiftSettings: strict,
+        linkerSettings: [
+            .unsafeFlags(["-L", Context.packageDirectory + "/.build/etcdraft"]),
+            .linkedLibrary("pipamraft"),
+        ], plugins: ["BuildEngine"]),
     .target(
         name: "PeerConnections",
         dependencies: ["Inventory", "Consensus", "OpenSSL", "Threads", log, nioCore, nioPosix],
@@ -174,29 +182,15 @@ let platform: [Target] = [
         nioCore, nioPosix, log),
 ]
 
+/// Headers and a module map. Debian's packages for them are listed in tools/build-packages.
+func library(_ name: String) -> Target {
+    .systemLibrary(name: name, path: "Sources/System/\(name)")
+}
+
 let system: [Target] = [
-    .systemLibrary(
-        name: "CLDNS", path: "Sources/System/CLDNS", pkgConfig: "ldns",
-        providers: [.apt(["libldns-dev"])]),
-    .systemLibrary(
-        name: "CIDN2", path: "Sources/System/CIDN2", pkgConfig: "libidn2",
-        providers: [.apt(["libidn2-dev"])]),
-    .systemLibrary(
-        name: "COpenSSL", path: "Sources/System/COpenSSL", pkgConfig: "openssl",
-        providers: [.apt(["libssl-dev"])]),
-    .systemLibrary(
-        name: "CYAML", path: "Sources/System/CYAML", pkgConfig: "yaml-0.1",
-        providers: [.apt(["libyaml-dev"])]),
-    .systemLibrary(
-        name: "CJansson", path: "Sources/System/CJansson", pkgConfig: "jansson",
-        providers: [.apt(["libjansson-dev"])]),
-    // Without pkg-config, whose folder for minizip has a crypt.h that hides the C library's.
-    .systemLibrary(name: "CMinizip", path: "Sources/System/CMinizip"),
-    .systemLibrary(
-        name: "CExpat", path: "Sources/System/CExpat", pkgConfig: "expat",
-        providers: [.apt(["libexpat1-dev"])]),
-    // Built by `make engine`, which also writes its pkg-config file.
-    .systemLibrary(name: "CEtcdRaft", path: "Sources/System/CEtcdRaft", pkgConfig: "pipamraft"),
+    library("CLDNS"), library("CIDN2"), library("COpenSSL"), library("CYAML"), library("CJansson"),
+    library("CMinizip"), library("CExpat"), library("CEtcdRaft"),
+    .plugin(name: "BuildEngine", capability: .buildTool()),
     .target(name: "CCurl", path: "Sources/System/CCurl", linkerSettings: [.linkedLibrary("curl")]),
     .target(name: "CSystemCalls", path: "Sources/System/CSystemCalls"),
     .target(name: "CNetlink", path: "Sources/System/CNetlink"),
@@ -291,11 +285,25 @@ func suite(
     _ folder: String, _ dependencies: Target.Dependency..., exclude: [String] = []
 ) -> Target {
     .testTarget(
-        name: targetName(folder), dependencies: dependencies, path: "Tests/\(folder)",
-        exclude: exclude, swiftSettings: strict)
+        name: targetName(folder), dependencies: dependencies + ["OneAtATime"],
+        path: "Tests/\(folder)", exclude: exclude, swiftSettings: strict)
 }
 
+/// SwiftPM warns of a package that no target uses. So one uses a product of each package that is
+/// named only for its version, on a system for which pipam is never built.
+let pinned: [Target.Dependency] = [
+    ("swift-http-structured-headers", "RawStructuredFieldValues"),
+    ("swift-algorithms", "Algorithms"),
+    ("swift-asn1", "SwiftASN1"), ("swift-nio-extras", "NIOExtras"),
+    ("swift-atomics", "Atomics"), ("swift-certificates", "X509"),
+    ("swift-nio-http2", "NIOHPACK"), ("swift-crypto", "Crypto"),
+    ("swift-distributed-tracing", "Tracing"), ("swift-metrics", "Metrics"),
+    ("swift-nio-transport-services", "NIOTransportServices"), ("swift-numerics", "RealModule"),
+    ("swift-service-context", "ServiceContextModule"), ("swift-system", "SystemPackage"),
+].map { .product(name: $1, package: $0, condition: .when(platforms: [.wasi])) }
+
 let tests: [Target] = [
+    .target(name: "OneAtATime", dependencies: pinned, path: "Tests/Support/OneAtATime"),
     .target(
         name: "TestSupport", dependencies: ["Inventory", "Planning", "Records", "Zones"],
         path: "Tests/Support/TestSupport", swiftSettings: strict),
@@ -371,7 +379,7 @@ let tests: [Target] = [
     .executableTarget(
         name: "log-child", dependencies: ["Consensus"], path: "Tests/Support/log-child",
         swiftSettings: strict),
-    suite("Agree/ConsensusTests", "Consensus", "log-child", log),
+    suite("Agree/ConsensusTests", "Consensus", "TestServers", "log-child", log),
     suite("Platform/OpenSSLTests", "OpenSSL"),
     suite(
         "Agree/PeerConnectionsTests", "Inventory", "Consensus", "PeerConnections", "OpenSSL",
@@ -460,7 +468,7 @@ let tests: [Target] = [
     .executableTarget(
         name: "simulate", dependencies: ["Simulation"], path: "Tests/Simulation/simulate",
         exclude: ["run"], swiftSettings: strict),
-    suite("Simulation/SimulationTests", "Simulation", "simulate", "TestSupport"),
+    suite("Simulation/SimulationTests", "Simulation", "simulate", "TestServers", "TestSupport"),
     // Whole programs against real ones.
     suite("Programs/IntegrationTests", "HTTPClient", "TestServers"),
 ]
@@ -520,8 +528,8 @@ let package = Package(
         .package(
             url: "https://github.com/hummingbird-project/hummingbird", exact: "2.28.1", traits: []),
         .package(url: "https://github.com/LebJe/TOMLKit", exact: "0.6.0"),
-        // What the others bring along, so that everybody builds the same; no target names them, and
-        // of those that only parts of Hummingbird we leave out want, nothing is compiled.
+        // What the others bring along, so that everybody builds the same. Of those that only parts
+        // of Hummingbird we leave out want, nothing is compiled.
         .package(url: "https://github.com/apple/swift-algorithms", exact: "1.2.1"),
         .package(url: "https://github.com/apple/swift-asn1", exact: "1.7.4"),
         .package(url: "https://github.com/apple/swift-async-algorithms", exact: "1.1.4"),

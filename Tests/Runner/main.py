@@ -54,8 +54,7 @@ def phases_for(parts: list[Part]) -> list[Phase]:
         command = ("Tests/Servers/install", *["long"] * is_long)
         phases.append(Phase("servers", "installing the servers", command))
     if "tests" in needs or "programs" in needs:
-        command = ("make", "engine", "fetch")
-        phases.append(Phase("engine", "the consensus engine, and Swift packages", command))
+        phases.append(Phase("fetch", "fetching Swift packages", ("make", "fetch")))
     if "tests" in needs:
         targets = sorted({part.target for part in parts if isinstance(part, Suite)})
         products = ["pipamPackageTests"] * bool(targets)
@@ -64,7 +63,7 @@ def phases_for(parts: list[Part]) -> list[Phase]:
         if targets and targets != TARGETS:
             command += (f"PIPAM_TESTS={','.join(targets)}",)
         # apt may replace a header that the compiler reads.
-        phases.append(Phase("tests", "compiling the tests", command, ("engine", "servers")))
+        phases.append(Phase("tests", "compiling the tests", command, ("fetch", "servers")))
     # SwiftPM runs one build at a time. Programs in any other folder are taken as they are.
     earlier = tuple(phase.name for phase in phases)
     if "programs" in needs and IS_SHIPPED:

@@ -2,6 +2,7 @@
 
 A test is repeated, once, only if all that went wrong in it is the error WaitTimedOut. A wrong
 value, any other error and a crash fail at once, and so does a choice that matches no test.
+Root can run every test, so for root a skipped one fails too.
 """
 
 import json
@@ -18,6 +19,7 @@ from processes import finish
 TESTS = [str(ROOT / ".build/debug/pipamPackageTests.xctest"), "--testing-library", "swift-testing"]
 # How swift-testing begins the issue of a test that threw WaitTimedOut.
 TIMED_OUT = "Caught error: WaitTimedOut: "
+SKIPS = ("testSkipped", "testCancelled", "testCaseCancelled")
 
 
 class Run:
@@ -26,6 +28,7 @@ class Run:
     def __init__(self, wanted):
         self.wanted = set(wanted)
         self.names, self.running, self.wrong, self.timed_out = set(), set(), set(), set()
+        self.skipped: set[str] = set()
         self.has_ended = False
         names = "|".join(map(re.escape, wanted))
         with tempfile.TemporaryDirectory() as folder:
@@ -39,7 +42,7 @@ class Run:
                     "--event-stream-output-path",
                     str(events),
                     "--event-stream-version",
-                    "0",
+                    "6.3",
                 ]
             )
             if events.exists():
@@ -61,6 +64,8 @@ class Run:
         name = name_of(payload.get("testID", ""))
         if payload["kind"] == "runEnded":
             self.has_ended = True
+        elif payload["kind"] in SKIPS:
+            self.skipped.add(name or payload["testID"])
         elif payload["kind"] == "issueRecorded" and not payload["issue"].get("isKnown"):
             is_wait = name in self.names and TIMED_OUT in caught_error(payload)
             (self.timed_out if is_wait else self.wrong).add(name)
@@ -77,6 +82,8 @@ class Run:
             return f"not run: {listed(missing)}"
         if self.wrong or len(self.timed_out) > MAXIMUM_REPEATED:
             return f"failed: {listed(self.wrong | self.timed_out)}"
+        if self.skipped and os.geteuid() == 0:
+            return f"skipped: {listed(self.skipped)}"
         if self.status != 0 and not self.timed_out:
             return "the tests failed"
         return None

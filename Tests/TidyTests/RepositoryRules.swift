@@ -9,7 +9,8 @@ enum RepositoryRules {
     ]
     /// Further entries that may be there.
     static let optional: Set<String> = [
-        ".ci", ".github", "Benchmarks", "demo", "packaging", "systemd", "tools",
+        ".ci", ".devcontainer", ".github", "Benchmarks", "Plugins", "demo", "packaging", "systemd",
+        "tools",
     ]
 
     /// Entries that are missing or do not belong there.

@@ -34,7 +34,9 @@ enum SourceTree {
     }()
 
     /// Entries that builds and runs make, as .gitignore lists them.
-    static let ignored: Set<String> = [".git", ".build", ".demo", "debian", "Package.resolved"]
+    static let ignored: Set<String> = [
+        ".git", ".build", ".demo", ".swiftpm", ".vscode", "debian", "Package.resolved",
+    ]
 
     /// Every text file of the repository, in order of their paths; read once.
     static let files: Result<[SourceFile], any Error> = Result {

@@ -1,3 +1,4 @@
+import TestServers
 import Foundation
 import Logging
 import Synchronization
@@ -266,7 +267,7 @@ import Testing
     }
 
     @Test func aFullDiskIsWaitedFor() async throws {
-        try #require(getuid() == 0, "mounting a file system needs root")
+        try Needs.root(to: "mount a file system")
         let disk = try SmallDisk(at: scratch.path, megabytes: 64)
         defer { disk.remove() }
         let node = try node(1, of: 1) {

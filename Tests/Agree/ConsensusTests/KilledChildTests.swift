@@ -1,3 +1,4 @@
+import TestServers
 import Foundation
 import Testing
 
@@ -22,7 +23,7 @@ import Testing
         let (output, errors) = (Pipe(), Pipe())
         process.standardOutput = output
         process.standardError = errors
-        try process.run()
+        try process.runOrSkip()
         var text = Data()
         var isKilled = false
         while case let piece = output.fileHandleForReading.availableData, !piece.isEmpty {
@@ -63,7 +64,7 @@ import Testing
     }
 
     @Test func aFullDiskEndsItAndLosesNothing() throws {
-        try #require(getuid() == 0, "mounting a file system needs root")
+        try Needs.root(to: "mount a file system")
         let scratch = try Scratch()
         let mount = { (arguments: [String]) in
             let process = try Process.run(

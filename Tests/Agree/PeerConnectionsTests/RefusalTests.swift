@@ -1,3 +1,4 @@
+import TestServers
 import Foundation
 import Logging
 import OpenSSL
@@ -337,7 +338,7 @@ func openssl(_ arguments: [String], input: String) throws -> String {
     process.standardOutput = output
     process.standardError = output
     process.standardInput = stdin
-    try process.run()
+    try process.runOrSkip()
     // s_client ends with its input, which therefore stays open until the server's refusal has come.
     let text = try output.fileHandleForReading.readToEnd() ?? Data()
     try stdin.fileHandleForWriting.close()

@@ -1,3 +1,4 @@
+import TestServers
 import Glibc
 
 /// A program that a test started. Its shell ends when its input is closed, at the latest with the

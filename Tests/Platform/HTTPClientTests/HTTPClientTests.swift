@@ -224,7 +224,7 @@ extension HTTPClientTests {
     private static let unknownName = "pve1.invalid"
 
     /// libcurl looks names up in a thread; the end of a transfer must not wait for that thread.
-    @Test(.enabled(if: SilentNameServer.isPossible))
+    @Test(.enabled(if: geteuid() == 0, "only root can show other files to a thread"))
     func aSilentNameServerHoldsUpNobodyElse() async throws {
         let names = try await SilentNameServer()
         let server = try await TestServer("http_server.py")

@@ -4,8 +4,6 @@ import HTTPClient
 /// A name server that takes queries and never answers. Only the client that is made here asks it:
 /// its thread sees another /etc/resolv.conf than the rest of the process.
 final class SilentNameServer: Sendable {
-    /// Only root can show other files to a thread.
-    static let isPossible = geteuid() == 0
     /// How long a lookup waits for an answer.
     static let silence = Duration.seconds(20)
 

@@ -72,7 +72,7 @@ import Testing
             "-w", "\(place)/frames",
         ]
         process.standardError = FileHandle.nullDevice
-        try process.run()
+        try process.runOrSkip()
         return process
     }
 }

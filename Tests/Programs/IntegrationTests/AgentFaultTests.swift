@@ -197,7 +197,7 @@ import Testing
         second.environment = ["PIPAM_PROXMOX_TOKEN_UUID": "x"]
         let errors = Pipe()
         second.standardError = errors
-        try second.run()
+        try second.runOrSkip()
         let text = String(
             decoding: errors.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
         second.waitUntilExit()

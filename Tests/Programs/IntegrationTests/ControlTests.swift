@@ -21,7 +21,7 @@ extension PublishingTests {
             let file = lab.agent.directory.appendingPathComponent("events")
             try Data().write(to: file)
             follower.standardOutput = try FileHandle(forWritingTo: file)
-            try follower.run()
+            try follower.runOrSkip()
             defer { follower.terminate() }
             let seen = { try String(contentsOf: file, encoding: .utf8) }
             try await eventually("what happened before is seen") {

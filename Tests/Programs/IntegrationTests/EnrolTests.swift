@@ -95,7 +95,7 @@ import Testing
             process.standardOutput = FileHandle.nullDevice
             return process
         }
-        for process in processes { try process.run() }
+        for process in processes { try process.runOrSkip() }
         for process in processes {
             process.waitUntilExit()
             #expect(process.terminationStatus == 0)
@@ -115,7 +115,7 @@ import Testing
             process.executableURL = Programs.pipam
             process.arguments = try arguments("a")
             process.standardOutput = FileHandle.nullDevice
-            try process.run()
+            try process.runOrSkip()
             usleep(UInt32(round * 1_500))
             kill(process.processIdentifier, SIGKILL)
             process.waitUntilExit()
@@ -136,7 +136,7 @@ import Testing
     /// Root writes the files for the owner of the data directory, who can read them.
     @Test func rootEnrolsForTheAgentsUser() throws {
         defer { remove() }
-        try #require(geteuid() == 0, "this test changes owners and needs root")
+        try Needs.root(to: "change owners")
         let data = directory.appendingPathComponent("a")
         try FileManager.default.createDirectory(at: data, withIntermediateDirectories: true)
         try FileManager.default.setAttributes(
@@ -167,7 +167,7 @@ import Testing
 
     @Test func aDirectoryThatCannotBeWrittenIsForLater() throws {
         defer { remove() }
-        try #require(geteuid() == 0, "this test mounts and needs root")
+        try Needs.root(to: "mount a file system")
         let common = directory.appendingPathComponent("common")
         try FileManager.default.createDirectory(at: common, withIntermediateDirectories: true)
         try FileManager.default.setAttributes(

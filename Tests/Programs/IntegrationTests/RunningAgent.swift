@@ -89,7 +89,7 @@ final class RunningAgent {
         let handle = try FileHandle(forWritingTo: log)
         try handle.seekToEnd()
         process.standardError = handle
-        try process.run()
+        try process.runOrSkip()
         self.process = process
     }
 

@@ -48,7 +48,7 @@ struct DnstapReader {
             ["python3", "-c", Self.unblocked, "fstrm_capture"]
             + ["-t", "protobuf:dnstap.Dnstap", "-u", socket, "-w", file]
         process.standardError = FileHandle.nullDevice
-        try process.run()
+        try process.runOrSkip()
         try await eventually { FileManager.default.fileExists(atPath: socket) }
     }
 

@@ -1,9 +1,11 @@
+import TestServers
 import Glibc
 import Testing
 
 /// Runs a program to its end and returns its output. This blocks the calling thread; the programs
 /// used here have time-outs of their own.
 func run(_ program: String, _ arguments: [String]) throws -> String {
+    try Needs.program(program)
     var ends: [Int32] = [0, 0]
     try #require(pipe(&ends) == 0)
     for end in ends { try #require(fcntl(end, F_SETFD, FD_CLOEXEC) == 0) }

@@ -1,3 +1,4 @@
+import TestServers
 import Foundation
 import HTTPClient
 import Testing
@@ -14,7 +15,7 @@ final class TalkingClient {
         process.arguments = ["python3", script] + arguments
         process.standardInput = input
         process.standardOutput = output
-        try process.run()
+        try process.runOrSkip()
     }
 
     deinit { process.terminate() }

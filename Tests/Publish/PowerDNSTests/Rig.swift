@@ -158,7 +158,7 @@ struct Rig {
         ]
         let output = Pipe()
         process.standardOutput = output
-        try process.run()
+        try process.runOrSkip()
         let text = String(
             decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
         process.waitUntilExit()

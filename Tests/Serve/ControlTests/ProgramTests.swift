@@ -115,7 +115,7 @@ import control_fixture
         let (input, output) = (Pipe(), Pipe())
         process.standardInput = input
         process.standardOutput = output
-        try process.run()
+        try process.runOrSkip()
         // The process ends with its input, also when this test fails.
         defer { try? input.fileHandleForWriting.close() }
         // Waits for the one line, which comes at once.

@@ -1,3 +1,4 @@
+import TestServers
 import Control
 import ControlServing
 import Foundation
@@ -104,7 +105,7 @@ enum Program {
             (continuation: CheckedContinuation<Void, any Error>) in
             process.terminationHandler = { _ in continuation.resume() }
             do {
-                try process.run()
+                try process.runOrSkip()
             } catch {
                 process.terminationHandler = nil
                 continuation.resume(throwing: error)

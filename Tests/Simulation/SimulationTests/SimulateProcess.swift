@@ -1,3 +1,4 @@
+import TestServers
 import Foundation
 import Simulation
 
@@ -28,7 +29,7 @@ struct SimulateProcess {
         let status = try await withCheckedThrowingContinuation { continuation in
             process.terminationHandler = { continuation.resume(returning: $0.terminationStatus) }
             do {
-                try process.run()
+                try process.runOrSkip()
             } catch {
                 continuation.resume(throwing: error)
             }

@@ -37,7 +37,8 @@ package enum Command {
     package static func longOutcome(
         _ program: String, _ arguments: [String], environment: [String: String]? = nil
     ) async throws -> Outcome {
-        try await withCheckedThrowingContinuation { continuation in
+        try Needs.program(program)
+        return try await withCheckedThrowingContinuation { continuation in
             Thread.detachNewThread {
                 continuation.resume(
                     with: Result {
@@ -51,6 +52,7 @@ package enum Command {
     package static func outcome(
         _ program: String, _ arguments: [String], environment: [String: String]? = nil
     ) throws -> Outcome {
+        try Needs.program(program)
         let process = Process()
         process.environment = environment ?? ProcessInfo.processInfo.environment
         process.executableURL = URL(fileURLWithPath: "/usr/bin/env")

@@ -23,6 +23,7 @@ package final class NameServerProcess: Sendable {
 
     /// Returns at once; the program may not answer yet.
     package func start() throws {
+        try Needs.program(kind.rawValue)
         let path = directory.path
         let words: [String] =
             switch kind {

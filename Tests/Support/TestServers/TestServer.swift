@@ -21,6 +21,7 @@ package actor TestServer {
 
     /// Starts a script of Tests/Servers and waits until it is ready.
     package init(_ script: String, _ arguments: [String] = []) async throws {
+        try Needs.program(script)
         let python = Programs.python.path
         guard FileManager.default.isExecutableFile(atPath: python) else {
             throw Failure(description: "no \(python): run Tests/Servers/install first")

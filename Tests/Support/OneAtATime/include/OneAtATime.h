@@ -1,0 +1,1 @@
+/* Nothing is imported from this target: it acts by being linked. */
