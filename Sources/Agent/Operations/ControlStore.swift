@@ -1,6 +1,5 @@
 import ClusterState
 import Control
-import Inventory
 import StateStorage
 
 /// The state store as operations use it: commands get the time of its clock, and failures are
@@ -40,6 +39,7 @@ struct ControlStore: Sendable {
     /// Proposes one command and returns its receipt. An error says whether the command may have
     /// been applied.
     func submit(_ body: Command.Body) async throws(ControlError) -> Receipt {
+        try await admit(body)
         do { return try await stateStore.submit([body], atSeconds: clock()) } catch {
             throw .init(error)
         }
@@ -56,45 +56,20 @@ struct ControlStore: Sendable {
 
     /// Proposes commands and waits until they are applied. Throws if one is refused.
     func propose(_ bodies: [Command.Body]) async throws(ControlError) {
+        for body in bodies { try await admit(body) }
         do { try await stateStore.propose(bodies, atSeconds: clock()) } catch { throw .init(error) }
     }
 
-    /// Throws unless every member supports a feature of level 3.
-    func requireAddressTable(for feature: String) async throws(ControlError) {
-        guard await !stateStore.read(\.rules.sharesAddressTable) else { return }
-        throw .unavailable(
-            """
-            \(feature) needs a newer version of pipam on every host (level 3), and a member runs \
-            an earlier version
-            """,
-            remedy: "upgrade all hosts; pipamctl cluster members shows their versions")
+    /// Throws unless every member can read the command.
+    func admit(_ body: Command.Body) async throws(ControlError) {
+        try Feature.require(for: body, at: await stateStore.read(\.level))
+    }
+
+    /// Throws unless every member has the feature.
+    func require(_ feature: Feature) async throws(ControlError) {
+        try feature.require(at: await stateStore.read(\.level))
     }
 }
 
 /// Returns the present time, in seconds since 1970.
 package typealias SecondsClock = @Sendable () -> UInt64
-
-extension ControlError {
-    /// A request needs a version that not every member has.
-    static func awaitsUpgrade(_ problem: String) -> Self {
-        .unavailable(
-            problem,
-            remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
-    }
-
-    /// The same for what the cluster cannot do, such as "hide guests".
-    static func cannotYet(_ task: String) -> Self {
-        .unavailable(
-            "this cluster cannot \(task) yet, since a member runs an older version",
-            remedy: "upgrade every member: pipamctl cluster members shows them")
-    }
-}
-
-extension DerivationRules {
-    /// Throws unless every member supports a feature of level 4.
-    func require(_ feature: String) throws(ControlError) {
-        guard !tiesClaimsToGuests else { return }
-        throw .awaitsUpgrade(
-            "\(feature) has to wait for the upgrade: it needs version 0.4.0 on every host")
-    }
-}

@@ -13,8 +13,11 @@ extension StateStore {
         covering covered: [String] = [], isOrdered: Bool = false
     ) async throws(StateStoreError) -> Receipt {
         guard !bodies.isEmpty else { return Receipt(index: state.index, outcomes: []) }
+        if let refused = try await refusal(of: bodies) { return refused }
         let commands = bodies.map {
-            Command($0, atSeconds: seconds, term: term, covering: covered, author: author)
+            Command(
+                state.rules.readable($0), atSeconds: seconds, term: term, covering: covered,
+                author: author)
         }
         return try await submit(commands, isOrdered: isOrdered, reportsStep: false).receipt
     }
@@ -24,12 +27,23 @@ extension StateStore {
     package func submitReporting(_ body: Command.Body, atSeconds seconds: UInt64)
         async throws(StateStoreError) -> (receipt: Receipt, step: AppliedStep?)
     {
-        try await submit(
-            [Command(body, atSeconds: seconds, author: author)], isOrdered: false, reportsStep: true
-        )
+        if let refused = try await refusal(of: [body]) { return (refused, nil) }
+        let command = Command(state.rules.readable(body), atSeconds: seconds, author: author)
+        return try await submit([command], isOrdered: false, reportsStep: true)
     }
 
-    private var author: CommandAuthor? { state.rules.keepsHistory ? .current : nil }
+    private var author: CommandAuthor? { state.rules.readable(author: CommandAuthor.current) }
+
+    /// The gate for levels: refuses all commands if one is above the cluster's level.
+    private func refusal(of bodies: [Command.Body]) async throws(StateStoreError) -> Receipt? {
+        guard let needed = bodies.map(\.level).max(), needed > state.level else { return nil }
+        // This node may not have heard yet that the level has risen.
+        try await waitUntilWritable()
+        try await catchUp()
+        guard needed > state.level else { return nil }
+        let outcome = Outcome.refused(.levelUnsupported(.level(state.level)))
+        return Receipt(index: state.index, outcomes: bodies.map { _ in outcome })
+    }
 
     private func submit(_ commands: [Command], isOrdered: Bool, reportsStep: Bool)
         async throws(StateStoreError) -> (receipt: Receipt, step: AppliedStep?)

@@ -33,7 +33,7 @@ package struct Command: Hashable, Sendable {
         case markPending(provider: String, keys: [RecordSetKey])
         /// Record what Proxmox's own networking publishes.
         case reportSDN(SDNPublishing)
-        /// Record what has changed in the subnets and the IPAM of Proxmox's SDN. From level 4 on.
+        /// Record what has changed in the subnets and the IPAM of Proxmox's SDN.
         case changeSDN(SDNChange)
         /// Let a zone of a provider be written to, since a person has seen and approved the first
         /// plan.
@@ -78,7 +78,7 @@ package struct Command: Hashable, Sendable {
         case markGuestsPending(server: String, [GuestID])
         /// Record the outcome of a plan for an IPAM server.
         case recordGuests(GuestWriteReport)
-        /// Store the links of a host. From level 2 on.
+        /// Store the links of a host.
         case reportLinks(HostLinks)
         /// Record devices that are no guests.
         case reportDevices(DeviceReport)
@@ -110,7 +110,7 @@ package struct Command: Hashable, Sendable {
         case changeNetwork(NetworkChange)
         /// Set a guest's names and addresses, change entries, or undo a change.
         case edit(Edit)
-        /// Change a key for dynamic updates, or carry out such an update. From level 4 on.
+        /// Change a key for dynamic updates, or carry out such an update.
         case keyed(KeyedChange)
     }
 

@@ -2,7 +2,8 @@
 /// level. All members of a cluster use the same level, and it rises only when every member knows
 /// the next one, so that different versions of the program derive the same zones.
 ///
-/// Code that depends on the level asks this type for a single rule, and compares no levels itself.
+/// Code that derives something asks this type for a single rule, and compares no levels itself. A
+/// new command needs no rule: it declares its level in `Command.Body.level`.
 package struct DerivationRules: Hashable, Sendable {
     /// The levels that this program knows. A new cluster begins at that of its founder.
     package static let knownLevels: ClosedRange<UInt32> = 1...6
@@ -106,9 +107,6 @@ package struct DerivationRules: Hashable, Sendable {
     /// Foreman's records do not count as names that other settings would remove.
     package var keepsProvisionedNames: Bool { level >= 3 }
 
-    /// A backup is restored as a whole state.
-    package var restoresWholeState: Bool { level >= 3 }
-
     /// The state's time goes back if the voters' clocks were ahead and are right again.
     package var turnsClockBack: Bool { level >= 3 }
 
@@ -192,9 +190,6 @@ package struct DerivationRules: Hashable, Sendable {
     /// Entries have aliases, follow edits of their records and their network's domain, and share
     /// their name with the guest that they were made for.
     package var keepsEntriesWhole: Bool { level >= 5 }
-
-    /// Guests and entries can have a link for the page.
-    package var storesWebLinks: Bool { level >= 5 }
 
     /// The operator can mute problems.
     package var mutesProblems: Bool { level >= 5 }

@@ -113,8 +113,8 @@ import Zones
             guest.interfaces[0].addresses[0].device = "veth0"
             guest.interfaces.append(Self.nic("10.0.0.9/24"))
         }
-        #expect(test.state.readable(report) == report)
-        let older = try StateUnderTest(level: 2).state.readable(report)
+        #expect(test.state.rules.readable(report) == report)
+        let older = try StateUnderTest(level: 2).state.rules.readable(report)
         #expect(older.guest.interfaces.map(\.addresses) == [[]])
     }
 

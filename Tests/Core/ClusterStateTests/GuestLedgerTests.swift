@@ -130,7 +130,7 @@ import Zones
     /// Members that know only level 1 get no settings of IPAM servers.
     @Test func levelOneHasNothingPending() throws {
         let settings = try test().settings
-        #expect(settings.readable(by: DerivationRules(level: 1)).ipamServers.isEmpty)
+        #expect(DerivationRules(level: 1).readable(settings).ipamServers.isEmpty)
         var test = try StateUnderTest(level: 1)
         try test.add(1..<3)
         #expect(test.state.guestLedgers.isEmpty)

@@ -41,7 +41,8 @@ import Testing
     @Test func theySurviveLogAndSnapshot() throws {
         var lab = try StateUnderTest(level: 5)
         let (report, links) = (try report(in: lab), try links())
-        #expect(lab.state.readable(report) == report && lab.state.readable(links) == links)
+        #expect(
+            lab.state.rules.readable(report) == report && lab.state.rules.readable(links) == links)
         for body in [Command.Body.reportGuests([report]), .reportLinks(links)] {
             let command = Command(body, atSeconds: 1)
             #expect(try Command(decoding: command.encoded(), cluster: lab.state.cluster) == command)
@@ -72,10 +73,10 @@ import Testing
             prefixes[1].validSeconds = 7_200
             return prefixes
         }
-        #expect(try earlier.state.readable(report) == self.report(in: earlier))
-        #expect(try earlier.state.readable(links) == self.links())
-        try lab.apply(.reportGuests([lab.state.readable(report)]))
-        try lab.apply(.reportLinks(lab.state.readable(links)))
+        #expect(try earlier.state.rules.readable(report) == self.report(in: earlier))
+        #expect(try earlier.state.rules.readable(links) == self.links())
+        try lab.apply(.reportGuests([lab.state.rules.readable(report)]))
+        try lab.apply(.reportLinks(lab.state.rules.readable(links)))
         try lab.restart()
         #expect(lab.state.guest(numbered: 100)?.guest.interfaces == [nic])
         #expect(lab.state.links["pve1"] == links)
@@ -84,7 +85,7 @@ import Testing
     @Test(arguments: UInt32(1)...4)
     func earlierLevelsLeaveThemOut(level: UInt32) throws {
         let lab = try StateUnderTest(level: level)
-        #expect(try lab.state.readable(report(in: lab)) == lab.report(100))
-        #expect(try lab.state.readable(links()) == plainLinks)
+        #expect(try lab.state.rules.readable(report(in: lab)) == lab.report(100))
+        #expect(try lab.state.rules.readable(links()) == plainLinks)
     }
 }

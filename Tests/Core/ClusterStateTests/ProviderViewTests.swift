@@ -234,7 +234,7 @@ import Zones
     /// A member that cannot read the view would publish everything.
     @Test func membersOfLevelOneHaveNoSuchProvider() throws {
         let test = try test(try Self.view())
-        let readable = test.settings.readable(by: DerivationRules(level: 1))
+        let readable = DerivationRules(level: 1).readable(test.settings)
         #expect(Array(readable.providers.keys) == [Self.home])
     }
 

@@ -140,13 +140,13 @@ import Zones
     @Test func whatOldMembersCannotReadWaits() throws {
         var settings = cluster.settings
         let old = DerivationRules(level: 1)
-        #expect(settings.readable(by: old) == settings)
+        #expect(old.readable(settings) == settings)
         settings.naming.filter = GuestFilter(onlyTags: ["dns"])
         settings.naming.mappings[0].filter = GuestFilter(skippedPools: ["test"])
         settings.reverseNetworks.append(try #require(CIDR("fd00::/8")))
-        #expect(settings.readable(by: old) == cluster.settings)
-        #expect(settings.readable(by: .latest) == settings)
-        #expect(try settings.readable(by: old).resolvedZones(by: old).reverse.count == 1)
+        #expect(old.readable(settings) == cluster.settings)
+        #expect(DerivationRules.latest.readable(settings) == settings)
+        #expect(try old.readable(settings).resolvedZones(by: old).reverse.count == 1)
     }
 
     @Test mutating func aRemovedZoneWaits() throws {

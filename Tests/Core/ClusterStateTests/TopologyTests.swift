@@ -40,7 +40,7 @@ import Testing
     {
         var state = ReplicatedState(knownLevels: 1...level)
         _ = try state.apply(Command(.found(cluster), atSeconds: 1))
-        _ = try state.apply(Command(.reportGuests(reports.map(state.readable)), atSeconds: 2))
+        _ = try state.apply(Command(.reportGuests(reports.map(state.rules.readable)), atSeconds: 2))
         return state
     }
 
@@ -61,7 +61,7 @@ import Testing
         let state = try Self.state([report], level: 1)
         #expect(!state.isChange(Self.links))
         #expect(state.guests.values.first?.guest.interfaces[0].attachment == nil)
-        #expect(!state.isChange(state.readable(report)))
+        #expect(!state.isChange(state.rules.readable(report)))
     }
 
     /// Level 1 has no addresses from neighbour tables.

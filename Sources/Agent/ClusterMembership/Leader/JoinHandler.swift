@@ -82,11 +82,11 @@ struct JoinHandler: Sendable {
         guard let id = ReplicaID(candidate.replica) else {
             return JoinReply(state: .refused, reason: "replica 0 is nobody")
         }
-        let keepsHistory = await stateStore.read(\.rules.keepsHistory)
+        let rules = await stateStore.read(\.rules)
         let author = candidate.author.map { CommandAuthor($0, host: request.name) }
         let context = MembershipContext(
             timeSeconds: WallClock.nowSeconds(), member: member, replaced: replaced,
-            author: keepsHistory ? author : nil)
+            author: rules.readable(author: author))
         let outcome = await replica.propose(.addLearner(id), context: context.encoded())
         if outcome == .accepted {
             logger.notice(

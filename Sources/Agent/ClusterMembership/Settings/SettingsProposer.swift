@@ -178,7 +178,7 @@ package final class SettingsProposer: Sendable {
         guard isKnown, isLeader || awaited != nil else { return }
         let whole = ClusterSettings(loaded.configuration)
         let (settings, counts, isDue) = await stateStore.read { state in
-            let settings = whole.readable(by: state.rules)
+            let settings = state.rules.readable(whole)
             let isOwn = isLeader && (loaded.isShared || state.members.count <= 1)
             let isAwaited = awaited == state.fileSettings && settings == whole
             // Proposing what is in force drops settings that wait for approval.

@@ -44,11 +44,11 @@ struct ProposedChanges: Sendable {
             )
             .map(Command.Body.changeSDN)
         }
-        if let links = findings.links.map(state.readable), state.isChange(links) {
+        if let links = findings.links.map(state.rules.readable), state.isChange(links) {
             pieces.append(.reportLinks(links))
         }
         for report in reports {
-            let readable = state.readable(report)
+            let readable = state.rules.readable(report)
             if state.isChange(readable) { pieces.append(.reportGuests([readable])) }
         }
         gone = findings.gone.filter { guests[$0]?.goneAtSeconds == nil }

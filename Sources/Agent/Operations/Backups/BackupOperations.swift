@@ -66,13 +66,16 @@ struct BackupOperations: Sendable {
         try await store.catchUp()
         let content = try Self.content(of: request.text)
         let backup = content.state
+        try await store.require(.restoring)
         let (cluster, refusal, settings, members) = await store.read { state in
             (
-                state.rules.restoresWholeState ? state.cluster : nil,
-                state.objection(toRestoring: backup), state.settings, state.members.count
+                state.cluster, state.objection(toRestoring: backup), state.settings,
+                state.members.count
             )
         }
-        guard let cluster else { throw .cannotYet("restore backups") }
+        guard let cluster else {
+            throw .unavailable("there is no cluster yet", remedy: "try again")
+        }
         if let refusal { throw Self.restoreError(refusal) }
         var index = await store.read(\.index)
         let displaced = await store.read { $0.claimsDisplaced(in: backup) }

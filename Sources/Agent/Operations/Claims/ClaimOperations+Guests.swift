@@ -6,11 +6,8 @@ import Inventory
 /// Claims that are for a certain guest.
 extension ClaimOperations {
     /// The guest that a request names; `nil` if it names none.
-    func claimedGuest(
-        of request: AddressClaimRequest
-    ) async throws(ControlError) -> ClaimedGuest? {
+    func claimedGuest(of request: AddressClaimRequest) -> ClaimedGuest? {
         guard request.name != nil || request.vmid != nil else { return nil }
-        try await store.read(\.rules).require("a claim for a certain guest")
         return ClaimedGuest(vmid: request.vmid, name: request.name)
     }
 

@@ -10,7 +10,7 @@ extension ClaimOperations {
 
     /// The user whose claim a request is about; `nil` for one of those that are made on hosts. A
     /// token has its own user's claims, and only somebody on a host can name another user.
-    func owner(named user: String?) async throws(ControlError) -> String? {
+    func owner(named user: String?) throws(ControlError) -> String? {
         let caller = RemoteCaller.current?.user
         if let caller, let user, user != caller.name {
             throw .notPermitted(
@@ -18,9 +18,7 @@ extension ClaimOperations {
                 remedy: "as root on a host, run pipamctl address release NETWORK --key KEY "
                     + "--user \(user)")
         }
-        guard let owner = caller?.hasToken ?? false ? caller?.name : user else { return nil }
-        try await store.requireAddressTable(for: "a claim that belongs to a user")
-        return owner
+        return caller?.hasToken ?? false ? caller?.name : user
     }
 
     /// Throws for a token that may not attach guests to the network.

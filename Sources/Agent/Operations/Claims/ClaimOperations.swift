@@ -27,17 +27,17 @@ struct ClaimOperations: Sendable {
     ) async throws(ControlError) -> AddressAnswer {
         let named = try await store.pool(request.subnet, request.routingDomain)
         let (strategy, range) = (try Self.strategy(request), try Self.range(request.range))
-        let key = try await key(request.holder, isID: request.id != nil, of: nil)
+        let key = try key(request.holder, isID: request.id != nil, of: nil)
         let pool = await present(named, for: key)
         let user = RemoteCaller.current.flatMap { $0.user.hasToken ? $0.user.name : nil }
-        let guest = try await claimedGuest(of: request)
+        let guest = claimedGuest(of: request)
         let follows = request.followGuest ?? (user != nil || request.id != nil || guest != nil)
-        try await admitToken(to: pool)
-        if follows { try await store.requireAddressTable(for: "a claim that follows its guest") }
         var claim = ClaimRequest(
             pool: pool, key: key, range: range, strategy: strategy, lifeSeconds: request.ttlSeconds,
             followsGuest: follows)
         (claim.guest, claim.maker) = (guest, request.id != nil ? user : nil)
+        try await store.admit(.claim(claim))
+        try await admitToken(to: pool)
         // Which guest's address it gets depends on the key's last claim, made on any host.
         if guest != nil || request.dryRun == true { try await store.catchUp() }
         if request.key.isEmpty, request.id == nil { try await requireUnusedName(claim) }
@@ -136,8 +136,9 @@ struct ClaimOperations: Sendable {
         _ action: ClaimSettlement.Action, _ request: AddressSettleRequest
     ) async throws(ControlError) -> ClaimSettlement {
         let named = try await store.pool(request.subnet, request.routingDomain)
-        let key = try await key(request.holder, isID: request.id != nil, of: request.user)
+        let key = try key(request.holder, isID: request.id != nil, of: request.user)
         let pool = await present(named, for: key)
+        try await store.admit(.settleClaim(ClaimSettlement(action, pool: pool, key: key)))
         try await admitToken(to: pool)
         var fence = request.fence
         if let text = request.address {
@@ -168,15 +169,12 @@ struct ClaimOperations: Sendable {
     /// - `user`: the user whose key the request names, if any.
     private func key(
         _ text: String, isID: Bool, of user: String?
-    ) async throws(ControlError) -> ClaimKey {
+    ) throws(ControlError) -> ClaimKey {
         guard (1...ClaimKey.tokenLimitOctets).contains(text.utf8.count) else {
             throw Self.invalid("key", text)
         }
-        if isID {
-            try await store.read(\.rules).require("a claim with an id")
-            return .id(text)
-        }
-        guard let owner = try await owner(named: user) else {
+        if isID { return .id(text) }
+        guard let owner = try owner(named: user) else {
             // Claims exist whose keys, such as 1-2-3-4-5-6, only look like a short MAC address.
             let mac = text.count(where: \.isHexDigit) == 12 ? MACAddress(text) : nil
             return mac.map(ClaimKey.mac) ?? .token(text)

@@ -28,9 +28,7 @@ extension WebLink {
                 remedy: "give one such as 8123 or https://nas.example.com:5001/, without blanks, "
                     + "user or password")
         }
-        guard rules.storesWebLinks else {
-            throw .awaitsUpgrade("links need version 0.5.0 on every host")
-        }
+        try Feature.links.require(at: rules.level)
         return text
     }
 }

@@ -18,10 +18,12 @@ struct Editor: Sendable {
 
     let store: ControlStore
 
-    func run<Request: EditRequest, Answer>(_ request: Request, plan: Plan<Request, Answer>)
-        async throws(ControlError) -> Answer
-    {
+    /// - `feature`: refuses the edit before it is planned.
+    func run<Request: EditRequest, Answer>(
+        _ request: Request, needs feature: Feature? = nil, plan: Plan<Request, Answer>
+    ) async throws(ControlError) -> Answer {
         try await store.catchUp()
+        if let feature { try await store.require(feature) }
         let conditional = request as? any ConditionalRequest
         if request.dryRun {
             let state = await store.state
@@ -61,10 +63,12 @@ struct Editor: Sendable {
         }
     }
 
-    /// Returns the plan if its subject, or else its dry run, is the one that the user has seen.
+    /// Returns the plan if the cluster's level allows it, and if its subject, or else its dry run,
+    /// is the one that the user has seen.
     private func check<Answer>(
         _ planned: PlannedEdit<Answer>, seen: UInt32?, on state: ReplicatedState
     ) throws(ControlError) -> PlannedEdit<Answer> {
+        if let command = planned.command { try Feature.require(for: command, at: state.level) }
         guard let seen, planned.command != nil, seen != planned.subject?.fingerprint,
             seen != (try preview(planned, on: state).fingerprint)
         else { return planned }
@@ -81,7 +85,8 @@ struct Editor: Sendable {
         }
         var (state, step) = (present, AppliedStep?.none)
         for body in planned.preparations + [command] {
-            step = AppliedStep(trying: Command(body, atSeconds: store.clock()), on: &state)
+            let command = Command(state.rules.readable(body), atSeconds: store.clock())
+            step = AppliedStep(trying: command, on: &state)
             if let refusal = step?.outcome.refusal { throw ControlError(refusal) }
         }
         let result = EditResult(index: present.index, outcome: .shown, items: step?.items ?? [])

@@ -15,8 +15,8 @@ extension EntryOperations {
             try Self.checkSize(by: sample, await store.state)
         }
         let list = try HostList(addressesIn: request.text, columns: request.columns)
-        return try await editor.run(request) { _, state throws(ControlError) in
-            try state.rules.require("address import")
+        return try await editor.run(request, needs: .edit("address import")) {
+            _, state throws(ControlError) in
             let plan = try EntryImport(list, into: state)
             let (edit, warnings) = (plan.edit, plan.warnings)
             return try PlannedEdit(.entries(edit), in: state) { answer, _ in

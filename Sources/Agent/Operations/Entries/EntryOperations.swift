@@ -30,7 +30,7 @@ struct EntryOperations: Sendable {
         guard isAddress || request.address.allSatisfy({ "0123456789.".contains($0) }) else {
             return await withGuestSettings(try await addNext(request), request)
         }
-        let answer = try await editor.run(request, plan: Self.planAdd)
+        let answer = try await editor.run(request, needs: .edit("address add"), plan: Self.planAdd)
         return await withGuestSettings(await askingServers(about: answer, request), request)
     }
 
@@ -65,7 +65,6 @@ struct EntryOperations: Sendable {
     private static func planAdd(_ request: EntryRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
-        try state.rules.require("address add")
         let address = try state.entryAddress(request.address, request.routingDomain)
         // The same command again changes nothing, and a note may be given a name.
         let former = state.editableEntry(at: address)
@@ -87,7 +86,7 @@ struct EntryOperations: Sendable {
     /// servers are asked and devices are avoided.
     private func addNext(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
         try await store.catchUp()
-        try await store.read(\.rules).require("address add")
+        try await store.require(.edit("address add"))
         let pool = try await store.pool(request.address, request.routingDomain)
         if let repeated = await store.read({ Self.repetition(of: request, in: pool, $0) }) {
             return try await editor.run(repeated, plan: Self.planAdd)
@@ -179,14 +178,13 @@ struct EntryOperations: Sendable {
     }
 
     func set(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
-        let answer = try await editor.run(request, plan: Self.planSet)
+        let answer = try await editor.run(request, needs: .edit("address set"), plan: Self.planSet)
         return request.newAddress == nil ? answer : await askingServers(about: answer, request)
     }
 
     private static func planSet(_ request: EntryRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
-        try state.rules.require("address set")
         let former = try state.existingEntry(request)
         var moved = former
         if let text = request.newAddress {
@@ -199,13 +197,12 @@ struct EntryOperations: Sendable {
     }
 
     func remove(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, plan: Self.planRemove)
+        try await editor.run(request, needs: .edit("address remove"), plan: Self.planRemove)
     }
 
     private static func planRemove(_ request: EntryRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
-        try state.rules.require("address remove")
         let former = try state.existingEntry(request)
         return try plan(.init(from: former.address, to: nil), request, in: state)
     }

@@ -22,9 +22,7 @@ extension OwnEntry {
         let isCleared = request.aliases == [] || request.name == ""
         aliases = isCleared ? [] : aliases.filter { $0 != name }
         guard let added = request.aliases, !added.isEmpty else { return }
-        guard state.rules.keepsEntriesWhole else {
-            throw .awaitsUpgrade("aliases of entries need version 0.5.0 on every host")
-        }
+        try Feature.entryAliases.require(at: state.level)
         guard name != nil else {
             throw .invalid(
                 "the entry for \(address) has no name that an alias could lead to",

@@ -18,7 +18,7 @@ struct GuestEditOperations: Sendable {
     }
 
     func set(_ request: GuestSetRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, plan: Self.planSet)
+        try await editor.run(request, needs: .edit("guest set"), plan: Self.planSet)
     }
 
     private static func planSet(_ request: GuestSetRequest, _ state: ReplicatedState)
@@ -28,7 +28,6 @@ struct GuestEditOperations: Sendable {
         else {
             throw .invalid("no change was given", remedy: "give a name, an alias or an address")
         }
-        try state.rules.require("guest set")
         let entry = try state.editableGuest(request.vmid)
         var new = entry.guest.overrides
         if let name = request.name { new.name = try GivenName.checked(name) }
@@ -50,13 +49,12 @@ struct GuestEditOperations: Sendable {
     }
 
     func unset(_ request: GuestUnsetRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, plan: Self.planUnset)
+        try await editor.run(request, needs: .edit("guest unset"), plan: Self.planUnset)
     }
 
     private static func planUnset(_ request: GuestUnsetRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
-        try state.rules.require("guest unset")
         let entry = try state.editableGuest(request.vmid)
         var new = entry.guest.overrides
         let isAll =
@@ -95,7 +93,7 @@ struct GuestEditOperations: Sendable {
     func hide(_ request: GuestHideRequest) async throws(ControlError)
         -> GuestHideAnswer
     {
-        try await editor.run(request) { request, state throws(ControlError) in
+        try await editor.run(request, needs: .hiding) { request, state throws(ControlError) in
             try Self.plan(request, isHidden: true, state)
         }
     }
@@ -103,7 +101,7 @@ struct GuestEditOperations: Sendable {
     func unhide(_ request: GuestHideRequest) async throws(ControlError)
         -> GuestHideAnswer
     {
-        try await editor.run(request) { request, state throws(ControlError) in
+        try await editor.run(request, needs: .hiding) { request, state throws(ControlError) in
             try Self.plan(request, isHidden: false, state)
         }
     }
@@ -112,7 +110,6 @@ struct GuestEditOperations: Sendable {
         throws(ControlError) -> PlannedEdit<GuestHideAnswer>
     {
         let (vmid, comment) = (request.vmid, request.comment ?? "")
-        guard state.rules.keepsHistory else { throw .cannotYet("hide guests") }
         guard let id = state.guests.keys.filter({ $0.vmid == vmid }).max() else {
             throw .notFound(
                 "no guest \(vmid) is known",
@@ -139,13 +136,12 @@ struct GuestEditOperations: Sendable {
     }
 
     func forget(_ request: ForgetRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, plan: Self.planForget)
+        try await editor.run(request, needs: .edit("guest forget"), plan: Self.planForget)
     }
 
     private static func planForget(_ request: ForgetRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
-        try state.rules.require("guest forget")
         let missing = state.guests.filter { id, entry in
             entry.isMissing && request.vmid ?? id.vmid == id.vmid
         }

@@ -11,13 +11,12 @@ struct UndoOperations: Sendable {
     var routes: [Route] { [Route(HistoryAPI.undo, undo)] }
 
     func undo(_ request: UndoRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, plan: Self.planUndo)
+        try await editor.run(request, needs: .edit("undo"), plan: Self.planUndo)
     }
 
     private static func planUndo(_ request: UndoRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
-        try state.rules.require("undo")
         let person = ControlAuthor.current.map { CommandAuthor($0).person } ?? ""
         let revision = state.revisions.last { revision in
             request.index.map { revision.index == $0 } ?? (revision.person == person)

@@ -63,7 +63,7 @@ struct KeyOperations: Sendable {
     private func run(
         _ request: UpdateKeyRequest, plan: Editor.Plan<UpdateKeyRequest, UpdateKeyAnswer>
     ) async throws(ControlError) -> UpdateKeyAnswer {
-        var answer = try await editor.run(request, plan: plan)
+        var answer = try await editor.run(request, needs: .keys, plan: plan)
         guard let edit = answer.edit, edit.outcome == .done else { return answer }
         let late = await peers.awaitKeys().map {
             "\($0) did not confirm the change; it takes effect there when that host catches up"
@@ -94,7 +94,6 @@ struct KeyOperations: Sendable {
     private func planAdd(_ request: UpdateKeyRequest, _ state: ReplicatedState) throws(ControlError)
         -> PlannedEdit<UpdateKeyAnswer>
     {
-        guard state.rules.acceptsUpdates else { throw .cannotYet("have keys") }
         var key = try UpdateKey(name: request.name).changed(by: request, in: state)
         // Each plan has another secret, so the editor could not tell these refusals from a race.
         if state.updateKeys[key.name] != nil {
@@ -116,21 +115,17 @@ struct KeyOperations: Sendable {
                     "a change of rights can be undone, but a new secret cannot",
                     remedy: "give --new-secret in a command of its own")
             }
-            return try planNewSecret(key, state)
+            return try planNewSecret(key)
         }
-        let change = KeyedChange.setRights(
-            key, former: state.rules.unifiesEdits ? former.rights : nil)
+        let change = KeyedChange.setRights(key, former: former.rights)
         return PlannedEdit(command: key == former ? nil : .keyed(change)) {
             .init(key: .init(key, in: $1))
         }
     }
 
-    private func planNewSecret(_ key: UpdateKey, _ state: ReplicatedState)
+    private func planNewSecret(_ key: UpdateKey)
         throws(ControlError) -> PlannedEdit<UpdateKeyAnswer>
     {
-        guard state.rules.maintainsKeys else {
-            throw .awaitsUpgrade("replacing a secret needs version 0.5.0 on every host")
-        }
         var new = key
         try makeSecret(for: &new)
         return PlannedEdit(command: .keyed(.replaceSecret(key.name, sealed: new.sealedSecret))) {
@@ -148,7 +143,6 @@ struct KeyOperations: Sendable {
     private static func updateKey(
         _ name: String, in state: ReplicatedState
     ) throws(ControlError) -> UpdateKey {
-        guard state.rules.acceptsUpdates else { throw .cannotYet("have keys") }
         guard let key = state.updateKeys[name] else {
             throw .notFound("there is no key \(name)", remedy: "pipamctl key list shows them")
         }

@@ -18,8 +18,10 @@ struct NetworkEditOperations: Sendable {
         ]
     }
 
+    private var feature: Feature { .addedNetworks(settingsPath: files.settingsPath) }
+
     func add(_ request: NetworkRequest) async throws(ControlError) -> NetworkChangeAnswer {
-        try await editor.run(request, plan: planAdd)
+        try await editor.run(request, needs: feature, plan: planAdd)
     }
 
     private func planAdd(_ request: NetworkRequest, _ state: ReplicatedState) throws(ControlError)
@@ -36,7 +38,7 @@ struct NetworkEditOperations: Sendable {
         network.name = request.network
         var new = AddedNetwork(network)
         try new.apply(request)
-        let given = try givenSettings(in: state)
+        let given = givenSettings(in: state)
         if request.routingDomain == nil {
             new.network.routingDomain = state.sdn.layout.routingDomain(of: new.network)
         }
@@ -47,13 +49,13 @@ struct NetworkEditOperations: Sendable {
     }
 
     func set(_ request: NetworkRequest) async throws(ControlError) -> NetworkChangeAnswer {
-        try await editor.run(request, plan: planSet)
+        try await editor.run(request, needs: feature, plan: planSet)
     }
 
     private func planSet(_ request: NetworkRequest, _ state: ReplicatedState) throws(ControlError)
         -> PlannedEdit<NetworkChangeAnswer>
     {
-        let given = try givenSettings(in: state)
+        let given = givenSettings(in: state)
         let former = try added(request.network, request.routingDomain, given)
         var new = former
         if CIDR(request.network) == nil, let text = request.routingDomain {
@@ -70,25 +72,19 @@ struct NetworkEditOperations: Sendable {
     }
 
     func remove(_ request: NetworkRequest) async throws(ControlError) -> NetworkChangeAnswer {
-        try await editor.run(request, plan: planRemove)
+        try await editor.run(request, needs: feature, plan: planRemove)
     }
 
     private func planRemove(_ request: NetworkRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<NetworkChangeAnswer>
     {
-        let former = try added(request.network, request.routingDomain, try givenSettings(in: state))
+        let former = try added(request.network, request.routingDomain, givenSettings(in: state))
         return plan(NetworkChange(from: former, to: nil), in: state)
     }
 
     /// The settings as they were given, with the file's networks in their routing domains.
-    private func givenSettings(in state: ReplicatedState) throws(ControlError) -> ClusterSettings {
-        guard state.rules.addsNetworks else {
-            throw .unavailable(
-                "networks can be added by command once every host runs version 0.4.0",
-                remedy: "upgrade the hosts that pipamctl cluster members shows with an older one, "
-                    + "or declare the network in \(files.settingsPath)")
-        }
-        return state.givenSettings.placed(by: state.sdn.layout)
+    private func givenSettings(in state: ReplicatedState) -> ClusterSettings {
+        state.givenSettings.placed(by: state.sdn.layout)
     }
 
     /// The added network with this name or prefix.

@@ -20,11 +20,7 @@ struct ScanOperations: Sendable {
     ) async throws(ControlError) -> NetworkScanAnswer {
         let pool = try await store.pool(request.network, request.routingDomain)
         let range = try Self.step(from: request.from, in: pool)
-        guard await store.read(\.rules.keepsDevices) else {
-            throw .unavailable(
-                "a scan needs level 4, and a member runs an earlier version",
-                remedy: "upgrade all hosts; pipamctl cluster members shows their versions")
-        }
+        try await store.require(.scanning)
         switch pool.routingDomain == .global ? await network.scan(range, pool) : .noAddress {
         case .answers(let devices, let sender):
             return await answer(devices, from: sender, in: range, of: pool)

@@ -18,9 +18,6 @@ struct MutePlan: Sendable {
     func edit(_ request: MuteRequest, _ state: ReplicatedState) throws(ControlError)
         -> PlannedEdit<EditAnswer>
     {
-        guard state.rules.mutesProblems else {
-            throw .awaitsUpgrade("muting needs version 0.5.0 on every host")
-        }
         let keys = try keys(for: request.subjects, in: state)
         guard keys.count <= Mutes.limit else { throw ControlError(Refusal.tooMany(.mutes)) }
         let mutings = keys.sorted().map { Muting($0, isMuted: isMuting, in: state) }

@@ -26,9 +26,7 @@ extension ProviderOperations {
                 remedy: all.isEmpty
                     ? "the configuration names none" : "known: \(all.joined(separator: ", "))")
         }
-        // A member of version 0.1.0 would stop at the command that forgets a provider.
-        let canForget = await store.read(\.rules.givesViews)
-        guard request.dryRun || canForget else { throw .cannotYet("forget providers") }
+        if !request.dryRun { try await store.require(.forgettingProviders) }
         var cleaning = Cleaning(request)
         if !request.forget {
             await cleaning.clean(try reconciler(for: name, ledger, cluster, interim: interim))

@@ -11,7 +11,7 @@ extension PlannedEdit<RecordChangeAnswer> {
         _ request: RecordRemoveRequest, of keyName: String, nowSeconds: UInt64,
         _ state: ReplicatedState
     ) throws(ControlError) {
-        try state.rules.requireLeases()
+        try Feature.keyRecords.require(at: state.level)
         guard state.updateKeys[keyName] != nil else {
             throw ControlError(Refusal.unknownKey(name: keyName))
         }
@@ -94,7 +94,7 @@ extension KeyedRemoval {
     {
         var removals: [String: Self] = [:]
         for item in items {
-            try state.rules.requireLeases()
+            try Feature.keyRecords.require(at: state.level)
             let words = item.split(separator: " ", maxSplits: 3).map(String.init)
             let name = words.count == 4 ? DomainName(words[1]) : nil
             let sets = name.map { state.zones.provisioned.keyed.sets(at: $0, of: words[0]) } ?? []
@@ -150,13 +150,5 @@ extension RecordRemoveRequest {
             "there is no such record of your own at \(place.name); it belongs to key "
                 + keys.joined(separator: " and key "),
             remedy: "run " + keys.map { "\(command) --key \($0)" }.joined(separator: ", and "))
-    }
-}
-
-extension DerivationRules {
-    /// Throws unless every member can change a key's records for the operator.
-    func requireLeases() throws(ControlError) {
-        guard !managesLeases else { return }
-        throw .awaitsUpgrade("changing a key's records needs version 0.5.0 on every host")
     }
 }

@@ -32,7 +32,7 @@ struct SettingsOperations: Sendable {
     func apply() async throws(ControlError) -> ConfigApplyAnswer {
         let (_, whole) = try ownSettings()
         let view = await store.read { SettingsView($0) }
-        let settings = whole.readable(by: view.rules)
+        let settings = view.rules.readable(whole)
         let waiting = Self.waiting(whole.differences(from: settings).map(\.key))
         if waiting != nil { files?.awaitLevel(after: settings) }
         let changed = settings.differences(from: view.settings).count

@@ -144,9 +144,6 @@ struct ImportPlan: Sendable {
                 expecting: note.map { .version($0.version) } ?? .absent)
         }
         let takesNames = request.replace || request.dryRun
-        guard state.rules.keepsZoneChanges else {
-            return RecordEdit(list, takesNames: takesNames)
-        }
         return RecordEdit(list, takesNames: takesNames, in: apex, isImport: true)
     }
 

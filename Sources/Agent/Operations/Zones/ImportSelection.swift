@@ -63,7 +63,7 @@ struct ImportSelection {
             leaveOutLeasesOfKeys(leases, file, state)
             return nil
         }
-        try state.rules.requireLeases()
+        try Feature.keyRecords.require(at: state.level)
         let handover: ImportedLeases.Handover
         do { handover = try leases.handover(to: key) } catch { throw ControlError(error) }
         if leases.byName.isEmpty {

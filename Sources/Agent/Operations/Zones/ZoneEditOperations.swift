@@ -53,7 +53,7 @@ struct ZoneEditOperations: Sendable {
                 "there is a zone \(apex) already",
                 remedy: "choose another name; pipamctl zone list shows the zones")
         }
-        zone.endsAtSeconds = try Self.end(afterDays: request.days, state)
+        zone.endsAtSeconds = request.days.map { state.clockSeconds + UInt64($0) * 86_400 }
         let review = StaticReview([:], in: apex, scope: .init(newApex: apex), state)
         let zoneImport = ZoneImport(
             apex, sets: state.staticSets(movingTo: apex), zone: zone, base: state.staticVersion,
@@ -95,18 +95,13 @@ struct ZoneEditOperations: Sendable {
     }
 
     func undo(_ request: ZoneUndoRequest) async throws(ControlError) -> RecordChangeAnswer {
-        try await editor.run(request, plan: Self.planUndo)
+        try await editor.run(request, needs: .zoneUndo, plan: Self.planUndo)
     }
 
     private static func planUndo(_ request: ZoneUndoRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<RecordChangeAnswer>
     {
         guard let apex = DomainName(request.zone) else { throw Self.noZone(request.zone) }
-        guard state.rules.keepsZoneChanges else {
-            throw .unavailable(
-                "zone undo needs cluster level 2; the cluster is at level \(state.level)",
-                remedy: "upgrade every member: pipamctl cluster members shows them")
-        }
         try StaticReview.require(version: request.version, of: state)
         guard let plan = state.reversal(of: apex, takesNames: request.replace) else {
             throw ControlError(Refusal.nothingToUndo(apex))
@@ -135,23 +130,6 @@ struct ZoneEditOperations: Sendable {
     }
 
     // MARK: Helpers
-
-    /// When a zone expires that is added for this many days, in seconds since 1970.
-    private static func end(
-        afterDays days: UInt32?, _ state: ReplicatedState
-    ) throws(ControlError) -> UInt64? {
-        guard let days else { return nil }
-        guard state.rules.endsZones else {
-            throw .unavailable(
-                """
-                a zone that expires needs cluster level 2; the cluster is at level \(state.level)
-                """,
-                remedy: """
-                    upgrade every member, or add the zone without an expiry and remove it by hand
-                    """)
-        }
-        return state.clockSeconds + UInt64(days) * 86_400
-    }
 
     /// Parses a network as people write it: "192.168.7" and "192.168.7.0" are 192.168.7.0/24.
     private static func network(_ text: String) -> CIDR? {

@@ -73,7 +73,7 @@ struct LocalAgent: Sendable {
         }
         let whole = ClusterSettings(loaded.configuration)
         let (settings, former, version) = await runtime.stateStore.read { state in
-            (whole.readable(by: state.rules), state.fileSettings, state.settingsVersion)
+            (state.rules.readable(whole), state.fileSettings, state.settingsVersion)
         }
         guard settings != former else { return nil }
         if applies {

@@ -80,7 +80,7 @@ package struct EntryEdit: Hashable, Sendable {
     /// The edit on condition that its entries are still as they are in `state`.
     package func expecting(_ state: ReplicatedState) -> EntryEdit {
         var edit = self
-        edit.expected = state.rules.unifiesEdits ? checksum(in: state) : nil
+        edit.expected = checksum(in: state)
         return edit
     }
 

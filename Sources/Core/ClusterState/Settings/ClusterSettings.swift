@@ -54,32 +54,3 @@ package struct ClusterSettings: Hashable, Sendable {
         return resolved
     }
 }
-
-extension ClusterSettings {
-    /// The settings without what members of this level cannot read: a member stops at a field that
-    /// it does not know. The rest is proposed when the level has risen.
-    package func readable(by rules: DerivationRules) -> ClusterSettings {
-        var readable = rules.publishesAddedZones ? self : withoutZoneChoices
-        if !rules.selectsGuests {
-            readable.naming.filter = GuestFilter()
-            for index in naming.mappings.indices {
-                readable.naming.mappings[index].filter = GuestFilter()
-            }
-        }
-        if !rules.hasNamingOptions {
-            (readable.naming.inheritsIPv4Names, readable.naming.usesHostNames) = (nil, false)
-            for index in naming.mappings.indices {
-                readable.naming.mappings[index].serviceRecords = [:]
-            }
-        }
-        if !rules.sharesAddressTable { readable.networks = [] }
-        if !rules.tracksPendingGuests { readable.ipamServers = [:] }
-        if !rules.givesViews {
-            readable.providers = readable.providers.filter { $0.value.view == nil }
-        }
-        readable.reverseNetworks.removeAll { network in
-            ReverseZone.isTooWide(network, by: rules) && !ReverseZone.isTooWide(network)
-        }
-        return readable
-    }
-}

@@ -74,10 +74,7 @@ package struct SDNTable: Sendable {
                 vnets: layout.vnets.merging(new.vnets) { $1 }, subnets: new.subnets + layout.subnets
             )
         }
-        if !rules.ignoresOrphanedSDNEntries {
-            let vnets = new.vnets.mapValues { SDNLayout.VNet(zone: $0.zone, vlan: $0.vlan) }
-            new = SDNLayout(vnets: vnets, subnets: new.subnets)
-        }
+        new = rules.readable(new)
         new.routingDomains = routingDomains
         let first = new == layout ? [] : [SDNChange(layout: new)]
         guard let listed = report.entries else { return first }

@@ -218,7 +218,7 @@ struct ListeningHosts {
                     == true
             else { continue }
             links.prefixes = prefixes[node]?.reported ?? [:]
-            try apply(.reportLinks(state.readable(links)))
+            try apply(.reportLinks(state.rules.readable(links)))
             for vmid in guests.keys.sorted() where guests[vmid]?.node == node {
                 try sendReport(vmid)
             }
@@ -379,6 +379,6 @@ struct ListeningHosts {
             of: vmid, known: known?.reported, isGone: known?.goneAtSeconds != nil, at: now)
         let reports = merges[node]?.reports(
             of: [draft].compactMap(\.self), in: state, at: now.instant)
-        return reports?.first.map(state.readable)
+        return reports?.first.map(state.rules.readable)
     }
 }

@@ -1,0 +1,77 @@
+import Inventory
+import Zones
+
+extension Command.Body {
+    /// The lowest level whose members can read the command. An earlier member would stop at it, so
+    /// it is refused before it gets into the log. Fields that `DerivationRules.readable` leaves out
+    /// do not count.
+    package var level: UInt32 {
+        switch self {
+        case .found, .configure, .settleSettings, .reportGuests, .reportHosts, .reportGone,
+            .advance, .recordWrites, .markPending, .reportSDN, .approve, .releaseBrake,
+            .pausePublishing, .reportMember, .requestJoin, .allowReplacement, .raiseLevel,
+            .stageRecords, .removeZone, .signZone, .publishZone, .unsignZone, .keepSecret,
+            .shareSecret:
+            1
+        case .reverseZone, .markGuestsPending, .recordGuests, .reportLinks, .hideGuest,
+            .restoreState, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
+            .freeAddress, .allocate:
+            2
+        case .stageBackup, .restoreBackup, .turnClockBack: 3
+        case .changeSDN, .reportDevices, .changeNetwork: 4
+        case .claim(let request): request.level
+        case .settleClaim(let settlement): settlement.key.level
+        case .editRecords(let edit): edit.keyed.isEmpty ? 1 : 5
+        case .importZone(let zoneImport): zoneImport.level
+        case .edit(let edit): edit.level
+        case .keyed(let change): change.level
+        }
+    }
+}
+
+extension ClaimKey {
+    fileprivate var level: UInt32 {
+        switch self {
+        case .mac, .token: 1
+        case .owned: 3
+        case .id: 4
+        }
+    }
+}
+
+extension ClaimRequest {
+    fileprivate var level: UInt32 { guest != nil ? 4 : max(key.level, followsGuest ? 3 : 1) }
+}
+
+extension ZoneImport {
+    fileprivate var level: UInt32 {
+        if leaseKey != nil { 5 } else if zone?.endsAtSeconds != nil { 2 } else { 1 }
+    }
+}
+
+extension Edit {
+    fileprivate var level: UInt32 {
+        switch self {
+        case .undo, .forget: 4
+        case .guest(let edit): edit.new.link == nil ? 4 : 5
+        case .entries(let edit): edit.level
+        case .mute: 5
+        }
+    }
+}
+
+extension EntryEdit {
+    fileprivate var level: UInt32 {
+        let isPlain = changes.compactMap(\.new).allSatisfy { $0.link == nil && $0.aliases.isEmpty }
+        return isPlain && records.isEmpty ? 4 : 5
+    }
+}
+
+extension KeyedChange {
+    fileprivate var level: UInt32 {
+        switch self {
+        case .add, .setRights, .remove, .reseal, .update: 4
+        case .replaceSecret: 5
+        }
+    }
+}
