@@ -200,9 +200,8 @@ let system: [Target] = [
 
 let agent: [Target] = [
     part("Agent/Documents", "Inventory", "CYAML", "TOMLKit"),
-    part("Agent/ConfigurationKeys", "Documents", "Inventory"),
     part(
-        "Agent/ConfigurationFiles", "Documents", "ConfigurationKeys", "GuardedFiles", "Inventory",
+        "Agent/ConfigurationFiles", "Documents", "Nameserver", "GuardedFiles", "Inventory",
         "Records", "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads", "Sockets",
         "CSystemCalls"),
     part(
@@ -325,7 +324,7 @@ let tests: [Target] = [
         ], path: "Tests/Support/AgentTestSupport",
         swiftSettings: strict),
     suite(
-        "Agent/ConfigurationFilesTests", "Documents", "ConfigurationKeys", "ConfigurationFiles",
+        "Agent/ConfigurationFilesTests", "Documents", "ConfigurationFiles",
         "Inventory", "DNSWire", "TestSupport", "AgentTestSupport"),
     suite(
         "Agent/NodeEnrolmentTests", "Documents", "ConfigurationFiles", "NodeEnrolment",
@@ -362,7 +361,7 @@ let tests: [Target] = [
         "ControlServing", "ZonePublishing", "AgentTestSupport", log),
     suite("Agent/ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy"),
     suite(
-        "Agent/ImportsTests", "Inventory", "Records", "Zones", "Control", "Imports"),
+        "Agent/ImportsTests", "Inventory", "Records", "Zones", "ClusterState", "Control", "Imports"),
     suite(
         "Agent/OperationsTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
         "Operations", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Signing",
@@ -370,7 +369,7 @@ let tests: [Target] = [
         "TestServers", "Consensus", "Nameserver", "Proxmox", "TerminalText", "TestSupport",
         "HTTPClient", log),
     suite(
-        "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationKeys", "ConfigurationFiles",
+        "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationFiles",
         "StateStorage", "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent",
         "Inventory", "Records", "Zones", "ClusterState", "Proxmox", "Nameserver", "HTTPClient",
         "DNSWire", "AgentTestSupport", log, lifecycle),

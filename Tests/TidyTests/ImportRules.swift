@@ -146,11 +146,10 @@ enum ImportRules {
         Target(.system, "CNetlink"),
         Target(.system, "COpenAPI"),
         Target(.agent, "Documents", ["Inventory", "CYAML", "TOMLKit"]),
-        Target(.agent, "ConfigurationKeys", ["Documents", "Inventory"]),
         Target(
             .agent, "ConfigurationFiles",
             [
-                "Documents", "ConfigurationKeys", "GuardedFiles", "Inventory", "Records", "Zones",
+                "Documents", "Nameserver", "GuardedFiles", "Inventory", "Records", "Zones",
                 "InternationalNames", "OpenSSL", "DNSWire", "Threads", "Sockets", "CSystemCalls",
             ]),
         Target(

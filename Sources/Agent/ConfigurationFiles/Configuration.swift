@@ -1,4 +1,5 @@
 package import Inventory
+package import Nameserver
 
 /// The configuration, read and checked: plain data without files, environment or defaults still to
 /// be filled in. `docs/CONFIGURATION.md` says what each key means.
@@ -173,36 +174,14 @@ extension Configuration {
         package var workers = 1
         /// The largest answer over UDP, 512...4,096 octets.
         package var udpSizeOctets = 1_232
-        /// The most TCP connections at one time.
-        package var tcpConnections = 256
-        /// The most TCP connections at one time from one address.
-        package var tcpConnectionsPerClient = 16
-        /// The time after which an idle connection is closed.
-        package var tcpIdleTimeout = Duration.seconds(10)
-        /// DNS cookies are supported (RFC 7873).
-        package var usesCookies = true
-        /// Response rate limit (RRL): identical responses per second to one network; 0: no limit.
-        package var responseRate = 200
-        /// RRL slip: every nth response above the limit is sent without records; 0: none.
-        package var responseSlip = 2
-        /// Whether the response rate limit applies to clients with private addresses too.
-        package var limitsPrivateClients = false
+        package var tcp = NameserverSettings.TCP()
+        package var answers = AnswerSettings()
         /// Reverse zones of private networks are answered even if none of our zones covers them.
         package var holdsPrivateZones = true
-        /// The answer to queries for the server's identity.
-        package var identity = ""
-        /// The answer to queries for the server's version.
-        package var version = ""
-        /// Every nth query is logged; 0: none.
-        package var querySampleInterval = 0
-
         /// Where queries and responses are logged by dnstap; `nil` if that is off.
         package var dnstap: Dnstap?
         /// The settings of DNS over TLS; `nil` if it is off.
         package var tls: TLS?
-
-        /// The longest identity or version.
-        static let maximumTextOctets = 64
         /// Who may transfer whole zones, and who is notified of changes.
         package var transfer = Transfer()
     }

@@ -1,4 +1,3 @@
-import ConfigurationKeys
 package import Documents
 import GuardedFiles
 import OpenSSL

@@ -1,4 +1,3 @@
-import ConfigurationKeys
 import Documents
 import Inventory
 

@@ -4,6 +4,11 @@ package struct Secret: Hashable, Sendable {
     /// The secret in clear text. Never log it, never put it on a command line.
     package let exposed: String
 
+    /// Stands in where only the values beside a secret matter.
+    package static let placeholder = Secret()
+
+    private init() { exposed = "-" }
+
     /// `nil` if the text is empty or has anything but visible ASCII: it would break the header that
     /// it is sent in.
     package init?(_ text: String) {

@@ -36,9 +36,9 @@ package struct NameserverSettings: Sendable {
     package var dnstap: DnstapSettings?
 
     /// Limits of TCP service (RFC 7766, RFC 9210).
-    package struct TCP: Sendable {
+    package struct TCP: Equatable, Sendable {
         /// The maximum number of open connections.
-        package var connections = 512
+        package var connections = 256
         /// The maximum number of open connections from one IPv4 address or one IPv6 /64.
         package var connectionsPerClient = 16
         /// A connection without a complete query for so long is closed. A client that sends its
@@ -48,6 +48,8 @@ package struct NameserverSettings: Sendable {
         package var queryOctets = 4_096
         /// The listen backlog: how many connections may wait to be accepted.
         package var backlog = 128
+
+        package init() {}
     }
 
     /// The settings of DNS over TLS (RFC 7858, RFC 9103). Other limits are those of TCP.

@@ -1,5 +1,4 @@
 import ConfigurationFiles
-import ConfigurationKeys
 import Documents
 import Inventory
 import Testing

@@ -1,5 +1,4 @@
 import ConfigurationFiles
-import ConfigurationKeys
 import DNSWire
 import Documents
 import Inventory

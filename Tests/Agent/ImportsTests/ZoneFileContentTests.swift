@@ -1,6 +1,7 @@
 import Control
 import Inventory
 import Records
+import ClusterState
 import Testing
 import Zones
 
@@ -70,8 +71,8 @@ import Zones
         let file = "\(head) SOA ns.a.test. h.a.test. 1 7200 3600 1209600 86400"
         let zone = try #require(try read(file).zone)
         #expect(zone.times?.ttl == ttl && zone.times?.negative == 86_400)
-        #expect(zone.kept(by: .latest) == zone)
-        let former = zone.kept(by: DerivationRules(level: 1)).times
+        #expect(DerivationRules.latest.readable(zone) == zone)
+        let former = DerivationRules(level: 1).readable(zone).times
         #expect(former?.ttl == nil && former?.negative == min(ttl, 86_400))
     }
 

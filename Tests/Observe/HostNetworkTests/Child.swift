@@ -16,6 +16,7 @@ final class Child {
 
     /// Starts a program that is found through PATH.
     init(_ words: [String], output: Int32? = nil) throws {
+        try Needs.program(words[0])
         var ends: [Int32] = [-1, -1]
         guard pipe(&ends) == 0 else { throw Failure(command: "pipe", code: errno) }
         // Another child that inherits an end of the pipe would keep this one running.

@@ -17,19 +17,14 @@ extension ConfigurationDecoder {
         }
         cluster.listen = peerAddresses(section)
         cluster.advertise = advertisedAddresses(section, listen: cluster.listen)
-        cluster.role = section.choice("role") ?? cluster.role
+        ConfigurationKey.cluster.read(section, into: &cluster)
         cluster.node = nodeName(section)
-        cluster.heartbeatInterval =
-            section.milliseconds("heartbeat_interval") ?? cluster.heartbeatInterval
-        cluster.electionTimeout =
-            section.milliseconds("election_timeout") ?? cluster.electionTimeout
         if cluster.electionTimeout < cluster.heartbeatInterval * 4 {
             report(
                 section, "election_timeout",
                 "is less than four times heartbeat_interval, so one lost message could start an "
                     + "election; make it longer")
         }
-        cluster.voters = section.integer("voters")
         if let voters = cluster.voters, voters.isMultiple(of: 2) {
             report(
                 section, "voters",
@@ -96,12 +91,5 @@ extension ConfigurationDecoder {
             return nil
         }
         return name
-    }
-}
-
-extension ConfigurationSection {
-    /// The value of a key in milliseconds.
-    fileprivate func milliseconds(_ key: String) -> Duration? {
-        integer(key).map { .milliseconds($0) }
     }
 }

@@ -1,4 +1,3 @@
-import ConfigurationKeys
 import Documents
 import Inventory
 
@@ -48,11 +47,9 @@ struct ConfigurationDecoder {
         configuration.webhooks = decodeWebhooks(root.section("dns"))
         configuration.netBox = decodeNetBox(root)
         configuration.phpIPAM = decodePHPIPAM(root)
-        configuration.brake = decodeBrake(root.section("brake"))
         configuration.control = decodeControl(root.section("control"))
         configuration.metrics = decodeMetrics(root.section("metrics"))
         configuration.web = decodeWeb(root.section("web"))
-        configuration.sendsMail = root.section("notify").boolean("enabled") ?? false
         configuration.smartProxy = decodeSmartProxy(root.section("smart_proxy"))
         decodeWaiting()
         checkAcrossSections()
@@ -81,32 +78,19 @@ struct ConfigurationDecoder {
     }
 
     private mutating func decodeGeneral() {
-        configuration.collectInterval =
-            root.seconds("collect_interval") ?? configuration.collectInterval
-        configuration.quickInterval = root.seconds("quick_interval") ?? configuration.quickInterval
-        configuration.agentInterval = root.seconds("agent_interval") ?? configuration.agentInterval
+        ConfigurationKey.general.read(root, into: &configuration)
         if let path = absolutePath(root, "data_dir") { configuration.dataDirectory = path }
         configuration.observerSocket = absolutePath(root, "observer_socket")
-        configuration.usesNeighbours = root.boolean("neighbour_hints") ?? false
-        configuration.listensToGuests = root.section("listening").boolean("enabled")
-        configuration.asksGuests = root.section("listening").boolean("ask")
+        ConfigurationKey.listening.read(root, into: &configuration)
         configuration.hearsDevices =
             root.section("listening").boolean("devices") ?? false
             && configuration.listensToGuests != false
-        configuration.hearsAllVLANs = root.section("listening").boolean("all_vlans") ?? false
         configuration.fullReconcileInterval =
             root.seconds("full_reconcile_interval").flatMap { $0 > .zero ? $0 : nil }
-        configuration.driftCheckInterval =
-            root.seconds("drift_check_interval") ?? configuration.driftCheckInterval
-        configuration.historyDays = root.integer("history_days") ?? configuration.historyDays
-        configuration.handsOverVote = root.boolean("hand_over_vote")
         configuration.skippedNetworks = networks(root, "skip_cidrs") ?? []
-        configuration.inheritsIPv4Names = root.boolean("ipv6_inherit_ipv4_fqdn")
         configuration.usesHostNames = root.text("name_source")?.asciiLowercased == "agent"
         configuration.guestFilter = guestFilter(root)
         configuration.addressTranslations = translations(root)
-        configuration.stoppedGuests = root.choice("stopped") ?? configuration.stoppedGuests
-        configuration.logLevel = root.section("log").choice("level") ?? configuration.logLevel
     }
 
     /// `ip_map` of a section, sorted.

@@ -1,4 +1,3 @@
-import ConfigurationKeys
 import Documents
 import Inventory
 
@@ -57,11 +56,6 @@ struct ConfigurationSection {
 
     /// The value of a key in seconds, if it is in the key's range.
     package func seconds(_ key: String) -> Duration? { integer(key).map { .seconds($0) } }
-
-    /// The value of a key as a TTL in seconds, if it is in the key's range.
-    package func ttlSeconds(_ key: String) -> UInt32? {
-        integer(key).flatMap { UInt32(exactly: $0) }
-    }
 
     /// The elements of a list; any other value counts as a list with one element.
     package func elements(_ key: String) -> [DocumentNode]? {

@@ -16,7 +16,7 @@ extension ConfigurationDecoder {
             return nil
         }
         var dnstap = Configuration.Dnstap(socket: path)
-        dnstap.sampleInterval = section.integer("sample") ?? dnstap.sampleInterval
+        ConfigurationKey.dnstap.read(section, into: &dnstap)
         dnstap.messages = messages(section) ?? dnstap.messages
         return dnstap
     }

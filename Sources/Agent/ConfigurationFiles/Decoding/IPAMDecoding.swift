@@ -33,11 +33,8 @@ extension ConfigurationDecoder {
             return nil
         }
         var server = Configuration.NetBox(url: url.text, token: token)
-        server.cluster = section.text("cluster") ?? server.cluster
+        ConfigurationKey.netBox.read(section, into: &server)
         server.trust = serverTrust(section)
-        server.isAutomaticallyApproved = section.boolean("auto_approve") ?? false
-        server.timeout = section.seconds("timeout") ?? server.timeout
-        server.delay = section.seconds("delay") ?? server.delay
         server.fields = fields(section, among: Configuration.NetBox.allFields)
         server.defaults = defaults(section)
         server.claimNetworks = networks(section, "claim_networks") ?? []

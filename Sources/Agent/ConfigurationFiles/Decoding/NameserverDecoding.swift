@@ -1,19 +1,15 @@
 import Documents
 import Inventory
+import Nameserver
 
 extension ConfigurationDecoder {
     /// `[nameserver]`.
     mutating func decodeNameserver(_ section: ConfigurationSection) -> Configuration.Nameserver {
         var nameserver = Configuration.Nameserver()
-        nameserver.isEnabled = section.boolean("enabled") ?? true
+        ConfigurationKey.nameserver.read(section, into: &nameserver)
         nameserver.listen = listenAddresses(section, defaultPort: 53)
-        nameserver.workers = section.integer("workers") ?? nameserver.workers
-        nameserver.udpSizeOctets = section.integer("udp_size") ?? nameserver.udpSizeOctets
-        nameserver.tcpConnections = section.integer("tcp_connections") ?? nameserver.tcpConnections
-        nameserver.tcpConnectionsPerClient =
-            section.integer("tcp_connections_per_client") ?? nameserver.tcpConnectionsPerClient
-        nameserver.tcpIdleTimeout = section.seconds("tcp_idle_timeout") ?? nameserver.tcpIdleTimeout
-        decodeAnswers(section, into: &nameserver)
+        nameserver.answers.identity = shortText(section, "identity")
+        nameserver.answers.version = shortText(section, "version")
         nameserver.dnstap = decodeDnstap(section.section("dnstap"))
         nameserver.tls = decodeTLS(section.section("tls"), beside: nameserver.listen)
         nameserver.transfer = decodeTransfer(section)
@@ -21,33 +17,17 @@ extension ConfigurationDecoder {
         return nameserver
     }
 
-    private mutating func decodeAnswers(
-        _ section: ConfigurationSection, into nameserver: inout Configuration.Nameserver
-    ) {
-        nameserver.usesCookies = section.boolean("cookies") ?? nameserver.usesCookies
-        nameserver.responseRate = section.integer("response_rate") ?? nameserver.responseRate
-        nameserver.responseSlip = section.integer("response_slip") ?? nameserver.responseSlip
-        nameserver.limitsPrivateClients =
-            section.boolean("response_rate_private") ?? nameserver.limitsPrivateClients
-        nameserver.holdsPrivateZones =
-            section.boolean("private_reverse") ?? nameserver.holdsPrivateZones
-        nameserver.identity = shortText(section, "identity")
-        nameserver.version = shortText(section, "version")
-        nameserver.querySampleInterval =
-            section.integer("query_log") ?? nameserver.querySampleInterval
-    }
-
     /// Reads a text that is short enough for an answer.
-    private mutating func shortText(_ section: ConfigurationSection, _ key: String) -> String {
+    private mutating func shortText(_ section: ConfigurationSection, _ key: String) -> [UInt8] {
         let text = section.text(key) ?? ""
-        guard text.utf8.count <= Configuration.Nameserver.maximumTextOctets else {
+        guard text.utf8.count <= AnswerSettings.maximumTextOctets else {
             report(
                 section, key,
                 "found \(text.utf8.count) bytes, wanted at most "
-                    + "\(Configuration.Nameserver.maximumTextOctets)")
-            return ""
+                    + "\(AnswerSettings.maximumTextOctets)")
+            return []
         }
-        return text
+        return Array(text.utf8)
     }
 
     /// The valid addresses of `listen` with their lines. Others, and repeated ones, are reported.

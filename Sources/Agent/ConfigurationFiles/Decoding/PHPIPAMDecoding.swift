@@ -18,9 +18,7 @@ extension ConfigurationDecoder {
         server.sections = section.has("sections") ? sortedTexts(section, "sections") : nil
         server.fields = fields(section, among: Configuration.PHPIPAM.allFields)
         server.trust = serverTrust(section)
-        server.isAutomaticallyApproved = section.boolean("auto_approve") ?? false
-        server.timeout = section.seconds("timeout") ?? server.timeout
-        server.delay = section.seconds("delay") ?? server.delay
+        ConfigurationKey.phpIPAM.read(section, into: &server)
         server.claimNetworks = networks(section, "claim_networks") ?? []
         warnOfReaders(section, url.base)
         return server

@@ -15,9 +15,7 @@ extension ConfigurationDecoder {
         // Routing domains are needed whatever the source of the guests is.
         let asksNobody = section.entries.count == (section.has("routing_domains") ? 1 : 0)
         if isOptional, asksNobody { return proxmox }
-        proxmox.isInsecure = section.boolean("insecure") ?? false
-        proxmox.timeout = section.seconds("timeout") ?? proxmox.timeout
-        proxmox.concurrency = section.integer("concurrency") ?? proxmox.concurrency
+        ConfigurationKey.proxmox.read(section, into: &proxmox)
         proxmox.caFile = section.text("ca_file").map(absolutePath)
         proxmox.urls = proxmoxURLs(section, isInsecure: proxmox.isInsecure)
         let found = foundSecret(.proxmoxToken, in: section)

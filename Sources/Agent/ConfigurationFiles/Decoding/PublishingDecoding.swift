@@ -16,13 +16,9 @@ extension ConfigurationDecoder {
         }
         guard let url = powerDNSURL(section) else { return nil }
         var server = Configuration.PowerDNS(url: url, key: key)
-        server.serverID = section.text("server_id") ?? server.serverID
+        ConfigurationKey.powerDNS.read(section, into: &server)
         server.trust = serverTrust(section)
-        server.isAutomaticallyApproved = section.boolean("auto_approve") ?? false
-        server.createsZones = section.boolean("create_zones") ?? false
         server.view = zoneView(section)
-        server.timeout = section.seconds("timeout") ?? server.timeout
-        server.delay = section.seconds("delay") ?? server.delay
         return server
     }
 
@@ -75,9 +71,7 @@ extension ConfigurationDecoder {
                     + "a TSIG key from [nameserver.keys]")
         }
         server.view = zoneView(section)
-        server.isAutomaticallyApproved = section.boolean("auto_approve") ?? false
-        server.timeout = section.seconds("timeout") ?? server.timeout
-        server.delay = section.seconds("delay") ?? server.delay
+        ConfigurationKey.dynamicUpdate.read(section, into: &server)
         return server
     }
 
@@ -90,14 +84,6 @@ extension ConfigurationDecoder {
             port != 0
         else { return nil }
         return Configuration.DynamicUpdate(host: String(host), port: port ?? 53)
-    }
-
-    /// `[brake]`.
-    func decodeBrake(_ section: ConfigurationSection) -> Configuration.Brake {
-        var brake = Configuration.Brake()
-        brake.count = section.integer("count") ?? brake.count
-        brake.percent = section.integer("percent") ?? brake.percent
-        return brake
     }
 
     /// `[control]`. Under systemd, the socket is in the unit's runtime directory by default.

@@ -24,7 +24,7 @@ extension ConfigurationDecoder {
         }
         proxy.version = version(section) ?? proxy.version
         proxy.dialect = section.text("ipam_dialect")?.asciiLowercased ?? proxy.dialect
-        proxy.probes = section.boolean("probe") ?? proxy.probes
+        ConfigurationKey.smartProxy.read(section, into: &proxy)
         decodeDHCP(section.section("dhcp"), into: &proxy)
         proxy.networks = networks(of: section.section("networks"))
         let isEnabled = section.boolean("enabled") ?? false

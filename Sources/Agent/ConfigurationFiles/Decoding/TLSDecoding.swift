@@ -26,8 +26,7 @@ extension ConfigurationDecoder {
                 section, "listen",
                 "\(address) answers over UDP and TCP; TLS needs a port of its own, usually 853")
         }
-        tls.connections = section.integer("connections") ?? tls.connections
-        tls.handshakeTimeout = section.seconds("handshake_timeout") ?? tls.handshakeTimeout
+        ConfigurationKey.tls.read(section, into: &tls)
         return tls
     }
 

@@ -18,10 +18,7 @@ extension ConfigurationDecoder {
             }
         }
         transfer.secondaries = secondaries(nameserver.section("secondaries"), transfer.keys)
-        transfer.isOverTLSOnly = section.boolean("tls") ?? transfer.isOverTLSOnly
-        transfer.limit = section.integer("limit") ?? transfer.limit
-        transfer.timeout = section.seconds("timeout") ?? transfer.timeout
-        transfer.notifyDelay = section.seconds("notify_delay") ?? transfer.notifyDelay
+        ConfigurationKey.transfers.read(section, into: &transfer)
         return transfer
     }
 

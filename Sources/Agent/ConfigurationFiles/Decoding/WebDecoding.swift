@@ -32,13 +32,12 @@ extension ConfigurationDecoder {
                 section, web.keyFile == nil ? "key_file" : "certificate_file",
                 "set both certificate_file and key_file, or neither")
         }
-        web.showsProxmoxCertificate = section.boolean("proxmox_certificate") ?? false
+        ConfigurationKey.web.read(section, into: &web)
         if web.showsProxmoxCertificate, web.certificateFile != nil {
             report(
                 section, "proxmox_certificate",
                 "found true beside web.certificate_file, wanted only one of them")
         }
-        web.followsAccessList = section.boolean("proxmox_access_list")
         web.socket = absolutePath(section, "socket") ?? web.socket
         return section.boolean("enabled") ?? false ? web : nil
     }

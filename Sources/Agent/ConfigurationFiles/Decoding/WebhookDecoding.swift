@@ -40,9 +40,7 @@ extension ConfigurationDecoder {
         webhook.listsZones = !view.zones.isEmpty
         if !webhook.listsZones { webhook.view.zones = configuration.zones.apexes }
         webhook.url = webhookURL(section) ?? webhook.url
-        webhook.isAutomaticallyApproved = section.boolean("auto_approve") ?? false
-        webhook.timeout = section.seconds("timeout") ?? webhook.timeout
-        webhook.delay = section.seconds("delay") ?? webhook.delay
+        ConfigurationKey.webhookWriting.read(section, into: &webhook)
         return webhook
     }
 

@@ -13,15 +13,8 @@ extension ConfigurationDecoder {
         zones.firstApex = firstWritten(of: zones.apexes, section)
         warnOfTopLevel(zones.apexes, section)
         zones.reverseNetworks = reverseNetworks(section)
-        zones.usesRFC2317 = section.boolean("rfc2317") ?? false
+        ConfigurationKey.dns.read(section, into: &zones)
         zones.catalog = catalog(section, beside: zones.apexes)
-        zones.times.guest = section.ttlSeconds("ttl_guest") ?? zones.times.guest
-        zones.times.fixed = section.ttlSeconds("ttl_static") ?? zones.times.fixed
-        zones.times.nameServer = section.ttlSeconds("ttl_ns") ?? zones.times.nameServer
-        zones.times.refresh = section.ttlSeconds("soa_refresh") ?? zones.times.refresh
-        zones.times.retry = section.ttlSeconds("soa_retry") ?? zones.times.retry
-        zones.times.expire = section.ttlSeconds("soa_expire") ?? zones.times.expire
-        zones.times.negative = section.ttlSeconds("soa_minimum") ?? zones.times.negative
         zones.contact = contact(section) ?? zones.contact
         zones.nameServers = nameServers(section.section("name_servers"), in: zones.apexes)
         let reserved = values(

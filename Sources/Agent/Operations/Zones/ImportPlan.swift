@@ -58,7 +58,7 @@ struct ImportPlan: Sendable {
         review = StaticReview(changes, in: apex, scope: scope, state)
         let made = isNew && file.isList ? StaticZone() : nil
         let keepsZone = isConfigured || request.merge && !isNew
-        let zone = keepsZone ? nil : (file.zone ?? made)?.kept(by: state.rules)
+        let zone = keepsZone ? nil : (file.zone ?? made).map(state.rules.readable)
         self.zone = zone == state.zones.statics.zones[apex] ? nil : zone
         let isPlain = self.zone == nil && leases?.steps.isEmpty ?? true
         edit = isPlain ? Self.edit(review.changes, in: apex, request, state) : nil

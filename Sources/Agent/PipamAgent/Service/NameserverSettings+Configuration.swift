@@ -20,16 +20,7 @@ extension NameserverSettings {
         self.init(endpoints: endpoints)
         workersPerEndpoint = nameserver.workers
         payloadOctets = nameserver.udpSizeOctets
-        tcp.connections = nameserver.tcpConnections
-        tcp.connectionsPerClient = nameserver.tcpConnectionsPerClient
-        tcp.idleTimeout = nameserver.tcpIdleTimeout
-        answers.usesCookies = nameserver.usesCookies
-        answers.rateLimit.answersPerSecond = nameserver.responseRate
-        answers.rateLimit.slip = nameserver.responseSlip
-        answers.rateLimit.limitsPrivateClients = nameserver.limitsPrivateClients
-        answers.identity = Array(nameserver.identity.utf8)
-        answers.version = Array(nameserver.version.utf8)
-        answers.sampleInterval = nameserver.querySampleInterval
+        (tcp, answers) = (nameserver.tcp, nameserver.answers)
         transfer = TransferSettings(nameserver.transfer)
         dnstap = nameserver.dnstap.map { DnstapSettings($0) }
         tls = nameserver.tls.map { secure in

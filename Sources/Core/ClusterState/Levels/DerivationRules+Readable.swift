@@ -1,5 +1,5 @@
 package import Inventory
-import Zones
+package import Zones
 
 /// Leaves out what the members of a level cannot read, since they stop at a field that they do not
 /// know. The state store does so for each command. Whoever reports links, guests, the SDN or
@@ -64,6 +64,15 @@ extension DerivationRules {
         guard !ignoresOrphanedSDNEntries else { return layout }
         let vnets = layout.vnets.mapValues { SDNLayout.VNet(zone: $0.zone, vlan: $0.vlan) }
         return SDNLayout(vnets: vnets, subnets: layout.subnets)
+    }
+
+    /// A static zone as this level stores it: at level 1, without its own SOA TTL.
+    package func readable(_ zone: StaticZone) -> StaticZone {
+        guard !keepsAuthorityTTL, let times = zone.times, let ttl = times.ttl else { return zone }
+        var readable = zone
+        readable.times?.negative = min(times.negative, ttl)
+        readable.times?.ttl = nil
+        return readable
     }
 
     /// The settings as this level stores them.

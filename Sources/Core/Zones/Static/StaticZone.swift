@@ -48,15 +48,6 @@ package struct StaticZone: Hashable, Sendable {
         self.endsAtSeconds = endsAtSeconds
     }
 
-    /// The zone as a cluster with these rules can store it: at level 1, without its own SOA TTL.
-    package func kept(by rules: DerivationRules) -> StaticZone {
-        guard !rules.keepsAuthorityTTL, let times, let ttl = times.ttl else { return self }
-        var kept = self
-        kept.times?.negative = min(times.negative, ttl)
-        kept.times?.ttl = nil
-        return kept
-    }
-
     /// The SOA, except its serial.
     ///
     /// - `usual`: what the zone would have from the settings.

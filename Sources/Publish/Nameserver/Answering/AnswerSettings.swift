@@ -1,5 +1,5 @@
 /// The settings for the content of answers.
-package struct AnswerSettings: Sendable {
+package struct AnswerSettings: Equatable, Sendable {
     /// Whether DNS cookies are enabled (RFC 7873).
     package var usesCookies = true
     /// The answer to clients that ask which server this is, by NSID (RFC 5001) or as `id.server`
@@ -20,7 +20,7 @@ package struct AnswerSettings: Sendable {
     /// Response rate limiting (RRL): caps identical answers to one network over UDP, because an
     /// attacker may send queries with its addresses to flood it. Clients with a valid cookie and
     /// clients over TCP have proved their address and are never limited.
-    package struct RateLimit: Sendable {
+    package struct RateLimit: Equatable, Sendable {
         /// The most answers of one kind a second to one IPv4 /24 or IPv6 /56, 1...100,000; 0: no
         /// limit. To a client that wants signatures, an answer of more than five times the query's
         /// size counts as several.

@@ -1,4 +1,4 @@
-import ConfigurationKeys
+import ConfigurationFiles
 import Foundation
 import Problems
 import Testing

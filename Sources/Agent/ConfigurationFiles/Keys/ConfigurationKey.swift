@@ -98,11 +98,11 @@ extension ConfigurationKey {
 
     /// All keys, grouped as in the tables of the documentation.
     package static let groups: [[ConfigurationKey]] = [
-        general, proxmox, listening, mapping, network, dns,
-        powerDNS + view(of: "dns.powerdns", zones: "(all)", hasPrivateAddresses: true),
-        dynamicUpdate + view(of: "dns.rfc2136", zones: "(all)", hasPrivateAddresses: true),
-        webhook, ipam.filter { $0.path[1] == "netbox" }, ipam.filter { $0.path[1] != "netbox" },
-        [nameserver, dnstap, tls, transfers].flatMap(\.self), control, web, smartProxy, cluster,
-        later,
+        general.keys, proxmox.keys, listening.keys, mapping, network, dns.keys,
+        powerDNS.keys + view(of: "dns.powerdns", zones: "(all)", hasPrivateAddresses: true),
+        dynamicUpdate.keys + view(of: "dns.rfc2136", zones: "(all)", hasPrivateAddresses: true),
+        webhook, netBox.keys, phpIPAM.keys,
+        [nameserver.keys, dnstap.keys, tls.keys, transfers.keys].flatMap(\.self), control, web.keys,
+        smartProxy.keys, cluster.keys, later,
     ]
 }

@@ -1,20 +1,25 @@
 extension ConfigurationKey {
-    static let listening = [
-        ConfigurationKey(
-            "listening.enabled", .boolean, default: "(off; status says what it would bring)",
-            "Learn addresses from the traffic of VMs without a guest agent."),
-        ConfigurationKey(
-            "listening.ask", .boolean, default: "(off; setup proposes it)",
-            "Ask such a VM on its own port whether it still has its addresses."),
-        ConfigurationKey(
-            "listening.devices", .boolean, default: "(off; setup proposes it)",
-            "Find devices and duplicate addresses by ARP on the bridges. Off if listening.enabled "
-                + "is false."),
-        ConfigurationKey(
-            "listening.all_vlans", .boolean, default: "false",
-            "With listening.devices, also hear the VLANs of a VLAN-aware bridge that the host is "
-                + "not in. It costs processor time for every frame on the uplink."),
-    ]
+    static let listening = SettingList(
+        defaults: Configuration(),
+        [
+            Setting(
+                "listening.enabled", \.listensToGuests, .boolean,
+                default: "(off; status says what it would bring)",
+                "Learn addresses from the traffic of VMs without a guest agent."),
+            Setting(
+                "listening.ask", \.asksGuests, .boolean, default: "(off; setup proposes it)",
+                "Ask such a VM on its own port whether it still has its addresses."),
+            Setting(
+                "listening.devices", .boolean, default: "(off; setup proposes it)",
+                "Find devices and duplicate addresses by ARP on the bridges. Off if "
+                    + "listening.enabled "
+                    + "is false."),
+            Setting(
+                "listening.all_vlans", \.hearsAllVLANs, .boolean,
+                "With listening.devices, also hear the VLANs of a VLAN-aware bridge that "
+                    + "the host is "
+                    + "not in. It costs processor time for every frame on the uplink."),
+        ])
 
     static let network = [
         ConfigurationKey(

@@ -1,23 +1,25 @@
 extension ConfigurationKey {
     /// Keys of DNS hosts that are written to through providers for external-dns.
-    static let webhook =
+    static let webhook = [webhookURL] + webhookView + webhookWriting.keys
+
+    private static let webhookURL = ConfigurationKey(
+        "dns.webhook.<name>.url", .text, default: "\"http://127.0.0.1:8888\"",
+        "The external-dns webhook provider.")
+    private static let webhookView = view(
+        of: "dns.webhook.<name>", zones: "(dns.zones)", hasPrivateAddresses: false)
+    static let webhookWriting = SettingList(
+        defaults: Configuration.Webhook(
+            name: "", view: .init(zones: [], hasPrivateAddresses: false)),
         [
-            ConfigurationKey(
-                "dns.webhook.<name>.url", .text, default: "\"http://127.0.0.1:8888\"",
-                "The external-dns webhook provider.")
-        ]
-        + view(of: "dns.webhook.<name>", zones: "(dns.zones)", hasPrivateAddresses: false)
-        + [
-            ConfigurationKey(
-                "dns.webhook.<name>.auto_approve", .boolean, default: "false",
+            Setting(
+                "dns.webhook.<name>.auto_approve", \.isAutomaticallyApproved, .boolean,
                 "Write without waiting for the first pipamctl plan apply."),
-            ConfigurationKey(
-                "dns.webhook.<name>.timeout", .seconds(1...60), default: "10",
-                "Timeout per batch."),
-            ConfigurationKey(
-                "dns.webhook.<name>.delay", .seconds(0...300), default: "5",
+            Setting(
+                "dns.webhook.<name>.timeout", \.timeout, .seconds(1...60), "Timeout per batch."),
+            Setting(
+                "dns.webhook.<name>.delay", \.delay, .seconds(0...300),
                 "How long changes are batched."),
-        ]
+        ])
 
     /// Keys that choose the part of our zones that a provider gets.
     ///
