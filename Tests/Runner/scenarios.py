@@ -169,6 +169,13 @@ SCENARIOS = [
     # Outside Tests/Scenarios
     shell("lint", "make lint", (), tiers=("check", "test"), computes=True, builds=True),
     shell("runner", "python3 Tests/Runner/runner_test.py", (), tiers=("check", "test")),
+    shell(
+        "api_reference",
+        "python3 Tests/Reference/main.py",
+        ("tests",),
+        tiers=("check", "test"),
+        helpers=("control-fixture",),
+    ),
     shell("demo", f"PIPAM={SHIPPED}/pipam .build/servers/bin/python Tests/Demo/demo.py"),
     shell(
         "host_benchmark",

@@ -1,13 +1,21 @@
 /// The operations that back up and restore the replicated state.
+/// - Group: cluster
 package enum BackupAPI {
-    /// Export the replicated state.
+    /// Write the state of the cluster to a backup.
+    ///
+    /// A backup contains the private keys of signed zones.
+    /// - ID: backup
+    /// - Media: text/plain
+    /// - Returns: The backup, as text. `POST /v1/restore` reads it.
     package static let backup = ControlOperation<BackupRequest, String>(
         .post("/v1/backup", access: .root), defaults: .init(),
         fields: [
             Field("recipient", \.recipient, .text(BackupRequest.maximumKeyOctets))
         ])
 
-    /// Restore a backup of another cluster into this empty one.
+    /// Restore a backup into this empty cluster.
+    /// - ID: restore
+    /// - Body: A backup. If it is encrypted, put the private key in PEM format in front of it.
     package static let restore = ControlOperation<RestoreRequest, RestoreAnswer>(
         .post("/v1/restore", access: .root), defaults: .init(),
         fields: [Field("dry_run", \.dryRun, .flag)],
@@ -19,8 +27,8 @@ package enum BackupAPI {
 
 /// The body of `POST /v1/backup`.
 package struct BackupRequest: Hashable, Sendable {
-    /// The public key whose holder alone can read the backup, as in PEM but without the first and
-    /// last line; `nil` for a backup that is not encrypted.
+    /// The X25519 public key to encrypt the backup with: a PEM file without its first and last
+    /// line. Without it, the backup is not encrypted.
     package var recipient: String?
 
     /// The longest key, in octets.
@@ -35,6 +43,7 @@ package struct BackupRequest: Hashable, Sendable {
 package struct RestoreRequest: Hashable, Sendable {
     /// The content of the backup file.
     package var text: [UInt8]
+    /// Show what the backup would change, and change nothing.
     package var dryRun: Bool
 
     /// The longest backup, in octets, with the key in front of it.

@@ -1,8 +1,12 @@
 import Inventory
 
 /// The operations that list, claim, confirm and release addresses.
+/// - Group: addresses
 package enum ClaimAPI {
-    /// The addresses in use, and the claims.
+    /// List the addresses in use, and the claims.
+    /// - ID: listAddresses
+    /// - Example: {subnet: 10.0.0.0/24, network: 10.0.0.0/24, tag: web, pool: shop, routing_domain:
+    ///   global}
     package static let list = ControlOperation<AddressQuery, AddressListAnswer>(
         .get("/v1/addresses", reading: .linearizable, remote: .claiming, membersMayAsk: true),
         defaults: .init(),
@@ -11,19 +15,33 @@ package enum ClaimAPI {
             Field("routing_domain", \.routingDomain, .routingDomain),
         ] + AddressQuery.filterFields)
 
-    /// Claim an address for a key, or return the one that the key has.
+    /// Claim an address.
+    ///
+    /// A repeated request with the same key gets the same address. So it is safe to repeat the
+    /// request after status 504 (unknown_outcome). A token needs SDN.Use on the bridge or vnet that
+    /// is declared for the network, and stays within its ranges. The claim then belongs to the
+    /// token's user, who may have 1,000; others cannot read its key, and only with its id can they
+    /// confirm or release it. A key whose claim is over gets its address back, unless somebody else
+    /// has it. With VM.Config.Network on a guest, a request with its VMID, or with the number and
+    /// its name as `name` or `key`, gets that guest's address, also outside the ranges.
+    /// - ID: claimAddress
+    /// - Example: {subnet: 10.0.0.0/24, key: 'bc:24:11:00:00:01'}
     package static let claim = ControlOperation<AddressClaimRequest, AddressAnswer>(
         .post("/v1/addresses/claim", remote: .claiming, membersMayAsk: true),
         defaults: .init(subnet: "", key: ""),
         fields: [Field("name", \.name, .text(255))] + AddressClaimRequest.holderFields + choice)
 
-    /// Confirm a claimed address, so that it does not expire.
+    /// Confirm a claim, so that the address does not expire.
+    /// - ID: confirmAddress
+    /// - Example: {subnet: 10.0.0.0/24, key: 'bc:24:11:00:00:01', fence: 17}
     package static let confirm = ControlOperation<AddressSettleRequest, AddressAnswer>(
         .post("/v1/addresses/confirm", remote: .claiming, membersMayAsk: true),
         defaults: .init(subnet: "", key: ""),
         fields: AddressSettleRequest.holderFields + grant)
 
     /// Release a claimed address.
+    /// - ID: releaseAddress
+    /// - Example: {subnet: 10.0.0.0/24, key: 'bc:24:11:00:00:01'}
     package static let release = ControlOperation<AddressSettleRequest, AddressReleaseAnswer>(
         .post("/v1/addresses/release", remote: .claiming, membersMayAsk: true),
         defaults: .init(subnet: "", key: ""),
@@ -72,7 +90,9 @@ package enum ClaimAPI {
 
 /// Selects addresses; a missing field selects all.
 package struct AddressQuery: FilteredQuery {
+    /// Only addresses of this network.
     package var subnet: String?
+    /// Only addresses of this routing domain.
     package var routingDomain: String?
     package var filter = ListFilter()
 
@@ -87,29 +107,35 @@ package struct AddressQuery: FilteredQuery {
 package struct AddressClaimRequest: HolderRequest, Hashable {
     /// The network, by its prefix ("10.0.0.0/24") or its name.
     package var subnet: String
-    /// Who wants the address: a MAC address, or any text of 1...128 visible ASCII characters.
-    /// Empty to take `name`, which has to be that of a new guest then.
+    /// The key that is to hold the address. Without `key` and `id`, `name` is the key, and the
+    /// request is refused if a guest other than that of `vmid` uses that name's address.
     package var key: String
     /// How the address is chosen.
     package var strategy: AddressStrategy
-    /// The address that is wanted; only with the strategy `exact`.
+    /// The address to claim. It is required with the strategy "exact", and refused with any other.
     package var address: String?
-    /// The range to choose from; missing for all of the network.
+    /// Choose only from this range; by default from the network's declared ones.
     package var range: AddressBounds?
     /// The routing domain; missing for "global".
     package var routingDomain: String?
-    /// How long the address is kept unless it is confirmed.
+    /// Free the address after this many seconds unless it is confirmed.
     package var ttlSeconds: UInt64
-    /// The claim is confirmed while a guest shows the address, and ends ten minutes after the last
-    /// one. Missing for no, which agents of earlier versions can read.
+    /// Confirm the claim while a guest shows the address, and end it ten minutes after the last
+    /// one. By default true with a token, an id, a name or a VMID, else false. False with an id,
+    /// and without `name` and `vmid`, makes the claim one for no guest.
     package var followGuest: Bool?
-    /// A secret id, such as a UUID, that holds the claim in place of a key; `key` is empty then.
+    /// In place of `key`: a text such as a UUID. Whoever knows it has the claim, whichever user
+    /// made it.
+    /// - Schema: {minLength: `minimumIDOctets`}
     package var id: String?
-    /// The name in Proxmox of the guest that the claim is for.
+    /// The name in Proxmox of the guest that the claim is for. Only that guest confirms it, and
+    /// another one at the address is a conflict.
     package var name: String?
-    /// The VMID of the guest that the claim is for; it has precedence over `name`.
+    /// The VMID of that guest, which goes before its name. If it has an address in the network, a
+    /// new claim gets that one, unless it is somebody else's or in a DHCP range.
     package var vmid: UInt32?
-    /// Only tell what the claim would give. Missing for no, which earlier versions can read.
+    /// Answer as the claim would, and claim nothing. A probe or an IPAM server may still lead the
+    /// claim to another address.
     package var dryRun: Bool?
 
     /// The key, or the id or the name in its place.
@@ -141,8 +167,13 @@ package struct AddressClaimRequest: HolderRequest, Hashable {
 }
 
 /// A range of addresses that includes both ends.
+/// - Name: AddressRange
 package struct AddressBounds: Codable, Hashable, Sendable {
+    /// The first address of the range.
+    /// - Schema: Address
     package var first: String
+    /// The last address of the range.
+    /// - Schema: Address
     package var last: String
 
     package init(first: String, last: String) {
@@ -151,20 +182,25 @@ package struct AddressBounds: Codable, Hashable, Sendable {
     }
 }
 
-/// The body of `POST /v1/addresses/confirm` and `.../release`. A key holds only one address of a
-/// subnet at a time, so the two identify it.
+/// The request of `POST /v1/addresses/confirm` and `POST /v1/addresses/release`. A key holds at
+/// most one address of a network, so `subnet` and `key` identify the claim.
 package struct AddressSettleRequest: HolderRequest, Hashable {
+    /// The network of the address.
     package var subnet: String
+    /// The key that holds the address.
     package var key: String
-    /// If given, the request is refused unless the key holds this address.
+    /// Fail with 409 if the key holds another address.
     package var address: String?
-    /// If given, the request is refused unless the address was granted at this index of the log.
+    /// Fail with 409 unless the address was granted at this log index.
     package var fence: UInt64?
     /// The routing domain; missing for "global".
     package var routingDomain: String?
-    /// The user of Proxmox whose key is meant; missing for the caller's own.
+    /// The user of Proxmox whose key is meant, at most 128 bytes. Only on the socket can it be
+    /// another than the caller.
     package var user: String?
-    /// A secret id, such as a UUID, that holds the claim in place of a key; `key` is empty then.
+    /// In place of `key`, of which one is required: a text such as a UUID. Whoever knows it has the
+    /// claim, whichever user made it.
+    /// - Schema: {minLength: `AddressClaimRequest.minimumIDOctets`}
     package var id: String?
 
     package init(

@@ -1,16 +1,21 @@
 /// The operations on the cluster of agents and its members.
+/// - Group: cluster
 package enum ClusterAPI {
-    /// The state of the cluster as this node sees it.
+    /// Get the cluster's status as this node sees it.
+    /// - ID: getCluster
     package static let status = ControlOperation<Void, ClusterStatusAnswer>(
         .get("/v1/cluster", reading: .stale, remote: .readOnly))
 
-    /// The members of the cluster.
+    /// List the members and the hosts that wait to join.
+    /// - ID: listMembers
     package static let members = ControlOperation<Void, ClusterMembersAnswer>(
         .get(
             "/v1/cluster/members", reading: .linearizable, membersMayAsk: true,
             answeredBy: .leaderIfAny))
 
-    /// Make a token that lets one host join.
+    /// Make a token that lets one host join, once.
+    /// - ID: makeToken
+    /// - Example: {expires_seconds: 900}
     package static let makeToken = ControlOperation<ClusterTokenRequest, ClusterTokenAnswer>(
         .post("/v1/cluster/token", membersMayAsk: true), defaults: .init(),
         fields: [
@@ -20,7 +25,9 @@ package enum ClusterAPI {
             Field("witness", \.witness, .flag),
         ])
 
-    /// Make this host join a cluster.
+    /// Join this host to a cluster.
+    /// - ID: joinCluster
+    /// - Example: {token: pipam1.c2VjcmV0}
     package static let join = ControlOperation<ClusterJoinRequest, ClusterJoinAnswer>(
         .post("/v1/cluster/join"), defaults: .init(token: ""),
         fields: [
@@ -28,12 +35,16 @@ package enum ClusterAPI {
             Field("address", \.address, .text(ClusterJoinRequest.maximumAddressOctets)),
         ])
 
-    /// Transfer leadership if necessary, and make this host leave.
+    /// Hand leadership over and remove this host from the cluster.
+    /// - ID: leaveCluster
+    /// - Example: {force: false}
     package static let leave = ControlOperation<ClusterLeaveRequest, MembershipAnswer>(
         .post("/v1/cluster/leave"), defaults: .init(),
         fields: [Field("force", \.force, .flag)])
 
     /// Remove another member.
+    /// - ID: removeMember
+    /// - Example: {node: pve3}
     package static let remove = ControlOperation<ClusterRemoveRequest, MembershipAnswer>(
         .post("/v1/cluster/remove", membersMayAsk: true, answeredBy: .leader),
         defaults: .init(node: ""),
@@ -42,17 +53,32 @@ package enum ClusterAPI {
             Field("force", \.force, .flag),
         ])
 
-    /// Let the reinstalled host of this name join in place of its earlier node.
+    /// Let a reinstalled host take the place of the member whose name it has.
+    /// - ID: replaceMember
+    /// - Request: ClusterReplaceRequest
+    /// - `node`: The name that the member and the reinstalled host share.
+    /// - Example: {node: pve3}
     package static let replace = ControlOperation<String, ClusterReplaceAnswer>(
         .post("/v1/cluster/replace", membersMayAsk: true), defaults: "",
         fields: [Field("node", \.self, .node).required()])
 
-    /// Make the voter with this name or id the leader; by default the one that is most up to date.
+    /// Transfer leadership to another voter.
+    /// - ID: transferLeadership
+    /// - Request: ClusterTransferRequest
+    /// - `node`: The new leader; by default the most up-to-date voter.
+    /// - Example: {node: pve2}
     package static let transfer = ControlOperation<String?, ClusterTransferAnswer>(
         .post("/v1/cluster/transfer", membersMayAsk: true, answeredBy: .leader), defaults: nil,
         fields: [Field("node", \.self, .node)])
 
-    /// Make this node a cluster of one, when the majority is lost for good.
+    /// Continue with this node alone after the majority is lost for good.
+    ///
+    /// Makes this node the only member of its cluster, with all the data that it has. Changes that
+    /// only the other nodes had are lost. Each of the other hosts has to join again, as a new node
+    /// with an empty data directory. Send the request to one node only, the one with the highest
+    /// `applied_index`.
+    /// - ID: recoverCluster
+    /// - Example: {majority_is_lost: true}
     package static let recover = ControlOperation<ClusterRecoverRequest, ClusterRecoverAnswer>(
         .post("/v1/cluster/recover"), defaults: .init(majorityIsLost: false),
         fields: [
@@ -126,6 +152,7 @@ package struct ClusterRemoveRequest: Hashable, Sendable {
 /// The body of `POST /v1/cluster/recover`, which is refused unless a person confirms the loss.
 package struct ClusterRecoverRequest: Hashable, Sendable {
     /// A person confirms that the majority is lost for good.
+    /// - Schema: {enum: [true]}
     package var majorityIsLost: Bool
 
     package init(majorityIsLost: Bool) {

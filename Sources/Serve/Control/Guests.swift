@@ -1,23 +1,36 @@
 import Inventory
 
 /// The operations on guests.
+/// - Group: guests
 package enum GuestAPI {
-    /// The guests, with their names and addresses.
+    /// List the guests.
+    /// - ID: listGuests
+    /// - Example: {name: web1, network: 10.0.0.0/24, tag: web, pool: shop}
     package static let list = ControlOperation<GuestQuery, GuestListAnswer>(
         .get("/v1/guests", reading: .stale, remote: .readOnly), defaults: .init(),
         fields: [Field("name", \.name, .text(255))] + GuestQuery.filterFields)
 
-    /// One guest with all its names and addresses.
+    /// Get one guest with all its names and addresses.
+    /// - ID: getGuest
+    /// - `vmid`: The guest's number in Proxmox.
+    /// - Example: {vmid: 101}
     package static let show = ControlOperation<UInt32, GuestAnswer>(
         .get("/v1/guests/{vmid}", reading: .stale, remote: .readOnly), defaults: 0,
         fields: [Field("vmid", \.self, .number).required()])
 
-    /// The guests as Ansible's inventory.
+    /// Get the named guests as Ansible's inventory.
+    ///
+    /// The groups are all, one for each state such as running, tag_TAG and pool_POOL. Other
+    /// characters than letters and digits become underscores.
+    /// - ID: getInventory
+    /// - Example: {tag: web, pool: shop}
     package static let inventory = ControlOperation<GuestChoice, AnsibleInventory>(
         .get("/v1/inventory", reading: .stale, remote: .readOnly), defaults: .init(),
         fields: choice)
 
-    /// The running guests as targets of Prometheus.
+    /// List the running named guests for Prometheus's http_sd_configs.
+    /// - ID: listTargets
+    /// - Example: {port: 9100, tag: web, pool: shop}
     package static let targets = ControlOperation<GuestChoice, [PrometheusTarget]>(
         .get("/v1/targets", reading: .stale, remote: .readOnly), defaults: .init(),
         fields: [
@@ -25,11 +38,18 @@ package enum GuestAPI {
                 remedy: "give that of the exporter: ?port=9100")
         ] + choice)
 
-    /// Read all guests of the cluster once.
+    /// Read all guests from the cluster now.
+    /// - ID: collect
+    /// - Group: agent
     package static let collect = ControlOperation<Void, CollectAnswer>(
         .post("/v1/collect", membersMayAsk: true))
 
     /// Set a guest's name, aliases or addresses.
+    ///
+    /// What is set needs no trust, and goes before the guest's notes and every source. The status
+    /// is 409 if somebody else has a name or address, unless `replace` is true.
+    /// - ID: setGuest
+    /// - Example: {vmid: 101, name: series}
     package static let set = ControlOperation<GuestSetRequest, EditAnswer>(
         .post("/v1/guests/{vmid}/set", remote: .changing), defaults: .init(),
         fields: [
@@ -44,7 +64,9 @@ package enum GuestAPI {
             Field("seen", \.seen, .number),
         ])
 
-    /// Remove the name, aliases or addresses that were set for a guest.
+    /// Take away what was set for a guest.
+    /// - ID: unsetGuest
+    /// - Example: {vmid: 101}
     package static let unset = ControlOperation<GuestUnsetRequest, EditAnswer>(
         .post("/v1/guests/{vmid}/unset", remote: .changing), defaults: .init(),
         fields: [
@@ -59,6 +81,8 @@ package enum GuestAPI {
         ])
 
     /// Stop publishing a guest.
+    /// - ID: hideGuest
+    /// - Example: {vmid: 101}
     package static let hide = ControlOperation<GuestHideRequest, GuestHideAnswer>(
         .post("/v1/guests/{vmid}/hide", remote: .changing), defaults: .init(vmid: 0),
         fields: [
@@ -67,7 +91,10 @@ package enum GuestAPI {
             Field("comment", \.comment, .phrase(RecordAddRequest.maximumCommentOctets)),
         ])
 
-    /// Publish a guest again.
+    /// Publish a hidden guest again.
+    /// - ID: unhideGuest
+    /// - Request: GuestUnhideRequest
+    /// - Example: {vmid: 101}
     package static let unhide = ControlOperation<GuestHideRequest, GuestHideAnswer>(
         .post("/v1/guests/{vmid}/unhide", remote: .changing), defaults: .init(vmid: 0),
         fields: [
@@ -76,6 +103,7 @@ package enum GuestAPI {
         ])
 
     /// Give up guests that are not back after a restore.
+    /// - ID: forgetGuests
     package static let forget = ControlOperation<ForgetRequest, EditAnswer>(
         .post("/v1/missing-guests/forget", remote: .changing), defaults: .init(),
         fields: [
@@ -92,11 +120,12 @@ package enum GuestAPI {
 
 /// Selects guests for Ansible's inventory or Prometheus's targets; a missing field selects all.
 package struct GuestChoice: Hashable, Sendable {
-    /// A tag in Proxmox.
+    /// Only guests with this tag in Proxmox.
     package var tag: String?
-    /// A pool, with those below it.
+    /// Only guests in this pool, or in one below it.
     package var pool: String?
-    /// Guests without a name in DNS are wanted too.
+    /// Also guests that have an address and no name in DNS, under their names in Proxmox or as
+    /// guest_VMID. Hidden and ignored guests are never listed.
     package var includesUnnamed = false
     /// The port of the guests' exporter, for Prometheus's targets.
     package var port: UInt16 = 0
@@ -104,6 +133,7 @@ package struct GuestChoice: Hashable, Sendable {
 
 /// The body of `POST /v1/guests/{vmid}/set`. What it does not name stays as it is.
 package struct GuestSetRequest: ConditionalRequest, Hashable {
+    /// The guest's number in Proxmox.
     package var vmid: UInt32 = 0
     /// The guest's DNS name, with or without domain.
     package var name: String?
@@ -113,37 +143,44 @@ package struct GuestSetRequest: ConditionalRequest, Hashable {
     package var addresses: [String] = []
     /// The interface of the addresses, such as "net1"; missing for the one in their network.
     package var interface: String?
-    /// An http or https URL, or a port; empty to remove it.
+    /// An http or https URL, or a port, for the page to open; empty for none.
     package var link: String?
     /// Reassign names and addresses even if others have them.
     package var replace = false
     package var dryRun = false
-    package var seen: UInt32?
+    package var seen: Fingerprint?
 
     package init() {}
 }
 
 /// The body of `POST /v1/guests/{vmid}/unset`. If it names nothing, everything is unset.
 package struct GuestUnsetRequest: ConditionalRequest, Hashable {
+    /// The guest's number in Proxmox.
     package var vmid: UInt32 = 0
+    /// Unset the name.
     package var name = false
+    /// Unset the addresses.
     package var addresses = false
+    /// Unset the link.
     package var link = false
     /// Whether to unset all aliases.
     package var aliases = false
+    /// Unset these aliases.
     package var onlyAliases: [String] = []
     package var dryRun = false
-    package var seen: UInt32?
+    package var seen: Fingerprint?
 
     package init() {}
 }
 
 /// The request of `POST /v1/guests/{vmid}/hide` and `.../unhide`. Only `hide` sends `comment`.
 package struct GuestHideRequest: ConditionalRequest, Hashable {
+    /// The guest's number in Proxmox.
     package var vmid: UInt32
+    /// The reason, at most 200 bytes in UTF-8.
     package var comment: String?
     package var dryRun = false
-    package var seen: UInt32?
+    package var seen: Fingerprint?
 
     package init(vmid: UInt32, comment: String? = nil) {
         self.vmid = vmid
@@ -156,7 +193,7 @@ package struct ForgetRequest: ConditionalRequest, Hashable {
     /// The guest to forget; `nil` for all that are still missing after a restore.
     package var vmid: UInt32?
     package var dryRun: Bool
-    package var seen: UInt32?
+    package var seen: Fingerprint?
 
     package init(vmid: UInt32? = nil, dryRun: Bool = false) {
         self.vmid = vmid

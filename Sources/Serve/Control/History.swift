@@ -1,6 +1,9 @@
 /// The operations on past changes.
+/// - Group: agent
 package enum HistoryAPI {
-    /// Changes: who made them, when, on which host and why.
+    /// Get who changed what, when, on which host and why.
+    /// - ID: getHistory
+    /// - Example: {about: www.example.com}
     package static let list = ControlOperation<HistoryQuery, HistoryAnswer>(
         .get("/v1/history", remote: .readOnly, membersMayAsk: true), defaults: .init(),
         fields: [
@@ -13,7 +16,13 @@ package enum HistoryAPI {
             Field("brief", \.isBrief, .flag),
         ])
 
-    /// Undo a recent change.
+    /// Take a recent change back.
+    ///
+    /// The status is 409 if the thing has changed since or has another holder, or if the change is
+    /// final (`edit.is_final`). It is 403 if the caller may not use the operation that made the
+    /// change. A change of a network that waits for approval is withdrawn. A change that was undone
+    /// already stays so.
+    /// - ID: undo
     package static let undo = ControlOperation<UndoRequest, EditAnswer>(
         .post("/v1/undo", remote: .changing), defaults: .init(),
         fields: [
@@ -24,20 +33,21 @@ package enum HistoryAPI {
 
 /// Selects changes from the history.
 package struct HistoryQuery: Hashable, Sendable {
-    /// A name, an address, a zone, or a guest's number or name; `nil` for everything.
+    /// Only changes of this name, address, zone or guest (by number or name).
     package var about: String?
-    /// The earliest time, in seconds since 1970.
+    /// Only changes since this time, in seconds since 1970.
     package var since: UInt64?
-    /// Only changes after this log entry, oldest first; `nil` for the latest ones.
+    /// Only changes after this entry of the log, beginning with the oldest. Without it, the answer
+    /// has the latest changes.
     package var after: UInt64?
-    /// About how many changes to return: those of one log entry are not separated.
+    /// About how many changes to return. Changes of one log entry are separated only with `brief`.
     package var limit = Self.defaultLimit
-    /// Wait a while if there are no matching changes yet.
+    /// Wait up to 20 seconds for a change if there is none yet.
     package var waits = false
-    /// Only what this host's own files contain.
+    /// Only what this host has recorded itself; other members are not asked for missing parts.
     package var isOwn = false
-    /// Of a log entry with more changes than the limit and its default, only count the rest. This
-    /// has no effect with `about` or `after`.
+    /// Of a log entry with more changes than `limit` and than 200, list only the first, and count
+    /// the rest in `unlisted`. This has no effect with `about` or `after`.
     package var isBrief = false
 
     /// The limit unless another one is given.
@@ -50,10 +60,11 @@ package struct HistoryQuery: Hashable, Sendable {
 
 /// The body of `POST /v1/undo`.
 package struct UndoRequest: ConditionalRequest, Hashable {
-    /// The change, by its entry in the log; missing for the caller's last one.
+    /// Its entry in the log, which its answer has as `edit.undo`; by default the caller's last
+    /// change.
     package var index: UInt64?
     package var dryRun: Bool
-    package var seen: UInt32?
+    package var seen: Fingerprint?
 
     package init(index: UInt64? = nil, dryRun: Bool = false) {
         self.index = index

@@ -1,10 +1,14 @@
 /// The operations on Proxmox's hosts.
+/// - Group: guests
 package enum HostAPI {
-    /// The hosts, with their guests and agents.
+    /// List the hosts with their guests and agents.
+    /// - ID: listHosts
     package static let list = ControlOperation<Void, HostListAnswer>(
         .get("/v1/hosts", reading: .stale, remote: .readOnly))
 
-    /// Bridges, VLANs and uplinks of the hosts, with the guests on them.
+    /// Get the hosts' bridges, VLANs and uplinks with the guests on them.
+    /// - ID: getTopology
+    /// - Example: {node: pve1}
     package static let topology = ControlOperation<TopologyQuery, TopologyAnswer>(
         .get("/v1/topology", reading: .stale, remote: .readOnly), defaults: .init(),
         fields: [
@@ -15,9 +19,10 @@ package enum HostAPI {
 
 /// Selects a part of the topology.
 package struct TopologyQuery: Hashable, Sendable {
-    /// The name of one host; `nil` for all.
+    /// Only this host, by its name in Proxmox.
     package var node: String?
-    /// The most NICs to list for each bridge and VLAN; `nil` for all.
+    /// Count the interfaces of each bridge and VLAN, and list only this many of them, those with
+    /// drift first.
     package var perGroup: Int?
 
     package init(node: String? = nil) { self.node = node }

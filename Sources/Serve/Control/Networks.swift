@@ -1,12 +1,16 @@
 import Inventory
 
 /// The operations on networks.
+/// - Group: addresses
 package enum NetworkAPI {
-    /// The networks, and how full each is.
+    /// List the networks, and how full each is.
+    /// - ID: listNetworks
     package static let list = ControlOperation<Void, NetworkListAnswer>(
         .get("/v1/networks", reading: .stale, remote: .readOnly))
 
-    /// One network with its addresses and gaps.
+    /// Get the addresses of a network with their holders, and its gaps.
+    /// - ID: getNetwork
+    /// - Example: {network: 10.0.0.0/24, routing_domain: global, from: 10.0.0.1}
     package static let show = ControlOperation<NetworkQuery, NetworkAnswer>(
         .get("/v1/networks/addresses", reading: .stale, remote: .readOnly),
         defaults: .init(network: ""),
@@ -19,22 +23,34 @@ package enum NetworkAPI {
             Field("limit", \.limit, .number(1...NetworkQuery.maximumLimit)),
         ])
 
-    /// Declare a network that is in no settings file.
+    /// Declare a network, and say which names its guests get.
+    /// - ID: addNetwork
+    /// - Example: {network: lan, prefix: 10.0.5.0/24, domain: lab.example}
     package static let add = ControlOperation<NetworkRequest, NetworkChangeAnswer>(
         .post("/v1/networks/add", remote: .changing), defaults: .init(network: ""),
         fields: subject + [prefix.required()] + properties)
 
-    /// Change a network that was declared by `add`.
+    /// Change a network that was added by command.
+    /// - ID: setNetwork
+    /// - Example: {network: lan, dhcp: [10.0.5.100-10.0.5.254]}
     package static let set = ControlOperation<NetworkRequest, NetworkChangeAnswer>(
         .post("/v1/networks/set", remote: .changing), defaults: .init(network: ""),
         fields: subject + [prefix] + properties)
 
-    /// Remove a network that was declared by `add`.
+    /// Remove a network that was added by command.
+    /// - ID: removeNetwork
+    /// - Request: NetworkRemoveRequest
+    /// - Example: {network: lan}
     package static let remove = ControlOperation<NetworkRequest, NetworkChangeAnswer>(
         .post("/v1/networks/remove", remote: .changing), defaults: .init(network: ""),
         fields: subject)
 
-    /// Ask for some addresses of a network by ARP, and record the devices that answer.
+    /// Ask for the next 128 addresses of a network by ARP, and record the devices.
+    ///
+    /// A host that has an address in the network asks from that address. The network may be up to a
+    /// /22 of IPv4. Repeat the request with `from` until the answer has no `next`.
+    /// - ID: scanNetwork
+    /// - Example: {network: lan}
     package static let scan = ControlOperation<NetworkScanRequest, NetworkScanAnswer>(
         .post("/v1/networks/scan", remote: .changing, membersMayAsk: true),
         defaults: .init(network: ""),
@@ -82,6 +98,7 @@ package enum NetworkAPI {
 package struct NetworkQuery: Hashable, Sendable {
     /// The network's name or prefix.
     package var network: String
+    /// Only addresses of this routing domain.
     package var routingDomain: String?
     /// The address to begin at; `nil` for the first.
     package var from: String?
@@ -111,22 +128,26 @@ package struct NetworkRequest: ConditionalRequest, Hashable {
     package var network: String
     /// The network in CIDR notation: "10.0.5.0/24".
     package var prefix: String?
+    /// Its routing domain; by default "global".
     package var routingDomain: String?
     /// The network's gateways; new guests get the first one.
     package var gateways: [String]?
+    /// The resolvers that new guests get.
     package var nameServers: [String]?
     /// The addresses to give out: "10.0.5.50-10.0.5.99".
     package var ranges: [String]?
     /// The pools of DHCP servers.
     package var dhcp: [String]?
+    /// Its bridges or vnets.
     package var bridges: [String]?
+    /// The tag that guests need on these bridges.
     package var vlan: Int?
     /// The domain in which its guests get their names.
     package var domain: String?
     /// Its guests get no names, on purpose.
     package var noNames: Bool?
     package var dryRun = false
-    package var seen: UInt32?
+    package var seen: Fingerprint?
 
     /// The most items of each list.
     package static let maximumItems = 64
@@ -142,6 +163,7 @@ package struct NetworkRequest: ConditionalRequest, Hashable {
 package struct NetworkScanRequest: Hashable, Sendable {
     /// The network's name or prefix.
     package var network: String
+    /// Only "global", the default, can be scanned.
     package var routingDomain: String?
     /// The address to continue at, from the previous answer's `next`; `nil` for the first step.
     package var from: String?

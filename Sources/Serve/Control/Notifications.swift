@@ -1,6 +1,8 @@
 /// The operations on notifications by mail.
+/// - Group: agent
 package enum NotifyAPI {
     /// Send a test message to root.
+    /// - ID: sendTestMail
     package static let test = ControlOperation<Void, TestMailAnswer>(.post("/v1/notify/test"))
 }
 

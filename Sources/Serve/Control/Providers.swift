@@ -1,6 +1,9 @@
 /// The operations that plan and make changes at DNS and IPAM providers.
+/// - Group: providers
 package enum ProviderAPI {
-    /// The changes that are due, and what prevents them.
+    /// Get the changes that are due at the providers, and conflicts.
+    /// - ID: getPlan
+    /// - Example: {provider: powerdns, zone: example.com.}
     package static let plan = ControlOperation<PlanQuery, PlanAnswer>(
         .get("/v1/plan", remote: .readOnly, membersMayAsk: true, answeredBy: .leader, isLong: true),
         defaults: .init(),
@@ -9,11 +12,14 @@ package enum ProviderAPI {
             Field("zone", \.zone, .domainName),
         ])
 
-    /// Conflicts that only a person can solve.
+    /// List conflicts at the providers.
+    /// - ID: listConflicts
     package static let conflicts = ControlOperation<Void, ConflictListAnswer>(
         .get("/v1/conflicts", remote: .readOnly, membersMayAsk: true, answeredBy: .leader))
 
-    /// Approve plans and have them carried out.
+    /// Approve the plans and carry them out.
+    /// - ID: applyPlan
+    /// - Example: {provider: powerdns, zone: example.com.}
     package static let apply = ControlOperation<ApplyRequest, ApplyAnswer>(
         .post("/v1/plan/apply", remote: .changing, membersMayAsk: true, answeredBy: .leader),
         defaults: .init(),
@@ -24,7 +30,9 @@ package enum ProviderAPI {
             Field("zone", \.zone, .domainName),
         ])
 
-    /// Put our mark on entries that people made and that equal ours.
+    /// Take over records made by hand that equal pipam's.
+    /// - ID: adopt
+    /// - Example: {zone: example.com., dry_run: true}
     package static let adopt = ControlOperation<AdoptRequest, AdoptAnswer>(
         .post("/v1/adopt", membersMayAsk: true, answeredBy: .leader), defaults: .init(zone: ""),
         fields: [
@@ -34,14 +42,18 @@ package enum ProviderAPI {
         ])
 
     /// Stop writing to providers until publishing is resumed.
+    /// - ID: pausePublishing
     package static let pause = ControlOperation<Void, PublishingAnswer>(
         .post("/v1/publishing/pause", membersMayAsk: true))
 
     /// Write to providers again.
+    /// - ID: resumePublishing
     package static let resume = ControlOperation<Void, PublishingAnswer>(
         .post("/v1/publishing/resume", membersMayAsk: true))
 
-    /// Compare all zones with the providers and correct them.
+    /// Compare all records at the providers, and correct them.
+    /// - ID: reconcile
+    /// - Example: {dry_run: true}
     package static let reconcile = ControlOperation<ReconcileRequest, ReconcileAnswer>(
         .post("/v1/reconcile", membersMayAsk: true, answeredBy: .leader), defaults: .init(),
         fields: [
@@ -50,7 +62,9 @@ package enum ProviderAPI {
             Field("force", \.force, .flag),
         ])
 
-    /// Remove all entries of ours from the providers.
+    /// Remove all of pipam's records from the providers.
+    /// - ID: clean
+    /// - Example: {collect: true, dry_run: true}
     package static let clean = ControlOperation<CleanRequest, CleanAnswer>(
         .post("/v1/clean", membersMayAsk: true, answeredBy: .leader), defaults: .init(),
         fields: [
@@ -70,9 +84,10 @@ package struct PlanQuery: Hashable, Sendable {
     /// The name for our own zones where a provider is expected.
     package static let ownProvider = "pipam"
 
-    /// A provider's name; "pipam" for our own zones, "settings" for settings that wait.
+    /// Only this provider; "pipam" for pipam's own zones, "settings" for settings that wait for
+    /// approval.
     package var provider: String?
-    /// The zone, with the dot at the end.
+    /// The name of the zone; the dot at the end may be left out.
     package var zone: String?
 
     package init(provider: String? = nil, zone: String? = nil) {
@@ -83,15 +98,17 @@ package struct PlanQuery: Hashable, Sendable {
 
 /// The body of `POST /v1/plan/apply`: an approval.
 package struct ApplyRequest: Hashable, Sendable {
-    /// Also let through what the brake holds, once.
+    /// Also carry out the steps that the brake holds back now. Later changes are held back as
+    /// before. If the brake holds back changes in several of pipam's own zones, they can be
+    /// released only together, without `zone`.
     package var force: Bool
-    /// Only this provider's zones, or "settings" for only the settings that wait; `nil` for
-    /// everything.
+    /// Only this provider's zones; "pipam" for pipam's own zones, "settings" for settings that wait
+    /// for approval; missing for everything.
     package var provider: String?
     /// Only this zone, with the dot at the end.
     package var zone: String?
     /// The `fingerprint` of the plans that the user saw.
-    package var seen: UInt32?
+    package var seen: Fingerprint?
 
     package init(force: Bool = false, provider: String? = nil, zone: String? = nil) {
         self.force = force
@@ -104,8 +121,9 @@ package struct ApplyRequest: Hashable, Sendable {
 package struct AdoptRequest: Hashable, Sendable {
     /// The zone, with the dot at the end.
     package var zone: String
+    /// Show what would be taken over, and write nothing.
     package var dryRun: Bool
-    /// Release what was adopted at an IPAM server.
+    /// At an IPAM server, release what was taken over. Nothing is deleted.
     package var undo: Bool
 
     package init(zone: String, dryRun: Bool = false, undo: Bool = false) {
@@ -117,10 +135,12 @@ package struct AdoptRequest: Hashable, Sendable {
 
 /// The body of `POST /v1/reconcile`.
 package struct ReconcileRequest: Hashable, Sendable {
+    /// Show what would be written, and write nothing.
     package var dryRun: Bool
     /// Approve zones that were never written to.
     package var approve: Bool
-    /// Also let through what the brake holds, once; includes `approve`.
+    /// Approve zones that were never written to, and also carry out the steps that the brake holds
+    /// back now, in pipam's own zones and at the providers.
     package var force: Bool
 
     package init(dryRun: Bool = false, approve: Bool = false, force: Bool = false) {
@@ -132,14 +152,15 @@ package struct ReconcileRequest: Hashable, Sendable {
 
 /// The body of `POST /v1/clean`.
 package struct CleanRequest: Hashable, Sendable {
-    /// Read all guests of the cluster first.
+    /// Read the guests first, and remove only their present records.
     package var collect: Bool
+    /// Show what would be removed, and remove nothing.
     package var dryRun: Bool
     /// Only this provider, which need not be in the settings any more; `nil` for all.
     package var provider: String?
     /// Remove nothing, and stop reporting a provider that is no longer in the settings.
     package var forget: Bool
-    /// Also delete what would be released at IPAM servers.
+    /// At IPAM servers, also delete what would be released, with all that people added to it.
     package var purge: Bool
 
     package init(

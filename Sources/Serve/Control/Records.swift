@@ -1,6 +1,10 @@
 /// The operations on single records.
+/// - Group: zones
 package enum RecordAPI {
-    /// Records, and their state at the providers.
+    /// List records with their state at the providers.
+    /// - ID: listRecords
+    /// - Example: {zone: example.com., name: web1.example.com., type: A, network: 10.0.0.0/24, tag:
+    ///   web, pool: shop}
     package static let list = ControlOperation<RecordQuery, RecordListAnswer>(
         .get("/v1/records", reading: .stale, remote: .readOnly), defaults: .init(),
         fields: [
@@ -9,21 +13,30 @@ package enum RecordAPI {
             Field("type", \.type, .recordType),
         ] + RecordQuery.filterFields)
 
-    /// The records and addresses of hosts that are provisioned through the Smart Proxies.
+    /// List the records and addresses of hosts that are provisioned through the Smart Proxies.
+    /// - ID: listProvisioned
+    /// - Group: addresses
     package static let provisioned = ControlOperation<Void, ProvisionedAnswer>(
         .get("/v1/provisioned", reading: .linearizable, remote: .readOnly))
 
     /// Add a static record.
+    /// - ID: addRecord
+    /// - Example: {name: example.com., type: MX, data: ['10', mail.example.com.]}
     package static let add = ControlOperation<RecordAddRequest, RecordChangeAnswer>(
         .post("/v1/records/add", remote: .changing), defaults: .init(name: "", type: "", data: []),
         fields: record + [Field("if_absent", \.ifAbsent, .flag)])
 
     /// Replace the static records of a name and type, or one of them.
+    /// - ID: setRecord
+    /// - Request: RecordSetRequest
+    /// - Example: {name: example.com., type: MX, data: ['10', mail.example.com.]}
     package static let set = ControlOperation<RecordAddRequest, RecordChangeAnswer>(
         .post("/v1/records/set", remote: .changing), defaults: .init(name: "", type: "", data: []),
         fields: record + [Field("old", \.old, words).checked(by: checkLists)])
 
     /// Remove static records, or those of a key.
+    /// - ID: removeRecords
+    /// - Example: {name: example.com., type: MX}
     package static let remove = ControlOperation<RecordRemoveRequest, RecordChangeAnswer>(
         .post("/v1/records/remove", remote: .changing), defaults: .init(name: ""),
         fields: [
@@ -79,11 +92,11 @@ package enum RecordAPI {
 
 /// Selects records; a missing field selects all.
 package struct RecordQuery: FilteredQuery {
-    /// The apex, with the dot at the end.
+    /// The name of the zone; the dot at the end may be left out.
     package var zone: String?
-    /// The owner, with the dot at the end.
+    /// Only records of this name; the dot at the end may be left out.
     package var name: String?
-    /// The record type's mnemonic, in upper case.
+    /// Only records of this type.
     package var type: String?
     package var filter = ListFilter()
 
@@ -97,29 +110,37 @@ package struct RecordQuery: FilteredQuery {
 /// The body of `POST /v1/records/add` and `.../set`: a static record. `add` appends it to the
 /// records of its name and type; `set` replaces them, or only the one given in `old`.
 package struct RecordAddRequest: ConditionalRequest, Hashable {
-    /// The owner; relative to `zone` if that is given and the name does not end in it.
+    /// The record's name. If `zone` is given, the name may be relative to it, and "@" stands for
+    /// the zone itself.
     package var name: String
+    /// The record type, such as "MX".
     package var type: String
-    /// The data as in a zone file, one element for each word. A name of one label is relative to
-    /// the zone, any other one is absolute. In a TXT record each word is one string.
+    /// The record's data as in a zone file, one word for each item. In a TXT record each item is
+    /// one string. A host name without a dot is relative to the zone; any other host name is
+    /// complete, with or without a dot at the end.
+    /// - Schema: {minItems: 1}
     package var data: [String]
     /// The zone; missing for the one that the name belongs to.
     package var zone: String?
     /// The TTL in seconds, for all records of the name and type; missing to keep theirs, or for the
     /// default.
     package var ttl: UInt32?
-    /// The operator's comment; missing to keep the present comment.
+    /// A comment, at most `maximumCommentOctets` bytes; missing to keep the present one.
     package var comment: String?
     /// For `add`: refuse the request if there are static records of this name and type already.
     package var ifAbsent: Bool
-    /// For `set`: the data of the one record to replace; `nil` for all of the name and type.
+    /// The data of the one record to replace; the others stay. Fails with 404 if neither that one
+    /// nor the new one is there.
+    /// - Schema: {minItems: 1}
     package var old: [String]?
-    /// Refuse the request unless the records of this name and type have this version.
+    /// Fail with 409 unless the static records of the name and type have this version.
     package var version: UInt64?
-    /// Take the name from guests that have it.
+    /// Take the name from a guest or another address that has it. Without it, the request fails
+    /// with 409 if a guest would lose a name. It also removes the static records that cannot stand
+    /// beside a new CNAME, or a static CNAME beside a new record; without it, that is status 400.
     package var replace: Bool
     package var dryRun: Bool
-    package var seen: UInt32?
+    package var seen: Fingerprint?
 
     /// The most words in `data`.
     package static let maximumWords = 300
@@ -161,27 +182,33 @@ package struct RecordAddRequest: ConditionalRequest, Hashable {
     }
 }
 
-/// The body of `POST /v1/records/remove`: selects static records, or those of a key.
+/// The request of `POST /v1/records/remove`: the records to remove. It needs `name`, or `key` with
+/// `older_than`, or `records` or `key_records`.
 package struct RecordRemoveRequest: ConditionalRequest, Hashable {
-    /// The owner; relative to `zone` if that is given and the name does not end in it.
+    /// The records' name. If `zone` is given, the name may be relative to it, and "@" stands for
+    /// the zone itself.
     package var name: String
-    /// The key whose records are meant; missing for static records.
+    /// Remove this key's records, with their PTR records, and no static ones.
     package var key: String?
     /// Only names that the key has not written for this many seconds. `name` may then be empty.
     package var olderThan: UInt64?
     /// The type's mnemonic; missing for all types.
     package var type: String?
-    /// The data of one record; empty for all records of the type.
+    /// The data of one record, as in `POST /v1/records/add`; by default all records of the name and
+    /// type are removed.
     package var data: [String]
     /// The zone; missing for the one that the name belongs to.
     package var zone: String?
-    /// Refuse the request unless the records of the type have this version.
+    /// Fail with 409 unless the static records have this version.
     package var version: UInt64?
     package var dryRun: Bool
-    package var seen: UInt32?
-    /// Instead of the other fields: several records, such as "www.example.com. A 192.0.2.1".
+    package var seen: Fingerprint?
+    /// Static records to remove in one edit, each with its name, type and data as lists show them,
+    /// such as "www.example.com. A 192.0.2.1". If one is missing, none is removed. Goes only with
+    /// `key_records` and `dry_run`.
     package var records: [String] = []
-    /// The same of keys, such as "router tv.example.com. A 192.0.2.2".
+    /// The same for records of keys, each after its key's name and a blank. A record of a DHCP
+    /// lease takes all of the key's records at its name along, and their PTR records.
     package var keyRecords: [String] = []
 
     package var isList: Bool { !records.isEmpty || !keyRecords.isEmpty }

@@ -1,6 +1,9 @@
 /// The search through everything that pipam knows.
+/// - Group: guests
 package enum SearchAPI {
-    /// Guests, addresses, networks and records that match a text.
+    /// Find guests, addresses, networks and records, published or not.
+    /// - ID: search
+    /// - Example: {text: web}
     package static let search = ControlOperation<SearchQuery, SearchAnswer>(
         .get("/v1/search", reading: .stale, remote: .readOnly), defaults: .init(""),
         fields: [
@@ -14,7 +17,8 @@ package enum SearchAPI {
 
 /// What to search for.
 package struct SearchQuery: Hashable, Sendable {
-    /// Part of a name, address or comment, a network, a MAC address, a VMID, a tag or a pool.
+    /// Part of a name or address, a network, a MAC address in any spelling, a VMID, a tag or a
+    /// pool; at most 255 bytes. Without it, all guests.
     package var text: String
     /// The most results of each kind.
     package var limit: Int

@@ -1,14 +1,18 @@
 /// The operations on the cluster's settings.
+/// - Group: cluster
 package enum SettingsAPI {
-    /// The differences between this host's file and the cluster's settings.
+    /// Compare this host's configuration file with the cluster's settings.
+    /// - ID: getConfigDifference
     package static let difference = ControlOperation<Void, ConfigDifferenceAnswer>(
         .get("/v1/config/difference", reading: .stale))
 
-    /// Propose the settings of this host's file to the cluster.
+    /// Apply this host's configuration file to the cluster's settings.
+    /// - ID: applyConfig
     package static let apply = ControlOperation<Void, ConfigApplyAnswer>(
         .post("/v1/config/apply"))
 
-    /// Discard settings that wait for approval.
+    /// Drop settings that wait for approval.
+    /// - ID: withdrawConfig
     package static let withdraw = ControlOperation<Void, ConfigWithdrawAnswer>(
         .post("/v1/config/withdraw", membersMayAsk: true))
 }

@@ -1,12 +1,18 @@
 /// The operations that sign zones (DNSSEC).
+/// - Group: zones
 package enum SigningAPI {
-    /// The zones that are signed, with their keys.
+    /// List the signed zones with their keys.
+    /// - ID: getSigning
+    /// - `zone`: The name of the zone; the dot at the end may be left out.
+    /// - Example: {zone: example.com.}
     package static let list = ControlOperation<String?, SigningListAnswer>(
         .get("/v1/signing", reading: .linearizable, membersMayAsk: true, answeredBy: .leaderIfAny),
         defaults: nil,
         fields: [Field("zone", \.self, .domainName)])
 
-    /// Start to sign a zone.
+    /// Sign a zone.
+    /// - ID: enableSigning
+    /// - Example: {zone: example.com., algorithm: ed25519}
     package static let enable = ControlOperation<SigningEnableRequest, SigningListAnswer>(
         .post("/v1/signing/enable", membersMayAsk: true, answeredBy: .leader),
         defaults: .init(zone: ""),
@@ -24,7 +30,9 @@ package enum SigningAPI {
                 .number(SigningEnableRequest.leastSignatureSeconds...longest)),
         ])
 
-    /// Start to replace a key, or all keys by those of another algorithm.
+    /// Start replacing one key, or all keys by keys of another algorithm.
+    /// - ID: rollKey
+    /// - Example: {zone: example.com.}
     package static let roll = ControlOperation<SigningRollRequest, SigningListAnswer>(
         .post("/v1/signing/roll", membersMayAsk: true, answeredBy: .leader),
         defaults: .init(zone: ""),
@@ -35,6 +43,8 @@ package enum SigningAPI {
         ])
 
     /// Confirm that the parent zone has the DS record of a key.
+    /// - ID: confirmParent
+    /// - Example: {zone: example.com., tag: 20326}
     package static let confirmParent = ControlOperation<SigningKeyRequest, SigningListAnswer>(
         .post("/v1/signing/parent", membersMayAsk: true, answeredBy: .leader),
         defaults: .init(zone: ""),
@@ -44,6 +54,8 @@ package enum SigningAPI {
         ])
 
     /// Stop signing a zone.
+    /// - ID: disableSigning
+    /// - Example: {zone: example.com.}
     package static let disable = ControlOperation<SigningDisableRequest, SigningListAnswer>(
         .post("/v1/signing/disable", membersMayAsk: true, answeredBy: .leader),
         defaults: .init(zone: ""),
@@ -57,6 +69,7 @@ package enum SigningAPI {
 
 /// The body of `POST /v1/signing/enable`: a zone that is to be signed.
 package struct SigningEnableRequest: Hashable, Sendable {
+    /// The name of the zone.
     package var zone: String
     package var algorithm: SigningAlgorithm
     /// How to prove that names do not exist; missing for what suits the zone.
@@ -107,8 +120,10 @@ package struct SigningEnableRequest: Hashable, Sendable {
     }
 }
 
-/// The body of `POST /v1/signing/roll`: a key to be replaced, or another algorithm for all keys.
+/// The request of `POST /v1/signing/roll`. Give `tag` to replace one key, or `algorithm` to replace
+/// all keys by keys of that algorithm, but not both.
 package struct SigningRollRequest: Hashable, Sendable {
+    /// The name of the zone.
     package var zone: String
     /// The tag of the key; missing for the one that the parent has a DS record of.
     package var tag: UInt16?
@@ -124,8 +139,10 @@ package struct SigningRollRequest: Hashable, Sendable {
 
 /// The body of `POST /v1/signing/parent`: a key whose DS record the parent has.
 package struct SigningKeyRequest: Hashable, Sendable {
+    /// The name of the zone.
     package var zone: String
-    /// The tag of the key; missing for the one whose DS record the parent should have.
+    /// The tag of the key whose DS record the parent zone has; by default the newest key that needs
+    /// one.
     package var tag: UInt16?
 
     package init(zone: String, tag: UInt16? = nil) {
@@ -134,10 +151,14 @@ package struct SigningKeyRequest: Hashable, Sendable {
     }
 }
 
-/// The body of `POST /v1/signing/disable`: a zone that is not to be signed any more.
+/// The request of `POST /v1/signing/disable`. If the zone is already served signed, send it twice:
+/// first without `parent_removed`, then with it when the parent zone's DS records have expired
+/// everywhere.
 package struct SigningDisableRequest: Hashable, Sendable {
+    /// The name of the zone.
     package var zone: String
-    /// Somebody confirms that the parent removed its DS records, and that their TTL is over.
+    /// Confirm that the parent zone no longer has a DS record and that the record's TTL has passed.
+    /// The signing then ends.
     package var parentRemoved: Bool
 
     package init(zone: String, parentRemoved: Bool = false) {

@@ -1,24 +1,41 @@
 /// The operations on whole zones.
+/// - Group: zones
 package enum ZoneAPI {
-    /// The zones, with their serials.
+    /// List the zones.
+    /// - ID: listZones
     package static let list = ControlOperation<Void, ZoneListAnswer>(
         .get("/v1/zones", reading: .stale, remote: .readOnly))
 
-    /// One zone with its records.
+    /// Get one zone with its records.
+    /// - ID: getZone
+    /// - `zone`: The name of the zone; the dot at the end may be left out.
+    /// - Example: {zone: example.com.}
     package static let show = ControlOperation<String, ZoneAnswer>(
         .get("/v1/zones/{zone}", reading: .stale), defaults: "",
         fields: [Field("zone", \.self, .domainName).required()])
 
-    /// One zone as a zone file (RFC 1035 section 5).
+    /// Get one zone as a zone file.
+    /// - ID: getZoneFile
+    /// - Media: text/dns
+    /// - Returns: A zone file (RFC 1035 section 5).
+    /// - `zone`: The name of the zone; the dot at the end may be left out.
+    /// - Example: {zone: example.com.}
     package static let file = ControlOperation<String, String>(
         .get("/v1/zones/{zone}/file", reading: .stale), defaults: "",
         fields: [Field("zone", \.self, .domainName).required()])
 
-    /// What resolvers need to forward queries for the zones to the agents.
+    /// Get the zones and name servers that resolvers need to forward queries to the agents.
+    /// - ID: showForwarding
     package static let forwarding = ControlOperation<Void, ForwardingAnswer>(
         .get("/v1/forwarding", reading: .stale))
 
-    /// Replace a zone's static records by those of a zone file.
+    /// Replace the static records of a zone with those of a zone file.
+    /// - ID: importZone
+    /// - Body: A zone file (RFC 1035 section 5). In place of a line $INCLUDE NAME, send the
+    ///   included file between the lines $FILE NAME and $ENDFILE. `zone` may be left out if the
+    ///   file has an SOA record. If `zone` is given, the body can also be a hosts file, a table, or
+    ///   a JSON or YAML document that has records.
+    /// - Example: {zone: example.com.}
     package static let importFile = ControlOperation<ZoneImportRequest, RecordChangeAnswer>(
         .post("/v1/static-zones/import"), defaults: .init(),
         fields: [
@@ -35,7 +52,9 @@ package enum ZoneAPI {
             ifEmpty: .invalid(
                 "the zone file is empty", remedy: "pipamctl zone remove takes a zone away")))
 
-    /// Make a zone that has static records only.
+    /// Add a zone for static records.
+    /// - ID: addZone
+    /// - Example: {zone: static.example.}
     package static let add = ControlOperation<ZoneAddRequest, RecordChangeAnswer>(
         .post("/v1/static-zones/add", remote: .changing), defaults: .init(zone: ""),
         fields: [
@@ -47,7 +66,9 @@ package enum ZoneAPI {
             Field("dry_run", \.dryRun, .flag),
         ])
 
-    /// Remove a zone's static records, and the zone if it has no others.
+    /// Remove the static records of a zone, and the zone itself if it is static.
+    /// - ID: removeZone
+    /// - Example: {zone: static.example., with_records: true}
     package static let remove = ControlOperation<ZoneRemoveRequest, RecordChangeAnswer>(
         .post("/v1/static-zones/remove"), defaults: .init(zone: ""),
         fields: [
@@ -58,6 +79,8 @@ package enum ZoneAPI {
         ])
 
     /// Undo the last import, addition or removal of a zone.
+    /// - ID: undoZone
+    /// - Example: {zone: static.example.}
     package static let undo = ControlOperation<ZoneUndoRequest, RecordChangeAnswer>(
         .post("/v1/static-zones/undo"), defaults: .init(zone: ""),
         fields: [
@@ -73,16 +96,19 @@ package enum ZoneAPI {
 package struct ZoneImportRequest: EditRequest, Hashable {
     /// The zone; missing for that of the file's SOA record.
     package var zone: String?
-    /// Refuse the request if static records changed since this version.
+    /// The `version` of an earlier answer, such as that of a dry run. If static records have
+    /// changed since then, the request fails with 409.
     package var version: UInt64?
-    /// Take names from guests that have them.
+    /// Take names from guests that have them. Without it, the request fails with 409 if a guest
+    /// would lose a name.
     package var replace: Bool
     package var dryRun: Bool
     /// Add the file's records to the present ones, and remove none.
     package var merge = false
     /// The key that gets the DHCP leases in the file.
     package var key: String?
-    /// Roles for the columns of tables, such as "Service=name,3=unused".
+    /// Roles for the columns of tables, such as "Service=name,3=unused". A column is named by its
+    /// title, its number from 1, or its `id` in an earlier answer.
     package var columns: String?
     /// The content of the file.
     package var text: [UInt8]
@@ -102,16 +128,20 @@ package struct ZoneImportRequest: EditRequest, Hashable {
     }
 }
 
-/// The body of `POST /v1/static-zones/add`: a zone that has static records only.
+/// The request of `POST /v1/static-zones/add`: a zone that holds only static records.
 package struct ZoneAddRequest: EditRequest, Hashable {
+    /// The name of the zone.
     package var zone: String
-    /// The first name server, for the SOA record; missing for the one that all zones have.
+    /// The first name server in the zone's SOA record; by default the same as in the zones of the
+    /// settings.
     package var primary: String?
-    /// The mailbox for the SOA record, as a name; missing for "hostmaster" in the zone.
+    /// The mailbox in the zone's SOA record, written as a name; by default the contact of the
+    /// settings, or else hostmaster in the zone.
     package var contact: String?
     /// After this many days the zone is removed with its records; missing to keep it.
     package var days: UInt32?
-    /// Take names from guests that have them.
+    /// Take names from guests that have them. Without it, the request fails with 409 if a guest
+    /// would lose a name.
     package var replace: Bool
     package var dryRun: Bool
 
@@ -134,10 +164,12 @@ package struct ZoneAddRequest: EditRequest, Hashable {
 /// The body of `POST /v1/static-zones/remove`: a zone whose static records are removed, and the
 /// zone too if it has no others.
 package struct ZoneRemoveRequest: EditRequest, Hashable {
+    /// The name of the zone.
     package var zone: String
-    /// Remove the records too; otherwise the zone must be empty.
+    /// Remove the static records too. Without it, the request fails with 409 if there are any.
     package var withRecords: Bool
-    /// Refuse the request if static records changed since this version.
+    /// The `version` of an earlier answer, such as that of a dry run. If static records have
+    /// changed since then, the request fails with 409.
     package var version: UInt64?
     package var dryRun: Bool
 
@@ -151,16 +183,19 @@ package struct ZoneRemoveRequest: EditRequest, Hashable {
     }
 }
 
-/// The body of `POST /v1/static-zones/undo`: the zone whose last import, addition or removal is to
-/// be undone.
+/// The request of `POST /v1/static-zones/undo`: the zone whose last import, addition or removal is
+/// undone. Records that were changed since then stay, and the answer has a warning for each.
 package struct ZoneUndoRequest: EditRequest, Hashable {
+    /// The name of the zone.
     package var zone: String
-    /// Refuse the request if static records changed since this version.
+    /// The `version` of an earlier answer, such as that of a dry run. If static records have
+    /// changed since then, the request fails with 409.
     package var version: UInt64?
-    /// Take names from guests that have got them since.
+    /// Take names back from guests that use them now. Without it, the request fails with 409 if a
+    /// guest would lose a name.
     package var replace: Bool
     package var dryRun: Bool
-    /// Redo the change that was undone.
+    /// Bring back what the last undo took back. Without it, a repeated undo changes nothing.
     package var redo: Bool
 
     package init(

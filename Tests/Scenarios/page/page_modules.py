@@ -3,8 +3,8 @@
 
     page_modules.py
 
-types.js says what openapi.yaml says, the page may call each route that it names, and no modules
-import each other in a circle. Ends with 1 if that is not so.
+The page may call each route that it names, and no modules import each other in a circle.
+Ends with 1 if that is not so.
 """
 
 import graphlib
@@ -17,41 +17,7 @@ from page_lab import ROOT, check  # noqa: E402
 
 PAGE = ROOT / "Sources/Serve/WebServing/page"
 DOCUMENT = yaml.safe_load((ROOT / "Sources/Serve/ControlServing/openapi.yaml").read_text())
-SCHEMAS = DOCUMENT["components"]["schemas"]
 MODULES = {path: path.read_text() for path in PAGE.rglob("*.js")}
-
-
-def type_of(schema: dict, written: str) -> str:
-    """As JSDoc writes it. An object without a name gets the one that types.js has `written`."""
-    if "$ref" in schema:
-        name = schema["$ref"].rpartition("/")[2]
-        return name if "properties" in SCHEMAS[name] else type_of(SCHEMAS[name], written)
-    if schema["type"] == "array":
-        return type_of(schema["items"], written.removesuffix("[]")) + "[]"
-    if "properties" in schema:
-        return written if SCHEMAS.setdefault(written, schema) is schema else "object"
-    return "number" if schema["type"] == "integer" else schema["type"]
-
-
-def is_right(field: str, schema: dict) -> bool:
-    """Whether a field such as `vlan?: number` is so in the schema."""
-    key, mark, written = re.fullmatch(r"(\w+)(\??): (.*)", field).groups()
-    value = schema.get("properties", {}).get(key)
-    is_optional = key not in schema.get("required", [])
-    return bool(value) and (bool(mark), written) == (is_optional, type_of(value, written))
-
-
-def types() -> None:
-    text = re.sub(r"\n \* +", " ", MODULES[PAGE / "types.js"])
-    found = re.findall(r"@typedef \{\{([^{}]*)\}\} (\w+)", text)
-    check("every type is read", len(found), text.count("@typedef"))
-    wrong = [
-        (name, field)
-        for fields, name in found
-        for field in fields.split(", ")
-        if not is_right(field, SCHEMAS.get(name, {}))
-    ]
-    check(f"{len(found)} types are as the document has them", wrong, [])
 
 
 def routes() -> None:
@@ -86,6 +52,5 @@ def imports() -> None:
 
 
 if __name__ == "__main__":
-    types()
     routes()
     imports()

@@ -6,12 +6,17 @@ import Logging
 /// Serves the control API with a fake agent behind it, for tests that need another process.
 ///
 ///     control-fixture SOCKET GROUP      ("-" for no group)
+///     control-fixture --routes          (prints them as JSON, and ends)
 ///
 /// Prints "listening" once clients can connect, and ends when standard input closes.
 @main
 enum ControlFixture {
     static func main() async throws {
         let arguments = CommandLine.arguments
+        if arguments.dropFirst() == ["--routes"] {
+            let routes = FakeService().router.routes.map(RouteDescription.init)
+            return print(String(decoding: try JSONText.encode(routes), as: UTF8.self))
+        }
         guard arguments.count == 3 else {
             say("usage: control-fixture SOCKET GROUP")
             exit(64)

@@ -1,6 +1,6 @@
 /// The result of an approval.
 package struct ApplyAnswer: Codable, Hashable, Sendable {
-    /// The zones that it covered, sorted by provider and zone.
+    /// The zones that the approval concerned, sorted by provider and zone.
     package let zones: [AppliedZone]
     /// Settings that were approved; missing if there were none.
     package let settings: AppliedSettings?
@@ -14,10 +14,12 @@ package struct ApplyAnswer: Codable, Hashable, Sendable {
 extension ApplyAnswer {
     /// One zone after an approval.
     package struct AppliedZone: Codable, Hashable, Sendable {
+        /// The provider's name.
         package let provider: String
-        /// The zone's name as the provider spells it.
+        /// The zone's name at the provider; "-" for entries that the provider has no zone for, and
+        /// for a provider that did not answer.
         package let zone: String
-        /// This approval was the one that the zone's first plan needed.
+        /// Whether this request approved the zone's first plan.
         package let isNewlyApproved: Bool
         /// Steps that were carried out.
         package let done: Int
@@ -47,13 +49,13 @@ extension ApplyAnswer {
 package struct AdoptAnswer: Codable, Hashable, Sendable {
     /// The zone, with the dot at the end.
     package let zone: String
-    /// Nothing was written.
+    /// Whether it was a dry run, which writes nothing.
     package let isDryRun: Bool
-    /// Entries that have our mark now, or would have it.
+    /// The entries that were taken over; with `dry_run`, those that would be.
     package let adopted: [EntryItem]
-    /// Objects that lost our mark, or would; missing unless an adoption is undone.
+    /// With `undo`, the objects that lost pipam's mark, or would.
     package var released: [EntryItem]?
-    /// Entries that cannot be taken over, since their content differs from ours.
+    /// Entries that cannot be taken over, since they differ from pipam's.
     package let conflicts: [Conflict]
     /// Providers that could not be asked, or not about everything; missing if there are none.
     package let problems: [ReportedProblem]?
@@ -72,14 +74,15 @@ package struct AdoptAnswer: Codable, Hashable, Sendable {
 
 /// An entry at a provider.
 package struct EntryItem: Codable, Hashable, Sendable {
+    /// The provider's name.
     package let provider: String
     /// The zone's name as the provider spells it.
     package let zone: String
     /// The entry's name.
     package let name: String
-    /// A record type, or the kind of the object.
+    /// The record type, or the type of object at an IPAM server.
     package let type: String
-    /// The content, one line each.
+    /// The entry's content, one item a line.
     package let data: [String]
 
     package init(provider: String, zone: String, name: String, type: String, data: [String] = []) {
@@ -103,7 +106,7 @@ package struct ConflictListAnswer: Codable, Hashable, Sendable {
 
 /// The answer of `POST /v1/collect`: the result of reading all guests.
 package struct CollectAnswer: Codable, Hashable, Sendable {
-    /// Guests that were found.
+    /// The number of guests that are known now.
     package let guests: Int
     /// Guests that changed since the last collection.
     package let changedGuests: Int
@@ -119,7 +122,7 @@ package struct CollectAnswer: Codable, Hashable, Sendable {
 
 /// The answer of `POST /v1/publishing/pause` and `.../resume`.
 package struct PublishingAnswer: Codable, Hashable, Sendable {
-    /// Nothing is written to providers.
+    /// Whether publishing is paused, so that nothing is written to providers.
     package let isPaused: Bool
 
     package init(isPaused: Bool) {
@@ -129,10 +132,10 @@ package struct PublishingAnswer: Codable, Hashable, Sendable {
 
 /// The answer of `POST /v1/reconcile`.
 package struct ReconcileAnswer: Codable, Hashable, Sendable {
-    /// Nothing was written.
+    /// Whether it was a dry run, which writes nothing.
     package let isDryRun: Bool
-    /// The differences, sorted by provider and zone; they are corrected now unless this was a dry
-    /// run.
+    /// The plans of all zones, grouped by provider, beginning with pipam's own zones. Unless it was
+    /// a dry run, the steps in `groups` were carried out, except where `problems` gives a reason.
     package let plans: [ZonePlan]
     /// How many entries were written or removed.
     package let written: Int
@@ -149,17 +152,19 @@ package struct ReconcileAnswer: Codable, Hashable, Sendable {
     }
 }
 
-/// The answer of `POST /v1/clean`. Publishing is paused afterwards.
+/// The answer of `POST /v1/clean`. The request pauses publishing, unless it is a dry run or names a
+/// provider that is no longer in the settings.
 package struct CleanAnswer: Codable, Hashable, Sendable {
-    /// Nothing was written.
+    /// Whether it was a dry run, which writes nothing.
     package let isDryRun: Bool
-    /// Publishing to providers is paused from now on.
+    /// Whether publishing is paused, so that nothing is written to providers.
     package let isPaused: Bool
-    /// Entries that were removed, or would be.
+    /// pipam's entries that were removed; with `dry_run`, those that would be.
     package let removed: [EntryItem]
-    /// Objects at IPAM servers that stay without our mark; missing if there are none.
+    /// Objects at IPAM servers that stay without pipam's mark, since people made them or added to
+    /// them; missing if there are none.
     package var released: [EntryItem]?
-    /// What could not be removed.
+    /// Entries and zones that could not be cleaned, and why.
     package let problems: [ReportedProblem]
 
     package init(

@@ -26,7 +26,7 @@ package struct AddressClaim: Codable, Hashable, Sendable {
     package let state: State
     /// The log index at which the address was granted. Requests with another one are refused, which
     /// protects whoever got the address since.
-    package let fence: UInt64
+    package let fence: LogIndex
     /// When it was granted, in seconds since 1970.
     package let grantedAt: UInt64
     /// When the address becomes free unless it is confirmed, in seconds since 1970; missing once it
@@ -34,7 +34,8 @@ package struct AddressClaim: Codable, Hashable, Sendable {
     package let expiresAt: UInt64?
     /// `true` if the claim expires with its guest; otherwise missing.
     package var followsGuest: Bool?
-    /// The Proxmox user who owns the claim; missing if it was made on a host.
+    /// The Proxmox user who owns the claim; missing if it was made on a host. Over HTTPS others get
+    /// an empty `key`.
     package var user: String?
     /// `true` if the key is an id; otherwise missing.
     package var isId: Bool?
@@ -60,6 +61,7 @@ package struct AddressClaim: Codable, Hashable, Sendable {
 
 extension AddressClaim {
     /// Whether a claim was confirmed.
+    /// - Name: ClaimState
     package enum State: String, Codable, Hashable, Sendable, CaseIterable {
         /// The claim expires unless it is confirmed.
         case held
@@ -71,8 +73,8 @@ extension AddressClaim {
 /// The answer of `POST /v1/addresses/claim` and `.../confirm`.
 package struct AddressAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
-    /// The agent's clock, in seconds since 1970.
+    package let index: LogIndex
+    /// The time on the agent's clock, in seconds since 1970.
     package let time: UInt64
     /// The address and who holds it.
     package let claim: AddressClaim
@@ -91,11 +93,14 @@ package struct AddressAnswer: Codable, Hashable, Sendable {
     }
 }
 
-/// A guest that has the name in a request for a claim, and runs at another address of the network.
+/// A guest that is called like the request's `name`, or else its `key`, and runs at another address
+/// of the network. Giving it the claimed address would renumber it.
 package struct Namesake: Codable, Hashable, Sendable {
+    /// The name, as the request has it.
     package let name: String
-    /// Missing for a caller who may not list guests, as is `address`.
+    /// The guest's number; missing for a caller who may not list guests.
     package let vmid: UInt32?
+    /// The guest's address; missing for a caller who may not list guests.
     package let address: String?
 
     package init(name: String, vmid: UInt32?, address: String?) {
@@ -108,8 +113,10 @@ package struct Namesake: Codable, Hashable, Sendable {
 /// The answer of `POST /v1/addresses/release`.
 package struct AddressReleaseAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
+    /// The network of the address.
     package let subnet: String
+    /// The routing domain.
     package let routingDomain: String
     /// The key that held the address.
     package let key: String
@@ -131,12 +138,13 @@ package struct AddressReleaseAnswer: Codable, Hashable, Sendable {
 /// The answer of `GET /v1/addresses`.
 package struct AddressListAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
-    /// The agent's clock, in seconds since 1970.
+    package let index: LogIndex
+    /// The time on the agent's clock, in seconds since 1970.
     package let time: UInt64
-    /// Sorted by routing domain, subnet and address.
+    /// The claimed addresses, sorted by routing domain, network and address.
     package let claims: [AddressClaim]
-    /// Every address with a use, claimed or not; missing from agents of earlier versions.
+    /// Every address with a use, claimed or not. Missing for a token without read access, which
+    /// gets only its user's claims.
     package var addresses: [AddressRow]?
 
     package init(index: UInt64, time: UInt64, claims: [AddressClaim] = []) {
@@ -166,6 +174,7 @@ package struct AddressConflict: Codable, Hashable, Sendable {
 
 extension AddressConflict {
     /// The reasons for a refusal.
+    /// - Name: AddressConflictReason
     package enum Reason: String, Codable, Hashable, Sendable, CaseIterable {
         /// Another key holds the address.
         case held

@@ -1,31 +1,32 @@
 /// The answer of `POST /v1/restore`: what was restored, or would be in a dry run.
 package struct RestoreAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
-    /// Nothing was changed.
+    package let index: LogIndex
+    /// Whether it was a dry run, which changes nothing.
     package let isDryRun: Bool
+    /// The id of the cluster that the backup was made of.
     package let cluster: String
     /// When the backup was made, in seconds since 1970.
     package let time: UInt64
     /// The hosts that were members of the cluster that was backed up.
     package let members: [String]
-    /// How many static zones there are.
+    /// The number of static zones in the backup.
     package let zones: Int
-    /// How many static record sets there are.
+    /// The number of static record sets in the backup.
     package let records: Int
-    /// How many claimed addresses there are.
+    /// The number of claimed addresses in the backup.
     package let claims: Int
-    /// How many zones are signed with the keys that they had.
+    /// The number of signed zones in the backup. They keep their keys.
     package let signedZones: Int
-    /// How many settings differ from those before.
+    /// The number of settings that the restore changes.
     package let settings: Int
-    /// What a person has to do.
+    /// What needs attention after the restore.
     package let problems: [ReportedProblem]
-    /// How many guests there are.
+    /// The number of guests in the backup.
     package var guests: Int?
-    /// How many record sets of Foreman's there are.
+    /// The number of Foreman's record sets in the backup.
     package var provisionedRecords: Int?
-    /// How many addresses Foreman has reserved.
+    /// The number of Foreman's reservations in the backup.
     package var reservations: Int?
     /// The backup's settings in TOML; missing unless the file that counts has others.
     package var settingsFile: String?
@@ -52,11 +53,12 @@ package struct RestoreAnswer: Codable, Hashable, Sendable {
 /// The answer of `POST /v1/guests/{vmid}/hide` and `.../unhide`.
 package struct GuestHideAnswer: EditResponse, Codable, Hashable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
+    /// The guest's number in Proxmox.
     package let vmid: UInt32
-    /// The guest is not published any more.
+    /// Whether the guest is hidden, so that none of its names and addresses are published.
     package let isHidden: Bool
-    /// The names that were removed or published.
+    /// The names that were removed from the zones, or published again.
     package let names: [String]
     package var edit: EditReport?
 

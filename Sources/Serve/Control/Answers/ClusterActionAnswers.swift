@@ -19,6 +19,7 @@ package struct ClusterTokenAnswer: Codable, Hashable, Sendable {
 
 /// The answer of `POST /v1/cluster/join`.
 package struct ClusterJoinAnswer: Codable, Hashable, Sendable {
+    /// The cluster's id.
     package let id: String
     /// The name of the cluster.
     package let name: String?
@@ -37,16 +38,17 @@ package struct ClusterJoinAnswer: Codable, Hashable, Sendable {
     }
 }
 
-/// The answer of `POST /v1/cluster/leave` and `.../remove`.
+/// The cluster after a member was removed.
 package struct MembershipAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
+    /// The member that was removed.
     package let node: ClusterNode
     /// The leader; missing if there is none yet.
     package let leader: ClusterNode?
     /// How many voters there are now; 0 after the last member left.
     package let voters: Int
-    /// How many members have no vote.
+    /// The number of learners that are left.
     package let learners: Int
 
     package init(
@@ -63,8 +65,10 @@ package struct MembershipAnswer: Codable, Hashable, Sendable {
 /// The answer of `POST /v1/cluster/replace`.
 package struct ClusterReplaceAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
+    /// The node that was replaced.
     package let old: ClusterNode
+    /// The node that took its place.
     package let new: ClusterNode
 
     package init(index: UInt64, old: ClusterNode, new: ClusterNode) {
@@ -80,6 +84,7 @@ package struct ClusterTransferAnswer: Codable, Hashable, Sendable {
     package let previous: ClusterNode
     /// The leader now.
     package let leader: ClusterNode
+    /// The term of the new leader.
     package let term: UInt64
 
     package init(previous: ClusterNode, leader: ClusterNode, term: UInt64) {
@@ -91,11 +96,14 @@ package struct ClusterTransferAnswer: Codable, Hashable, Sendable {
 
 /// The answer of `POST /v1/cluster/recover`: a cluster of one with the data of its node.
 package struct ClusterRecoverAnswer: Codable, Hashable, Sendable {
+    /// The cluster's id.
     package let id: String
+    /// The node that continues alone.
     package let node: ClusterNode
     /// The last entry of the log that the node had.
-    package let index: UInt64
-    /// The nodes that are no longer members and have to join again, sorted by name.
+    package let index: LogIndex
+    /// The other nodes, sorted by name. They no longer belong to the cluster, and their hosts have
+    /// to join again.
     package let lost: [ClusterNode]
 
     package init(id: String, node: ClusterNode, index: UInt64, lost: [ClusterNode] = []) {

@@ -1,10 +1,10 @@
 /// The answer of `GET /v1/cluster/members`.
 package struct ClusterMembersAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
-    /// The agent's clock, in seconds since 1970.
+    package let index: LogIndex
+    /// The time on the agent's clock, in seconds since 1970.
     package let time: UInt64
-    /// Sorted by name, with the hosts that are about to join.
+    /// The members and the hosts that wait to join, sorted by name.
     package let members: [ClusterMember]
 
     package init(index: UInt64, time: UInt64, members: [ClusterMember] = []) {
@@ -16,14 +16,17 @@ package struct ClusterMembersAnswer: Codable, Hashable, Sendable {
 
 /// A member of the cluster, or a host that is about to join.
 package struct ClusterMember: Codable, Hashable, Sendable {
+    /// The host's name.
     package let name: String
     /// The node's UUID in lower case.
     package let id: String
+    /// Whether the member is a full member or a witness.
     package let kind: Kind
-    /// Whether it has a vote.
+    /// Whether the member votes.
     package let isVoter: Bool
+    /// The member's state.
     package let state: State
-    /// Since when it has this state, in seconds since 1970; missing if that is not known.
+    /// Since when the member is down or waits to join, in seconds since 1970.
     package let since: UInt64?
     /// The addresses at which other members connect to it: "10.0.0.1:8553", "[2001:db8::1]:8553".
     package let addresses: [String]
@@ -31,9 +34,9 @@ package struct ClusterMember: Codable, Hashable, Sendable {
     package let version: String
     /// The highest level that its agent knows.
     package let level: UInt32
-    /// The last entry of the log that it is known to have; missing unless the leader answers.
-    package let matchIndex: UInt64?
-    /// How many entries it lacks; missing unless the leader answers.
+    /// The last log entry that the member is known to have; only the leader knows it.
+    package let matchIndex: LogIndex?
+    /// How many log entries the member lacks; only the leader knows it.
     package let lag: UInt64?
 
     package init(
@@ -57,6 +60,7 @@ package struct ClusterMember: Codable, Hashable, Sendable {
 
 extension ClusterMember {
     /// Whether a member does all tasks or is only a witness.
+    /// - Name: MemberKind
     package enum Kind: String, Codable, Hashable, Sendable, CaseIterable {
         /// The member reads guests, answers DNS and may vote.
         case full
@@ -65,6 +69,7 @@ extension ClusterMember {
     }
 
     /// Whether a member works.
+    /// - Name: MemberState
     package enum State: String, Codable, Hashable, Sendable, CaseIterable {
         case leader
         case up

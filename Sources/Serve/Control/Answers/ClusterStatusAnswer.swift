@@ -1,12 +1,13 @@
 /// The answer of `GET /v1/cluster`: the state of the cluster as this node sees it. The node may be
 /// cut off from the others, so fields that depend on them may be missing.
 package struct ClusterStatusAnswer: Codable, Hashable, Sendable {
-    /// The agent's clock, in seconds since 1970.
+    /// The time on the agent's clock, in seconds since 1970.
     package let time: UInt64
-    /// The cluster's id, 32 hexadecimal digits; missing before this node joined one.
+    /// The cluster's id, 32 hexadecimal digits; missing if this node belongs to no cluster.
     package let id: String?
     /// The name of the cluster, for people only.
     package let name: String?
+    /// This node.
     package let node: ClusterNode
     /// Whether this node belongs to the cluster.
     package let standing: Membership
@@ -17,9 +18,9 @@ package struct ClusterStatusAnswer: Codable, Hashable, Sendable {
     /// The current term, as far as the node knows; 0 before the first election.
     package let term: UInt64
     /// The last committed entry, as far as the node knows.
-    package let commitIndex: UInt64
+    package let commitIndex: LogIndex
     /// The last entry that the node has applied.
-    package let appliedIndex: UInt64
+    package let appliedIndex: LogIndex
     /// The level of the rules by which zones are derived.
     package let level: UInt32
     /// The highest level that all members know.
@@ -28,14 +29,15 @@ package struct ClusterStatusAnswer: Codable, Hashable, Sendable {
     package let quorum: Quorum
     /// What is still in progress, or waits for a person.
     package let pending: [Pending]
-    /// Whether all nodes have the same zones; missing before they were compared.
+    /// The comparison of the members' states; missing if there is no other member to compare with.
     package let digests: DigestComparison?
     /// What this node keeps of the log.
     package let log: Log
     /// This node's last snapshot; missing before the first.
     package let snapshot: Snapshot?
-    /// The errors and notices, as in `StatusAnswer`; missing before 0.3.0.
+    /// The errors, as in `GET /v1/status`; missing before 0.3.0.
     package let problems: [ReportedProblem]?
+    /// The notices, as in `GET /v1/status`.
     package let notices: [ReportedProblem]?
     /// The codes of the errors that concern the members and their log.
     package let clusterCodes: [String]?
@@ -76,7 +78,7 @@ package struct ClusterStatusAnswer: Codable, Hashable, Sendable {
 package struct ClusterNode: Codable, Hashable, Sendable {
     /// The host's name; a reinstalled host has the name of its earlier node.
     package let name: String
-    /// A UUID in lower case, which no other node ever gets.
+    /// The node's UUID in lower case. No other node ever gets the same one.
     package let id: String
 
     package init(name: String, id: String) {
@@ -87,6 +89,7 @@ package struct ClusterNode: Codable, Hashable, Sendable {
 
 extension ClusterStatusAnswer {
     /// Whether a node belongs to a cluster.
+    /// - Name: Standing
     package enum Membership: String, Codable, Hashable, Sendable, CaseIterable {
         /// The node waits for `POST /v1/cluster/join`, or for the cluster's directory to appear.
         case unjoined
@@ -101,6 +104,7 @@ extension ClusterStatusAnswer {
     }
 
     /// The role of a node in its cluster.
+    /// - Name: Role
     package enum Role: String, Codable, Hashable, Sendable, CaseIterable {
         /// The node coordinates all changes.
         case leader
@@ -119,9 +123,10 @@ extension ClusterStatusAnswer {
     package struct Quorum: Codable, Hashable, Sendable {
         /// How many members have a vote.
         package let voters: Int
-        /// How many voters answer, this node included; missing if the node does not know.
+        /// The number of voters that answer, with the leader itself; only the leader knows it.
         package let reachable: Int?
-        /// A majority answers: there is a leader, and this node hears it.
+        /// Whether a majority of the voters answers. A node that does not lead reports whether it
+        /// knows a leader.
         package let isHeld: Bool
 
         package init(voters: Int, reachable: Int? = nil, isHeld: Bool) {
@@ -139,14 +144,15 @@ extension ClusterStatusAnswer {
 
     /// Something that is in progress, or waits for a person.
     package struct Pending: Codable, Hashable, Sendable {
+        /// What kind of thing is pending.
         package let kind: PendingKind
         /// The node that it concerns, if any.
         package let node: ClusterNode?
         /// Since when, in seconds since 1970; missing if that is not known.
         package let since: UInt64?
-        /// A description in one sentence.
+        /// What is pending, in one sentence.
         package let message: String
-        /// What a person has to do; missing if nothing.
+        /// What to do; missing if nothing needs to be done.
         package let remedy: String?
         /// The problem code under which this item is reported.
         package let code: String?
@@ -165,6 +171,7 @@ extension ClusterStatusAnswer {
     }
 
     /// The kinds of things that may be pending.
+    /// - Name: PendingKind
     package enum PendingKind: String, Codable, Hashable, Sendable, CaseIterable {
         /// A learner will become a voter once it has caught up.
         case promotion
@@ -178,10 +185,10 @@ extension ClusterStatusAnswer {
         case upgrade
     }
 
-    /// The digests of all nodes' zones at one index.
+    /// The digests of the members' states at one log entry.
     package struct DigestComparison: Codable, Hashable, Sendable {
-        /// The log index at which the zones were compared.
-        package let index: UInt64
+        /// The log entry at which the states were compared.
+        package let index: LogIndex
         /// All known digests are equal.
         package let isEqual: Bool
         /// The digests, sorted by the nodes' names.
@@ -194,10 +201,12 @@ extension ClusterStatusAnswer {
         }
     }
 
-    /// The digest of one node.
+    /// The digest of one member's state.
     package struct NodeDigest: Codable, Hashable, Sendable {
+        /// The member.
         package let node: ClusterNode
-        /// In hexadecimal digits; missing if the node reported none for this index.
+        /// The digest in hexadecimal digits; missing if the member did not answer or was at another
+        /// log entry.
         package let digest: String?
 
         package init(node: ClusterNode, digest: String? = nil) {
@@ -207,11 +216,12 @@ extension ClusterStatusAnswer {
     }
 
     /// What a node keeps of the log.
+    /// - Name: LogSize
     package struct Log: Codable, Hashable, Sendable {
-        /// The first entry that is kept.
-        package let firstIndex: UInt64
+        /// The first entry that the node still has.
+        package let firstIndex: LogIndex
         /// The last entry, committed or not.
-        package let lastIndex: UInt64
+        package let lastIndex: LogIndex
         /// The size of the log's files.
         package let sizeOctets: UInt64
 
@@ -223,10 +233,11 @@ extension ClusterStatusAnswer {
     }
 
     /// A snapshot on the disk.
+    /// - Name: SnapshotSize
     package struct Snapshot: Codable, Hashable, Sendable {
-        /// The last entry that is part of it.
-        package let index: UInt64
-        /// The size of its file.
+        /// The last log entry that the snapshot contains.
+        package let index: LogIndex
+        /// The size of the snapshot's file, in bytes.
         package let sizeOctets: UInt64
         /// When it was made, in seconds since 1970; missing if that is not known.
         package let takenAt: UInt64?

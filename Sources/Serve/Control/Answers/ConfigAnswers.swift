@@ -2,7 +2,7 @@
 /// differ. Only shared settings are compared, and secrets are left out.
 package struct ConfigDifferenceAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
     /// The version of the cluster's settings.
     package let version: UInt64
     /// The path of this host's file.
@@ -26,6 +26,7 @@ package struct ConfigDifferenceAnswer: Codable, Hashable, Sendable {
 
 extension ConfigDifferenceAnswer {
     /// One setting that differs.
+    /// - Name: SettingDifference
     package struct Difference: Codable, Hashable, Sendable {
         /// The setting's name in the file: "zones.forward", "powerdns.url".
         package let key: String
@@ -42,9 +43,10 @@ extension ConfigDifferenceAnswer {
     }
 }
 
-/// Settings that would remove or rename published names, and so wait for `POST /v1/plan/apply`.
+/// New settings that would remove or rename published names. They wait for `POST /v1/plan/apply` or
+/// `POST /v1/config/withdraw`.
 package struct HeldSettings: Codable, Hashable, Sendable {
-    /// The version that the settings will have.
+    /// The version that the settings get when they are approved.
     package let version: UInt64
     /// Since when they wait, in seconds since 1970; missing if that is not known.
     package let since: UInt64?
@@ -53,9 +55,11 @@ package struct HeldSettings: Codable, Hashable, Sendable {
     /// How many published names would be removed or renamed.
     package let names: Int
     /// The first `listedNames` of these names, sorted.
+    /// - Schema: {maxItems: `listedNames`}
     package let first: [HeldName]
     /// The addresses, among the reverse names in `first`, that would be removed from a name that
     /// stays published; missing if there are none.
+    /// - Schema: {maxItems: `listedNames`}
     package let addresses: [HeldAddress]?
 
     /// The most names that are listed.
@@ -92,6 +96,7 @@ package struct HeldName: Codable, Hashable, Sendable {
 package struct HeldAddress: Codable, Hashable, Sendable {
     /// The name, with the dot at the end.
     package let name: String
+    /// The address that the name would lose.
     package let address: String
 
     package init(name: String, address: String) {
@@ -102,19 +107,20 @@ package struct HeldAddress: Codable, Hashable, Sendable {
 
 /// The answer of `POST /v1/config/apply`.
 package struct ConfigApplyAnswer: Codable, Hashable, Sendable {
+    /// The outcome of the request.
     package let outcome: Outcome
     /// The log index of the state that this answer describes.
-    package let index: UInt64
-    /// The version that the file was compared with.
+    package let index: LogIndex
+    /// The version of the cluster's settings that the file was compared with.
     package let baseVersion: UInt64
-    /// The version in force now.
+    /// The version of the cluster's settings now.
     package let version: UInt64
     /// How many settings differed.
     package let changed: Int
     /// The settings that wait, if the outcome is `held`.
     package let held: HeldSettings?
-    /// Why nothing was done, if the outcome is `refused`; otherwise what is still to come, and
-    /// when.
+    /// If the outcome is "refused", why nothing was changed. Otherwise the settings that take
+    /// effect later, and when.
     package let reason: String?
     /// What a person can do about it.
     package let remedy: String?
@@ -136,6 +142,7 @@ package struct ConfigApplyAnswer: Codable, Hashable, Sendable {
 
 extension ConfigApplyAnswer {
     /// What happened to the proposed settings.
+    /// - Name: ConfigOutcome
     package enum Outcome: String, Codable, Hashable, Sendable, CaseIterable {
         /// The settings are in force on every node.
         case applied
@@ -151,7 +158,7 @@ extension ConfigApplyAnswer {
 /// The answer of `POST /v1/config/withdraw`.
 package struct ConfigWithdrawAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
     /// The settings that were discarded.
     package let withdrawn: HeldSettings
 
@@ -163,7 +170,7 @@ package struct ConfigWithdrawAnswer: Codable, Hashable, Sendable {
 
 /// The effect of an approval on settings that waited.
 package struct AppliedSettings: Codable, Hashable, Sendable {
-    /// The version in force now.
+    /// The version of the cluster's settings now.
     package let version: UInt64
     /// How many published names were removed or renamed.
     package let names: Int

@@ -1,8 +1,13 @@
 /// What the operator has set for a guest.
+/// - Name: GuestOverrides
 package struct GuestOverridesAnswer: Codable, Hashable, Sendable {
+    /// The name as it was given.
     package let name: String?
+    /// The aliases as they were given.
     package let aliases: [String]
+    /// The addresses.
     package let addresses: [String]
+    /// The URL or port that the page opens, as it was given.
     package var link: String?
 
     package init(name: String?, aliases: [String], addresses: [String]) {
@@ -24,10 +29,15 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
     }
 
     /// One changed item with its old and new values, as the history records it.
+    /// - Name: EditChange
     package struct Change: Codable, Hashable, Sendable {
+        /// The kind of thing.
         package let kind: HistoryItem.Kind
+        /// Its name.
         package let subject: String
+        /// Its content before.
         package let from: [String]
+        /// Its content after.
         package let to: [String]
 
         package init(_ item: HistoryItem) {
@@ -36,11 +46,13 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
     }
 
     /// The change that an undo is about.
+    /// - Name: UndoneChange
     package struct Undone: Codable, Hashable, Sendable {
         /// Its entry in the log; missing if it is from a restored backup.
         package let index: UInt64?
         /// When it was made, in seconds since 1970.
         package let time: UInt64
+        /// Who made it.
         package let user: String
         /// What was asked for: "addresses add".
         package let request: String
@@ -51,19 +63,22 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
     }
 
     /// The log index of the edit, which `undo` accepts; the last index if nothing was changed.
-    package var index: UInt64
+    package var index: LogIndex
+    /// Whether it was made, only shown, or not needed.
     package var outcome: Outcome
     /// The changes of the edit, at most `listed`.
     package let changes: [Change]
     /// How many changes are left out of `changes`.
     package let furtherChanges: Int
+    /// What the operator should know.
     package var warnings: [String] = []
     /// The address of an entry that was added or moved.
     package var address: String?
     /// The network settings for a guest at a new entry's address; missing if that is in use.
     package var guest: GuestNetworkSettings?
+    /// Only in the answer to an undo.
     package var undoes: Undone?
-    /// The tables of an imported list; missing for other edits.
+    /// The first 256 tables of an imported list; missing for other edits.
     package var tables: [ImportedTable]?
     package var edit: EditReport?
 

@@ -30,20 +30,24 @@ package struct EditReport: Codable, Hashable, Sendable {
         case refused
     }
 
+    /// What became of the edit.
     package let outcome: Outcome
     /// A line with `-` for each value that goes, and one with `+` for each that comes.
+    /// - Schema: {items: {type: string, pattern: '^[+-] '}}
     package let lines: [String]
     /// How many further things changed, beyond the first `EditAnswer.listed`.
     package var furtherChanges: Int
-    /// The number for `undo`; `nil` if nothing changed, or the edit cannot be undone.
-    package var undo: UInt64?
-    /// `true` if the edit cannot be undone; otherwise `nil`.
+    /// The `index` for `POST /v1/undo`; missing if nothing changed, or if the change cannot be
+    /// undone.
+    package var undo: LogIndex?
+    /// True if the change cannot be undone: that of `/v1/keys/add`, `/v1/keys/remove` or
+    /// `/v1/missing-guests/forget`, or a new secret.
     package var isFinal: Bool?
-    /// Which DNS providers do not get the names that the edit gives, and which records lose their
-    /// targets; `nil` if there are none.
+    /// Which DNS providers lose or do not get names, since their settings leave out the domain of a
+    /// network, and which records lose their targets; missing if there are none.
     package var warnings: [String]?
-    /// Identifies the changes that the dry run of a `ConditionalRequest` shows.
-    package var fingerprint: UInt32?
+    /// Identifies the changes that a dry run shows, if the request has `seen`.
+    package var fingerprint: Fingerprint?
 
     package init(_ outcome: Outcome, changes: [EditAnswer.Change] = []) {
         self.outcome = outcome

@@ -1,6 +1,8 @@
 /// The state of an entry at one provider.
 package struct EntryState: Codable, Hashable, Sendable {
+    /// The provider's name.
     package let provider: String
+    /// The state of the entry.
     package let state: State
     /// The reason, unless the state alone explains it.
     package let reason: String?
@@ -14,6 +16,7 @@ package struct EntryState: Codable, Hashable, Sendable {
 
 extension EntryState {
     /// The states that an entry may have.
+    /// - Name: EntryStateName
     package enum State: String, Codable, Hashable, Sendable, CaseIterable {
         /// The entry is as it should be.
         case inStep = "in_step"
@@ -23,7 +26,7 @@ extension EntryState {
         case awaitingApproval = "awaiting_approval"
         /// The brake holds the change.
         case held
-        /// An entry that is not ours is in the way.
+        /// An entry that is not pipam's is in the way.
         case conflict
         /// The provider does not answer, or refuses.
         case failing

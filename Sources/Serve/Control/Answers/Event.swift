@@ -2,8 +2,9 @@
 package struct Event: Codable, Hashable, Sendable {
     /// Events are numbered from 1, starting anew with the agent; 0 until it is recorded.
     package let index: UInt64
-    /// In seconds since 1970.
+    /// When it happened, in seconds since 1970.
     package let time: UInt64
+    /// The kind of event.
     package let kind: Kind
     /// What happened, in one sentence.
     package let message: String
@@ -11,7 +12,9 @@ package struct Event: Codable, Hashable, Sendable {
     package let remedy: String?
     /// The number of the guest that the event concerns.
     package let guest: UInt32?
+    /// The provider that the event concerns.
     package let provider: String?
+    /// The zone that the event concerns.
     package let zone: String?
     /// The code of the problem that began or ended.
     package let code: String?
@@ -34,6 +37,7 @@ package struct Event: Codable, Hashable, Sendable {
 
 extension Event {
     /// The kinds of events.
+    /// - Name: EventKind
     package enum Kind: String, Codable, Hashable, Sendable, CaseIterable {
         /// A command changed the replicated state.
         case command

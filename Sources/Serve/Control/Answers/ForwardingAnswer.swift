@@ -1,8 +1,8 @@
-/// The answer of `GET /v1/forwarding`: what a resolver needs to forward queries for our zones to
-/// the agents.
+/// The answer of `GET /v1/forwarding`: what a resolver needs to forward queries for pipam's zones
+/// to the agents.
 package struct ForwardingAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
     /// Sorted by name, without the catalog zone, which resolvers do not need.
     package let zones: [ForwardedZone]
     /// Members that answer DNS, sorted by name.
@@ -17,12 +17,12 @@ package struct ForwardingAnswer: Codable, Hashable, Sendable {
 
 /// A zone whose queries resolvers forward to the agents.
 package struct ForwardedZone: Codable, Hashable, Sendable {
-    /// The apex, with the dot at the end.
+    /// The name of the zone, with the dot at the end.
     package let name: String
     /// The zone is below in-addr.arpa or ip6.arpa.
     package let isReverse: Bool
-    /// The zone is signed, and somebody confirmed its DS record at the parent: resolvers can
-    /// validate it.
+    /// Whether resolvers can validate the zone: it is signed, and somebody confirmed that the
+    /// parent zone has a DS record for one of its keys.
     package let isSecure: Bool
 
     package init(name: String, isReverse: Bool, isSecure: Bool = false) {
@@ -34,12 +34,12 @@ package struct ForwardedZone: Codable, Hashable, Sendable {
 
 /// A member whose name server resolvers can ask.
 package struct ForwardingServer: Codable, Hashable, Sendable {
+    /// The host's name.
     package let node: String
-    /// Where it answers DNS queries: "10.0.0.1:53", "[2001:db8::1]:53". For a member that is not
-    /// answering, the addresses at which other members reach it, with the port of the agent that
-    /// was asked.
+    /// The addresses and ports at which the name server answers. If the member does not answer,
+    /// these are its addresses within the cluster, with the DNS port of the agent that was asked.
     package let endpoints: [String]
-    /// The member itself just reported where it answers.
+    /// Whether the member answered when it was asked for its endpoints just now.
     package let isAnswering: Bool
 
     package init(node: String, endpoints: [String], isAnswering: Bool) {

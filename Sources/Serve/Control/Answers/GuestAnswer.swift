@@ -1,20 +1,22 @@
 /// The answer of `GET /v1/guests/{vmid}`: all that is known of a guest.
 package struct GuestAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
     /// The guest's ID in Proxmox.
     package let vmid: UInt32
-    /// "qemu" or "lxc".
+    /// "qemu" for a VM, "lxc" for a container.
     package let type: String
     /// The host that the guest is on.
     package let node: String
     /// "running", "stopped" and the like, as Proxmox reports it.
     package let status: String
+    /// The guest's name in Proxmox.
     package let name: String?
-    /// The host name that the guest gives itself.
+    /// The host name that is set inside the guest.
     package let hostName: String?
+    /// Whether the guest is a template.
     package let isTemplate: Bool
-    /// The guest was destroyed, and its records are about to be removed.
+    /// Whether the guest was destroyed. Its records are removed after the grace time.
     package let isGone: Bool
     /// What the operator has set; missing if nothing.
     package var overrides: GuestOverridesAnswer?
@@ -22,16 +24,22 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package var note: String?
     /// The URL or port that the page opens; missing if none is set.
     package var link: String?
-    /// For `ConditionalRequest.seen`.
-    package var fingerprint: UInt32?
+    /// For `seen` of an edit.
+    package var fingerprint: Fingerprint?
     /// `true` if the operator hides it; otherwise missing.
     package var isHidden: Bool?
+    /// The guest's pool in Proxmox.
     package let pool: String?
+    /// The guest's tags in Proxmox.
     package let tags: [String]
-    /// The number of virtual processors; spelled so that its key is not `virtual_cp_us`.
+    /// The number of virtual processors.
+    /// - Note: Spelled so that its key is not `virtual_cp_us`.
     package let virtualCpus: Int
+    /// The size of the memory, in bytes.
     package let memoryBytes: UInt64
+    /// The size of the disk, in bytes.
     package let diskBytes: UInt64
+    /// The guest's network interfaces.
     package let interfaces: [Interface]
     /// Every name that the guest has or asks for, published or not.
     package let names: [Item]
@@ -74,22 +82,25 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
 
 extension GuestAnswer {
     /// A network interface of a guest.
+    /// - Name: GuestInterface
     package struct Interface: Codable, Hashable, Sendable {
-        /// The interface's name in the guest's configuration: "net0".
+        /// The interface's key in the guest's configuration, such as "net0".
         package let key: String
         /// The interface's name inside the guest: "eth0".
         package let name: String?
+        /// The interface's MAC address.
         package let mac: String?
         /// The bridge or virtual network that the interface is attached to.
         package let bridge: String?
-        /// The VLAN tag, 1...4094.
+        /// The VLAN of the guest's untagged frames, 1...4094; missing if there is none.
         package let vlan: Int?
-        /// The routing domain of its addresses, "global" by default.
+        /// The routing domain, in which each address is unique; "global" by default.
         package let routingDomain: String
-        /// The links through which its frames leave the host, the guest's own first; missing if the
-        /// host has not reported them.
+        /// The links from the guest's own link to the first uplink, in order; missing if the host
+        /// has not reported them.
         package let path: [String]?
-        /// The NICs, bonds and tunnels at the end of `path`; missing if there are none.
+        /// The NICs, bonds and tunnels through which the guest's frames leave the host; missing if
+        /// there are none.
         package let uplinks: [String]?
         /// VLANs whose tags the guest may use itself, "10" or "20-29"; missing if there are none.
         package let trunks: [String]?
@@ -119,7 +130,9 @@ extension GuestAnswer {
     }
 
     /// An address in the frames that a guest sent.
+    /// - Name: HeardAddress
     package struct Heard: Codable, Hashable, Sendable {
+        /// The address.
         package let address: String
         /// The kind of traffic in which the address was seen, as a phrase.
         package let evidence: String
@@ -128,6 +141,7 @@ extension GuestAnswer {
         /// Why the address is not accepted as the guest's; missing if it is accepted.
         package let reason: String?
         /// The VLAN tag that the guest put on the frames; missing if none.
+        /// - Schema: {minimum: 1, maximum: 4094}
         package var vlan: Int?
 
         package init(address: String, evidence: String, since: UInt64, reason: String? = nil) {
@@ -139,6 +153,7 @@ extension GuestAnswer {
     }
 
     /// An ARP probe that the host sent to find out which addresses a VM has.
+    /// - Name: AskedAddresses
     package struct Question: Codable, Hashable, Sendable {
         /// The probed addresses, beginning with the one that the VM was known by.
         package let addresses: [String]
@@ -155,24 +170,30 @@ extension GuestAnswer {
     }
 
     /// A name or an address of a guest, with its origin and whether it is published.
+    /// - Name: GuestItem
     package struct Item: Codable, Hashable, Sendable {
-        /// The name, or the address without prefix length.
+        /// The name, or the address without prefix length. Outside the routing domain "global", the
+        /// address is followed by "@" and its domain. "guest" and "notes" stand for the whole guest
+        /// and its notes.
         package let value: String
-        /// Its origin: "proxmox", "host_name", "notes" for names; "agent", "configured",
-        /// "cloud_init", "host", "neighbour" for addresses.
+        /// Where the name or address comes from, in words, such as "the name in Proxmox" or "the
+        /// guest agent".
         package let origin: String
         /// The key of the interface that has the address.
         package let interface: String?
-        /// When it was first seen there, in seconds since 1970; missing if that is not kept.
+        /// Since when the guest has the name or address, in seconds since 1970; missing if that is
+        /// not recorded.
         package let since: UInt64?
         /// How long ago `since` is.
         package let ageSeconds: UInt64?
-        /// There are records for it.
+        /// Whether there are records for the name or address.
         package let isPublished: Bool
-        /// Why there are no records, with the remedy if there is one; missing if it is published.
+        /// Why the name or address is not published, or why the brake keeps its records as they
+        /// were, with the remedy if there is one.
         package let reason: String?
         /// The zone of its forward records.
         package let zone: String?
+        /// The records for the name or address.
         package let records: [Record]
         /// The state of its records at the providers.
         package let providers: [EntryState]
@@ -196,14 +217,15 @@ extension GuestAnswer {
     }
 
     /// One record of a guest.
+    /// - Name: GuestRecord
     package struct Record: Codable, Hashable, Sendable {
-        /// The owner, with the dot at the end.
+        /// The record's name, with the dot at the end.
         package let name: String
-        /// "A", "AAAA", "CNAME", "PTR".
+        /// The record's type, such as "A", "AAAA", "CNAME" or "PTR".
         package let type: String
         /// The TTL in seconds.
         package let ttl: UInt32
-        /// The data in presentation form.
+        /// The record's data in presentation form.
         package let data: String
 
         package init(name: String, type: String, ttl: UInt32, data: String) {

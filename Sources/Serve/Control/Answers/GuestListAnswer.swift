@@ -1,7 +1,7 @@
 /// The answer of `GET /v1/guests`.
 package struct GuestListAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
     /// The guests, sorted by VMID.
     package let guests: [GuestSummary]
 
@@ -16,22 +16,24 @@ extension GuestListAnswer {
     package struct GuestSummary: Codable, Hashable, Sendable {
         /// The guest's ID in Proxmox.
         package let vmid: UInt32
-        /// "qemu" or "lxc".
+        /// "qemu" for a VM, "lxc" for a container.
         package let type: String
         /// The host that the guest is on.
         package let node: String
         /// "running", "stopped" and the like, as Proxmox reports it.
         package let status: String
+        /// The guest's name in Proxmox.
         package let name: String?
-        /// The guest was destroyed, and its records are about to be removed.
+        /// Whether the guest was destroyed. Its records are removed after the grace time.
         package let isGone: Bool
         /// `true` if it is gone only since a restore, and may come back; otherwise missing.
         package var isMissing: Bool?
-        /// Its published names, sorted.
+        /// The guest's published names, sorted.
         package let names: [String]
-        /// Its published addresses, sorted.
+        /// The guest's published addresses, sorted.
         package let addresses: [String]
-        /// How many unpublished names and addresses a person could get published.
+        /// The number of reasons why names or addresses are withheld. Addresses that are never
+        /// published, such as loopback and link-local ones, do not count.
         package let unpublished: Int
         /// Why it has no name, or else why something of it is not published.
         package let reason: String?
@@ -39,6 +41,7 @@ extension GuestListAnswer {
         package let code: String?
         /// The guest's tags. Older agents omit this, `macs` and `unpublishedAddresses`.
         package var tags: [String]?
+        /// Its pool.
         package var pool: String?
         /// The URL or port that the page opens; missing if none is set.
         package var link: String?

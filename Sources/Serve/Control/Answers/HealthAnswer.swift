@@ -1,11 +1,12 @@
 /// The answer of `GET /v1/health`, with status 200 if every check passed, else 503.
 package struct HealthAnswer: Codable, Hashable, Sendable {
-    /// False if any of the checks failed.
+    /// Whether every check passed.
     package let isHealthy: Bool
     /// The parts of the agent that were checked.
     package let checks: [Check]
-    /// The errors and notices, as in `StatusAnswer`; missing before 0.3.0.
+    /// The errors, as in `GET /v1/status`; missing before 0.3.0.
     package let problems: [ReportedProblem]?
+    /// The notices, as in `GET /v1/status`.
     package let notices: [ReportedProblem]?
 
     package init(
@@ -22,9 +23,9 @@ package struct HealthAnswer: Codable, Hashable, Sendable {
 extension HealthAnswer {
     /// The result of one check.
     package struct Check: Codable, Hashable, Sendable {
-        /// What was checked: "source proxmox", "provider powerdns".
+        /// The checked part, such as "cluster", "proxmox" or "powerdns".
         package let name: String
-        /// False makes the whole answer unhealthy.
+        /// Whether the check passed.
         package let isHealthy: Bool
         /// The state in one sentence.
         package let message: String

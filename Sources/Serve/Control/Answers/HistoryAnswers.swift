@@ -1,6 +1,7 @@
 /// One change, with its author and reason: a line in the files of the history.
 package struct HistoryItem: Codable, Hashable, Sendable {
     /// What was changed.
+    /// - Name: HistoryKind
     package enum Kind: String, Codable, Hashable, Sendable, CaseIterable {
         /// A record set.
         case record
@@ -23,8 +24,8 @@ package struct HistoryItem: Codable, Hashable, Sendable {
     }
 
     /// The log entry that made the change, which is the same on every host.
-    package let index: UInt64
-    /// When it was changed, in seconds since 1970.
+    package let index: LogIndex
+    /// When the change was made, in seconds since 1970.
     package let time: UInt64
     /// The host where a user asked for it, or whose agent did it by itself.
     package let host: String
@@ -36,12 +37,13 @@ package struct HistoryItem: Codable, Hashable, Sendable {
     package let cause: String
     /// The reason in the operator's words.
     package let comment: String?
+    /// The kind of object that changed.
     package let kind: Kind
     /// The name of what was changed.
     package let subject: String
-    /// The content before; empty if there was none.
+    /// The state before the change; empty if the object did not exist.
     package let from: [String]
-    /// The content after; empty if there is none.
+    /// The state after the change; empty if the object was removed.
     package let to: [String]
     /// The zone that it belongs to, with the dot at the end.
     package let zone: String?
@@ -109,9 +111,9 @@ package struct HistoryItem: Codable, Hashable, Sendable {
 /// that it got a snapshot instead.
 package struct HistoryGap: Codable, Hashable, Sendable {
     /// The last entry before the gap; 0 for the beginning of the cluster.
-    package let after: UInt64
+    package let after: LogIndex
     /// The last entry in the gap.
-    package let until: UInt64
+    package let until: LogIndex
     /// When the gap ended, in seconds since 1970.
     package let time: UInt64
 
@@ -124,23 +126,23 @@ package struct HistoryGap: Codable, Hashable, Sendable {
 
 /// The answer of `GET /v1/history`.
 package struct HistoryAnswer: Codable, Hashable, Sendable {
-    /// The last log entry that the host has recorded.
-    package let index: UInt64
+    /// The last log entry that this host's history covers.
+    package let index: LogIndex
     /// Oldest first.
     package var items: [HistoryItem]
-    /// There are more changes than were asked for.
+    /// Whether there are more changes than the limit allows.
     package var isCut: Bool
     /// The beginning of the history that was found, in seconds since 1970; missing if it reaches
     /// back to the beginning of the cluster.
     package var begins: UInt64?
-    /// Gaps after `begins`, which no host that answered could fill.
+    /// Gaps in the history after that time; with `after`, also from there to that time.
     package var gaps: [HistoryGap]
     /// The other hosts that were asked to fill gaps, and answered.
     package var hosts: [String]
     /// If the query is about an address: who has it now, in each routing domain.
     package var holders: [AddressRow]?
-    /// The log entries of the changes that can be undone; missing if there are none.
-    package var undoable: [UInt64]?
+    /// The listed changes that `POST /v1/undo` can take back.
+    package var undoable: [LogIndex]?
     /// What a brief answer leaves out; missing if it leaves out nothing.
     package var unlisted: [UnlistedChanges]?
 
@@ -159,7 +161,10 @@ package struct HistoryAnswer: Codable, Hashable, Sendable {
 
 /// Changes of one log entry that a brief answer only counts.
 package struct UnlistedChanges: Codable, Hashable, Sendable {
-    package let index: UInt64
+    /// The log entry.
+    package let index: LogIndex
+    /// How many of its changes are not listed.
+    /// - Schema: {minimum: 1}
     package let count: Int
 
     package init(index: UInt64, count: Int) {

@@ -1,11 +1,13 @@
 /// A table in an imported file, and what its columns were read as.
 package struct ImportedTable: Codable, Hashable, Sendable {
     /// One column of the table.
+    /// - Name: ImportedColumn
     package struct Column: Codable, Hashable, Sendable {
         /// The numbers of table and column, from 1: "2.3".
         package let id: String
         /// Empty if the column has none.
         package let title: String
+        /// What its cells mean to the import.
         package let role: ColumnRole
 
         package init(id: String, title: String, role: ColumnRole) {
@@ -15,6 +17,7 @@ package struct ImportedTable: Codable, Hashable, Sendable {
 
     /// Where the table begins: "line 3", or "sheet LAN, line 1".
     package let place: String
+    /// The columns that have a title or a value.
     package let columns: [Column]
 
     /// The most tables in an answer.

@@ -1,13 +1,17 @@
 /// The answer of `GET /v1/hosts`.
 package struct HostListAnswer: Codable, Hashable, Sendable {
     /// A host of Proxmox, or another one that runs an agent.
+    /// - Name: HostSummary
     package struct Host: Codable, Hashable, Sendable {
+        /// Its name.
         package let name: String
+        /// Its addresses.
         package var addresses: [String] = []
         /// How many guests it has.
         package var guests = 0
         /// Its agent is a member of the cluster.
         package var isMember = false
+        /// Its agent leads.
         package var isLeader = false
         /// How the leader sees its agent; missing if it is no member, or no leader answers.
         package var state: ClusterMember.State?
@@ -49,20 +53,31 @@ package struct NamedGuest: Hashable, Sendable {
 
 /// The answer of `GET /v1/inventory`: what an inventory script prints for Ansible.
 package struct AnsibleInventory: Encodable, Sendable {
+    /// A group of guests; `_meta` has their variables instead.
+    /// - Name: InventoryGroup
     private struct Group: Encodable {
+        /// Their names.
         var hosts: [String]?
+        /// By name.
         var hostvars: [String: Variables]?
     }
 
+    /// What Ansible knows of a guest.
+    /// - Name: InventoryVariables
     private struct Variables: Encodable {
+        /// Its address, IPv4 if it has one.
         let ansibleHost: String
+        /// Its number.
         let pipamVmid: UInt32
+        /// Its type, "qemu" or "lxc".
         let pipamType: String
+        /// Its host.
         let pipamNode: String
+        /// Its state.
         let pipamStatus: String
     }
 
-    private var groups = ["all": Group(hosts: []), "_meta": Group(hostvars: [:])]
+    private var groups: [String: Group] = ["all": Group(hosts: []), "_meta": Group(hostvars: [:])]
 
     /// Groups the guests by tag, pool and state. Ansible evaluates texts of inventories as
     /// templates, so only names, addresses and numbers are in it.
@@ -93,7 +108,9 @@ package struct AnsibleInventory: Encodable, Sendable {
 
 /// An element of the answer of `GET /v1/targets`, as Prometheus's `http_sd_configs` read it.
 package struct PrometheusTarget: Codable, Hashable, Sendable {
+    /// Its address with the port.
     package let targets: [String]
+    /// `instance` with its name, and `__meta_pipam_` name, vmid, type, node, pool and tags.
     package let labels: [String: String]
 
     /// Makes a guest's scrape target. The `instance` label has the guest's name, so that a new

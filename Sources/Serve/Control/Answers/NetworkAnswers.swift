@@ -18,6 +18,7 @@ package struct AddressHolder: Codable, Hashable, Sendable {
         case device
     }
 
+    /// The kind of use.
     package let kind: Kind
     /// The name of the host, guest or record, the key of the claim, or the range.
     package let name: String
@@ -31,11 +32,13 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     package var key: String?
     /// When its key last wrote the record, even unchanged, in seconds since 1970.
     package var lastWritten: UInt64?
+    /// The guest's number.
     package var vmid: UInt32?
-    /// Of a guest: "running", "stopped", "destroyed" and the like.
+    /// The guest's state, "destroyed", or after a restore "not back yet".
     package var status: String?
     /// The guest's interface: "net0".
     package var interface: String?
+    /// The MAC address.
     package var mac: String?
     /// The name that a guest has for the address in DNS; missing if it has none.
     package var dnsName: String?
@@ -45,10 +48,10 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     package var link: String?
     /// The aliases of an entry; missing if it has none.
     package var aliases: [String]?
-    /// For `ConditionalRequest.seen`, if `address set` would change this entry or record.
-    package var fingerprint: UInt32?
+    /// For `seen` of an edit, if `address set` would change this entry or record.
+    package var fingerprint: Fingerprint?
     /// The fence of a claim.
-    package var fence: UInt64?
+    package var fence: LogIndex?
 
     package init(_ kind: Kind, name: String, evidence: String) {
         self.kind = kind
@@ -61,10 +64,11 @@ package struct AddressHolder: Codable, Hashable, Sendable {
 package struct AddressRow: Codable, Hashable, Sendable {
     /// The address, or the first one of a gap.
     package let address: String
+    /// Its routing domain.
     package let routingDomain: String
     /// The last address of a gap; missing in other rows.
     package var last: String?
-    /// How many addresses the row stands for, at most `NetworkSummary.largestCount`.
+    /// How many addresses the row stands for, at most 2^53 - 1.
     package var count: UInt64 = 1
     /// The use that holds the address; missing in a gap outside all ranges, and if several guests
     /// have an equal right.
@@ -83,27 +87,35 @@ package struct AddressRow: Codable, Hashable, Sendable {
     }
 }
 
-/// A network, and how full it is.
+/// A network, and how full it is. Counts end at 2^53 - 1.
 package struct NetworkSummary: Codable, Hashable, Sendable {
+    /// Its addresses.
     package let prefix: String
+    /// Its routing domain.
     package let routingDomain: String
+    /// Its declared name.
     package var name: String?
+    /// Its declared description.
     package var description: String?
     /// The operator declared it; otherwise mappings, hosts or guests show it.
     package var isDeclared = false
     /// `true` if a command declared it, and can change it; otherwise missing.
     package var isAdded: Bool?
-    /// For `ConditionalRequest.seen`, if a command declared it.
-    package var fingerprint: UInt32?
+    /// For `seen` of an edit, if a command declared it.
+    package var fingerprint: Fingerprint?
     /// `true` if its guests get no names, on purpose; otherwise missing.
     package var noNames: Bool?
     /// The network's bridges, the most common one first.
     package var bridges: [String] = []
     /// The zone of these vnets in Proxmox's SDN; missing for plain bridges.
     package var sdnZone: String?
+    /// Its VLAN.
     package var vlan: Int?
+    /// Its domain.
     package var domain: String?
+    /// Its gateway.
     package var gateway: String?
+    /// Its declared resolvers.
     package var nameServers: [String] = []
     /// The addresses to give out; empty for all.
     package var ranges: [AddressBounds] = []
@@ -130,7 +142,7 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
 /// The answer of `GET /v1/networks`.
 package struct NetworkListAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
     /// Sorted by routing domain and prefix.
     package let networks: [NetworkSummary]
 
@@ -143,9 +155,10 @@ package struct NetworkListAnswer: Codable, Hashable, Sendable {
 /// The answer of `GET /v1/networks/addresses`.
 package struct NetworkAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
     /// The agent's clock, in seconds since 1970.
     package let time: UInt64
+    /// The network.
     package let network: NetworkSummary
     /// The addresses in conflict, up to the limit, wherever they are in the network.
     package let conflicts: [AddressRow]
@@ -153,7 +166,7 @@ package struct NetworkAnswer: Codable, Hashable, Sendable {
     package let rows: [AddressRow]
     /// Where further rows begin; missing if there are none.
     package let next: String?
-    /// Where pipam cannot hear its devices, and why; missing if it can everywhere.
+    /// Where pipam cannot hear the network's devices, and why; missing if it can everywhere.
     package let unheard: [String]?
 
     package init(
@@ -178,8 +191,11 @@ package struct SearchAnswer: Codable, Hashable, Sendable {
     }
 
     /// One of the operator's record sets, or of Foreman's.
+    /// - Name: FoundRecord
     package struct Record: Codable, Hashable, Sendable {
+        /// Its name.
         package let name: String
+        /// Its type.
         package let type: String
         /// In presentation form.
         package let data: [String]
@@ -204,18 +220,21 @@ package struct SearchAnswer: Codable, Hashable, Sendable {
     }
 
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
     /// The agent's clock, in seconds since 1970.
     package let time: UInt64
     /// Exact matches first, then by number.
     package var guests: [GuestListAnswer.GuestSummary] = []
     /// An exact match first, then in order.
     package var addresses: [AddressRow] = []
+    /// The networks that match.
     package var networks: [NetworkSummary] = []
+    /// The records that match.
     package var records: [Record] = []
-    /// The matching hosts; missing if there are none.
+    /// The hosts that match; missing if none does.
     package var hosts: [HostListAnswer.Host]?
-    /// Every kind of result, the one with the best match first; missing from earlier versions.
+    /// Every kind of result, the one with the best match first. In each, the exact holder of the
+    /// name or address comes first.
     package var order: [Section]?
     /// How many guests match in all.
     package var guestCount = 0
@@ -232,11 +251,17 @@ package struct SearchAnswer: Codable, Hashable, Sendable {
 package struct GuestNetworkSettings: Codable, Hashable, Sendable {
     /// The address with its prefix length: "10.0.5.50/24".
     package let address: String
+    /// The length of the network's prefix.
     package let prefixLength: Int
+    /// The declared gateway, else the one that guests or hosts use.
     package var gateway: String?
+    /// The declared resolvers.
     package var nameServers: [String] = []
+    /// The domain for short names.
     package var domain: String?
+    /// The bridge or vnet.
     package var bridge: String?
+    /// The tag for the guest's NIC; missing if the bridge or vnet adds the VLAN itself.
     package var vlan: Int?
     /// The value for `qm set --ipconfig0`.
     package var ipconfig = ""

@@ -9,8 +9,12 @@ package struct NetworkChangeAnswer: EditResponse, Codable, Hashable {
 
     /// The log index of the state that this answer describes.
     package let index: UInt64
+    /// With `held`, published names would go, and the change waits for approval. In a dry run, what
+    /// the outcome would be.
     package let outcome: Outcome
+    /// The network's name.
     package let name: String
+    /// Its addresses.
     package let prefix: String
     /// The network as it is now; missing if it was removed, or if the change waits.
     package var network: NetworkSummary?

@@ -1,12 +1,12 @@
 /// The answer of `GET /v1/plan`: the changes that are due, and what prevents them.
 package struct PlanAnswer: Codable, Hashable, Sendable {
-    /// Sorted by provider and zone, those without changes included.
+    /// The plans, sorted by provider and zone. Zones without changes are included.
     package let plans: [ZonePlan]
-    /// Settings that wait for approval, which count as the provider "settings"; missing if there
-    /// are none, or if the query selects others.
+    /// Settings that wait for approval; missing if there are none, or if the request names another
+    /// provider or a zone.
     package let settings: HeldSettings?
-    /// For `ApplyRequest.seen`; missing from an agent before 0.5.0.
-    package var fingerprint: UInt32?
+    /// For `seen` of an approval; missing from an agent before 0.5.0.
+    package var fingerprint: Fingerprint?
 
     package init(plans: [ZonePlan] = [], settings: HeldSettings? = nil) {
         self.plans = plans
@@ -14,28 +14,30 @@ package struct PlanAnswer: Codable, Hashable, Sendable {
     }
 }
 
-/// The plan for one zone of one provider. Our own name server is the provider "pipam".
+/// The changes that are due in one zone of one provider. pipam's own name server is the provider
+/// "pipam".
 package struct ZonePlan: Codable, Hashable, Sendable {
+    /// The provider's name.
     package let provider: String
-    /// The zone's name as the provider spells it.
+    /// The zone's name at the provider; "-" for entries that the provider has no zone for.
     package let zone: String
-    /// The first plan was approved; before that, nothing is written.
+    /// Whether the zone's first plan was approved. Before that, nothing is written to the zone.
     package let isApproved: Bool
     /// The changes that are due, in order.
     package let groups: [Group]
     /// The changes that the brake holds, in the same order.
     package let held: [Group]
-    /// Why the brake holds them; missing if it holds none.
+    /// Why the brake holds steps back; missing if it holds none.
     package let brake: String?
     /// Entries that cannot be written.
     package let conflicts: [Conflict]
-    /// How many entries of ours are as they should be.
+    /// The number of pipam's entries that need no change.
     package let settled: Int
-    /// Why the zone cannot be written to, with the remedy.
+    /// Why nothing can be written to the zone, with the remedy.
     package let problem: String?
     /// Warnings about the zone.
     package let warnings: [String]
-    /// Explanations that need no action; missing if there are none.
+    /// Notes that explain the plan and need no action; missing if there are none.
     package let notes: [String]?
 
     package init(
@@ -59,6 +61,7 @@ package struct ZonePlan: Codable, Hashable, Sendable {
 
 extension ZonePlan {
     /// Steps that reach the provider together or not at all.
+    /// - Name: StepGroup
     package struct Group: Codable, Hashable, Sendable {
         /// At least one step, removals first.
         package let steps: [Step]
@@ -70,10 +73,11 @@ extension ZonePlan {
 
     /// The change of one entry.
     package struct Step: Codable, Hashable, Sendable {
+        /// The kind of change.
         package let action: Action
         /// The name of the entry: the owner of a record set, an address, a VM.
         package let name: String
-        /// A record type, or the kind of the object.
+        /// The record type, or the type of object at an IPAM server.
         package let type: String
         /// The present content, one line each; empty if there is none.
         package let from: [String]
@@ -92,6 +96,7 @@ extension ZonePlan {
     }
 
     /// What a step does to an entry.
+    /// - Name: Action
     package enum Action: String, Codable, Hashable, Sendable, CaseIterable {
         /// The entry does not exist yet.
         case create
@@ -99,27 +104,29 @@ extension ZonePlan {
         case change
         /// The entry is removed.
         case remove
-        /// The entry keeps its content and gets our mark.
+        /// The entry keeps its content and gets pipam's mark.
         case adopt
-        /// An object at an IPAM server stays, and loses our mark.
+        /// An object at an IPAM server stays, and loses pipam's mark.
         case release
     }
 }
 
 /// An entry that should be at a provider and cannot be written.
 package struct Conflict: Codable, Hashable, Sendable {
+    /// The provider's name.
     package let provider: String
-    /// The zone's name as the provider spells it.
+    /// The zone's name at the provider; empty or "-" if the provider has no zone for the entry.
     package let zone: String
     /// The entry's name.
     package let name: String
-    /// A record type, or the kind of the object.
+    /// The record type, or the type of object at an IPAM server.
     package let type: String
-    /// What prevents it, with the remedy.
+    /// Why the entry cannot be written, with the remedy.
     package let reason: String
-    /// The existing entry equals ours, so `POST /v1/adopt` can take it over.
+    /// Whether the entry at the provider equals pipam's, so that `POST /v1/adopt` can take it over.
     package let isAdoptable: Bool
-    /// The present content, one line each; empty if there is none.
+    /// The entry's present content at the provider, one item a line; empty if there is none or it
+    /// was not read.
     package let standing: [String]
     /// The content that it should have, one line each; empty if there should be none.
     package let wanted: [String]

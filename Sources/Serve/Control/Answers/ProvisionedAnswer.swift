@@ -1,20 +1,22 @@
 /// The answer of `GET /v1/provisioned`: the records and addresses of hosts that are provisioned
 /// through the Smart Proxies.
 package struct ProvisionedAnswer: Codable, Hashable, Sendable {
-    /// A record, or a reserved address.
+    /// A record or a reserved address of a provisioned host.
+    /// - Name: ProvisionedEntry
     package struct Entry: Codable, Hashable, Sendable {
-        /// The host's name; for a PTR record, the name that stands for the address.
+        /// The host's name, or "-" if it is not known. For a PTR record, the name that belongs to
+        /// the address.
         package let name: String
         /// The record's type, `DHCP` for a reservation, or `IPAM` for an address that is only
         /// noted.
         package let type: String
         /// The record's data, or an address.
         package let data: String
-        /// The MAC address, if it is known.
+        /// The host's MAC address; missing if it is not known.
         package let mac: String?
-        /// The name in the client certificate of the request.
+        /// The name in the client certificate of the program that asked for the entry.
         package let requester: String
-        /// In seconds since 1970.
+        /// Since when the entry exists, in seconds since 1970.
         package let since: UInt64
 
         package init(
@@ -31,9 +33,12 @@ package struct ProvisionedAnswer: Codable, Hashable, Sendable {
     }
 
     /// How many requests a module answered with one status.
+    /// - Name: ProxyRequests
     package struct Requests: Codable, Hashable, Sendable {
         /// A module's name, or "root".
         package let module: String
+        /// The status code of the answers.
+        /// - Schema: {minimum: 100, maximum: 599}
         package let status: Int
         /// The number since the agent started.
         package let count: UInt64
@@ -46,12 +51,13 @@ package struct ProvisionedAnswer: Codable, Hashable, Sendable {
     }
 
     /// The log index of the state that this answer describes.
-    package let index: UInt64
-    /// The agent's clock, in seconds since 1970.
+    package let index: LogIndex
+    /// The time on the agent's clock, in seconds since 1970.
     package let time: UInt64
-    /// Sorted by name, type and data.
+    /// The records and reserved addresses, sorted by name, type and data.
     package let entries: [Entry]
-    /// The requests to this host's Smart Proxy, sorted by module and status.
+    /// The requests to this host's Smart Proxy since the agent started, sorted by module and
+    /// status.
     package let requests: [Requests]
 
     package init(

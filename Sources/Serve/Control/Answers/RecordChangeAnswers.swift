@@ -1,10 +1,14 @@
 /// The answer to a change of static records: what was changed, or would be.
 package struct RecordChangeAnswer: EditResponse, Codable, Hashable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
+    /// The name of the zone.
     package let zone: String
+    /// The outcome of the request.
     package let outcome: Outcome
-    /// The version of the static records that the differences are based on.
+    /// The version of all static records before the change. After the dry run of a request about a
+    /// zone, send it as `version` with the real request, which then fails if static records have
+    /// changed since.
     package let version: UInt64
     /// How many record sets were added.
     package var added: Int
@@ -13,16 +17,18 @@ package struct RecordChangeAnswer: EditResponse, Codable, Hashable {
     /// How many record sets were removed.
     package var removed: Int
     /// The first `listed` differences, in the order of their names.
+    /// - Schema: {maxItems: `listed`}
     package var differences: [RecordDifference]
-    /// Errors and warnings, errors first.
+    /// Errors and warnings about the records, errors first.
     package var findings: [RecordRemark]
     /// The guests that lose names, or would lose them, sorted.
     package let guests: [UInt32]
     /// Whether the zone itself is added or removed; missing if neither.
     package var zoneChange: ZoneChange?
-    /// Whether `POST /v1/static-zones/undo` can undo this; missing if no whole zone was changed.
+    /// Whether `POST /v1/static-zones/undo` can undo this change; missing for changes of single
+    /// records, and if nothing was changed.
     package var canUndo: Bool?
-    /// The tables of an imported list; missing for other edits.
+    /// The first 256 tables of an imported list; missing for other edits.
     package var tables: [ImportedTable]?
     /// The key whose records were removed, in any zone; missing for static records.
     package var key: String?
@@ -51,6 +57,7 @@ package struct RecordChangeAnswer: EditResponse, Codable, Hashable {
 
 extension RecordChangeAnswer {
     /// What a change of its records does to a zone.
+    /// - Name: RecordChangeZone
     package enum ZoneChange: String, Codable, Hashable, Sendable, CaseIterable {
         /// The zone is added.
         case added
@@ -59,6 +66,7 @@ extension RecordChangeAnswer {
     }
 
     /// The result of a request to change records.
+    /// - Name: RecordChangeOutcome
     package enum Outcome: String, Codable, Hashable, Sendable, CaseIterable {
         /// The change was made.
         case done
@@ -73,14 +81,15 @@ extension RecordChangeAnswer {
 
 /// One record set that was added, changed or removed.
 package struct RecordDifference: Codable, Hashable, Sendable {
-    /// The owner, with the dot at the end.
+    /// The record set's name, with the dot at the end.
     package let name: String
+    /// The record type.
     package let type: String
     /// The TTL in seconds; missing for a set that was removed.
     package let ttl: UInt32?
-    /// The data before.
+    /// The data before the change; empty if the record set is added.
     package let from: [String]
-    /// The data after.
+    /// The data after the change; empty if the record set is removed.
     package let to: [String]
 
     package init(name: String, type: String, ttl: UInt32?, from: [String], to: [String]) {
@@ -94,10 +103,12 @@ package struct RecordDifference: Codable, Hashable, Sendable {
 
 /// An error or a warning about records.
 package struct RecordRemark: Codable, Hashable, Sendable {
-    /// An error refuses the whole change.
+    /// With an error nothing is changed; a warning does not prevent the change.
     package let severity: Severity
     /// The line of the file, counted from 1; missing if there is none.
+    /// - Schema: {minimum: 1}
     package let line: Int?
+    /// The error or warning.
     package let message: String
 
     package init(_ severity: Severity, line: Int? = nil, _ message: String) {

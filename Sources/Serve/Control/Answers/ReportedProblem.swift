@@ -1,31 +1,42 @@
 /// A problem as the API shows it. Agents before 0.3.0 give only `about`, `message` and `remedy`.
 package struct ReportedProblem: Codable, Hashable, Sendable {
-    /// What a problem is about, for programs.
+    /// What a problem is about; empty if that is a part of the agent.
+    /// - Name: ProblemSubject
     package struct Subject: Codable, Hashable, Sendable {
+        /// The guest's number in Proxmox.
         package var guest: UInt32?
         /// A Proxmox host or a member of the cluster.
         package var host: String?
+        /// A zone.
         package var zone: String?
+        /// A provider.
         package var provider: String?
         /// The address and port of a secondary name server.
         package var secondary: String?
+        /// The path of a file.
         package var file: String?
 
         package init() {}
     }
 
-    /// The change that fixes a problem, for programs.
+    /// The change that fixes a problem. It is about the problem's subject; without one, about the
+    /// guests that have the problem's code in `GET /v1/guests`.
+    /// - Name: ProblemAction
     package struct Action: Codable, Hashable, Sendable {
-        /// Such as "name_network". Later versions add more.
+        /// "name_network", "set_address", "rename", "hide", "approve", "review_plan",
+        /// "forget_missing" or "move_entry". Later versions add more.
         package let kind: String
         /// With "name_network": the network's name, or one that it could have.
         package var network: String?
+        /// That network's prefix.
         package var prefix: String?
+        /// The routing domain of that network or entry.
         package var routingDomain: String?
         /// A domain that its guests could get their names in.
         package var domain: String?
         /// With "move_entry": the entry's address, and the one to move it to.
         package var address: String?
+        /// The address to move that entry to.
         package var newAddress: String?
 
         package init(kind: String) {
@@ -33,24 +44,28 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
         }
     }
 
-    /// What the problem concerns, for people: "powerdns example.com.", "cluster".
+    /// The part or object with the problem, such as "cluster", "powerdns example.com." or "zone
+    /// example.com.".
     package let about: String
     /// The problem in one sentence.
     package let message: String
     /// What to do; empty if a person can only wait.
     package let remedy: String
-    /// The kind of problem, such as "no_quorum".
+    /// The kind of problem, such as "no_quorum". TROUBLESHOOTING.md lists the codes; later versions
+    /// add more.
     package let code: String?
-    /// "error" or "notice".
+    /// "error" fails the health check, "notice" does not.
     package let severity: String?
+    /// What the problem is about, for programs.
     package let subject: Subject?
     /// Since when the agent has known it, in seconds since 1970.
     package let since: UInt64?
-    /// The operation that fixes the problem; missing if there is none.
+    /// The change that fixes the problem; missing if no operation does.
     package var action: Action?
     /// A heading of a few words.
     package var title: String?
-    /// The subjects by which it is muted; missing if there are more than one request takes.
+    /// The subjects by which it is muted, such as each guest of a list; missing if there are more
+    /// than 200. A problem that the cluster can have only once has an empty one.
     package var subjects: [String]?
     /// `true` if the operator accepts it; otherwise missing.
     package var isMuted: Bool?
@@ -73,8 +88,11 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
 package struct ProblemListAnswer: Codable, Hashable, Sendable {
     /// The muted subjects of one code.
     package struct MutedCode: Codable, Hashable, Sendable {
+        /// The kind of problem.
         package let code: String
+        /// A heading of a few words.
         package let title: String
+        /// The subjects, sorted.
         package let subjects: [String]
 
         package init(code: String, title: String, subjects: [String]) {
@@ -86,6 +104,7 @@ package struct ProblemListAnswer: Codable, Hashable, Sendable {
     package let index: UInt64
     /// The errors and notices that stand on this host, muted or not.
     package let problems: [ReportedProblem]
+    /// What is muted, whether it stands or not.
     package let mutes: [MutedCode]
 
     package init(index: UInt64, problems: [ReportedProblem], mutes: [MutedCode]) {

@@ -1,8 +1,11 @@
 /// The answer of `POST /v1/networks/scan`.
 package struct NetworkScanAnswer: Codable, Hashable, Sendable {
     /// A device that answered, and is neither a guest nor a host.
+    /// - Name: ScannedDevice
     package struct Device: Codable, Hashable, Sendable {
+        /// The address that it answered for.
         package let address: String
+        /// Its MAC address.
         package let mac: String
 
         package init(address: String, mac: String) {
@@ -13,6 +16,7 @@ package struct NetworkScanAnswer: Codable, Hashable, Sendable {
 
     /// The log index of the state that has these devices.
     package let index: UInt64
+    /// The network.
     package let prefix: String
     /// The host that sent the ARP requests.
     package let host: String
@@ -24,7 +28,7 @@ package struct NetworkScanAnswer: Codable, Hashable, Sendable {
     package var total = 0
     /// Where the next step begins; missing after the last one.
     package var next: String?
-    /// The devices found in this step of the scan, sorted by address.
+    /// The devices of this step that are neither guests nor hosts.
     package var devices: [Device] = []
     /// MAC addresses that answer for too many addresses, and are not recorded.
     package var proxies: [String] = []

@@ -1,10 +1,10 @@
 /// The answer of `GET /v1/signing` and of all requests that change signing.
 package struct SigningListAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
-    /// The agent's clock, in seconds since 1970.
+    package let index: LogIndex
+    /// The time on the agent's clock, in seconds since 1970.
     package let time: UInt64
-    /// Sorted by name.
+    /// The signed zones, sorted by name.
     package let zones: [SigningStatus]
 
     package init(index: UInt64, time: UInt64, zones: [SigningStatus] = []) {
@@ -17,6 +17,7 @@ package struct SigningListAnswer: Codable, Hashable, Sendable {
 /// The state of a signed zone and its keys.
 package struct SigningStatus: Codable, Hashable, Sendable {
     /// The state of the signing.
+    /// - Name: SigningState
     package enum State: String, Codable, Hashable, Sendable, CaseIterable {
         /// The zone is served unsigned until all of it is signed.
         case preparing
@@ -27,11 +28,12 @@ package struct SigningStatus: Codable, Hashable, Sendable {
     }
 
     /// The apex, with the dot at the end.
+    /// - Schema: DomainName
     package let zone: String
     package let state: State
     package let algorithm: SigningAlgorithm
     package let denial: SigningDenial
-    /// The serial of the version that is served.
+    /// The serial of the current version of the zone.
     package let serial: UInt32
     /// How many changed record sets are not signed yet.
     package let waiting: Int
@@ -39,7 +41,7 @@ package struct SigningStatus: Codable, Hashable, Sendable {
     package let expires: UInt64?
     /// When the agent will do the next step by itself, in seconds since 1970.
     package let nextStep: UInt64?
-    /// What a person has to do; missing if nothing.
+    /// What a person has to do, such as adding a DS record to the parent zone.
     package let task: String?
     /// Why the zone is not signed as it should be; missing if it is.
     package let problem: String?
@@ -83,6 +85,7 @@ package enum SigningDenial: String, Codable, Hashable, Sendable, CaseIterable {
 /// A key of a signed zone.
 package struct SigningKeyItem: Codable, Hashable, Sendable {
     /// What a key signs.
+    /// - Name: SigningRole
     package enum Role: String, Codable, Hashable, Sendable, CaseIterable {
         /// All records, the keys included.
         case combined
@@ -93,6 +96,7 @@ package struct SigningKeyItem: Codable, Hashable, Sendable {
     }
 
     /// The stages of a key's life.
+    /// - Name: SigningStage
     package enum Stage: String, Codable, Hashable, Sendable, CaseIterable {
         /// A key of a new algorithm: it signs, but is not in the zone yet.
         case presigning

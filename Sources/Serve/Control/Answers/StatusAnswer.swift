@@ -2,27 +2,28 @@
 package struct StatusAnswer: Codable, Hashable, Sendable {
     /// The agent's version.
     package let version: String
-    /// The host's name in Proxmox, or else its own.
+    /// The host's own name, without its domain.
     package let host: String
     /// The cluster's id, 32 hexadecimal digits; missing before the cluster was founded.
     package let cluster: String?
     /// The log index up to which the state was applied.
     package let stateIndex: UInt64
-    /// The agent's clock, in seconds since 1970.
+    /// The time on the agent's clock, in seconds since 1970.
     package let time: UInt64
-    /// The time since the agent was started.
+    /// How long the agent has been running, in seconds.
     package let uptimeSeconds: UInt64
     /// Nothing is written to providers until `POST /v1/publishing/resume`.
     package let isPublishingPaused: Bool
-    /// Where guests are read from.
+    /// The sources that guests are read from; empty on a witness.
     package let sources: [Source]
-    /// Our own name server; missing when it is switched off.
+    /// The agent's own name server; missing if it is switched off.
     package let nameServer: NameServer?
-    /// The providers that records are written to, sorted by name.
+    /// The providers, sorted by name. The leader knows their status, so the list is empty if it
+    /// does not answer.
     package let providers: [Provider]
-    /// The errors of all parts of the agent, the most urgent first.
+    /// The errors of all parts of the agent, the most urgent first; empty if there are none.
     package let problems: [ReportedProblem]
-    /// What a person should know, and fails no check; missing before 0.3.0.
+    /// What a person should know, and fails no check, unless it is muted; missing before 0.3.0.
     package let notices: [ReportedProblem]?
     /// How many running guests have a name; missing before 0.3.0.
     package let guests: GuestCount?
@@ -58,6 +59,7 @@ package struct StatusAnswer: Codable, Hashable, Sendable {
 extension StatusAnswer {
     /// How many running guests have a name.
     package struct GuestCount: Codable, Hashable, Sendable {
+        /// The guests that run.
         package var running = 0
         /// How many running guests have a name in DNS.
         package var named = 0
@@ -81,6 +83,7 @@ extension StatusAnswer {
     }
 
     /// Whether guests can be read from a source.
+    /// - Name: SourceState
     package enum SourceState: String, Codable, Hashable, Sendable, CaseIterable {
         /// The source was not read completely yet.
         case starting
@@ -92,8 +95,9 @@ extension StatusAnswer {
 
     /// A source that guests are read from.
     package struct Source: Codable, Hashable, Sendable {
-        /// The source's name in the settings: "proxmox".
+        /// "proxmox" for the API of Proxmox, "host" for what pipam-observer reports on this host.
         package let name: String
+        /// The state of the source.
         package let state: SourceState
         /// When the source was last read, in seconds since 1970; missing if never.
         package let lastSuccessAt: UInt64?
@@ -114,10 +118,12 @@ extension StatusAnswer {
         }
     }
 
-    /// Our own name server.
+    /// The agent's own name server.
     package struct NameServer: Codable, Hashable, Sendable {
-        /// The addresses at which it answers: "10.0.0.1:53", "[2001:db8::1]:53".
+        /// The addresses and ports that it answers at, such as "10.0.0.1:53" and
+        /// "[2001:db8::1]:53".
         package let endpoints: [String]
+        /// The number of zones that it answers for.
         package let zones: Int
         /// The problem; missing if there is none.
         package let problem: String?
@@ -139,6 +145,7 @@ extension StatusAnswer {
     }
 
     /// The state of a provider; if several apply, the last one listed.
+    /// - Name: ProviderState
     package enum ProviderState: String, Codable, Hashable, Sendable, CaseIterable {
         /// All entries are as they should be.
         case inStep = "in_step"
@@ -160,21 +167,23 @@ extension StatusAnswer {
         package let name: String
         /// The server's name and version: "PowerDNS 4.7.3"; empty before it answered.
         package let server: String
+        /// The state of the provider.
         package let state: ProviderState
-        /// How many entries are still to be written.
+        /// The number of entries that differ from pipam's and that pipam can correct.
         package let owedEntries: Int
         /// How many entries only a person can correct.
         package let conflicts: Int
         /// When the provider was last compared or written to, in seconds since 1970; missing if
         /// never.
         package let lastSuccessAt: UInt64?
-        /// When it is tried again, in seconds since 1970; missing if nothing is due.
+        /// When the next attempt after a failure is due, in seconds since 1970; missing if the last
+        /// attempt succeeded.
         package let nextAttemptAt: UInt64?
         /// The problem; missing if there is none.
         package let problem: String?
         /// What a person can do about it.
         package let remedy: String?
-        /// The provider's zones that our records belong to, sorted by name.
+        /// The provider's zones that pipam writes to or would write to, sorted by name.
         package let zones: [ProviderZone]
 
         package init(
@@ -199,9 +208,9 @@ extension StatusAnswer {
     package struct ProviderZone: Codable, Hashable, Sendable {
         /// The zone's name as the provider spells it.
         package let name: String
-        /// The zone's first plan was approved.
+        /// Whether the zone's first plan was approved. Before that, nothing is written to the zone.
         package let isApproved: Bool
-        /// How many entries of ours the zone has.
+        /// The number of pipam's entries in the zone.
         package let entries: Int
         /// `false` while `entries` is 0 only since the zone was not read as a whole yet.
         package let isCounted: Bool?

@@ -1,7 +1,7 @@
 /// The answer of `GET /v1/topology`: the hosts' bridges and uplinks, with the guests on them.
 package struct TopologyAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
     /// Sorted by name.
     package let hosts: [Host]
     /// MAC and IP addresses that several guests have.
@@ -16,7 +16,9 @@ package struct TopologyAnswer: Codable, Hashable, Sendable {
 
 extension TopologyAnswer {
     /// The network of one host.
+    /// - Name: TopologyHost
     package struct Host: Codable, Hashable, Sendable {
+        /// The host's name in Proxmox.
         package let name: String
         /// The host reported its links. Otherwise guests are shown where their configuration puts
         /// them.
@@ -45,6 +47,7 @@ extension TopologyAnswer {
     }
 
     /// The kinds of links.
+    /// - Name: TopologyLinkType
     package enum LinkType: String, Codable, Hashable, Sendable, CaseIterable {
         /// A NIC.
         case card
@@ -61,16 +64,18 @@ extension TopologyAnswer {
         case other
     }
 
-    /// A bridge, or a link between it and the network.
+    /// A network link of a host, such as a bridge or a NIC.
+    /// - Name: TopologyLink
     package struct Link: Codable, Hashable, Sendable {
         /// The link's name on the host: "vmbr0".
         package let name: String
+        /// The type of the link.
         package let type: LinkType
-        /// The VLAN's tag, or the tunnel's number.
+        /// The tag of a VLAN, or the network identifier (VNI) of a VXLAN tunnel.
         package let number: UInt32?
         /// The bridge or bond that it is a port of.
         package let master: String?
-        /// The link that carries a VLAN, or the other end of a pair.
+        /// The link that a VLAN is on, or the other end of a veth pair.
         package let below: String?
 
         package init(
@@ -86,6 +91,7 @@ extension TopologyAnswer {
     }
 
     /// An interface of a guest, and what it is attached to.
+    /// - Name: TopologyInterface
     package struct Interface: Codable, Hashable, Sendable {
         /// The guest's number in Proxmox.
         package let vmid: UInt32
@@ -93,19 +99,19 @@ extension TopologyAnswer {
         package let name: String?
         /// "running", "stopped" and the like, as Proxmox reports it.
         package let status: String
-        /// The interface's name in the guest's configuration: "net0".
+        /// The interface's key in the guest's configuration, such as "net0".
         package let key: String
-        /// The bridge that it is attached to; missing if there is none.
+        /// The bridge that the interface is on; missing if it is on none.
         package let bridge: String?
-        /// The VLAN of its untagged frames, 1...4094.
+        /// The VLAN of the guest's untagged frames, 1...4094; missing if there is none.
         package let vlan: Int?
         /// VLANs whose tags the guest may use itself: "10", "20-29".
         package let trunks: [String]
-        /// The NICs, bonds and tunnels through which its frames leave the host.
+        /// The NICs, bonds and tunnels through which the guest's frames leave the host.
         package let uplinks: [String]
-        /// The links between the guest and `uplinks`, the guest's own first.
+        /// The links from the guest's own link to the first uplink, in order.
         package let path: [String]
-        /// Its IP addresses without prefix length.
+        /// The interface's IP addresses, without prefix length and without link-local addresses.
         package let addresses: [String]
         /// How the host's network differs from the guest's configuration; missing if it does not.
         package let drift: String?
@@ -129,12 +135,14 @@ extension TopologyAnswer {
         }
     }
 
-    /// An address that several guests have.
+    /// A MAC or IP address that more than one guest has.
+    /// - Name: TopologyDuplicate
     package struct Duplicate: Codable, Hashable, Sendable {
         /// The MAC or IP address.
         package let address: String
         /// At least two of the guests are running, and disturb each other.
         package let isInUseTwice: Bool
+        /// The interfaces that have the address.
         package let holders: [Holder]
 
         package init(address: String, isInUseTwice: Bool, holders: [Holder]) {
@@ -145,6 +153,7 @@ extension TopologyAnswer {
     }
 
     /// A guest's interface that has the address.
+    /// - Name: TopologyHolder
     package struct Holder: Codable, Hashable, Sendable {
         /// The guest's number in Proxmox.
         package let vmid: UInt32
@@ -152,8 +161,9 @@ extension TopologyAnswer {
         package let name: String?
         /// The host that the guest is on.
         package let node: String
-        /// The interface's name in the guest's configuration: "net0".
+        /// The interface's key in the guest's configuration, such as "net0".
         package let interface: String
+        /// Whether the guest is running.
         package let isRunning: Bool
 
         package init(
@@ -170,9 +180,13 @@ extension TopologyAnswer {
 
 extension TopologyAnswer {
     /// The interfaces on one bridge and VLAN of a host.
+    /// - Name: TopologyGroup
     package struct Group: Codable, Hashable, Sendable {
+        /// The bridge or vnet.
         package let bridge: String?
+        /// The VLAN.
         package let vlan: Int?
+        /// How many interfaces.
         package var count = 0
     }
 

@@ -7,11 +7,17 @@ package enum UpdateClient: String, Codable, Hashable, Sendable, CaseIterable {
 
 /// A key for dynamic updates, without its secret.
 package struct UpdateKeyItem: Codable, Hashable, Sendable {
+    /// The key's name, also in signatures.
     package let name: String
+    /// The kind of client that it is for.
     package let client: String
+    /// Its algorithm, `hmac-sha256`.
     package let algorithm: String
+    /// Zones, or names in them, at and below which it may write.
     package let zones: [String]
+    /// Networks whose reverse names it may write.
     package let networks: [String]
+    /// The types of records that it may write.
     package let types: [String]
     /// How many record sets it has.
     package let sets: Int
@@ -30,7 +36,7 @@ package struct UpdateKeyItem: Codable, Hashable, Sendable {
 /// The answer of `GET /v1/keys`.
 package struct UpdateKeyListAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
     /// Sorted by name.
     package let keys: [UpdateKeyItem]
 
@@ -40,9 +46,10 @@ package struct UpdateKeyListAnswer: Codable, Hashable, Sendable {
 /// The answer of `POST /v1/keys/add`, `set` and `remove`.
 package struct UpdateKeyAnswer: EditResponse, Codable, Hashable {
     package let key: UpdateKeyItem
-    /// The TSIG secret in base64; missing for a key that was removed.
+    /// The TSIG secret in base64; missing in a dry run, and for a key that was removed.
     package let secret: String?
-    /// The client's configuration, including the secret; missing for a key that was removed.
+    /// What its client needs, with the secret; missing in a dry run, and for a key that was
+    /// removed.
     package let settings: String?
     package var edit: EditReport?
 

@@ -1,7 +1,7 @@
 /// The answer of `GET /v1/zones`.
 package struct ZoneListAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
+    package let index: LogIndex
     /// Sorted by name.
     package let zones: [ZoneSummary]
 
@@ -14,15 +14,15 @@ package struct ZoneListAnswer: Codable, Hashable, Sendable {
 extension ZoneListAnswer {
     /// One zone in a list.
     package struct ZoneSummary: Codable, Hashable, Sendable {
-        /// The apex, with the dot at the end.
+        /// The name of the zone, with the dot at the end.
         package let name: String
-        /// The serial of the version that is served.
+        /// The serial of the current version of the zone.
         package let serial: UInt32
         /// How many records the zone has, its SOA and NS records included.
         package let records: Int
         /// The zone is below in-addr.arpa or ip6.arpa.
         package let isReverse: Bool
-        /// The zone has static records only, and none of guests.
+        /// Whether it is a static zone: it holds the operator's records and none of guests.
         package let isStatic: Bool
         /// When the zone is removed by itself, in seconds since 1970; missing if it stays.
         package let until: UInt64?
@@ -47,10 +47,10 @@ extension ZoneListAnswer {
 /// The answer of `GET /v1/zones/{zone}`.
 package struct ZoneAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
-    /// The apex, with the dot at the end.
+    package let index: LogIndex
+    /// The name of the zone, with the dot at the end.
     package let name: String
-    /// The serial of the version that is served.
+    /// The serial of the current version of the zone.
     package let serial: UInt32
     /// All records of the zone, in the order of their names.
     package let records: [RecordItem]
@@ -66,8 +66,8 @@ package struct ZoneAnswer: Codable, Hashable, Sendable {
 /// The answer of `GET /v1/records`.
 package struct RecordListAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
-    package let index: UInt64
-    /// In the order of their names.
+    package let index: LogIndex
+    /// The records, sorted by zone and name.
     package let records: [RecordItem]
 
     package init(index: UInt64, records: [RecordItem] = []) {
@@ -80,28 +80,29 @@ package struct RecordListAnswer: Codable, Hashable, Sendable {
 package struct RecordItem: Codable, Hashable, Sendable {
     /// The zone that the record is in.
     package let zone: String
-    /// The owner, with the dot at the end.
+    /// The record's name, with the dot at the end.
     package let name: String
     /// "A", "AAAA", "CNAME", "PTR" and so on.
     package let type: String
     /// The TTL in seconds.
     package let ttl: UInt32
-    /// The data in presentation form.
+    /// The record's data in presentation form.
     package let data: String
-    /// The number of the guest that it belongs to; missing for records of the zone itself and of
-    /// hosts.
+    /// The number of the guest that the record belongs to; missing if it belongs to none.
     package let guest: UInt32?
-    /// What the record was made for; by default `guest` for a guest's record, else `zone`.
+    /// Where the record comes from.
     package let origin: Origin
     /// The operator's comment on a static record; missing if there is none.
     package let comment: String?
-    /// The version of a static record, which a request to change it may name.
+    /// The version of a static record, for `version` in `POST /v1/records/add` and `POST
+    /// /v1/records/remove`.
     package let version: UInt64?
-    /// When a static record, or one of a provisioned host, was made, in seconds since 1970.
+    /// When a static record was last changed, or a provisioned record was made, in seconds since
+    /// 1970.
     package let since: UInt64?
     /// For a provisioned host's record, the name in the client certificate of the request.
     package let requester: String?
-    /// For a provisioned host's record, the host's MAC address, if it is known.
+    /// For a provisioned record, the MAC address of the host; missing if it is not known.
     package let mac: String?
     /// The key whose dynamic update made it; missing for all others.
     package var key: String?
@@ -136,6 +137,7 @@ package struct RecordItem: Codable, Hashable, Sendable {
 
 extension RecordItem {
     /// What a record was made for.
+    /// - Name: RecordOrigin
     package enum Origin: String, Codable, Hashable, Sendable, CaseIterable {
         case guest
         /// A host that is provisioned, for example by Foreman, or the client of a key.

@@ -1,5 +1,5 @@
 /// The declaration of one operation of the control API. The client's call, the server's route and
-/// its checks of the fields all follow from it, and a test holds openapi.yaml against it.
+/// its checks of the fields all follow from it, and `make reference` writes openapi.yaml from it.
 package struct ControlOperation<Request: Sendable, Answer: Sendable>: Sendable {
     /// A file that is sent as the request's body. The fields then go into the query.
     package struct Upload: Sendable {

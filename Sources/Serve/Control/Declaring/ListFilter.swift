@@ -11,14 +11,18 @@ package struct ListFilter: Hashable, Sendable {
         case conflict
     }
 
-    /// A host of Proxmox.
+    /// Only what belongs to this host of Proxmox, or to its guests.
     package var host: String?
-    /// A network's name or prefix.
+    /// Only what has an address in this network.
     package var network: String?
+    /// Only what is in this VLAN.
     package var vlan: Int?
+    /// Only guests with this tag in Proxmox.
     package var tag: String?
-    /// A pool, with those below it.
+    /// Only guests in this pool, or in one below it.
     package var pool: String?
+    /// Only what belongs to a guest in this state, or has an address that is claimed (held,
+    /// confirmed) or in conflict.
     package var state: State?
 
     /// The longest host, tag or pool, in bytes.

@@ -1,21 +1,31 @@
 /// An error as JSON.
+/// - Name: Error
 private struct ErrorMessage: Encodable {
-    let code: String
+    /// The kind of error, for programs.
+    let code: ControlError.Code
+    /// What is wrong, for people.
     let error: String
+    /// What to do; empty if nothing can be done.
     let remedy: String
-    /// Only with status 410.
+    /// With status 410, the index of the oldest event in the buffer, or of the next event if the
+    /// buffer is empty.
     let oldest: UInt64?
     /// Only with the code "address_conflict".
     let reason: AddressConflict.Reason?
+    /// With the code "address_conflict", the key or guest that has the address, if there is one.
     let holder: String?
+    /// With the reason "in_use", the guest's number.
     let vmid: UInt32?
+    /// With the reason "in_use", the guest's name in Proxmox.
     let guestName: String?
+    /// With `vmid`, what a claim of the address would have given that guest.
     let guestSettings: GuestNetworkSettings?
 }
 
 extension ControlError {
     /// The codes by which programs tell errors apart. They never change.
-    enum Code: String, CaseIterable {
+    /// - Name: ErrorCode
+    enum Code: String, CaseIterable, Encodable {
         case invalid
         case notPermitted = "not_permitted"
         case notFound = "not_found"
@@ -69,7 +79,7 @@ extension ControlError {
         var conflict: AddressConflict?
         if case .addressConflict(_, _, let details) = self { conflict = details }
         let message = ErrorMessage(
-            code: code.rawValue, error: problem, remedy: remedy, oldest: oldest,
+            code: code, error: problem, remedy: remedy, oldest: oldest,
             reason: conflict?.reason, holder: conflict?.holder, vmid: conflict?.vmid,
             guestName: conflict?.guestName, guestSettings: conflict?.guestSettings)
         do {

@@ -15,19 +15,19 @@ package struct Route: Sendable {
         case events(EventQuery)
     }
 
-    /// A declared field without its Swift type, to be compared with the OpenAPI document.
-    struct Parameter: Sendable {
-        let name: String
-        let place: FieldPlace
-        let rule: FieldRule
-        let isRequired: Bool
-        let defaultValue: FieldValue?
+    /// A declared field without its Swift type, from which the OpenAPI document is made.
+    package struct Parameter: Sendable {
+        package let name: String
+        package let place: FieldPlace
+        package let rule: FieldRule
+        package let isRequired: Bool
+        package let defaultValue: FieldValue?
     }
 
     package let endpoint: ControlEndpoint
-    let parameters: [Parameter]
+    package let parameters: [Parameter]
     /// The size of the largest file in the body; `nil` if the body is JSON.
-    let uploadLimit: Int?
+    package let uploadLimit: Int?
     let path: PathTemplate
     let reply: @Sendable (RequestFields, any ControlHost) async throws(ControlError) -> Reply
 

@@ -82,7 +82,7 @@ export function deviceAsGuest(networks) {
     const network = tagged.find(({ start }) => place.startsWith(start));
     return {
       ...entry,
-      ...{ vmid: 0, type: 'device', node: '', status: '', is_gone: false },
+      ...{ vmid: 0, type: 'device', node: '', status: '', is_gone: false, unpublished: 0 },
       ...{ name: name.split('.')[0] || address, names: [name], addresses: [address] },
       ...{ macs: entry?.mac ? [entry.mac] : [], vlans: network ? [network.vlan] : [] },
     };

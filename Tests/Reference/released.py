@@ -1,0 +1,53 @@
+"""What a released OpenAPI document, which was written by hand, says and the present one lacks."""
+
+from collections.abc import Iterator
+
+WORDS = {"description", "summary", "example"}
+
+
+def resolved(node: dict, document: dict) -> dict:
+    """Follows $ref. Keywords beside it go first."""
+    if "$ref" not in node:
+        return node
+    target = document
+    for key in node["$ref"].split("/")[1:]:
+        target = target[key]
+    return resolved(target, document) | {key: node[key] for key in node if key != "$ref"}
+
+
+def normal(node: dict, document: dict) -> dict:
+    node = dict(resolved(node, document))
+    if "parameters" in node:
+        found = [resolved(each, document) for each in node["parameters"]]
+        node["parameters"] = {f"{each['in']} {each['name']}": each for each in found}
+    if "anyOf" in node:
+        node["anyOf"] = dict(enumerate(node["anyOf"]))
+    if node.get("minLength") and node.get("pattern") == "^[!-~]*$":
+        node["pattern"] = "^[!-~]+$"
+    if "properties" in node:
+        node["required"] = sorted(node.get("required", []))
+    elif "in" in node or "content" in node:
+        node.setdefault("required", False)
+    return node
+
+
+def losses(released: dict, present: dict) -> list[str]:
+    def compare(old: object, new: object, place: str) -> Iterator[str]:
+        if not (isinstance(old, dict) and isinstance(new, dict)):
+            # An enum may grow.
+            if not (set(old) <= set(new or []) if place.endswith(" enum") else old == new):
+                yield f"{place}: was {old}, is {new}"
+            return
+        are_names = place.endswith(" properties")
+        if not are_names:
+            # A schema is compared once, under its name.
+            if old.keys() - WORDS == {"$ref"} == new.keys() - WORDS and "/schemas/" in old["$ref"]:
+                if old["$ref"] == new["$ref"]:
+                    return
+            old, new = normal(old, released), normal(new, present)
+        for key, value in old.items():
+            if are_names or key not in WORDS:
+                yield from compare(value, new.get(key), f"{place} {key}")
+
+    schemas = (document["components"]["schemas"] for document in (released, present))
+    return [*compare(released["paths"], present["paths"], "path"), *compare(*schemas, "schema")]
