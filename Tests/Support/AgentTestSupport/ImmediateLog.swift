@@ -81,15 +81,18 @@ extension StateStore {
     /// The state store of a cluster with one member; it runs until the returned object is released.
     /// Its clock stands still, so that no submission is given up on a busy machine.
     static func alone(
-        nowSeconds: UInt64, publish: @escaping Publisher = { _ in }
+        nowSeconds: UInt64, level: UInt32? = nil, publish: @escaping Publisher = { _ in }
     ) async throws -> AloneKeeper {
         let stateStore = StateStore(
             node: NodeID(high: 1, low: 1), incarnation: 1, elapsed: { .zero }, publish: publish)
         let log = ImmediateLog(stateStore)
         await stateStore.attach(log)
         let alone = AloneKeeper(stateStore: stateStore, log: log)
+        let founder = level.map {
+            Member(node: NodeID(high: 1, low: 1), replica: 1, name: "pve1", version: "1", level: $0)
+        }
         try await stateStore.propose(
-            [.found(ClusterID(high: 1, low: 2))], atSeconds: nowSeconds)
+            [.found(ClusterID(high: 1, low: 2), founder: founder)], atSeconds: nowSeconds)
         return alone
     }
 }
