@@ -6,11 +6,16 @@ SHELL := /bin/bash
 SOURCE_PACKAGES := $(shell cut -d ' ' -f 1 tools/build-packages)
 BUILD_PACKAGES := $(SOURCE_PACKAGES) ca-certificates libncurses6 libsqlite3-0 libxml2 tzdata
 # SwiftPM compiles all manifests again if any variable has changed, so it does not get those of make.
-# It leaves folders in TMPDIR. Huge pages save the compiler a tenth of its time.
+# It leaves folders in TMPDIR. Huge pages save the compiler a tenth of its time, and tcmalloc more.
+TCMALLOC := libtcmalloc-minimal4$(if $(filter 12.%,$(file < /etc/debian_version)),,t64)
 SWIFT := env $(addprefix -u ,MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES MAKE_TERMOUT MAKE_TERMERR SHLVL \
-    OLDPWD ARGS DEMO FINAL JOBS ONLY PRODUCTS PIPAM_PROGRAMS) \
+    OLDPWD ARGS DEMO FINAL JOBS ONCE ONLY PRODUCTS PIPAM_PROGRAMS) \
+    LD_PRELOAD=$(wildcard /usr/lib/$(shell uname -m)-linux-gnu/libtcmalloc_minimal.so.4) \
     TMPDIR=$(CURDIR)/.build/tmp GLIBC_TUNABLES=glibc.malloc.hugetlb=1 swift
-DEBUG := $(SWIFT) build
+# ONCE=1 is quicker for a checkout that nobody edits or debugs afterwards.
+DEBUG := $(SWIFT) build $(if $(ONCE),-debug-info-format none $(addprefix -Xswiftc ,\
+    -whole-module-optimization -disable-batch-mode -num-threads 2 -no-emit-module-separately-wmo \
+    -index-ignore-system-modules))
 # Libraries that an `import Foundation` in a dependency would link: half of the program, ICU above
 # all. Nothing of ours needs them; if that changes, the link fails (decision 6).
 UNLINKED := Foundation FoundationInternationalization CoreFoundation _FoundationICU
@@ -20,11 +25,10 @@ RELEASE := $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath
     -Xlinker -z -Xlinker now -Xcc -ffile-prefix-map=$(CURDIR)=. \
     $(addprefix -Xswiftc ,-file-prefix-map $(CURDIR)=.) $(foreach library,$(UNLINKED),\
     $(addprefix -Xswiftc ,-Xfrontend -disable-autolink-library -Xfrontend $(library)))
-LINTERS := eslint node-typescript python3-venv shellcheck
+LINTERS := eslint node-typescript python3-venv python3-yaml shellcheck
 SECONDS ?= 600
-# Products are built by name: `--build-tests` would build the programs and tests of every package that
-# Package.swift names, more than a thousand files of C++ among them.
-PRODUCTS := pipam pipamctl pipam-observer
+# Builds the three programs in one run, or only those that PRODUCTS names.
+build_with = $(if $(PRODUCTS),$(foreach name,$(PRODUCTS),$1 --product $(name) &&) true,PIPAM_TESTS= $1)
 # The folder of the programs that tests start. With .build/debug no package is built.
 SHIPPED := .build/shipped
 export PIPAM_PROGRAMS ?= $(SHIPPED)
@@ -55,11 +59,15 @@ fetch: dependencies
 
 .PHONY: build
 build: dependencies ## Build the programs (debug)
-	@for product in $(PRODUCTS); do $(DEBUG) --product $$product || exit 1; done
+	@$(call build_with,$(DEBUG))
+
+.PHONY: build-tests
+build-tests: dependencies
+	@$(DEBUG) --build-tests
 
 .PHONY: release
 release: dependencies ## Build the programs as they are shipped
-	@for product in $(PRODUCTS); do $(RELEASE) --product $$product || exit 1; done
+	@$(call build_with,$(RELEASE))
 
 .PHONY: deb
 deb: BUILD_PACKAGES += debhelper
@@ -137,9 +145,7 @@ bench: BENCHED := $(if $(filter netbox,$(ONLY)),netbox-bench,collect-bench power
 bench: export PIPAM_PROGRAMS := $(CURDIR)/.build/release
 bench: servers ## Measure against others (ONLY=name for one of them, ARGS= for its options)
 	@# The one of NetBox has no agent.
-	$(if $(filter netbox,$(ONLY)),,$(RELEASE) --product pipam)
-	$(if $(filter netbox,$(ONLY)),,$(RELEASE) --product pipam-observer)
-	$(if $(filter netbox,$(ONLY)),,$(RELEASE) --product pipamctl)
+	$(if $(filter netbox,$(ONLY)),,$(call build_with,$(RELEASE)))
 	@# These run the agent alone.
 	@for product in $(if $(filter footprint scale host page smartproxy updates,$(ONLY)),,$(BENCHED)); do \
 	    PIPAM_BENCHMARKS=1 $(RELEASE) --product $$product || exit 1; \

@@ -448,7 +448,7 @@ let tests: [Target] = [
         path: "Tests/Support/control-fixture", swiftSettings: strict),
     suite("Serve/ResolverSetupTests", "Control", "Inventory", "ResolverSetup"),
     suite(
-        "Serve/ControlTests", "Control", "ControlText", "ControlServing", "Documents", "HTTPClient",
+        "Serve/ControlTests", "Control", "ControlText", "ControlServing", "HTTPClient",
         "HTTPServer", "TerminalText", "CSystemCalls", "TestServers", "control-fixture", log),
     // Foreman's requests, with a made-up cluster behind them.
     suite(
@@ -472,8 +472,14 @@ let tests: [Target] = [
     suite("Programs/IntegrationTests", "HTTPClient", "TestServers"),
 ]
 
-/// `PIPAM_TESTS=ZonesTests,InventoryTests` leaves all other tests out.
-let chosenTests = Context.environment["PIPAM_TESTS"]?.split(separator: ",").map(String.init)
+/// `PIPAM_TESTS=ZonesTests,InventoryTests` leaves all other suites out. If it is empty, the programs
+/// and libraries that only tests use are left out too.
+let chosenTests: [Target] =
+    switch Context.environment["PIPAM_TESTS"]?.split(separator: ",") {
+    case nil: tests
+    case []?: tests.filter { $0.name == "OneAtATime" }
+    case let names?: tests.filter { !$0.isTest || names.contains($0.name[...]) }
+    }
 
 /// What `make bench` runs and nobody installs.
 let benchmarks: [Target] =
@@ -549,7 +555,6 @@ let package = Package(
         .package(
             url: "https://github.com/swift-server/async-http-client", exact: "1.37.0", traits: []),
     ],
-    targets: core + edges + platform + system + agent + programs + benchmarks
-        + tests.filter { !$0.isTest || chosenTests?.contains($0.name) ?? true },
+    targets: core + edges + platform + system + agent + programs + benchmarks + chosenTests,
     swiftLanguageModes: [.v6]
 )

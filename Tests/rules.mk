@@ -11,7 +11,7 @@ check: test-dependencies ## Lint, and the suites without servers; ONLY=name runs
 	@$(run_tests)
 
 .PHONY: test
-test: BUILD_PACKAGES += debhelper mmdebstrap $(LINTERS)
+test: BUILD_PACKAGES += debhelper mmdebstrap $(LINTERS) $(TCMALLOC)
 test: test-dependencies ## Everything that a change must pass, with the programs of the package (root)
 	@$(run_tests)
 
@@ -34,9 +34,9 @@ test-dependencies:
 	    tools/install-packages $(BUILD_PACKAGES)
 
 .PHONY: reference
-reference: ## Write the configuration keys, problem codes and commands into docs/ and man/
+reference: ## Write openapi.yaml, the page's types, and the keys, codes and commands of the manual
 	@PIPAM_WRITE_REFERENCE=1 PIPAM_PROGRAMS=.build/debug $(MAKE) --no-print-directory check \
-	    ONLY="PipamAgentTests.ReferencePageTests SetupTests.ManPageTests"
+	    ONLY="api_reference PipamAgentTests.ReferencePageTests SetupTests.ManPageTests"
 
 .PHONY: layout-test
 layout-test: BUILD_PACKAGES += debhelper user-mode-linux

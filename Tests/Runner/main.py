@@ -60,7 +60,9 @@ def phases_for(parts: list[Part]) -> list[Phase]:
         products = ["pipamPackageTests"] * bool(targets)
         products += sorted({helper for part in parts for helper in part.helpers})
         command = ("make", "build", f"PRODUCTS={' '.join(products)}")
-        if targets and targets != TARGETS:
+        if targets == TARGETS:
+            command = ("make", "build-tests")
+        elif targets:
             command += (f"PIPAM_TESTS={','.join(targets)}",)
         # apt may replace a header that the compiler reads.
         phases.append(Phase("tests", "compiling the tests", command, ("fetch", "servers")))

@@ -120,6 +120,8 @@ def chosen(suite: Suite) -> list[str]:
 
 def run(suite: Suite) -> None:
     """Runs the tests, and what is to be repeated; raises Failure."""
+    # Each HTTP client would parse all public CAs. OpenSSL still finds them in their folder.
+    os.environ["SSL_CERT_FILE"] = os.devnull
     if suite.all_seeds:
         os.environ["PIPAM_SEEDS"] = "all"
     if not (names := chosen(suite)):

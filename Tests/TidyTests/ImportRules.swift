@@ -296,6 +296,7 @@ enum ImportRules {
     /// Modules that a file imports and the lines.
     static func imports(in file: SourceFile) -> [(module: String, line: Int)] {
         file.code.enumerated().compactMap { index, line in
+            guard line.contains("import") else { return nil }
             var words = line.split(whereSeparator: { $0 == " " || $0 == "." })[...]
             while let first = words.first,
                 first.hasPrefix("@")

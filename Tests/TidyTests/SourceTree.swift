@@ -12,7 +12,7 @@ struct SourceFile: Sendable {
     /// Takes the text of a file, real or made up.
     init(path: String, text: String) {
         self.path = path
-        lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+        lines = text.components(separatedBy: "\n")
         code = path.hasSuffix(".swift") ? SwiftCode.blanked(text) : []
     }
 

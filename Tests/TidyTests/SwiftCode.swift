@@ -110,17 +110,21 @@ struct SwiftCode {
     private func stringOpening() -> (quotes: Int, signs: Int)? {
         var signs = 0
         while offset + signs < text.count, text[offset + signs] == UInt8(ascii: "#") { signs += 1 }
-        let rest = text[(offset + signs)...]
-        if rest.starts(with: "\"\"\"".utf8) { return (3, signs) }
-        return rest.first == UInt8(ascii: "\"") ? (1, signs) : nil
+        guard offset + signs < text.count, text[offset + signs] == UInt8(ascii: "\"") else {
+            return nil
+        }
+        return (text[(offset + signs)...].starts(with: "\"\"\"".utf8) ? 3 : 1, signs)
     }
 
     private func starts(_ prefix: String) -> Bool {
-        text[offset...].starts(with: prefix.utf8)
+        text[offset] == prefix.utf8[prefix.startIndex] && text[offset...].starts(with: prefix.utf8)
     }
 
     private mutating func consume(_ count: Int = 1, blank: Bool) {
-        for byte in text[offset...].prefix(count) {
+        let end = min(offset + count, text.count)
+        while offset < end {
+            let byte = text[offset]
+            offset += 1
             result.append(blank && byte != UInt8(ascii: "\n") ? UInt8(ascii: " ") : byte)
             if case .string = contexts.last {
                 strings.append(byte)
@@ -130,6 +134,5 @@ struct SwiftCode {
                 strings.append(UInt8(ascii: "\""))
             }
         }
-        offset += count
     }
 }

@@ -27,7 +27,7 @@ enum WordRules {
                 .flatMap { $0.lowercased().split { !$0.isLetter && $0 != "_" } }
                 .map { (line: index + 1, text: $0) }
         }
-        return words.indices.flatMap { start in
+        return words.indices.filter { firstWords.contains(words[$0].text) }.flatMap { start in
             (1...min(longestPhrase, words.count - start)).compactMap { length in
                 let phrase = words[start..<start + length].map(\.text).joined(separator: " ")
                 return replacements[phrase].map {
@@ -36,6 +36,8 @@ enum WordRules {
             }
         }
     }
+
+    private static let firstWords = Set(replacements.keys.map { $0.prefix { $0 != " " } })
 
     /// For each line, the pieces that a user reads.
     private static func texts(of file: SourceFile) -> [[Substring]] {
