@@ -177,9 +177,9 @@ include Tests/Fuzz/rules.mk
 .PHONY: lint
 lint: BUILD_PACKAGES += $(LINTERS)
 lint: dependencies ## Check Swift's format and the scripts; TidyTests checks the walls between modules
-	swift format lint --strict --recursive --parallel Plugins Sources Tests Package.swift
+	swift format lint --strict --recursive --parallel Dependencies Plugins Sources Tests Package.swift
 	@Tests/Lint/run
 
 .PHONY: format
 format: ## Bring the sources into the format
-	swift format --in-place --recursive --parallel Plugins Sources Tests Package.swift
+	swift format --in-place --recursive --parallel Dependencies Plugins Sources Tests Package.swift

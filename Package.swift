@@ -26,16 +26,14 @@ let pure: [SwiftSetting] = strict + [.strictMemorySafety()]
 let log = Target.Dependency.product(name: "Logging", package: "swift-log")
 let nioCore = Target.Dependency.product(name: "NIOCore", package: "swift-nio")
 let nioPosix = Target.Dependency.product(name: "NIOPosix", package: "swift-nio")
-let protobuf = Target.Dependency.product(name: "SwiftProtobuf", package: "swift-protobuf")
+let protobuf = Target.Dependency.product(name: "WithProtobuf", package: "Dependencies")
 let lifecycle = Target.Dependency.product(
     name: "ServiceLifecycle", package: "swift-service-lifecycle")
 let unixSignals = Target.Dependency.product(
     name: "UnixSignals", package: "swift-service-lifecycle")
-let hummingbirdCore = Target.Dependency.product(
-    name: "HummingbirdCore", package: "hummingbird")
+let hummingbirdCore = Target.Dependency.product(name: "WithHummingbird", package: "Dependencies")
 let httpTypes = Target.Dependency.product(name: "HTTPTypes", package: "swift-http-types")
-let argumentParser = Target.Dependency.product(
-    name: "ArgumentParser", package: "swift-argument-parser")
+let argumentParser = Target.Dependency.product(name: "WithArgumentParser", package: "Dependencies")
 
 /// A target has the name of its folder.
 func targetName(_ folder: String) -> String {
@@ -288,21 +286,8 @@ func suite(
         path: "Tests/\(folder)", exclude: exclude, swiftSettings: strict)
 }
 
-/// SwiftPM warns of a package that no target uses. So one uses a product of each package that is
-/// named only for its version, on a system for which pipam is never built.
-let pinned: [Target.Dependency] = [
-    ("swift-http-structured-headers", "RawStructuredFieldValues"),
-    ("swift-algorithms", "Algorithms"),
-    ("swift-asn1", "SwiftASN1"), ("swift-nio-extras", "NIOExtras"),
-    ("swift-atomics", "Atomics"), ("swift-certificates", "X509"),
-    ("swift-nio-http2", "NIOHPACK"), ("swift-crypto", "Crypto"),
-    ("swift-distributed-tracing", "Tracing"), ("swift-metrics", "Metrics"),
-    ("swift-nio-transport-services", "NIOTransportServices"), ("swift-numerics", "RealModule"),
-    ("swift-service-context", "ServiceContextModule"), ("swift-system", "SystemPackage"),
-].map { .product(name: $1, package: $0, condition: .when(platforms: [.wasi])) }
-
 let tests: [Target] = [
-    .target(name: "OneAtATime", dependencies: pinned, path: "Tests/Support/OneAtATime"),
+    .target(name: "OneAtATime", path: "Tests/Support/OneAtATime"),
     .target(
         name: "TestSupport", dependencies: ["Inventory", "Planning", "Records", "Zones"],
         path: "Tests/Support/TestSupport", swiftSettings: strict),
@@ -477,7 +462,7 @@ let tests: [Target] = [
 let chosenTests: [Target] =
     switch Context.environment["PIPAM_TESTS"]?.split(separator: ",") {
     case nil: tests
-    case []?: tests.filter { $0.name == "OneAtATime" }
+    case []?: []
     case let names?: tests.filter { !$0.isTest || names.contains($0.name[...]) }
     }
 
@@ -521,39 +506,13 @@ let package = Package(
         .executable(name: "pipam-observer", targets: ["pipam-observer"]),
     ],
     dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
         .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
         .package(url: "https://github.com/apple/swift-http-types", exact: "1.8.0", traits: []),
         .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
         .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
-        // Its traits bring all of Foundation, and ICU with it.
-        .package(url: "https://github.com/apple/swift-protobuf", exact: "1.39.0", traits: []),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
-        // Its traits bring files of settings and all of Foundation.
-        .package(
-            url: "https://github.com/hummingbird-project/hummingbird", exact: "2.28.1", traits: []),
         .package(url: "https://github.com/LebJe/TOMLKit", exact: "0.6.0"),
-        // What the others bring along, so that everybody builds the same. Of those that only parts
-        // of Hummingbird we leave out want, nothing is compiled.
-        .package(url: "https://github.com/apple/swift-algorithms", exact: "1.2.1"),
-        .package(url: "https://github.com/apple/swift-asn1", exact: "1.7.4"),
-        .package(url: "https://github.com/apple/swift-async-algorithms", exact: "1.1.4"),
-        .package(url: "https://github.com/apple/swift-atomics", exact: "1.3.0"),
-        .package(url: "https://github.com/apple/swift-certificates", exact: "1.21.1"),
-        .package(url: "https://github.com/apple/swift-configuration", exact: "1.4.0", traits: []),
-        .package(url: "https://github.com/apple/swift-crypto", exact: "4.5.2"),
-        .package(url: "https://github.com/apple/swift-distributed-tracing", exact: "1.7.3"),
-        .package(url: "https://github.com/apple/swift-http-structured-headers", exact: "1.7.0"),
-        .package(url: "https://github.com/apple/swift-metrics", exact: "2.13.0"),
-        .package(url: "https://github.com/apple/swift-nio-extras", exact: "1.35.2"),
-        .package(url: "https://github.com/apple/swift-nio-http2", exact: "1.46.0"),
-        .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
-        .package(url: "https://github.com/apple/swift-nio-transport-services", exact: "1.28.0"),
-        .package(url: "https://github.com/apple/swift-numerics", exact: "1.1.1"),
-        .package(url: "https://github.com/apple/swift-service-context", exact: "1.5.1"),
-        .package(url: "https://github.com/apple/swift-system", exact: "1.8.1"),
-        .package(
-            url: "https://github.com/swift-server/async-http-client", exact: "1.37.0", traits: []),
+        .package(path: "Dependencies"),
     ],
     targets: core + edges + platform + system + agent + programs + benchmarks + chosenTests,
     swiftLanguageModes: [.v6]

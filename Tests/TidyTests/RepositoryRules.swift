@@ -9,7 +9,8 @@ enum RepositoryRules {
     ]
     /// Further entries that may be there.
     static let optional: Set<String> = [
-        ".ci", ".devcontainer", ".github", "Benchmarks", "Plugins", "demo", "packaging", "systemd",
+        ".ci", ".devcontainer", ".github", "Benchmarks", "Dependencies", "Plugins", "demo",
+        "packaging", "systemd",
         "tools",
     ]
 
@@ -123,7 +124,7 @@ enum RepositoryRules {
 
     /// Packages that are asked for without an exact version.
     static func looseRequirements(_ text: String) -> Int {
-        text.matches(of: #/\.package\(/#).count - pinnedVersions(text).count
+        text.matches(of: #/\.package\((?!path:)/#).count - pinnedVersions(text).count
     }
 
     /// Versions by package in lower case: rows `| name | version | ...` of the document's tables.

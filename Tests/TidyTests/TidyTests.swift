@@ -133,7 +133,8 @@ import Testing
     }
 
     @Test func dependenciesAreTheDocumentedOnes() throws {
-        let package = try #require(SourceTree.read("Package.swift")).lines.joined(separator: "\n")
+        let package = try ["Package.swift", "Dependencies/Package.swift"]
+            .flatMap { try #require(SourceTree.read($0)).lines }.joined(separator: "\n")
         let resolved = try #require(SourceTree.read("Package.resolved"))
         let document = try #require(SourceTree.read("docs/development/DEPENDENCIES.md"))
         expectNone(

@@ -1,0 +1,1 @@
+// A target needs a file. Dependencies/Package.swift says why this one exists.
