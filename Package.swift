@@ -346,7 +346,8 @@ let tests: [Target] = [
         "ControlServing", "ZonePublishing", "AgentTestSupport", log),
     suite("Agent/ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy"),
     suite(
-        "Agent/ImportsTests", "Inventory", "Records", "Zones", "ClusterState", "Control", "Imports"),
+        "Agent/ImportsTests", "Inventory", "Records", "Zones", "ClusterState", "Control",
+        "Imports"),
     suite(
         "Agent/OperationsTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
         "Operations", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Signing",
@@ -457,8 +458,8 @@ let tests: [Target] = [
     suite("Programs/IntegrationTests", "HTTPClient", "TestServers"),
 ]
 
-/// `PIPAM_TESTS=ZonesTests,InventoryTests` leaves all other suites out. If it is empty, the programs
-/// and libraries that only tests use are left out too.
+/// `PIPAM_TESTS=ZonesTests,InventoryTests` leaves all other suites out. If it is empty, the
+/// programs and libraries that only tests use are left out too.
 let chosenTests: [Target] =
     switch Context.environment["PIPAM_TESTS"]?.split(separator: ",") {
     case nil: tests

@@ -98,8 +98,8 @@ extension ConfigurationKey {
                 "Maximum parallel requests, besides those to guest agents."),
             Setting(
                 "proxmox.routing_domains.<name>", .text, default: "\"global\"",
-                "The routing domain (VRF) of a bridge, vnet, SDN zone or VLAN (\"vmbr0.20\"). Set the "
-                    + "same on every host."),
+                "The routing domain (VRF) of a bridge, vnet, SDN zone or VLAN (\"vmbr0.20\"). "
+                    + "Set the same on every host."),
         ])
 
     static let mapping = [
