@@ -88,6 +88,7 @@ SCENARIOS = [
         for kind in ("settings", "guests", "commands")
     ),
     script("mutated_inputs-more", f"--programs {SHIPPED} --rounds 10", tiers=LONG, seconds=1800),
+    script("network_origins"),
     script("operator_edits"),
     script("sdn_networks"),
     script("workbook_import"),
@@ -157,6 +158,7 @@ SCENARIOS = [
     script("problems", seconds=200, computes=True),
     script("problems-slow", "--slow", tiers=LONG, seconds=900),
     # setup
+    script("own_domains"),
     script("firewall_and_page", SHIPPED, seconds=40),
     script("first_setup", SHIPPED),
     script("manual_output", before=ISOLATED, seconds=40),

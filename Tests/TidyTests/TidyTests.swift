@@ -46,7 +46,7 @@ import Testing
             file.path.hasPrefix("Sources/")
                 && file.code.contains { $0.hasPrefix("extension ReplicatedState") }
         }
-        #expect(files.count == 74)
+        #expect(files.count == 72)
     }
 
     @Test func concurrencyIsChecked() throws {

@@ -17,7 +17,7 @@ extension AddressClaims {
         let entries = try entries()
         guard !entries.isEmpty else { return nil }
         let around = await stateStore.read { state in
-            state.knownNetworks().map(\.network).filter { $0.contains(address) }.map(\.prefix)
+            state.networks.all().map(\.network).filter { $0.contains(address) }.map(\.prefix)
         }
         let alone = InterfaceAddress(address.address, prefixLength: address.address.bitWidth)
         guard let prefix = around.max(by: { $0.prefixLength < $1.prefixLength }) ?? alone?.network

@@ -41,9 +41,9 @@ package struct AddressClaims: Sendable {
         var request = request
         // The server knows nothing of declared ranges, of SDN, nor of claims that have ended.
         let hasRanges = await stateStore.read { [request] state in
-            state.settings.networks.contains { $0.pool == request.pool && !$0.ranges.isEmpty }
+            let known = state.networks.stated(request.pool)
+            return known.isSubnet || !known.network.ranges.isEmpty
                 || state.hasEndedClaims(in: request.pool)
-                || state.sdn.networks.contains { $0.pool == request.pool }
         }
         let isWhole = await stateStore.read { [request] state in
             state.innerNumbers(of: request.pool).isEmpty
@@ -317,7 +317,9 @@ package struct AddressClaims: Sendable {
     package func outgrownWarning(for pool: ClaimPool) async -> String? {
         let entries = servers.current ?? []
         guard !entries.contains(where: { $0.gives(in: pool) }) else { return nil }
-        let declared = await stateStore.read { $0.settings.networks.map(\.pool.subnet) }
+        let declared = await stateStore.read {
+            $0.networks.stated(overlapping: pool).filter(\.isDeclared).map(\.network.prefix)
+        }
         for entry in entries {
             for part in entry.networks where pool.subnet.contains(part) && !declared.contains(part)
             {

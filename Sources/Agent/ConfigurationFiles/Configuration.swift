@@ -52,8 +52,8 @@ package struct Configuration: Equatable, Sendable {
     package var sendsMail = false
     /// The declared networks, sorted.
     package var networks: [Network] = []
-    /// The declared networks in which claimed addresses are not probed.
-    package var unprobedNetworks: [Network] = []
+    /// Whether claimed addresses are probed, for the networks that say so.
+    package var networkProbes: [ClaimPool: Bool] = [:]
     /// Addresses in these networks are never published.
     package var skippedNetworks: [CIDR] = []
     /// Which guests are published at all.

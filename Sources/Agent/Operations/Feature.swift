@@ -30,6 +30,7 @@ struct Feature {
         case .settleClaim(let settlement): named(in: settlement.key)
         case .importZone: [zoneExpiry]
         case .keyed(.replaceSecret): [version5("replacing a secret needs")]
+        case .changeNetwork: [networkAmendments]
         default: []
         }
     }
@@ -59,6 +60,9 @@ extension Feature {
     static let keys = task("have keys", level: 4)
     static let scanning = Feature(
         level: 4, "a scan needs level 4, and a member runs an earlier version", remedy: allHosts)
+    private static let networkAmendments = Feature(
+        level: 6, "this change of a network needs version 0.6.0 on every host",
+        remedy: "\(olderHosts), or use pipamctl network add or the settings file")
     static let links = version5("links need")
     static let entryAliases = version5("aliases of entries need")
     static let muting = version5("muting needs")

@@ -78,12 +78,12 @@ package struct Subjects: Sendable {
     }
     var addresses: AddressListOperations { .init(store: store) }
     var networks: NetworkOperations {
-        .init(store: store, ownNetworks: network.ownNetworks, memberList: memberList)
+        .init(store: store, files: files, memberList: memberList)
     }
     var networkEdits: NetworkEditOperations { .init(editor: editor, files: files) }
     var scans: ScanOperations { .init(store: store, peers: peers, network: network) }
     var search: SearchOperations {
-        .init(store: store, hosts: hosts, ownNetworks: network.ownNetworks)
+        .init(store: store, hosts: hosts, files: files)
     }
     var zones: ZoneOperations { .init(store: store, parts: parts) }
     var zoneEdits: ZoneEditOperations { .init(store: store, editor: editor) }

@@ -45,7 +45,6 @@ extension Agent {
         subjects.counters.transfers = { statistics.server?.transferStatistics }
         subjects.counters.transports = { statistics.server?.transports }
         subjects.counters.dnstap = { statistics.server?.dnstap }
-        subjects.network.ownNetworks = loaded.configuration.smartProxy?.networks ?? []
         subjects.network.probe = loaded.configuration.smartProxy?.probe
         subjects.network.askNeighbour = { await devices.probe($0, in: $1) }
         subjects.network.scan = { await devices.scan($0, of: $1) }

@@ -13,18 +13,20 @@ extension HostProvisioning {
     /// How long an unconfirmed offer is held, and how long Foreman may take to make a host.
     private static let offerSeconds: UInt64 = 1_800
 
-    /// The declared networks and this host's own; without own ones also those of mappings.
+    /// The declared networks and this host's own; without own ones also those of mappings. Any
+    /// other network is Foreman's once it has a group.
     package func networks() async -> [HostNetwork] {
-        let configured = configured
-        return await stateStore.read { state in
-            let mapped = state.mappedPools.filter { $0.subnet.prefixLength >= 16 }
-            var networks: [ClaimPool: Network] = [:]
-            for pool in configured.isEmpty ? mapped : [] {
-                networks[pool] = Network(pool.subnet, in: pool.routingDomain)
+        var file = NetworkFile()
+        file.foreman = configured
+        return await stateStore.read { [file] state in
+            let served = NetworkResolver(state, file: file).stated().filter {
+                $0.isDeclared || $0.network.group != nil
+                    || file.foreman.isEmpty && ($0.isNamedAsWhole || $0.source == .mapping)
+                        && $0.network.prefix.prefixLength >= 16
             }
-            for network in configured + state.settings.networks { networks[network.pool] = network }
             // Foreman names a network by its prefix alone.
-            return networks.values.filter { $0.pool == state.pool(meantBy: $0.prefix) }
+            return served.map { $0.values(from: [.section, .command, .foreman]) }
+                .filter { $0.pool == state.pool(meantBy: $0.prefix) }
                 .map { HostNetwork($0) }.sorted { $0.network < $1.network }
         }
     }
@@ -35,9 +37,7 @@ extension HostProvisioning {
         let key: ClaimKey =
             request.mac.map { .mac($0) } ?? .token("offer \(UInt64.random(in: .min ... .max))")
         let pool = request.network.pool
-        let hasRanges = await stateStore.read { state in
-            state.settings.networks.contains { $0.pool == pool && !$0.ranges.isEmpty }
-        }
+        let hasRanges = await stateStore.read { !$0.networks.stated(pool).network.ranges.isEmpty }
         guard let range = request.range else { return nil }
         let excluded = await excluded(for: request)
         let receipt = try await withClaims { () throws(ClaimFailure) in
@@ -119,7 +119,7 @@ extension HostProvisioning {
             .filter(network.contains)
         let isOpen = near.isEmpty && request.from == nil && request.to == nil
         let ends = await stateStore.read {
-            $0.knownNetwork(request.network.pool).network.likelyGateways
+            $0.networks[request.network.pool].likelyGateways
         }
         let ranges = AddressRange.joining(
             near.union(leased).union(isOpen && request.network.range == nil ? ends : []))

@@ -44,7 +44,9 @@ extension ClusterSettings {
         for mapping in naming.mappings {
             mapping.add(to: &lines)
         }
-        for network in networks { network.add(to: &lines) }
+        for network in addedNetworks.map(\.network).filter(\.isAmendment) + networks {
+            network.add(to: &lines)
+        }
         for network in naming.unnamed { lines["network.\(network.name).no_names"] = "true" }
         for (name, provider) in providers {
             lines["dns.\(name).url"] = provider.address
@@ -114,19 +116,13 @@ extension NamingPolicy.Mapping {
 
 extension Network {
     fileprivate func add(to lines: inout [String: String]) {
-        let values: KeyValuePairs = [
-            "prefix": "\(prefix)",
-            "routing_domain": routingDomain == .global ? "" : "\(routingDomain)",
-            "gateway": ClusterSettings.list(gateways),
-            "name_servers": ClusterSettings.list(nameServers),
-            "ranges": ClusterSettings.list(ranges), "dhcp": ClusterSettings.list(dhcpRanges),
-            "reserved": ClusterSettings.list(reservedRanges),
-            "bridge": ClusterSettings.list(bridges),
-            "vlan": vlan.map { "\($0.number)" } ?? "", "sdn_zone": zone ?? "",
-            "domain": domain ?? "",
-            "description": summary, "group": group ?? "",
-        ]
-        for (key, value) in values { lines["network.\(name ?? "\(prefix)").\(key)"] = value }
+        let start = "network.\(isAmendment ? "\(pool)" : name ?? "\(prefix)")."
+        for field in fields where field != (isAmendment ? .prefix : .name) {
+            lines[start + field.rawValue] = text(of: field)
+        }
+        if !isAmendment, routingDomain != .global {
+            lines[start + "routing_domain"] = "\(routingDomain)"
+        }
     }
 }
 

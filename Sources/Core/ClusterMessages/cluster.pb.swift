@@ -5775,72 +5775,100 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
 }
 
 /// A network that a command added.
-package nonisolated struct MessageAddedNetwork: Sendable {
+package nonisolated struct MessageAddedNetwork: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var network: MessageSettings.Subnet {
-    get {_network ?? MessageSettings.Subnet()}
-    set {_network = newValue}
+    get {_storage._network ?? MessageSettings.Subnet()}
+    set {_uniqueStorage()._network = newValue}
   }
   /// Returns true if `network` has been explicitly set.
-  package var hasNetwork: Bool {self._network != nil}
+  package var hasNetwork: Bool {_storage._network != nil}
   /// Clears the value of `network`. Subsequent reads from it will return its default value.
-  package mutating func clearNetwork() {self._network = nil}
+  package mutating func clearNetwork() {_uniqueStorage()._network = nil}
 
   /// The domain of its guests' names; absent if the file's mappings decide.
   package var domain: String {
-    get {_domain ?? String()}
-    set {_domain = newValue}
+    get {_storage._domain ?? String()}
+    set {_uniqueStorage()._domain = newValue}
   }
   /// Returns true if `domain` has been explicitly set.
-  package var hasDomain: Bool {self._domain != nil}
+  package var hasDomain: Bool {_storage._domain != nil}
   /// Clears the value of `domain`. Subsequent reads from it will return its default value.
-  package mutating func clearDomain() {self._domain = nil}
+  package mutating func clearDomain() {_uniqueStorage()._domain = nil}
 
   /// Its guests get no names.
-  package var isUnnamed: Bool = false
-
-  package var unknownFields = SwiftProtobuf.UnknownStorage()
-
-  package init() {}
-
-  fileprivate var _network: MessageSettings.Subnet? = nil
-  fileprivate var _domain: String? = nil
-}
-
-/// Adds, changes or removes a network. From level 4 on.
-package nonisolated struct MessageChangeNetwork: @unchecked Sendable {
-  // SwiftProtobuf.Message conformance is added in an extension below. See the
-  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
-  // methods supported on all messages.
-
-  /// The network as the caller saw it; absent to add one.
-  package var former: MessageAddedNetwork {
-    get {_storage._former ?? MessageAddedNetwork()}
-    set {_uniqueStorage()._former = newValue}
+  package var isUnnamed: Bool {
+    get {_storage._isUnnamed}
+    set {_uniqueStorage()._isUnnamed = newValue}
   }
-  /// Returns true if `former` has been explicitly set.
-  package var hasFormer: Bool {_storage._former != nil}
-  /// Clears the value of `former`. Subsequent reads from it will return its default value.
-  package mutating func clearFormer() {_uniqueStorage()._former = nil}
 
-  /// Absent to remove it.
-  package var new: MessageAddedNetwork {
-    get {_storage._new ?? MessageAddedNetwork()}
-    set {_uniqueStorage()._new = newValue}
+  /// The rest is from level 6 on. It changes a network that is known otherwise.
+  package var isAmendment: Bool {
+    get {_storage._isAmendment}
+    set {_uniqueStorage()._isAmendment = newValue}
   }
-  /// Returns true if `new` has been explicitly set.
-  package var hasNew: Bool {_storage._new != nil}
-  /// Clears the value of `new`. Subsequent reads from it will return its default value.
-  package mutating func clearNew() {_uniqueStorage()._new = nil}
+
+  /// The prefix under which the network was known, and which a plain mapping gives up for it.
+  package var replacedPrefix: String {
+    get {_storage._replacedPrefix ?? String()}
+    set {_uniqueStorage()._replacedPrefix = newValue}
+  }
+  /// Returns true if `replacedPrefix` has been explicitly set.
+  package var hasReplacedPrefix: Bool {_storage._replacedPrefix != nil}
+  /// Clears the value of `replacedPrefix`. Subsequent reads from it will return its default value.
+  package mutating func clearReplacedPrefix() {_uniqueStorage()._replacedPrefix = nil}
+
+  package var probes: Bool {
+    get {_storage._probes ?? false}
+    set {_uniqueStorage()._probes = newValue}
+  }
+  /// Returns true if `probes` has been explicitly set.
+  package var hasProbes: Bool {_storage._probes != nil}
+  /// Clears the value of `probes`. Subsequent reads from it will return its default value.
+  package mutating func clearProbes() {_uniqueStorage()._probes = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// Adds, changes or removes a network. From level 4 on.
+package nonisolated struct MessageChangeNetwork: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The network as the caller saw it; absent to add one.
+  package var former: MessageAddedNetwork {
+    get {_former ?? MessageAddedNetwork()}
+    set {_former = newValue}
+  }
+  /// Returns true if `former` has been explicitly set.
+  package var hasFormer: Bool {self._former != nil}
+  /// Clears the value of `former`. Subsequent reads from it will return its default value.
+  package mutating func clearFormer() {self._former = nil}
+
+  /// Absent to remove it.
+  package var new: MessageAddedNetwork {
+    get {_new ?? MessageAddedNetwork()}
+    set {_new = newValue}
+  }
+  /// Returns true if `new` has been explicitly set.
+  package var hasNew: Bool {self._new != nil}
+  /// Clears the value of `new`. Subsequent reads from it will return its default value.
+  package mutating func clearNew() {self._new = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _former: MessageAddedNetwork? = nil
+  fileprivate var _new: MessageAddedNetwork? = nil
 }
 
 /// The part of the zones that a provider gets.
@@ -16547,55 +16575,15 @@ nonisolated extension MessageSettings.Subnet: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageAddedNetwork: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".AddedNetwork"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}network\0\u{1}domain\0\u{3}is_unnamed\0")
-
-  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._network) }()
-      case 2: try { try decoder.decodeSingularStringField(value: &self._domain) }()
-      case 3: try { try decoder.decodeSingularBoolField(value: &self.isUnnamed) }()
-      default: break
-      }
-    }
-  }
-
-  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._network {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    try { if let v = self._domain {
-      try visitor.visitSingularStringField(value: v, fieldNumber: 2)
-    } }()
-    if self.isUnnamed != false {
-      try visitor.visitSingularBoolField(value: self.isUnnamed, fieldNumber: 3)
-    }
-    try unknownFields.traverse(visitor: &visitor)
-  }
-
-  package static func ==(lhs: MessageAddedNetwork, rhs: MessageAddedNetwork) -> Bool {
-    if lhs._network != rhs._network {return false}
-    if lhs._domain != rhs._domain {return false}
-    if lhs.isUnnamed != rhs.isUnnamed {return false}
-    if lhs.unknownFields != rhs.unknownFields {return false}
-    return true
-  }
-}
-
-nonisolated extension MessageChangeNetwork: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
-  package static let protoMessageName: String = _protobuf_package + ".ChangeNetwork"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}former\0\u{1}new\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}network\0\u{1}domain\0\u{3}is_unnamed\0\u{3}is_amendment\0\u{3}replaced_prefix\0\u{1}probes\0")
 
   fileprivate class _StorageClass {
-    var _former: MessageAddedNetwork? = nil
-    var _new: MessageAddedNetwork? = nil
+    var _network: MessageSettings.Subnet? = nil
+    var _domain: String? = nil
+    var _isUnnamed: Bool = false
+    var _isAmendment: Bool = false
+    var _replacedPrefix: String? = nil
+    var _probes: Bool? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -16606,8 +16594,12 @@ nonisolated extension MessageChangeNetwork: SwiftProtobuf.Message, SwiftProtobuf
     private init() {}
 
     init(copying source: _StorageClass) {
-      _former = source._former
-      _new = source._new
+      _network = source._network
+      _domain = source._domain
+      _isUnnamed = source._isUnnamed
+      _isAmendment = source._isAmendment
+      _replacedPrefix = source._replacedPrefix
+      _probes = source._probes
     }
   }
 
@@ -16626,8 +16618,12 @@ nonisolated extension MessageChangeNetwork: SwiftProtobuf.Message, SwiftProtobuf
         // allocates stack space for every case branch when no optimizations are
         // enabled. https://github.com/apple/swift-protobuf/issues/1034
         switch fieldNumber {
-        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._former) }()
-        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._new) }()
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._network) }()
+        case 2: try { try decoder.decodeSingularStringField(value: &_storage._domain) }()
+        case 3: try { try decoder.decodeSingularBoolField(value: &_storage._isUnnamed) }()
+        case 4: try { try decoder.decodeSingularBoolField(value: &_storage._isAmendment) }()
+        case 5: try { try decoder.decodeSingularStringField(value: &_storage._replacedPrefix) }()
+        case 6: try { try decoder.decodeSingularBoolField(value: &_storage._probes) }()
         default: break
         }
       }
@@ -16640,27 +16636,82 @@ nonisolated extension MessageChangeNetwork: SwiftProtobuf.Message, SwiftProtobuf
       // allocates stack space for every if/case branch local when no optimizations
       // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
       // https://github.com/apple/swift-protobuf/issues/1182
-      try { if let v = _storage._former {
+      try { if let v = _storage._network {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
       } }()
-      try { if let v = _storage._new {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      try { if let v = _storage._domain {
+        try visitor.visitSingularStringField(value: v, fieldNumber: 2)
+      } }()
+      if _storage._isUnnamed != false {
+        try visitor.visitSingularBoolField(value: _storage._isUnnamed, fieldNumber: 3)
+      }
+      if _storage._isAmendment != false {
+        try visitor.visitSingularBoolField(value: _storage._isAmendment, fieldNumber: 4)
+      }
+      try { if let v = _storage._replacedPrefix {
+        try visitor.visitSingularStringField(value: v, fieldNumber: 5)
+      } }()
+      try { if let v = _storage._probes {
+        try visitor.visitSingularBoolField(value: v, fieldNumber: 6)
       } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
-  package static func ==(lhs: MessageChangeNetwork, rhs: MessageChangeNetwork) -> Bool {
+  package static func ==(lhs: MessageAddedNetwork, rhs: MessageAddedNetwork) -> Bool {
     if lhs._storage !== rhs._storage {
       let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
         let _storage = _args.0
         let rhs_storage = _args.1
-        if _storage._former != rhs_storage._former {return false}
-        if _storage._new != rhs_storage._new {return false}
+        if _storage._network != rhs_storage._network {return false}
+        if _storage._domain != rhs_storage._domain {return false}
+        if _storage._isUnnamed != rhs_storage._isUnnamed {return false}
+        if _storage._isAmendment != rhs_storage._isAmendment {return false}
+        if _storage._replacedPrefix != rhs_storage._replacedPrefix {return false}
+        if _storage._probes != rhs_storage._probes {return false}
         return true
       }
       if !storagesAreEqual {return false}
     }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageChangeNetwork: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ChangeNetwork"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}former\0\u{1}new\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._former) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._new) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._former {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._new {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageChangeNetwork, rhs: MessageChangeNetwork) -> Bool {
+    if lhs._former != rhs._former {return false}
+    if lhs._new != rhs._new {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -127,7 +127,7 @@ package struct ReplicatedState: Sendable {
     package internal(set) var lastSteps: [EditStep] = []
 
     /// The networks of `settings`, indexed by prefix.
-    private(set) var networkIndex = PrefixIndex<Network>()
+    private(set) var statedNetworks = StatedNetworks()
     var guestAddresses = GuestAddresses()
     /// The name of the host that has an address.
     var hostAddresses: [ScopedAddress: String] = [:]
@@ -158,8 +158,11 @@ package struct ReplicatedState: Sendable {
     private mutating func deriveSettings() {
         settings = givenSettings.joined.placed(by: sdn.layout)
         settings.naming.buildIndex()
-        networkIndex = PrefixIndex(settings.networks)
+        statedNetworks = StatedNetworks(settings, given: givenSettings)
     }
+
+    /// What the cluster knows of its networks. Do not keep it: it retains a copy of the state.
+    package var networks: NetworkResolver { NetworkResolver(self, file: NetworkFile()) }
 
     /// The rules that zones are derived by.
     package var rules: DerivationRules { DerivationRules(level: level) }

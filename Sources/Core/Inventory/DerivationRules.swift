@@ -257,4 +257,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// A person's last edit notes their later claim, release or other change without an undo.
     package var notesLaterChanges: Bool { level >= 6 }
+
+    /// Commands change networks that no command has declared, also those of plain mappings.
+    package var amendsNetworks: Bool { level >= 6 }
 }

@@ -23,6 +23,12 @@ extension Networks {
                 valueName: "first-last"))
         var dhcp: [String] = []
 
+        @Option(
+            help: ArgumentHelp(
+                "A range that pipam never assigns, such as a load balancer's. Can be repeated.",
+                valueName: "first-last"))
+        var reserved: [String] = []
+
         @Option(help: "The bridge or VNet that the network's guests are on. Can be repeated.")
         var bridge: [String] = []
 
@@ -40,6 +46,28 @@ extension Networks {
 
         @Flag(help: "Leave the network's guests out of DNS on purpose.")
         var noNames = false
+
+        @Option(
+            help: ArgumentHelp(
+                "The search domain for new guests, if not that of their names.", valueName: "domain"
+            ))
+        var searchDomain: String?
+
+        @Flag(
+            inversion: .prefixedNo,
+            help: "Check that an address is unused before assigning it. On by default.")
+        var probe: Bool?
+
+        @Option(help: ArgumentHelp("What the network is for.", valueName: "text"))
+        var description: String?
+
+        @Option(help: "The network's group in Foreman's External IPAM.")
+        var group: String?
+
+        @Option(
+            help: ArgumentHelp(
+                "The VNet's SDN zone, for agents outside Proxmox.", valueName: "zone"))
+        var sdnZone: String?
 
         @OptionGroup var scope: ScopeOption
 
@@ -60,11 +88,16 @@ extension Networks {
             (request.ranges, request.dhcp) = (Self.list(range), Self.list(dhcp))
             request.bridges = Self.list(bridge)
             request.vlan = vlan.map { Int($0) ?? 0 }
-            request.domain = domain == Self.none ? "" : domain
+            (request.reserved, request.probe) = (Self.list(reserved), probe)
+            (request.description, request.group) = (Self.text(description), Self.text(group))
+            (request.domain, request.searchDomain) = (Self.text(domain), Self.text(searchDomain))
+            request.sdnZone = Self.text(sdnZone)
             request.noNames = noNames ? true : domain == Self.none ? false : nil
             request.dryRun = trial.dryRun
             return request
         }
+
+        private static func text(_ value: String?) -> String? { value == none ? "" : value }
 
         /// An option may be repeated, or have several values with commas between them.
         private static func list(_ values: [String]) -> [String]? {
@@ -79,7 +112,7 @@ extension Networks {
         static let configuration = CommandConfiguration(
             abstract: "Declare a network, and the domain of its guests' names.",
             discussion: """
-                A network that the settings file declares must be changed in that file.
+                To change a network that network list shows, use network set.
 
                 pipamctl network add lan 10.0.5.0/24 --domain lab.example
                 """)
@@ -103,9 +136,12 @@ extension Networks {
     /// `pipamctl network set`
     struct Change: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "set", abstract: "Change a network that was declared with network add.",
+            commandName: "set", abstract: "Change a network that network list shows.",
             discussion: """
                 Properties that you do not give stay as they are. The value none clears a property.
+                A list, such as --reserved, replaces the former one.
+
+                pipamctl network set 10.0.5.0/24 --dhcp 10.0.5.100-10.0.5.199
                 """)
 
         @OptionGroup var common: CommonOptions
@@ -117,17 +153,20 @@ extension Networks {
         @Option(help: "The network's new prefix, such as 10.0.4.0/23.")
         var prefix: String?
 
+        @Option(help: "A name for a network that has none, such as lan.")
+        var name: String?
+
         func run() async throws {
-            try await common.show(
-                NetworkAPI.set(properties.request(for: network, prefix: prefix)), text: \.text
-            ) { $0.isWaiting }
+            var request = properties.request(for: network, prefix: prefix)
+            request.name = name
+            try await common.show(NetworkAPI.set(request), text: \.text) { $0.isWaiting }
         }
     }
 
     /// `pipamctl network remove`
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Remove a network that was declared with network add.",
+            abstract: "Remove what network add and network set have said of a network.",
             discussion: """
                 If guests would lose names, it lists them and exits with 2, and the change waits \
                 for plan apply.

@@ -30,14 +30,14 @@ package enum NetworkAPI {
         .post("/v1/networks/add", remote: .changing), defaults: .init(network: ""),
         fields: subject + [prefix.required()] + properties)
 
-    /// Change a network that was added by command.
+    /// Change some values of any network. What its section in the settings file says stays.
     /// - ID: setNetwork
     /// - Example: {network: lan, dhcp: [10.0.5.100-10.0.5.254]}
     package static let set = ControlOperation<NetworkRequest, NetworkChangeAnswer>(
         .post("/v1/networks/set", remote: .changing), defaults: .init(network: ""),
         fields: subject + [prefix] + properties)
 
-    /// Remove a network that was added by command.
+    /// Remove a network that was added by command, or the values that were set for another.
     /// - ID: removeNetwork
     /// - Request: NetworkRemoveRequest
     /// - Example: {network: lan}
@@ -81,6 +81,13 @@ package enum NetworkAPI {
         Field("vlan", \.vlan, .number(0...4_094)),
         Field("domain", \.domain, .phrase(FieldRule.maximumNameOctets)),
         Field("no_names", \.noNames, .flag),
+        Field("name", \.name, .network),
+        Field("reserved", \.reserved, items),
+        Field("probe", \.probe, .flag),
+        Field("search_domain", \.searchDomain, .phrase(FieldRule.maximumNameOctets)),
+        Field("sdn_zone", \.sdnZone, .phrase(FieldRule.maximumNetworkOctets)),
+        Field("description", \.description, .phrase(NetworkRequest.maximumTextOctets)),
+        Field("group", \.group, .phrase(NetworkRequest.maximumTextOctets)),
     ]
 
     /// Throws if a field's address is outside a prefix. Only the agent can look a name up.
@@ -146,11 +153,27 @@ package struct NetworkRequest: ConditionalRequest, Hashable {
     package var domain: String?
     /// Its guests get no names, on purpose.
     package var noNames: Bool?
+    /// With `set`, a name for a network that has none.
+    package var name: String?
+    /// Other ranges that are never given out.
+    package var reserved: [String]?
+    /// Whether an address is checked for a device before it is given out.
+    package var probe: Bool?
+    /// The search domain that new guests get; by default the domain of their names.
+    package var searchDomain: String?
+    /// The SDN zone of its vnet, for agents outside Proxmox.
+    package var sdnZone: String?
+    /// Free text.
+    package var description: String?
+    /// Its group in Foreman's External IPAM.
+    package var group: String?
     package var dryRun = false
     package var seen: Fingerprint?
 
     /// The most items of each list.
     package static let maximumItems = 64
+    /// The longest description or group.
+    package static let maximumTextOctets = 255
     /// The most characters of an item.
     package static let maximumItemLength = 100
 

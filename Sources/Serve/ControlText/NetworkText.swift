@@ -25,7 +25,7 @@ extension NetworkSummary {
             table.append(
                 network.place, network.name, network.vlan.map(String.init),
                 Wording.list(network.bridges),
-                network.noNames ?? false ? "no names" : network.domain, "\(network.used)",
+                network.noNames ?? false ? "no names" : network.namesDomain, "\(network.used)",
                 amount(network.available))
         }
         let conflicts = networks.filter { $0.conflicts > 0 }.map { network in
@@ -43,13 +43,31 @@ extension NetworkSummary {
         if let gateway { parts.append("gateway \(gateway)") }
         if noNames ?? false {
             parts.append("no names")
-        } else if let domain {
-            parts.append("domain \(domain)")
+        } else if let namesDomain {
+            parts.append("domain \(namesDomain)")
+        }
+        if let searchDomain, searchDomain != namesDomain {
+            parts.append("search domain \(searchDomain)")
         }
         let given = ranges.map { "\($0.first)-\($0.last)" }
         return parts.joined(separator: ", ").printable + "\n"
             + "\(used) in use, \(amount(available)) to give out"
             + (given.isEmpty ? "" : " from \(Wording.list(given))") + "\n"
+    }
+
+    /// A line for each value that `head` leaves out.
+    fileprivate var details: String {
+        let list = { (ranges: [AddressBounds]) in
+            ranges.map { $0.first == $0.last ? $0.first : "\($0.first)-\($0.last)" }.joined(
+                separator: ", ")
+        }
+        let values: KeyValuePairs<String, String?> = [
+            "Description": description, "DHCP": dhcp.map(list), "Reserved": reserved.map(list),
+            "Name servers": nameServers.isEmpty ? nil : nameServers.joined(separator: ", "),
+            "Probes": probe == false ? "off" : nil, "Foreman group": group,
+        ]
+        return values.compactMap { label, value in value.map { "\(label): \($0.printable)\n" } }
+            .joined()
     }
 }
 
@@ -58,7 +76,12 @@ extension NetworkAnswer: TabularAnswer {
 
     package var text: String {
         let gaps = (unheard ?? []).map { "pipam cannot hear devices \($0.printable)\n" }
-        return network.head + gaps.joined() + section("Conflicts", conflicts.map(\.sentence)) + "\n"
+        let sources = (origins ?? []).filter { $0.kind != .command }.map { origin in
+            let fields = origin.fields.map { $0.split(separator: "_").joined(separator: " ") }
+            return "From \(origin.place): \(fields.joined(separator: ", "))".printable + "\n"
+        }
+        return network.head + network.details + (sources + gaps).joined()
+            + section("Conflicts", conflicts.map(\.sentence)) + "\n"
             + AddressRow.table(rows, now: time)
             + (next.map { "There are more rows; --from \($0) shows them.\n" } ?? "")
     }
@@ -76,14 +99,14 @@ extension NetworkChangeAnswer {
     }
 
     private var summary: String {
-        let subject = "Network \(name) (\(prefix))".printable
+        let subject = ("Network \(name)" + (name == prefix ? "" : " (\(prefix))")).printable
         if let held { return "\(subject) is not changed yet.\n\n" + held.text }
         let first = outcome == .unchanged ? "is unchanged" : "was \(outcome.rawValue)"
         guard let network else { return "\(subject) \(first).\n" }
         let names =
             if network.noNames ?? false {
                 "Its guests are left out on purpose."
-            } else if namedGuests > 0 || network.domain != nil {
+            } else if namedGuests > 0 || network.namesDomain != nil {
                 "\(Wording.count(namedGuests, "guest")) there "
                     + (namedGuests == 1 ? "has a name." : "have a name.")
             } else {

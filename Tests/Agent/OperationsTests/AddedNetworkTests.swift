@@ -113,6 +113,46 @@ import Testing
         #expect(held.addressText == "  shop.example.com. stays, and loses fd00:30::2\n")
     }
 
+    @Test func theFileKeepsANetworkThatItHasTakenOver() async throws {
+        _ = try await agent.control.networkEdits.add(request { $0.domain = "iot.test" })
+        var changed = file
+        changed.naming.mappings[0].networks.append(try #require(CIDR("192.168.30.0/24")))
+        try await agent.apply(.configure(changed))
+        _ = try await agent.control.settings.settle(isApproved: true)
+        let answer = try await agent.control.networkEdits.set(
+            request("iot", nil) { $0.description = "cameras" })
+        #expect(answer.outcome == .changed && answer.network?.guestDomain == "example.com")
+        #expect(try await names == ["web.example.com.", "camera.example.com."])
+    }
+
+    @Test func aMappingThatGetsARuleTakesItsNetworkBack() async throws {
+        _ = try await agent.control.networkEdits.set(
+            request("10.0.0.0/8", nil) { $0.domain = "own.test" })
+        _ = try await agent.control.settings.settle(isApproved: true)
+        #expect(try await names == ["web.own.test."])
+        var changed = file
+        changed.naming.mappings[0].trustsAll = true
+        try await agent.apply(.configure(changed))
+        _ = try await agent.control.settings.settle(isApproved: true)
+        #expect(try await names == ["web.example.com."])
+    }
+
+    @Test func onlyADeclarationChangesWhichHeardAddressesCount() async throws {
+        let heard = HeardAddress(
+            try #require(IPAddress("172.16.0.5")), evidence: .request, sinceSeconds: 1)
+        let objection = { () async throws -> HearingObjection? in
+            let state = await agent.control.store.state
+            let guest = try #require(state.guest(numbered: 101)?.guest)
+            var judge = HearingJudge(state)
+            return judge.objection(to: heard, on: guest.interfaces[0], of: guest)
+        }
+        _ = try await agent.control.networkEdits.set(
+            request("192.168.30.0/24", nil) { ($0.name, $0.dhcp) = ("iot", ["192.168.30.128/25"]) })
+        #expect(try await objection() == nil)
+        _ = try await agent.control.networkEdits.add(request())
+        #expect(try await objection() == .otherNetwork)
+    }
+
     @Test func whatStandsInTheFileOrMakesNoSenseIsRefused() async throws {
         _ = try await agent.control.networkEdits.add(request())
         let refused: [(NetworkRequest, String)] = [

@@ -10,7 +10,7 @@ import Testing
 
 /// Nothing gets into the log that a member of the cluster's level would stop at.
 @Suite struct LevelGateTests {
-    /// The level that a request needs, its path and body, and how 0.5.0 began to refuse it.
+    /// The level that a request needs, its path and body, and how its refusal begins.
     private static let requests = """
         2|guests/101/hide|{}|this cluster cannot hide guests yet
         2|static-zones/add|{"zone":"a.test","days":1}|a zone that expires needs cluster level 2
@@ -28,6 +28,8 @@ import Testing
         5|guests/101/set|{"link":"80"}|links need version 0.5.0
         5|addresses/add|{"address":"10.0.0.9","name":"a","aliases":["b"]}|aliases of entries need
         5|records/remove|{"key":"a","older_than":1}|changing a key's records needs
+        6|networks/add|{"network":"a","prefix":"10.9.0.0/24","probe":false}|this change of a net
+        6|networks/set|{"network":"10.0.0.0/8","vlan":5}|this change of a network needs
         """.split(separator: "\n")
 
     @Test(arguments: requests) func aRequestWaitsForItsLevel(line: Substring) async throws {

@@ -137,7 +137,7 @@ import Zones
             guest.interfaces[0].addresses += singles.map { GuestAddress($0, origin: .host) }
             guest.interfaces[0].addresses.sort()
         }
-        let known = cluster.state.knownNetworks().map { "\($0.network.prefix)" }
+        let known = cluster.state.networks.all().map { "\($0.network.prefix)" }
         #expect(known.contains("fd00:5::/64") && !known.contains { $0.hasPrefix("10.9.") })
     }
 
@@ -147,7 +147,7 @@ import Zones
         cluster.settings.networks = [network]
         try cluster.apply(.configure(cluster.settings), by: 1)
         try start(100, "10.0.5.5")
-        let usage = NetworkUsage(of: network, in: cluster.state)
+        let usage = NetworkUsage(of: cluster.state.networks[network.pool], in: cluster.state)
         #expect((usage.size, usage.usedCount, usage.availableCount) == (14, 1, 8))
         let rows = usage.rows(from: nil, limit: 4)
         let texts = rows.rows.map { row in

@@ -10,8 +10,8 @@ import Testing
 
     /// The bridge and tag for a new guest.
     private func place() throws -> String {
-        let known = lab.state.knownNetwork(ClaimPool(try #require(CIDR("10.0.0.0/8"))))
-        let (bridge, tag) = lab.state.guestPlace(in: known)
+        let known = lab.state.networks[ClaimPool(try #require(CIDR("10.0.0.0/8")))]
+        let (bridge, tag) = lab.state.networks.guestPlace(in: known)
         return "\(bridge ?? "-") \(tag?.number ?? 0)"
     }
 
@@ -38,7 +38,7 @@ import Testing
         try lab.apply(.reportGuests([report]))
         try lab.restart()
         #expect(try place() == (areTagged ? "vmbr2 20" : "vmbr2 0"))
-        #expect(lab.state.tag(for: vlan, on: "vmbr2") == (areTagged ? vlan : nil))
+        #expect(lab.state.networks.tag(for: vlan, on: "vmbr2") == (areTagged ? vlan : nil))
     }
 
     @Test mutating func anInternalPortOfOpenVSwitchShowsItsBridge() throws {

@@ -5,7 +5,7 @@ import Testing
 
 /// A declared network whose bridge gets a routing domain.
 @Suite struct PlacedNetworkTests {
-    @Test func foremansReservationFollowsItsNetwork() throws {
+    @Test func reservationsFollowTheirNetwork() throws {
         var lab = try StateUnderTest()
         let (prefix, blue) = (
             try #require(CIDR("10.0.5.0/24")), try #require(RoutingDomain("blue"))
@@ -19,6 +19,11 @@ import Testing
         let reservation = Reservation(
             pool: ClaimPool(prefix), key: key, address: address, requester: "foreman")
         try lab.apply(.reserveAddress(reservation, acceptsOffer: false))
+        var amendment = Network(prefix)
+        (amendment.isAmendment, amendment.reservedRanges) = (
+            true, [try #require(AddressRange(text: "10.0.5.8/29"))]
+        )
+        try lab.apply(.changeNetwork(NetworkChange(from: nil, to: AddedNetwork(amendment))))
 
         var layout = SDNLayout()
         layout.routingDomains = ["vmbr1": blue]
@@ -26,6 +31,7 @@ import Testing
 
         let placed = ScopedAddress(address, in: blue)
         #expect(lab.state.pool(meantBy: prefix) == ClaimPool(prefix, in: blue))
+        #expect(lab.state.networks[ClaimPool(prefix, in: blue)].origins[.reserved] == .command)
         #expect(lab.state.reservations(of: placed).map(\.key) == [key])
         #expect(lab.state.claim(on: placed)?.key == key)
         #expect(lab.state.reservations(of: ScopedAddress(address)).isEmpty)

@@ -125,6 +125,25 @@ def networks(visit: Visit, page: Page) -> None:
     check("a removal waits for approval", "10.0.20.5" in visit.records(), False)
 
 
+def reserved_ranges(visit: Visit, page: Page) -> None:
+    """In a network that only its guest shows."""
+    visit.go(page, "networks/10.0.20.0/24", "Reserve a range")
+    for first, last in (("10.0.20.200", "10.0.20.209"), ("10.0.20.230", "10.0.20.239")):
+        press(page, "Reserve a range")
+        submit(page, "Reserve", {"First address": first, "Last address": last})
+        expect(page.locator("main")).to_contain_text(last)
+    press(page, "Edit network")
+    submit(page, "Save", {"Name": "cameras"})
+    expect(page.locator("h1")).to_contain_text("cameras")
+    shown = visit.node.ask("network", "show", "cameras")
+    edited = [one["fields"] for one in shown["origins"] if one["kind"] == "command"]
+    found = len(shown["network"]["reserved"]), edited
+    check("the page sets only what was edited", found, (2, [["name", "reserved"]]))
+    press(page, "Reset")
+    submit(page, "Reset", {})
+    expect(page.locator("main")).not_to_contain_text("10.0.20.239")
+
+
 def records(visit: Visit, page: Page) -> None:
     visit.go(page, "records", "wifi.lab.example")
     for fields, told in (
@@ -370,7 +389,7 @@ def main() -> None:
         wait_for(lambda: "10.0.5.71" in visit.records(), "the first name")
         ticket = visit.ticket("ann@pve", CHANGING)
         page = visit.open(ticket)
-        for job in (guest_list, finding, networks, records, staying_true):
+        for job in (guest_list, finding, networks, reserved_ranges, records, staying_true):
             job(visit, page)
         for job in (guests, devices, importing, updates, muting, new_guest, two_tabs):
             job(visit, page)

@@ -37,7 +37,7 @@ struct ConfigurationDecoder {
         configuration.cluster = decodeCluster(root.section("cluster"))
         configuration.proxmox = decodeProxmox(root.section("proxmox"))
         configuration.mappings = decodeMappings(root.section("mapping"))
-        (configuration.networks, configuration.unprobedNetworks) =
+        (configuration.networks, configuration.networkProbes) =
             decodeNetworks(root.section("network"))
         configuration.zones = decodeZones(root.section("dns"))
         configuration.nameserver = decodeNameserver(root.section("nameserver"))

@@ -8,13 +8,13 @@ extension ConfigurationDecoder {
 
     /// Sorted by routing domain and prefix.
     mutating func decodeNetworks(_ section: ConfigurationSection)
-        -> (all: [Network], unprobed: [Network])
+        -> (all: [Network], probes: [ClaimPool: Bool])
     {
         guard section.entries.count <= Network.limit else {
             report(section, "", "has more than \(Network.limit) networks; declare fewer")
-            return ([], [])
+            return ([], [:])
         }
-        var (networks, unprobed) = ([Network](), [Network]())
+        var (networks, probes) = ([Network](), [Bool?]())
         for entry in section.entries where entry.node.isTable {
             let part = ConfigurationSection(entry.node, path: section.path + [entry.key])
             guard var network = network(entry.key, part, line: entry.line) else { continue }
@@ -31,11 +31,12 @@ extension ConfigurationDecoder {
                     "is declared as \(other) already; merge the two sections")
             } else {
                 networks.append(network)
-                if part.boolean("probe") == false { unprobed.append(network) }
+                probes.append(part.boolean("probe"))
             }
         }
+        let byPool = Dictionary(zip(networks.map(\.pool), probes)) { first, _ in first }
         networks.sort { ($0.routingDomain, $0.prefix) < ($1.routingDomain, $1.prefix) }
-        return (networks, unprobed)
+        return (networks, byPool.compactMapValues(\.self))
     }
 
     /// Networks with one prefix on bridges of different routing domains get these, so that every

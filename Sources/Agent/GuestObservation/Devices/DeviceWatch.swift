@@ -60,7 +60,7 @@ package actor DeviceWatch {
     private func turn() async {
         let changed = await stateStore.read { [index] state -> (UInt64, BridgeNetworks)? in
             guard state.index != index else { return nil }
-            let known = state.rules.keepsDevices ? state.knownNetworks() : []
+            let known = state.rules.keepsDevices ? state.networks.all() : []
             return (state.index, BridgeNetworks(known))
         }
         if let changed {

@@ -1,6 +1,6 @@
 import Control
 import Documents
-import Inventory
+package import Inventory
 import Nameserver
 import Workbooks
 
@@ -9,6 +9,8 @@ import Workbooks
 package struct HostList: Sendable {
     package internal(set) var hosts: [ListedHost] = []
     package internal(set) var report = ListReport()
+    /// The first ranges of addresses in lines without a host.
+    package private(set) var ranges: [AddressRange] = []
     /// Rows that say nothing but a second name, and so count only for a zone.
     private(set) var unnamed: [ListedHost] = []
     /// The rows that have a record type.
@@ -68,6 +70,13 @@ package struct HostList: Sendable {
         }
     }
 
+    private mutating func findRanges(in rows: some Sequence<(line: Int, cells: [String])>) {
+        let read = Set(hosts.map(\.line) + records.map(\.line))
+        let cells = rows.lazy.filter { !read.contains($0.line) }.prefix(ListReport.remarkLimit)
+            .flatMap(\.cells)
+        ranges = Array(cells.compactMap(WrittenRange.first).prefix(Network.rangeLimit))
+    }
+
     // MARK: Files
 
     mutating func read(_ workbook: Workbook, _ choices: inout ColumnChoices)
@@ -82,6 +91,7 @@ package struct HostList: Sendable {
         }
         try read(sheets.flatMap(Table.all), &choices)
         leaveOut(sheets.joined().map { ($0.line, $0.address) }, since: "it is in no table")
+        findRanges(in: sheets.joined().lazy.map { ($0.line, $0.cells) })
         for (sheet, start) in zip(workbook.sheets, report.sheets.map(\.offset)) {
             if sheet.isHidden, let first = sheet.rows.first {
                 report.add("this sheet is hidden, and is read too", line: start + first.number)
@@ -115,6 +125,7 @@ package struct HostList: Sendable {
             reason = "the line is a comment, or not an address with its names"
         }
         leaveOut(unread.map { ($0, AddressCell.firstAddress(in: $1)) }, since: reason)
+        findRanges(in: zip(1..., lines).lazy.map { ($0, [$1]) })
     }
 
     // MARK: Lines

@@ -9,8 +9,6 @@ struct AddressCell {
     /// Words beside the hosts that are addresses too, or nearly so, and are not read.
     private(set) var skipped: [String] = []
 
-    private static let rangeWords: Set = ["-", "–", "—", "~", "to", "bis", "..", "...", "…"]
-
     init(_ cell: String) {
         if let address = IPAddress(cell) {
             hosts = [address]
@@ -18,7 +16,7 @@ struct AddressCell {
         }
         let words = cell.split { $0 == "," || $0 == ";" || $0.isWhitespace }.map(String.init)
         let isRange = zip(words, words.dropFirst()).contains {
-            Self.rangeWords.contains($0)
+            WrittenRange.joiners.contains($0)
                 && !$1.prefix { $0 != ":" }.contains { !$0.isHexDigit && $0 != "." }
         }
         guard !isRange else { return }

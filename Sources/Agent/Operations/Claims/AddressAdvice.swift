@@ -14,6 +14,8 @@ package struct AddressAdvice: Sendable {
     private let likelyGateways: [AddressRange]
 
     private let known: KnownNetwork
+    private let naming: NamingPolicy
+    private let canAmend: Bool
     private let gateway: IPAddress?
     private let place: (bridge: String?, tag: VLANID?)
 
@@ -22,23 +24,23 @@ package struct AddressAdvice: Sendable {
 
     /// Collects the advice for the network `pool`.
     /// - `routers`: all routers that this host knows, in any network.
-    /// - `own`: the networks that only this host's file declares.
     package init(
-        _ pool: ClaimPool, knowing routers: [IPAddress], own: [Network],
+        _ pool: ClaimPool, knowing routers: [IPAddress], file: NetworkFile,
         in state: borrowing ReplicatedState
     ) {
-        known = state.knownNetwork(pool, besides: own)
-        place = state.guestPlace(in: known)
+        let networks = NetworkResolver(copy state, file: file)
+        known = networks[pool]
+        place = networks.guestPlace(in: known)
+        naming = state.settings.naming
+        canAmend = state.rules.amendsNetworks
         let near = routers.filter { pool.routingDomain == .global && pool.subnet.contains($0) }
         gateway = known.network.gateways.first ?? near.first
-        let local = own.first {
-            $0.pool == pool && !state.settings.networks.contains { $0.pool == pool }
-        }
-        range = local?.ranges.first
-        let unused = (near + (local?.gateways ?? []) + (local?.nameServers ?? [])).filter {
+        let local = known.values(from: [.foreman])
+        range = local.ranges.first
+        let unused = (near + local.gateways + local.nameServers).filter {
             state.guests(using: ScopedAddress($0, in: pool.routingDomain)).isEmpty
         }
-        let ends = gateway == nil && range == nil ? known.network.likelyGateways : []
+        let ends = near.isEmpty ? known.likelyGateways : []
         // What a guest has, or a key has had, is no router's.
         likelyGateways = ends.map { ScopedAddress($0, in: pool.routingDomain) }
             .filter { state.guests(using: $0).isEmpty && state.endedClaim(on: $0) == nil }
@@ -62,7 +64,7 @@ package struct AddressAdvice: Sendable {
         guard claim.expiresAtSeconds != nil else { return nil }
         let (network, pool) = (known.network, claim.pool)
         var parts: [String] = []
-        if !known.isMapped, !known.isDeclared, network.zone == nil {
+        if !known.isMapped, !known.isDeclared, known.command == nil, network.zone == nil {
             parts.append(
                 "\(pool) is in no [mapping] of the settings, so check that it is the network you "
                     + "mean"
@@ -89,9 +91,13 @@ package struct AddressAdvice: Sendable {
                 + "guest: if zone \(zone) has DHCP, give the subnet a DHCP range in Proxmox"
         }
         let remedy =
-            known.added != nil || !known.isDeclared
-            ? "declare it with pipamctl network \(known.isDeclared ? "set" : "add") and --range or "
-                + "--dhcp" : "set ranges or dhcp in [network.NAME]"
+            if canAmend || known.source == .command {
+                "declare it with \(known.setCommand) and --range or --dhcp"
+            } else if known.isDeclared {
+                "set ranges or dhcp in [network.NAME]"
+            } else {
+                "declare it with pipamctl network add and --range or --dhcp"
+            }
         return
             "\(pool) has no declared range, so a DHCP server may use the same addresses: \(remedy)"
     }
@@ -102,7 +108,8 @@ package struct AddressAdvice: Sendable {
         var guest = GuestNetworkSettings(address: "\(address)/\(length)", prefixLength: length)
         guest.gateway = gateway?.description
         guest.nameServers = network.nameServers.map(\.description)
-        guest.domain = network.domain
+        let named = naming.mapping(for: ScopedAddress(address, in: pool.routingDomain))?.domain
+        guest.domain = network.domain ?? known.domain ?? named.map { String("\($0)".dropLast()) }
         guest.bridge = place.bridge
         guest.vlan = place.tag.map { Int($0.number) }
         let six = address.bitWidth == 128 ? "6" : ""

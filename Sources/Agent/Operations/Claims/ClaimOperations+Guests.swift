@@ -88,7 +88,8 @@ extension ClaimOperations {
     func present(_ pool: ClaimPool, for key: ClaimKey) async -> ClaimPool {
         guard RemoteCaller.current?.user.hasToken ?? false else { return pool }
         return await store.read { state in
-            let declared = state.settings.networks
+            let declared = state.networks.stated(overlapping: pool).filter(\.hasStatedPrefix).map(
+                \.network)
             guard !declared.contains(where: { $0.pool == pool }),
                 let last = state.claim(of: key, in: pool) ?? state.endedClaim(of: key, in: pool)
             else { return pool }

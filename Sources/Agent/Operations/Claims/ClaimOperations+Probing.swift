@@ -1,21 +1,21 @@
 import AddressAllocation
-import ClusterMembership
 import ClusterState
-import ConfigurationFiles
 import Control
 import ControlServing
 import Inventory
 
 extension ClaimOperations {
     /// The probe that checks whether a device uses a candidate address; `nil` if probing is off.
-    func deviceProbe(for request: ClaimRequest) -> (@Sendable (IPAddress) async -> ProbeResult)? {
+    func deviceProbe(for request: ClaimRequest) async -> (
+        @Sendable (IPAddress) async -> ProbeResult
+    )? {
         let pool = request.pool
-        let unprobed = files?.loaded.configuration.unprobedNetworks ?? []
-        guard let askNeighbour = network.askNeighbour,
-            !unprobed.contains(where: { $0.pool.overlaps(pool) })
-        else {
-            return nil
+        let isOff = await store.read { [file = files.networkFile] state in
+            NetworkResolver(state, file: file).stated(overlapping: pool).contains {
+                $0.network.probes == false
+            }
         }
+        guard let askNeighbour = network.askNeighbour, !isOff else { return nil }
         guard pool.routingDomain == .global else {
             return { _ in .impossible(reason: "the hosts are not in its routing domain") }
         }

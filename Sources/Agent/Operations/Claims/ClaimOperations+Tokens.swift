@@ -24,14 +24,15 @@ extension ClaimOperations {
     /// Throws for a token that may not attach guests to the network.
     func admitToken(to pool: ClaimPool) async throws(ControlError) {
         guard RemoteCaller.current?.user.hasToken ?? false else { return }
-        let network = await store.read { $0.declaredNetwork(pool) }
-        guard let network, !network.bridges.isEmpty else {
+        let known = await store.read { $0.networks.stated(pool) }
+        let network = known.network
+        guard !network.bridges.isEmpty else {
             throw .notPermitted(
                 "no bridge is declared for \(pool), so no token may claim there",
-                remedy: "set prefix and bridge in [network.NAME]")
+                remedy: "as root on a host, run \(known.setCommand) --bridge BRIDGE")
         }
         let tags = await store.read { state in
-            network.bridges.map { state.tag(for: network.vlan, on: $0) }
+            network.bridges.map { state.networks.tag(for: network.vlan, on: $0) }
         }
         // Only a declared VLAN counts: a tenant could show the network in one of its own.
         let declared = network.vlan.map { "/\($0.number)" } ?? ""
@@ -48,7 +49,7 @@ extension ClaimOperations {
         guard RemoteCaller.current?.user.hasToken ?? false else { return }
         let pool = request.pool
         let (ranges, wanted) = await store.read { state in
-            let ranges = state.settings.networks.first { $0.pool == pool }?.ranges ?? []
+            let ranges = state.networks.stated(pool).network.ranges
             guard case .exactly(let address) = request.strategy else {
                 return (ranges, request.range)
             }

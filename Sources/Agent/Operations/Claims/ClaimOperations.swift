@@ -84,8 +84,8 @@ struct ClaimOperations: Sendable {
     }
 
     func advice(in pool: ClaimPool) async -> AddressAdvice {
-        await store.read { [routers = network.routers(), ownNetworks = network.ownNetworks] state in
-            AddressAdvice(pool, knowing: routers, own: ownNetworks, in: state)
+        await store.read { [routers = network.routers(), file = files.networkFile] state in
+            AddressAdvice(pool, knowing: routers, file: file, in: state)
         }
     }
 

@@ -7,14 +7,18 @@ extension ClusterSettings {
     func providerGaps(since former: ClusterSettings) -> [String] {
         guard addedNetworks != former.addedNetworks else { return [] }
         return addedNetworks.flatMap { network -> [String] in
-            let before = former.addedNetwork(named: network.name)?.names
+            let before = former.addedNetworks.first { $0.clashes(with: network.network) }?.names
             guard case .inDomain(let domain) = network.names, before != network.names else {
                 return []
             }
             return providers.keys.sorted().compactMap { provider in
                 guard let key = key(leavingOut: domain, at: provider) else { return nil }
                 var effect = "gets no"
-                if case .inDomain(let old) = before, self.key(leavingOut: old, at: provider) == nil
+                let mapped = former.mapping(of: network.network.pool).map {
+                    AddedNetwork.Names.inDomain($0.domain)
+                }
+                if case .inDomain(let old) = (before == .unsaid ? nil : before) ?? mapped,
+                    self.key(leavingOut: old, at: provider) == nil
                 {
                     effect = "loses the"
                 }

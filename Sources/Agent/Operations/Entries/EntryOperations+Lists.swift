@@ -18,7 +18,8 @@ extension EntryOperations {
         return try await editor.run(request, needs: .edit("address import")) {
             _, state throws(ControlError) in
             let plan = try EntryImport(list, into: state)
-            let (edit, warnings) = (plan.edit, plan.warnings)
+            let advice = RangeAdvice(state, file: claims.files.networkFile)
+            let (edit, warnings) = (plan.edit, plan.warnings + advice.warnings(about: list.ranges))
             return try PlannedEdit(.entries(edit), in: state) { answer, _ in
                 answer.warnings = warnings
                 answer.tables = list.report.tables

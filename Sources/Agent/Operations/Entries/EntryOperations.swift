@@ -2,6 +2,7 @@ import AddressAllocation
 import ClusterState
 import Control
 import ControlServing
+import Imports
 import Inventory
 
 /// Edits, imports and exports entries: the addresses that the operator keeps for non-guests.
@@ -25,6 +26,12 @@ struct EntryOperations: Sendable {
     }
 
     func add(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
+        if let range = WrittenRange.whole(request.address) {
+            let domain = try request.routingDomain.map(RoutingDomain.checked)
+            throw await store.read {
+                RangeAdvice($0, file: claims.files.networkFile).refusal(of: range, in: domain)
+            }
+        }
         let isAddress =
             IPAddress(request.address) != nil || InterfaceAddress(request.address)?.isEdge == false
         guard isAddress || request.address.allSatisfy({ "0123456789.".contains($0) }) else {
@@ -48,12 +55,8 @@ struct EntryOperations: Sendable {
             if let given = InterfaceAddress(request.address)?.network {
                 return (ClaimPool(given, in: address.routingDomain), entry.mac)
             }
-            let around = state.knownNetworks().filter { $0.network.contains(address) }
-            let declared = around.filter(\.isDeclared)
-            let pools = (declared.isEmpty ? around : declared).map(\.network.pool)
-            return pools.max { $0.subnet.prefixLength < $1.subnet.prefixLength }.map {
-                ($0, entry.mac)
-            }
+            let around = state.networks.all().filter { $0.network.contains(address) }
+            return around.deciding.narrowest.map { ($0.network.pool, entry.mac) }
         }
         guard let (pool, mac) = found else { return answer }
         var answer = answer
@@ -238,8 +241,7 @@ extension ReplicatedState {
     /// networks of one other contain the address.
     func scoped(_ address: IPAddress, in domain: RoutingDomain?) -> ScopedAddress {
         if let domain { return ScopedAddress(address, in: domain) }
-        let pools = settings.networks.map(\.pool) + mappedPools
-        let domains = Set(pools.filter { $0.subnet.contains(address) }.map(\.routingDomain))
+        let domains = networks.routingDomains(of: address)
         return ScopedAddress(address, in: domains.count == 1 ? domains.first ?? .global : .global)
     }
 
@@ -349,7 +351,7 @@ extension ReplicatedState {
         if let holder = row.holder, holder.entry == nil {
             warnings.append("\(new.address) \(holder.phrase), and the entry does not change that")
         }
-        let pools = settings.networks.filter { $0.contains(new.address) }.flatMap(\.dhcpRanges)
+        let pools = networks.stated(around: new.address).flatMap(\.network.dhcpRanges)
         if let pool = pools.first(where: { $0.contains(new.address.address) }),
             row.holder?.entry != nil
         {

@@ -205,7 +205,7 @@ struct ImportPlacement {
                 leaving.contains(move.target)
                 ? state.objection(toSuccessor: move.moved)
                 : state.objection(to: move.moved, after: move.entry)
-            let edge = state.shownNetwork(withEdge: move.target).map {
+            let edge = state.networks.shownNetwork(withEdge: move.target).map {
                 "is the network or broadcast address of \($0)"
             }
             if let phrase = use?.phrase ?? edge { drop(move.target, since: "it \(phrase)") }

@@ -58,7 +58,7 @@ struct ImportedName {
                 ? "\(address) is in no network with a domain" : "no name can be made of it"
         }
         if state.editableEntry(at: address)?.name == nil,
-            let prefix = state.shownNetwork(withEdge: address)
+            let prefix = state.networks.shownNetwork(withEdge: address)
         {
             return "\(address) is the network or broadcast address of \(prefix)"
         }

@@ -170,7 +170,7 @@ extension ReplicatedState {
 
     /// Throws for the network or broadcast address of a prefix that hosts or guests show.
     func refuseEdge(_ scoped: ScopedAddress) throws(ControlError) {
-        guard let prefix = shownNetwork(withEdge: scoped) else { return }
+        guard let prefix = networks.shownNetwork(withEdge: scoped) else { return }
         let address = scoped.address
         let wider = (0..<prefix.prefixLength).last { length in
             InterfaceAddress(address, prefixLength: length)?.isEdge == false
@@ -188,7 +188,7 @@ extension ReplicatedState {
     ) throws(ControlError) -> GuestOverrides.Address {
         let (address, length) = try IPAddress.checked(text)
         let own = guest.interfaces.filter { !$0.isOtherNIC && key ?? $0.key == $0.key }
-        let networks = knownNetworks().filter {
+        let networks = networks.all().filter {
             $0.network.prefix.contains(address) && $0.network.prefix.isOneNetwork
         }
         let fitting =
@@ -203,8 +203,7 @@ extension ReplicatedState {
                 remedy: "pipamctl guest show \(guest.id.vmid) lists its interfaces")
         }
         let around = networks.filter { $0.network.routingDomain == interface.routingDomain }
-        let known = (around.contains(where: \.isDeclared) ? around.filter(\.isDeclared) : around)
-            .map(\.network.prefix.prefixLength).max()
+        let known = around.deciding.narrowest?.network.prefix.prefixLength
         let usual = address.bitWidth == 32 ? 24 : 64
         if length == nil { try refuseEdge(ScopedAddress(address, in: interface.routingDomain)) }
         // A length that was only guessed rules no address out.

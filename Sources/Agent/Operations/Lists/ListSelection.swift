@@ -18,7 +18,7 @@ struct ListSelection {
     /// - `pool`: the network that the filter names.
     init(_ filter: ListFilter, pool: ClaimPool?, in state: ReplicatedState) {
         (self.filter, self.pool, self.state) = (filter, pool, state)
-        let known = filter.vlan == nil ? [] : state.knownNetworks()
+        let known = filter.vlan == nil ? [] : state.networks.all()
         let inVLAN = known.filter { known in
             ([known.network.vlan] + known.ports.map(\.vlan)).contains {
                 $0.map { Int($0.number) } == filter.vlan

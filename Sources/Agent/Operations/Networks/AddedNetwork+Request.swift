@@ -16,8 +16,27 @@ extension AddedNetwork {
         if let texts = request.dhcp { network.dhcpRanges = try Self.ranges(texts) }
         if let texts = request.bridges { network.bridges = try Self.bridges(texts) }
         if let number = request.vlan { network.vlan = VLANID(number) }
+        if let texts = request.reserved { network.reservedRanges = try Self.ranges(texts) }
+        if let probes = request.probe { network.probes = probes ? nil : false }
+        try apply(textsOf: request)
         try apply(domain: request.domain, noNames: request.noNames)
         try check()
+    }
+
+    private mutating func apply(textsOf request: NetworkRequest) throws(ControlError) {
+        if let text = request.description { network.summary = text }
+        if let text = request.group { network.group = text.isEmpty ? nil : text }
+        if let text = request.sdnZone {
+            guard text.isEmpty || RoutingDomain(text) != nil else {
+                throw .invalid(
+                    "\"\(text)\" is not the name of an SDN zone",
+                    remedy: "give it as Proxmox has it")
+            }
+            network.zone = text.isEmpty ? nil : text
+        }
+        if let text = request.searchDomain {
+            network.domain = text.isEmpty ? nil : String("\(try Self.domain(text))".dropLast())
+        }
     }
 
     private mutating func apply(domain: String?, noNames: Bool?) throws(ControlError) {
@@ -29,6 +48,10 @@ extension AddedNetwork {
             throw .invalid(
                 "a network cannot have both a domain and no names", remedy: "give one of the two")
         }
+        names = .inDomain(try Self.domain(domain))
+    }
+
+    static func domain(_ domain: String) throws(ControlError) -> DomainName {
         try ControlError.refuseWords(in: domain)
         let ascii = (try? InternationalName.ascii(domain)) ?? domain
         guard case .success = GivenName.read(ascii),
@@ -41,12 +64,12 @@ extension AddedNetwork {
                 "\"\(domain)\" is not a domain for guests' names",
                 remedy: "give one such as lab.example.com")
         }
-        names = .inDomain(name)
+        return name
     }
 
     private func check() throws(ControlError) {
         let prefix = network.prefix
-        let outside = (network.ranges + network.dhcpRanges).first {
+        let outside = (network.ranges + network.dhcpRanges + network.reservedRanges).first {
             !prefix.contains($0.first) || !prefix.contains($0.last)
         }
         if let outside {
@@ -103,4 +126,21 @@ extension AddedNetwork {
             "\"\(wrong)\" is not the name of a bridge",
             remedy: "give it as Proxmox has it, such as vmbr0")
     }
+}
+
+extension NetworkRequest {
+    /// The fields that it sets or clears.
+    var fields: [NetworkField] {
+        let isGiven: KeyValuePairs<NetworkField, Bool> = [
+            .name: name != nil, .prefix: prefix != nil, .bridge: bridges != nil, .vlan: vlan != nil,
+            .gateway: gateways != nil, .ranges: ranges != nil, .dhcp: dhcp != nil,
+            .reserved: reserved != nil, .probe: probe != nil, .description: description != nil,
+            .group: group != nil, .sdnZone: sdnZone != nil, .nameServers: nameServers != nil,
+            .searchDomain: searchDomain != nil,
+        ]
+        return isGiven.filter(\.value).map(\.key)
+    }
+
+    /// Whether it says which names the guests get.
+    var decidesNames: Bool { domain != nil || noNames != nil }
 }

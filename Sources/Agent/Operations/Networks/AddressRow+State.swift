@@ -152,19 +152,23 @@ extension NetworkSummary {
         let network = known.network
         self.init(prefix: "\(network.prefix)", routingDomain: network.routingDomain.name)
         (name, isDeclared, bridges) = (network.name, known.isDeclared, network.bridges)
-        isAdded = known.added == nil ? nil : true
-        fingerprint = known.added?.fingerprint
-        noNames = known.added?.names == .leftOut ? true : nil
+        isAdded = known.isDeclared && known.source == .command ? true : nil
+        fingerprint = known.command?.fingerprint
+        noNames = known.names == .leftOut ? true : nil
         description = network.summary.isEmpty ? nil : network.summary
         vlan = network.vlan.map { Int($0.number) }
-        (domain, sdnZone) = (network.domain, network.zone)
+        (domain, sdnZone) = (network.domain ?? known.domain, network.zone)
+        (searchDomain, guestDomain) = (network.domain, known.domain)
+        hasOwnDomain = known.namesOrigin == .command && known.domain != nil ? true : nil
+        (probe, group) = (network.probes, network.group)
         gateway = network.gateways.first?.description
         nameServers = network.nameServers.map(\.description)
-        ranges = network.ranges.map { AddressBounds(first: "\($0.first)", last: "\($0.last)") }
-        let pools = network.dhcpRanges.map {
-            AddressBounds(first: "\($0.first)", last: "\($0.last)")
+        let bounds = { (range: AddressRange) in
+            AddressBounds(first: "\(range.first)", last: "\(range.last)")
         }
-        dhcp = pools.isEmpty ? nil : pools
+        ranges = network.ranges.map(bounds)
+        dhcp = network.dhcpRanges.isEmpty ? nil : network.dhcpRanges.map(bounds)
+        reserved = network.reservedRanges.isEmpty ? nil : network.reservedRanges.map(bounds)
         size = UInt64(shown: usage.size)
         used = UInt64(shown: usage.usedCount)
         available = UInt64(shown: usage.availableCount)

@@ -14,7 +14,7 @@ struct HearingGaps {
         (self.known, self.state, self.down) = (known, state, down)
         isShared =
             known.ports.contains { $0.vlan != nil }
-            && state.knownNetworks().map(\.network).contains {
+            && state.networks.all().map(\.network).contains {
                 $0.routingDomain != known.network.routingDomain
                     && $0.prefix.contains(known.network.prefix)
             }

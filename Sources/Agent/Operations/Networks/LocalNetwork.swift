@@ -1,5 +1,7 @@
 package import AddressAllocation
 import AgentStatus
+import ClusterMembership
+import ConfigurationFiles
 package import ClusterState
 package import Inventory
 
@@ -7,8 +9,6 @@ package import Inventory
 package struct LocalNetwork: Sendable {
     /// The routers that this host uses.
     package var routers: @Sendable () -> [IPAddress] = KernelRoutes.routers
-    /// The networks that only this host's `[smart_proxy]` declares.
-    package var ownNetworks: [Network] = []
     /// Probes an address for a device, also through routers; `nil` unless the Smart Proxy probes.
     package var probe: DeviceProbe?
     /// Asks on this host's own link in a network whether a device has an address; `nil` in a
@@ -20,4 +20,16 @@ package struct LocalNetwork: Sendable {
     }
     /// The SDN zone of a vnet, as this host's files have it.
     package var zoneOfVNet: @Sendable (String) -> String? = { _ in nil }
+}
+
+extension SettingsProposer? {
+    /// What this host's settings say of networks, beside what the cluster knows.
+    var networkFile: NetworkFile {
+        var file = NetworkFile()
+        let configuration = self?.loaded.configuration
+        file.path = settingsPath
+        file.foreman = configuration?.smartProxy?.networks ?? []
+        file.probes = configuration?.networkProbes ?? [:]
+        return file
+    }
 }

@@ -10,13 +10,14 @@ extension ClaimPool {
             self = routingDomain.map { ClaimPool(prefix, in: $0) } ?? state.pool(meantBy: prefix)
             return
         }
-        let network = state.settings.networks.first { $0.name == text }
-        guard let network, routingDomain ?? network.routingDomain == network.routingDomain else {
+        guard let pool = state.networks.pool(named: text),
+            routingDomain ?? pool.routingDomain == pool.routingDomain
+        else {
             throw .notFound(
                 "no network is named \(text)",
                 remedy: "pipamctl network list shows the names; pipamctl network add declares one")
         }
-        self = network.pool
+        self = pool
     }
 }
 

@@ -1,3 +1,4 @@
+import ClusterMembership
 import ClusterState
 import Control
 import ControlServing
@@ -9,7 +10,7 @@ struct NetworkOperations: Sendable {
     private static let quickRows = 1_024
 
     let store: ControlStore
-    let ownNetworks: [Network]
+    let files: SettingsProposer?
     let memberList: MemberListOperations
 
     var routes: [Route] { [Route(NetworkAPI.list, list), Route(NetworkAPI.show, show)] }
@@ -18,7 +19,7 @@ struct NetworkOperations: Sendable {
         let state = await store.state
         return NetworkListAnswer(
             index: state.index,
-            networks: state.summaries(of: state.knownNetworks(besides: ownNetworks)))
+            networks: state.summaries(of: NetworkResolver(state, file: files.networkFile).listed))
     }
 
     func show(_ query: NetworkQuery) async throws(ControlError) -> NetworkAnswer {
@@ -31,12 +32,12 @@ struct NetworkOperations: Sendable {
         }
         let down = await hostsThatAreDown()
         let answer = { @Sendable (state: ReplicatedState) -> NetworkAnswer in
-            let known = state.knownNetwork(pool, besides: ownNetworks)
-            let usage = NetworkUsage(of: known.network, in: state)
+            let known = NetworkResolver(state, file: files.networkFile)[pool]
+            let usage = NetworkUsage(of: known, in: state)
             let table = state.addressTable
             let conflicts = table.conflicts(where: known.network.contains)
             let (rows, next) = usage.rows(from: from, limit: query.limit)
-            return NetworkAnswer(
+            var answer = NetworkAnswer(
                 index: state.index, time: store.clock(),
                 network: NetworkSummary(known, usage, conflicts: conflicts.count),
                 conflicts: conflicts.prefix(query.limit).map {
@@ -45,6 +46,8 @@ struct NetworkOperations: Sendable {
                 rows: rows.map { AddressRow($0, of: known.network, in: state) },
                 next: next?.description,
                 unheard: HearingGaps(of: known, in: state, down: down).phrases)
+            answer.origins = known.originList(path: files.settingsPath)
+            return answer
         }
         return await query.limit > Self.quickRows ? answer(store.state) : store.read(answer)
     }
@@ -67,7 +70,7 @@ extension ReplicatedState {
         let seen = SeenInfrastructure(self)
         return networks.map {
             NetworkSummary(
-                $0, NetworkUsage(of: $0.network, in: self, seen: seen),
+                $0, NetworkUsage(of: $0, in: self, seen: seen),
                 conflicts: conflicts.overlapping($0.network.pool).count)
         }
     }

@@ -35,10 +35,11 @@ struct GuestDiagnosis: Sendable {
             return Problem(nameless: guest, in: state, listening: listening)
                 ?? Problem(named: guest, in: state, &judge)
         }
-        let name = network.proposedName(besides: Set(state.settings.networks.compactMap(\.name)))
+        let name = network.proposedName(besides: state.networks.names)
+        let advice = NamingAdvice(for: network, as: name, in: state, file: files.networkFile)
         return Problem(
             .networkUnmapped, .guest(guest.id.vmid), "its network \(network.pool) has no domain",
-            remedy: state.remedy(forUnmapped: network, as: name, path: files.settingsPath),
-            action: state.action(forUnmapped: network, as: name))
+            remedy: advice.remedy,
+            action: advice.action)
     }
 }

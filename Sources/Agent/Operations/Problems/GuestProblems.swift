@@ -15,8 +15,10 @@ struct NamelessGuests: Sendable {
     private(set) var notices: [Problem] = []
 
     /// Counts the running guests, and groups those without a name by cause.
-    /// - `path`: the settings file.
-    init(_ state: ReplicatedState, listening: ListeningChoice = .declined, path: String = "") {
+    init(
+        _ state: ReplicatedState, listening: ListeningChoice = .declined,
+        file: NetworkFile = NetworkFile()
+    ) {
         var groups: [Namelessness.Cause: [GuestID]] = [:]
         var (waiting, displaced) = ([GuestID](), Set<GuestID>())
         var untrusted: [GuestID: String] = [:]
@@ -47,7 +49,7 @@ struct NamelessGuests: Sendable {
         if !waiting.isEmpty { notices.append(Problem(awaitingUpgrade: waiting.sorted())) }
         count.leftOut = groups[.chosen]?.count ?? 0
         notices +=
-            unmapped.notices(in: state, path: path) + ofNamed.sorted().limitedByCode(state.mutes)
+            unmapped.notices(in: state, file: file) + ofNamed.sorted().limitedByCode(state.mutes)
         // `HearingProblems` has one notice for each guest that is refused or gets no lease.
         for cause in Namelessness.Cause.allCases where cause != .refused && cause != .noDHCPAnswer {
             guard let code = cause.code, let ids = groups[cause]?.sorted() else { continue }

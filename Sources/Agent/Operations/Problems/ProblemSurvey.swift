@@ -191,7 +191,7 @@ package struct ProblemSurvey: Sendable {
         let state = await store.state
         let began = ContinuousClock.now
         let nameless = NamelessGuests(
-            state, listening: diagnosis.listening, path: files.settingsPath)
+            state, listening: diagnosis.listening, file: files.networkFile)
         let hearing = HearingProblems(
             state: state, asks: diagnosis.asksGuests,
             nowSeconds: diagnosis.listening == .chosen ? store.clock() : nil)

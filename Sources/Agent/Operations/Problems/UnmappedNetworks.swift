@@ -16,23 +16,24 @@ struct UnmappedNetworks {
     mutating func add(_ guest: GuestID, in network: Network) { all.append((guest, network)) }
 
     /// The notices about unmapped networks, those with the most guests first.
-    /// - `path`: the settings file.
-    func notices(in state: ReplicatedState, path: String) -> [Problem] {
+    func notices(in state: ReplicatedState, file: NetworkFile) -> [Problem] {
         state.mutes.split(all, .networkUnmapped) { ["\($0.guest)"] }
-            .flatMap { notices(about: $0, in: state, path: path) }
+            .flatMap { notices(about: $0, in: state, file: file) }
     }
 
-    private func notices(about some: [Member], in state: ReplicatedState, path: String) -> [Problem]
+    private func notices(about some: [Member], in state: ReplicatedState, file: NetworkFile)
+        -> [Problem]
     {
         let groups = Dictionary(grouping: some, by: \.network.pool)
         let pools = groups.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
-        var names = Set(state.settings.networks.compactMap(\.name))
+        var names = state.networks.names
         var notices: [Problem] = []
         for (pool, members) in pools.prefix(Self.shownNetworks) {
             let members = members.sorted { $0.guest < $1.guest }
             guard let network = members.first?.network else { continue }
             let name = network.proposedName(besides: names)
             names.insert(name)
+            let advice = NamingAdvice(for: network, as: name, in: state, file: file)
             let verb = members.count == 1 ? "has" : "have"
             let lack = members.contains { state.hasName($0.guest) } ? "A record" : "name"
             notices.append(
@@ -41,8 +42,8 @@ struct UnmappedNetworks {
                     "\(Wording.count(members.count, "running guest")) in \(pool) \(verb) no "
                         + "\(lack), since that network has no domain: "
                         + state.label(of: members.map(\.guest)),
-                    remedy: state.remedy(forUnmapped: network, as: name, path: path),
-                    action: state.action(forUnmapped: network, as: name),
+                    remedy: advice.remedy,
+                    action: advice.action,
                     items: members.map(\.guest.description)))
         }
         guard pools.count > Self.shownNetworks else { return notices }
@@ -53,51 +54,43 @@ struct UnmappedNetworks {
     }
 }
 
-extension ReplicatedState {
-    /// The commands that give the guests of a network names, or leave them out.
-    ///
-    /// - `name`: what to call it, unless it is declared.
-    func remedy(forUnmapped network: Network, as name: String, path: String) -> String {
-        let domain = proposedDomain ?? "DOMAIN"
-        let (declared, added) = declaration(of: network)
-        guard action(forUnmapped: network, as: name) != nil else {
-            return "in \(path), add \"\((declared ?? network).prefix)\" to networks in "
+/// How to give the guests of a network names, or leave them out.
+struct NamingAdvice {
+    let remedy: String
+    /// The same for the page; `nil` if only the file can change the network.
+    private(set) var action: Problem.Action?
+
+    /// - `found`: the network as a guest shows it.
+    /// - `name`: what to call it, if nobody has said anything of it.
+    init(for found: Network, as name: String, in state: ReplicatedState, file: NetworkFile) {
+        let known = NetworkResolver(state, file: file).stated(overlapping: found.pool)
+            .filter {
+                ($0.isDeclared || $0.command != nil) && $0.network.prefix.contains(found.prefix)
+            }.narrowest
+        let prefix = (known?.network ?? found).prefix
+        let proposed = (known?.writtenDomain ?? state.mainDomain).map { String("\($0)".dropLast()) }
+        let domain = proposed ?? "DOMAIN"
+        let canAmend = state.rules.amendsNetworks && known?.command?.network.isAmendment != false
+        guard state.rules.addsNetworks, known == nil || known?.source == .command || canAmend else {
+            remedy =
+                "in \(file.path), add \"\(prefix)\" to networks in "
                 + "[mapping.\"\(domain)\"] to name them, or to skip_cidrs to leave them out"
+            return
         }
         let routing =
-            network.routingDomain == .global ? "" : " --routing-domain \(network.routingDomain)"
-        let command =
-            added.map { "pipamctl network set \($0.name)" }
-            ?? "pipamctl network add \(name) \(network.prefix)\(routing)"
-        return "to name them, run \(command) --domain \(domain); to leave them out, run "
+            found.routingDomain == .global ? "" : " --routing-domain \(found.routingDomain)"
+        let command = known?.setCommand ?? "pipamctl network add \(name) \(prefix)\(routing)"
+        remedy =
+            "to name them, run \(command) --domain \(domain); to leave them out, run "
             + "\(command) --no-names"
-    }
-
-    /// The remedy for an unmapped network as an action; `nil` if only the file can change it.
-    func action(forUnmapped network: Network, as name: String) -> Problem.Action? {
-        let (declared, added) = declaration(of: network)
-        guard rules.addsNetworks, declared == nil || added != nil else { return nil }
-        return .nameNetwork(
+        action = .nameNetwork(
             Problem.ProposedNetwork(
-                name: added?.name ?? name, prefix: "\((declared ?? network).prefix)",
-                routingDomain: network.routingDomain.name, domain: proposedDomain))
-    }
-
-    private var proposedDomain: String? {
-        mainDomain.map { String("\($0)".dropLast()) }
-    }
-
-    private func declaration(of network: Network) -> (declared: Network?, added: AddedNetwork?) {
-        let declared = settings.networks.last { $0.contains(network) }
-        return (declared, settings.addedNetworks.first { $0.network == declared })
+                name: known?.handle ?? name, prefix: "\(prefix)",
+                routingDomain: found.routingDomain.name, domain: proposed))
     }
 }
 
 extension Network {
-    fileprivate func contains(_ other: Network) -> Bool {
-        routingDomain == other.routingDomain && prefix.contains(other.prefix)
-    }
-
     /// Suggests an unused name for the network, after its VLAN or bridge, or else its prefix.
     func proposedName(besides taken: Set<String>) -> String {
         let numbers = "\(prefix)".split { !$0.isHexDigit }.joined(separator: "-")

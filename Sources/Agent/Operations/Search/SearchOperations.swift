@@ -1,3 +1,4 @@
+import ClusterMembership
 import ClusterState
 import Control
 import ControlServing
@@ -9,7 +10,7 @@ import Zones
 struct SearchOperations: Sendable {
     let store: ControlStore
     let hosts: HostOperations
-    let ownNetworks: [Network]
+    let files: SettingsProposer?
 
     var routes: [Route] { [Route(SearchAPI.search, search)] }
 
@@ -31,7 +32,7 @@ struct SearchOperations: Sendable {
             aliases: AliasIndex(state), nowSeconds: store.clock())
         guard !query.isForRecords else { return (search.recordAnswer, []) }
         guard !query.isForDevices else { return (search.deviceAnswer, []) }
-        return (search.answer(ownNetworks), search.hosts.prefix(search.limit).map(\.item))
+        return (search.answer(files.networkFile), search.hosts.prefix(search.limit).map(\.item))
     }
 }
 
@@ -46,7 +47,7 @@ private struct Search {
     let aliases: AliasIndex
     let nowSeconds: UInt64
 
-    func answer(_ ownNetworks: [Network]) -> SearchAnswer {
+    func answer(_ file: NetworkFile) -> SearchAnswer {
         var answer = SearchAnswer(index: state.index, time: nowSeconds)
         let guests = guests
         answer.guestCount = guests.count
@@ -59,7 +60,7 @@ private struct Search {
         answer.isCut = guests.count > limit
         answer.order = SearchAnswer.Section.allCases
         guard !pattern.octets.isEmpty else { return answer }
-        let (addresses, networks) = (addresses, networks(besides: ownNetworks))
+        let (addresses, networks) = (addresses, networks(file))
         let records = records.filter { $0.item.type != .ptr }
         answer.addresses = addresses.prefix(limit).map {
             AddressRow(state.addressTable.entry(of: $0.item), in: state)
@@ -254,8 +255,8 @@ private struct Search {
         return Self.ranked(found)
     }
 
-    private func networks(besides own: [Network]) -> Found<KnownNetwork> {
-        state.knownNetworks(besides: own).compactMap { known in
+    private func networks(_ file: NetworkFile) -> Found<KnownNetwork> {
+        NetworkResolver(state, file: file).listed.compactMap { known in
             match(known.network).map { (match: $0, item: known) }
         }.sorted { $0.match < $1.match }
     }

@@ -70,8 +70,8 @@ extension ZoneUpdate {
         guard let address = name.selfAndAncestors.compactMap({ IPAddress(reverseName: $0) }).first,
             served.contains(where: { $0.contains(address) })
         else { return nil }
-        let mapped = state.settings.naming.mappings.flatMap(\.networks)
-        return (state.settings.networks.map(\.prefix) + mapped + served)
+        let stated = state.networks.stated(around: ScopedAddress(address))
+        return (stated.map(\.network.prefix) + served)
             .filter { $0.contains(address) }.max { $0.prefixLength < $1.prefixLength }
     }
 }

@@ -35,7 +35,7 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
 /// frames, so a heard address never displaces another holder.
 package struct HearingJudge {
     let state: ReplicatedState
-    private lazy var networks = KnownNetworkIndex(state.knownNetworks(withHeard: false))
+    private lazy var networks = KnownNetworkIndex(state.networks.all(withHeard: false))
     /// What guests were given by reports that the state does not have yet.
     private var given: [ScopedAddress: AddressUse] = [:]
 
@@ -128,7 +128,7 @@ package struct HearingJudge {
     package mutating func prefixLength(of address: IPAddress, on interface: GuestInterface) -> Int?
     {
         network(of: address, on: interface).flatMap {
-            $0.isDeclared || !$0.ports.isEmpty ? $0.network.prefix.prefixLength : nil
+            $0.hasStatedPrefix || !$0.ports.isEmpty ? $0.network.prefix.prefixLength : nil
         }
     }
 
@@ -136,10 +136,8 @@ package struct HearingJudge {
         -> KnownNetwork?
     {
         let address = ScopedAddress(address, in: interface.routingDomain)
-        let around = networks.byPrefix.containing(address)
-        return (around.contains(where: \.isDeclared) ? around.filter(\.isDeclared) : around)
-            .filter(\.network.prefix.isOneNetwork)
-            .max { $0.network.prefix.prefixLength < $1.network.prefix.prefixLength }
+        return networks.byPrefix.containing(address).deciding.filter(\.network.prefix.isOneNetwork)
+            .narrowest
     }
 
     private func holder(

@@ -28,9 +28,9 @@ extension ReplicatedState {
             settings.naming.selection.published(for: address.address), in: address.routingDomain)
     }
 
-    /// The networks that the operator declared, here or in Proxmox's SDN.
+    /// The networks that the operator declared or amended, here or in Proxmox's SDN.
     func declaredNetworks(overlapping pool: ClaimPool) -> [Network] {
-        networkIndex.overlapping(pool) + sdn.networkIndex.overlapping(pool)
+        statedNetworks.index.overlapping(pool) + sdn.networkIndex.overlapping(pool)
     }
 
     /// The declared networks strictly inside a pool, in which no address is chosen for it.
@@ -41,7 +41,7 @@ extension ReplicatedState {
     ) -> [ClosedRange<UInt128>] {
         guard rules.sparesInnerNetworks else { return [] }
         let inner = declaredNetworks(overlapping: pool).filter {
-            $0.prefix.prefixLength > pool.subnet.prefixLength
+            !$0.isAmendment && $0.prefix.prefixLength > pool.subnet.prefixLength
         }
         return inner.map(\.prefix.numbers).filter { numbers in
             !ranges.contains { $0.clamped(to: numbers) == $0 }

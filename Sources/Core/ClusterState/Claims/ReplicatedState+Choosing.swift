@@ -206,7 +206,7 @@ extension ReplicatedState {
     /// Where to search: in the request's range, else in the network's, else everywhere.
     private func ranges(for request: ClaimRequest) -> [ClosedRange<UInt128>] {
         if let range = request.range { return [range.numbers] }
-        let declared = settings.networks.first { $0.pool == request.pool }?.ranges ?? []
+        let declared = statedNetworks[request.pool]?.ranges ?? []
         return declared.isEmpty ? [request.pool.subnet.numbers] : declared.map(\.numbers)
     }
 }

@@ -172,7 +172,7 @@ extension ReplicatedState {
     }
 
     mutating func expireDevices() {
-        let networks = settings.networks
+        let networks = statedNetworks.all
         devices.expire(atSeconds: advancedSeconds) { domain in
             networks.filter { $0.routingDomain == domain }.flatMap(\.dhcpRanges)
         }

@@ -40,7 +40,7 @@ package struct StrandedAddress: Sendable {
         let arrivals = macs.flatMap(state.devices.addresses(of:)).flatMap(state.devices.listings)
             .filter { macs.contains($0.device.mac) && $0.device.firstSeconds > end }
         return hosted.intersection(arrivals.map(\.pool)).sorted().first {
-            state.knownNetwork(old).ports.isSubset(of: state.knownNetwork($0).ports)
+            state.networks[old].ports.isSubset(of: state.networks[$0].ports)
         }
     }
 }

@@ -36,7 +36,7 @@ package struct EntryMove: Sendable {
     /// What hosts have seen that speaks against the target.
     fileprivate func sighting(in state: ReplicatedState) -> String? {
         guard state.rules.guardsEntryMoves else { return nil }
-        if let prefix = state.shownNetwork(withEdge: target) {
+        if let prefix = state.networks.shownNetwork(withEdge: target) {
             return "is the network or broadcast address of \(prefix)"
         }
         let seen = state.devices.at(target).map(\.mac)

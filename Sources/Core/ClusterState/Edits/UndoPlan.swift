@@ -68,7 +68,7 @@ struct UndoCheck {
     }
 
     private func plan(_ change: NetworkChange) throws(Refusal) -> UndoPlan {
-        let present = state.givenSettings.addedNetwork(named: change.name)
+        let present = state.givenSettings.subject(of: change)
         if present == change.former { return .network(change) }
         guard state.rules.unifiesEdits, present == change.new,
             !changedLater.contains(.network(change.name))

@@ -44,6 +44,12 @@ extension AddedNetwork {
         if message.hasDomain {
             names = .inDomain(try FieldReading.name(message.domain, "added_network.domain"))
         }
+        network.isAmendment = message.isAmendment
+        network.probes = message.hasProbes ? message.probes : nil
+        if message.hasReplacedPrefix {
+            replacedPrefix = try FieldReading.network(
+                message.replacedPrefix, "added_network.replaced_prefix")
+        }
     }
 
     var message: MessageAddedNetwork {
@@ -51,6 +57,9 @@ extension AddedNetwork {
         message.network = network.message
         message.isUnnamed = names == .leftOut
         if case .inDomain(let domain) = names { message.domain = domain.description }
+        message.isAmendment = network.isAmendment
+        if let probes = network.probes { message.probes = probes }
+        if let replacedPrefix { message.replacedPrefix = replacedPrefix.description }
         return message
     }
 }

@@ -89,7 +89,11 @@ extension ReplicatedState {
             let prefix = InterfaceAddress(
                 address, prefixLength: found.showsNetwork ? found.prefixLength : usual)?.network
         else { return nil }
-        var network = Network(prefix, in: interface.routingDomain)
+        // The guest may have a wider mask than its network.
+        let holder = statedNetworks.index.containing(first.address).last {
+            !$0.isAmendment && prefix.contains($0.prefix)
+        }
+        var network = Network(holder?.prefix ?? prefix, in: interface.routingDomain)
         network.bridges = [interface.bridge].compactMap(\.self)
         network.vlan = interface.heard.first { $0.address == found.address }?.tag ?? interface.vlan
         return network

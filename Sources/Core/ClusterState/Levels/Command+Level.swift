@@ -18,7 +18,8 @@ extension Command.Body {
             .freeAddress, .allocate:
             2
         case .stageBackup, .restoreBackup, .turnClockBack: 3
-        case .changeSDN, .reportDevices, .changeNetwork: 4
+        case .changeSDN, .reportDevices: 4
+        case .changeNetwork(let change): change.new?.level ?? 4
         case .claim(let request): request.level
         case .settleClaim(let settlement): settlement.key.level
         case .editRecords(let edit): edit.keyed.isEmpty ? 1 : 5
@@ -26,6 +27,12 @@ extension Command.Body {
         case .edit(let edit): edit.level
         case .keyed(let change): change.level
         }
+    }
+}
+
+extension AddedNetwork {
+    fileprivate var level: UInt32 {
+        network.isAmendment || network.probes != nil || replacedPrefix != nil ? 6 : 4
     }
 }
 

@@ -130,8 +130,12 @@ extension ReplicatedState {
 
     /// The networks that were added to the new cluster stay, unless the backup has them too.
     private mutating func keepNetworks(of present: ReplicatedState) {
-        for added in present.givenSettings.addedNetworks
-        where !settings.networks.contains(where: added.clashes) {
+        for added in present.givenSettings.addedNetworks {
+            let restored = givenSettings.addedNetworks.map(\.network)
+            let rivals =
+                added.network.isAmendment
+                ? restored : settings.networks + restored.filter(\.isAmendment)
+            guard !rivals.contains(where: added.clashes) else { continue }
             let new = givenSettings.applying(NetworkChange(from: nil, to: added))
             if (try? new.joined.resolvedZones(by: rules)) != nil { givenSettings = new }
         }

@@ -50,10 +50,10 @@ extension ReplicatedState {
 
     private func objection(to change: NetworkChange) -> Refusal? {
         let added = givenSettings.addedNetworks
-        guard rules.addsNetworks, added.first(where: { $0.name == change.name }) == change.former
+        guard rules.addsNetworks, givenSettings.subject(of: change) == change.former
         else { return .networkChanged(name: change.name) }
         guard let new = change.new else { return nil }
-        if let other = added.first(where: { $0.name != new.name && new.clashes(with: $0.network) })
+        if let other = added.first(where: { $0 != change.former && new.clashes(with: $0.network) })
         {
             return .networkChanged(name: other.name)
         }

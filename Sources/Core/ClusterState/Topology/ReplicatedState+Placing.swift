@@ -45,7 +45,7 @@ extension ReplicatedState {
         !guestAddresses.living.numbers(in: pool.space).runs(in: pool.subnet.numbers).isEmpty
     }
 
-    /// Lets claims follow their network into another routing domain.
+    /// Lets claims and amendments follow their network into another routing domain.
     ///
     /// - `former`: the declared networks and the subnets of SDN before a change.
     mutating func moveClaims(since former: [Network]) {
@@ -58,10 +58,25 @@ extension ReplicatedState {
             guard !twins.contains(where: { $0.pool == network.pool }) else { continue }
             if let same = twins.first(where: network.isSame), !pools.contains(same.pool) {
                 moveClaims(from: same.pool, to: network.pool)
+                moveAmendment(from: same.pool, to: network.pool)
             } else if twins.isEmpty, isHeir(network) {
                 moveClaims(from: ClaimPool(network.prefix), to: network.pool)
             }
         }
+    }
+
+    /// Its domain stays in the former routing domain, as that of a mapping does.
+    private mutating func moveAmendment(from old: ClaimPool, to new: ClaimPool) {
+        guard let former = statedNetworks.command(for: old), former.network.isAmendment,
+            statedNetworks.command(for: new) == nil
+        else { return }
+        var (moved, rest) = (AddedNetwork(former.network), former)
+        moved.network.routingDomain = new.routingDomain
+        givenSettings = givenSettings.applying(NetworkChange(from: former, to: moved))
+        guard former.names != .unsaid else { return }
+        rest.network = Network(old.subnet, in: old.routingDomain)
+        rest.network.isAmendment = true
+        givenSettings = givenSettings.applying(NetworkChange(from: nil, to: rest))
     }
 
     /// Foreman's reservations go with the claims that hold their addresses.
@@ -89,7 +104,7 @@ extension ReplicatedState {
         let global = ClaimPool(network.prefix)
         return network.pool != global && claimTable.poolCounts[global] != nil
             && network.routingDomain == sdn.layout.routingDomain(of: network)
-            && !hasGuests(in: global) && !mappedPools.contains(global)
+            && !hasGuests(in: global) && !statedNetworks.mappedPools.contains(global)
             && (settings.networks + sdn.networks).allSatisfy {
                 $0.prefix != network.prefix || $0.pool == network.pool
             }

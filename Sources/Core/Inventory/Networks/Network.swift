@@ -27,6 +27,10 @@ package struct Network: Hashable, Sendable {
     package var dhcpRanges: [AddressRange] = []
     /// Ranges that are never allocated to claims, for a reason other than DHCP.
     package var reservedRanges: [AddressRange] = []
+    /// Whether an address is checked for a device before it is given out; it is if nobody has said.
+    package var probes: Bool?
+    /// The values were set for a network that is known otherwise, and do not declare it.
+    package var isAmendment = false
 
     /// The most networks that can be declared.
     package static let limit = 4_096

@@ -70,10 +70,10 @@ struct GuestNetwork: Hashable {
         return list(counts)
     }
 
-    /// Those of which `pipamctl network add` has not said yet whether they get names.
+    /// Those of which no command has said yet whether they get names.
     static func undecided(_ found: [GuestNetwork], in summaries: [NetworkSummary]) -> [GuestNetwork]
     {
-        let decided = summaries.filter { $0.isAdded == true && $0.isDecided }
+        let decided = summaries.filter { $0.isAdded == true && $0.isDecided || $0.hasOwnNames }
             .compactMap { CIDR($0.prefix) }
         return found.filter { !decided.contains($0.network) }
     }
@@ -101,5 +101,8 @@ struct GuestNetwork: Hashable {
 
 extension NetworkSummary {
     /// Its guests have a domain, or get no names on purpose.
-    fileprivate var isDecided: Bool { domain != nil || noNames == true }
+    fileprivate var isDecided: Bool { namesDomain != nil || noNames == true }
+
+    /// A command has decided that, so that the domain of `setup` does not apply.
+    var hasOwnNames: Bool { hasOwnDomain == true || noNames == true }
 }

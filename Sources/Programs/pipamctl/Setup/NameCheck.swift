@@ -18,8 +18,8 @@ struct NameCheck {
     }
 
     let client: ControlClient
-    /// The domain of the name.
-    let domain: String
+    /// The domains that the name may be in.
+    let domains: [String]
     /// How long to wait for the first guest.
     let timeout: Duration
 
@@ -93,7 +93,7 @@ struct NameCheck {
 
     private func name(of guest: GuestListAnswer.GuestSummary) -> String? {
         guest.names.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
-            .first { $0.hasSuffix(".\(domain)") }
+            .first { name in domains.contains { name.hasSuffix(".\($0)") } }
     }
 
     private func ask(

@@ -7,6 +7,8 @@ import TerminalText
 struct DomainChange: Hashable {
     let former: String
     let domain: String
+    /// Other networks keep the former domain.
+    var isFormerInUse = false
 
     /// How long the former names still work.
     static let days: UInt32 = 30
@@ -14,7 +16,7 @@ struct DomainChange: Hashable {
     /// Whether the former names can still work, by a DNAME record in a zone of its own (RFC 6672).
     /// Neither domain may be below the other.
     var keepsNames: Bool {
-        !domain.hasSuffix(".\(former)") && !former.hasSuffix(".\(domain)")
+        !isFormerInUse && !domain.hasSuffix(".\(former)") && !former.hasSuffix(".\(domain)")
     }
 
     /// The date on which the former names end.
@@ -22,6 +24,7 @@ struct DomainChange: Hashable {
 
     /// The explanation that is shown before the change.
     var text: String {
+        if isFormerInUse { return "\nOnly their guests keep names under \(former).\n" }
         guard keepsNames else {
             return "\nNames under \(former) will no longer be answered.\n"
         }

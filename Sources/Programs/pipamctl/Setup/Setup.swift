@@ -180,7 +180,7 @@ struct Setup: AsyncParsableCommand {
                 """
             )
         }
-        try await conclude(answers, client) {
+        try await conclude(answers, plan.settings.ownDomains, client) {
             try await mapNewNetworks(answers, on: host, client, service)
         }
     }
@@ -277,7 +277,7 @@ struct Setup: AsyncParsableCommand {
         let servesPage = try questions.servesPage(settings)
         if let listens { try settings.listenToGuests(listens) }
         if let more { try settings.extendListening(more) }
-        try settings.map(networks, to: domain)
+        try settings.map(networks, to: domain, known: known)
         if let servesPage { try settings.servePage(servesPage) }
         if let shows = try questions.showsProxmoxCertificate(settings, host) {
             try settings.showProxmoxCertificate(shows)
@@ -328,7 +328,8 @@ struct Setup: AsyncParsableCommand {
     /// Shows the plan, and asks for confirmation if that is possible.
     private func isWanted(_ plan: SetupPlan) throws -> Bool {
         guard !plan.isEmpty else {
-            try StandardStreams.emit("\nEverything is set up already.\n")
+            try StandardStreams.emit(
+                "\nEverything is set up already.\n" + plan.settings.ownDomains.text)
             return true
         }
         try StandardStreams.emit(plan.text)
@@ -398,12 +399,13 @@ struct Setup: AsyncParsableCommand {
     ///
     /// - `mapsMore`: called once guests have been read; says whether it mapped more networks.
     private func conclude(
-        _ answers: SetupQuestions.Answers, _ client: ControlClient,
+        _ answers: SetupQuestions.Answers, _ own: OwnDomains, _ client: ControlClient,
         mapsMore: () async throws -> Bool
     ) async throws {
         try StandardStreams.emit("\nTesting the first name ...\n")
         let check = NameCheck(
-            client: client, domain: answers.domain, timeout: .seconds(Int64(wait.seconds)))
+            client: client, domains: [answers.domain] + own.overriding,
+            timeout: .seconds(Int64(wait.seconds)))
         var outcome = await check.run()
         if try await mapsMore() { outcome = await check.run() }
         let firewall = await FirewallAdvice.text(from: client)

@@ -41,7 +41,7 @@ struct SetupPlan {
                 "\nAnother program had port 53 first. pipam takes the port as soon as it is free, "
             text += "and that program\ncan then not start there.\n"
         }
-        return text + (settings.domainChange?.text ?? "")
+        return text + settings.ownDomains.text + (settings.domainChange?.text ?? "")
     }
 
     /// Makes all changes. After an error the earlier ones stay, and a second run goes on.

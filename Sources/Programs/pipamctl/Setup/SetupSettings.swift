@@ -36,6 +36,7 @@ struct SetupSettings {
     private(set) var own: Document
     /// Set if a domain is renamed.
     private(set) var domainChange: DomainChange?
+    private(set) var ownDomains = OwnDomains()
     private(set) var isPageChanged = false
     /// The file that this host uses in place of `own`, if its settings are in YAML or JSON.
     private let foreign: String?
@@ -97,7 +98,13 @@ struct SetupSettings {
     }
 
     /// Maps these networks to this domain, and to no other.
-    mutating func map(_ networks: [CIDR], to domain: String) throws(ControlError) {
+    ///
+    /// - `known`: all networks that the agent knows.
+    mutating func map(_ networks: [CIDR], to domain: String, known: [NetworkSummary] = [])
+        throws(ControlError)
+    {
+        ownDomains = OwnDomains(
+            among: known, domain: domain, chosen: networks, present: domains.flatMap(self.networks))
         var text = mapping
         var isNew = !domains.contains(domain)
         for other in domains where other != domain && isGlobal(other) {
@@ -108,7 +115,8 @@ struct SetupSettings {
                 try text.set("networks", in: ["mapping", other], to: Self.list(rest))
             } else if isNew {
                 try text.rename(["mapping", other], to: ["mapping", domain])
-                domainChange = DomainChange(former: other, domain: domain)
+                domainChange = DomainChange(
+                    former: other, domain: domain, isFormerInUse: ownDomains.use(other))
                 isNew = false
             } else {
                 throw .conflict(

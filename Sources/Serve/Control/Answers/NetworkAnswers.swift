@@ -99,9 +99,9 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
     package var description: String?
     /// The operator declared it; otherwise mappings, hosts or guests show it.
     package var isDeclared = false
-    /// `true` if a command declared it, and can change it; otherwise missing.
+    /// `true` if a command declared it; otherwise missing.
     package var isAdded: Bool?
-    /// For `seen` of an edit, if a command declared it.
+    /// For `seen` of an edit, if a command declared or changed it.
     package var fingerprint: Fingerprint?
     /// `true` if its guests get no names, on purpose; otherwise missing.
     package var noNames: Bool?
@@ -111,8 +111,18 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
     package var sdnZone: String?
     /// Its VLAN.
     package var vlan: Int?
-    /// Its domain.
+    /// The search domain that new guests get: `search_domain`, or else `guest_domain`.
     package var domain: String?
+    /// The domain of its guests' names; missing if they get none.
+    package var guestDomain: String?
+    /// `true` if a command chose that domain, so that `setup` leaves it; otherwise missing.
+    package var hasOwnDomain: Bool?
+    /// The search domain that was set for new guests. It gives nobody a name.
+    package var searchDomain: String?
+    /// Its group in Foreman's External IPAM.
+    package var group: String?
+    /// Whether an address is checked for a device before it is given out; it is if this is missing.
+    package var probe: Bool?
     /// Its gateway.
     package var gateway: String?
     /// Its declared resolvers.
@@ -121,6 +131,8 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
     package var ranges: [AddressBounds] = []
     /// The pools of DHCP servers; missing if it has none.
     package var dhcp: [AddressBounds]?
+    /// Other ranges that are never given out; missing if it has none.
+    package var reserved: [AddressBounds]?
     /// How many addresses hosts may have.
     package var size: UInt64 = 0
     /// How many addresses are known to be in use.
@@ -136,6 +148,30 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
     package init(prefix: String, routingDomain: String = "global") {
         self.prefix = prefix
         self.routingDomain = routingDomain
+    }
+}
+
+extension NetworkSummary {
+    /// `guestDomain`, also in the answer of an agent before 0.6.0.
+    package var namesDomain: String? { searchDomain == nil ? domain : guestDomain }
+}
+
+/// Where some values of a network come from.
+package struct NetworkOrigin: Codable, Hashable, Sendable {
+    /// The kinds of origins.
+    package enum Kind: String, Codable, Hashable, Sendable, CaseIterable {
+        case section, command, foreman, sdn, mapping, seen
+    }
+
+    /// `section` and `mapping` are in the settings file; `seen` is what hosts and guests use.
+    package let kind: Kind
+    /// The same as a phrase, with file and section.
+    package let place: String
+    /// The values, such as "prefix" and "dhcp". "domain" is that of the guests' names.
+    package let fields: [String]
+
+    package init(kind: Kind, place: String, fields: [String]) {
+        (self.kind, self.place, self.fields) = (kind, place, fields)
     }
 }
 
@@ -168,6 +204,8 @@ package struct NetworkAnswer: Codable, Hashable, Sendable {
     package let next: String?
     /// Where pipam cannot hear the network's devices, and why; missing if it can everywhere.
     package let unheard: [String]?
+    /// Where the values of the network come from.
+    package var origins: [NetworkOrigin]?
 
     package init(
         index: UInt64, time: UInt64, network: NetworkSummary, conflicts: [AddressRow] = [],

@@ -12,7 +12,7 @@ package struct NetworkChangeAnswer: EditResponse, Codable, Hashable {
     /// With `held`, published names would go, and the change waits for approval. In a dry run, what
     /// the outcome would be.
     package let outcome: Outcome
-    /// The network's name.
+    /// The network's name; its prefix if it has none.
     package let name: String
     /// Its addresses.
     package let prefix: String

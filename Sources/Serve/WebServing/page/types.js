@@ -99,18 +99,22 @@
  *   taken?: TakenEndpoint}} NameServer
  * @typedef {{name: string, vmid?: number, address?: string}} Namesake
  * @typedef {{index: number, time: number, network: NetworkSummary, conflicts: AddressRow[],
- *   rows: AddressRow[], next?: string, unheard?: string[]}} NetworkAnswer
+ *   rows: AddressRow[], next?: string, unheard?: string[],
+ *   origins?: NetworkOrigin[]}} NetworkAnswer
  * @typedef {{index: number, outcome: string, name: string, prefix: string,
  *   network?: NetworkSummary, named_guests: number, held?: HeldSettings,
  *   edit?: EditReport}} NetworkChangeAnswer
  * @typedef {{index: number, networks: NetworkSummary[]}} NetworkListAnswer
+ * @typedef {{kind: string, place: string, fields: string[]}} NetworkOrigin
  * @typedef {{index: number, prefix: string, host: string, sender: string, asked: number,
  *   total: number, next?: string, devices: ScannedDevice[], proxies: string[]}} NetworkScanAnswer
  * @typedef {{prefix: string, routing_domain: string, name?: string, description?: string,
  *   is_declared: boolean, is_added?: boolean, fingerprint?: number, no_names?: boolean,
- *   bridges: string[], sdn_zone?: string, vlan?: number, domain?: string, gateway?: string,
- *   name_servers: string[], ranges: AddressRange[], dhcp?: AddressRange[], size: number,
- *   used: number, available: number, conflicts: number}} NetworkSummary
+ *   bridges: string[], sdn_zone?: string, vlan?: number, domain?: string, guest_domain?: string,
+ *   has_own_domain?: boolean, search_domain?: string, group?: string, probe?: boolean,
+ *   gateway?: string, name_servers: string[], ranges: AddressRange[], dhcp?: AddressRange[],
+ *   reserved?: AddressRange[], size: number, used: number, available: number,
+ *   conflicts: number}} NetworkSummary
  * @typedef {{node: ClusterNode, digest?: string}} NodeDigest
  * @typedef {{kind: string, node?: ClusterNode, since?: number, message: string, remedy?: string,
  *   code?: string}} Pending

@@ -6,20 +6,28 @@ import Inventory
 
 /// What the operator does, through the operations of the control API.
 extension Home {
-    /// Declares the network, and makes the router's key.
+    /// Declares the network or completes that of setup, and makes the router's key.
     mutating func moveIn() async throws {
         var lan = NetworkRequest(network: "lan")
-        (lan.prefix, lan.domain, lan.gateways) = ("192.168.1.0/24", "home.example", ["192.168.1.1"])
+        let isFromSetup = pipam.isFromSetup
+        if isFromSetup {
+            (lan.network, lan.name) = ("192.168.1.0/24", "lan")
+        } else {
+            (lan.prefix, lan.domain) = ("192.168.1.0/24", "home.example")
+        }
+        lan.gateways = ["192.168.1.1"]
         (lan.ranges, lan.dhcp) = (["192.168.1.10-192.168.1.25"], ["192.168.1.100-192.168.1.109"])
         lan.bridges = ["vmbr0", "vmbr1"]
         var key = UpdateKeyRequest(name: "router")
         key.client = .kea
         try await pipam.operate {
-            _ = try await $0.networkEdits.add(lan)
+            _ = try await isFromSetup ? $0.networkEdits.set(lan) : $0.networkEdits.add(lan)
             _ = try await $0.plans.apply(.init())
             _ = try await $0.keys.add(key)
         }
-        books.notebook = pipam.belongings
+        books.notebook.lines =
+            Intention.network("lan", "prefix 192.168.1.0/24", "domain home.example.").makes
+        books.notebook.lines.insert(.init("key", "router"))
     }
 
     mutating func perform(_ event: EditEvent) async throws {
@@ -29,8 +37,9 @@ extension Home {
             world.note("the operator runs: address release lan --key \(key)")
             try await pipam.operate { try await $0.claims.release(.init(subnet: "lan", key: key)) }
             books.notebook.lines = notebook.lines.filter { $0.subject != "claim \(key)" }
-        case .namesDevice, .keepsNextAddress, .renamesEntry, .aliasesEntry, .removesEntry:
-            try await editEntry(event)
+        case .namesDevice, .keepsNextAddress: try await addEntry(event)
+        case .renamesEntry(let name, _), .aliasesEntry(let name, _), .removesEntry(let name):
+            try await editEntry(name, event)
         case .importsHosts, .importsZone: try await importList(event)
         case .setsRecord, .addsCNAME, .removesRecord, .removesOldLeases: try await editRecord(event)
         case .renamesGuest(let vmid, _), .aliasesGuest(let vmid, _), .hidesGuest(let vmid),
@@ -42,7 +51,7 @@ extension Home {
             request.domain = domain
             try await edit(
                 "network set lan --domain \(domain)",
-                makes: [.init("network lan", "domain \(domain)")],
+                .network("lan", "domain \(domain)"),
                 approves: approves
             ) { try await $0.networkEdits.set(request) }
             try checkThatEntriesFollowedDomain(from: before)
@@ -56,12 +65,36 @@ extension Home {
     mutating func addNetwork(_ name: String, _ prefix: String, _ domain: String?) async throws {
         var request = NetworkRequest(network: name)
         (request.prefix, request.domain, request.bridges) = (prefix, domain, ["vmbr0"])
-        try await edit("network add \(name) \(prefix) --domain \(domain ?? "none")") {
+        let dotted = domain.flatMap { DomainName($0) } ?? .root
+        var intention = Intention.network(name, "prefix \(prefix)", "domain \(dotted)")
+        intention.mayBeRefused = notebook.lines.contains { $0.value == "prefix \(prefix)" }
+        try await edit("network add \(name) \(prefix) --domain \(dotted)", intention) {
             try await $0.networkEdits.add(request)
         }
     }
 
     private func full(_ label: String) -> String { "\(label).\(notebook.domain)" }
+
+    /// Whether the books, the router or a guest have a name with this label, in any domain.
+    private func isInUse(_ label: String) -> Bool {
+        notebook.lines.union(books.routers).contains { "\($0)".contains(label) }
+            || !claimants(of: label).isEmpty
+    }
+
+    /// Whether guests and devices may have left nothing of the home's range.
+    private var mayBeFull: Bool {
+        (10...25).map { IPAddress.lan($0) }.allSatisfy { number in
+            notebook.mentions(number) || world.past[number] != nil
+                || remembered.values.contains { $0.configured == number }
+        }
+    }
+
+    /// The subject of the entry that has a name in the home's domain, if nothing else is called so.
+    private func entry(named label: String) -> String? {
+        let records = notebook.lines.filter { $0.isRecord && $0.owner.hasPrefix("\(label).") }
+        return records.count == 1
+            ? notebook.lines.first { $0.owner == "entry" && $0.value == full(label) }?.subject : nil
+    }
 
     private mutating func claim(_ key: String) async throws {
         let answer = try? await pipam.operate(probing: world.users) {
@@ -71,7 +104,7 @@ extension Home {
         }
         world.note(
             "the operator claims an address for \(key): \(answer?.claim.address ?? "refused")")
-        guard let answer else { return }
+        guard let answer else { return try require(mayBeFull, .workIsKept, "an address is free") }
         let line = Notebook.Line("claim \(key)", answer.claim.address)
         if !notebook.lines.contains(line) {
             try check(given: line.value, notebook, warning: answer.warning)
@@ -79,7 +112,7 @@ extension Home {
         books.notebook.lines.insert(line)
     }
 
-    private mutating func editEntry(_ event: EditEvent) async throws {
+    private mutating func addEntry(_ event: EditEvent) async throws {
         var request = EntryRequest(address: "lan")
         switch event {
         case .namesDevice(let name):
@@ -87,33 +120,59 @@ extension Home {
             (request.address, request.name, request.mac) = ("\(address)", name, device.mac)
             try await edit(
                 "address add \(address) --name \(name) --mac \(device.mac)",
-                makes: [
-                    .init("\(full(name)) A", "\(address)"), .init("entry \(address)", device.mac),
-                ]
+                Intention(
+                    makes: [
+                        .init("\(full(name)) A", "\(address)"),
+                        .init("entry \(address)", device.mac),
+                    ],
+                    mayBeRefused: isInUse(name) || notebook.mentions(address)
+                        || world.past[address, default: [:]].count > 1
+                        || remembered.values.contains { $0.configured == address })
             ) { try await $0.entries.add(request) }
         case .keepsNextAddress(let name):
             (request.name, request.note) = (name, "spare")
             let before = notebook
-            let answer = try await edit("address add lan --name \(name) --note spare") {
+            let answer = try await edit(
+                "address add lan --name \(name) --note spare",
+                Intention(mayBeRefused: isInUse(name) || mayBeFull)
+            ) {
                 try await $0.entries.add(request)
             }
+            try require(
+                answer == nil || notebook.covers(full(name)), .workIsKept, "\(name) was not made")
             guard let address = answer?.address, notebook.entries != before.entries else { return }
             try check(given: address, before, warning: answer?.warnings.joined())
-        case .renamesEntry(let name, let new):
-            (request.address, request.name) = (name, new)
-            try await edit("address set \(name) --name \(new)") {
-                try await $0.entries.set(request)
-            }
-        case .aliasesEntry(let name, let alias):
-            (request.address, request.aliases) = (name, [alias])
-            try await edit("address set \(name) --alias \(alias)") {
-                try await $0.entries.set(request)
-            }
-        case .removesEntry(let name):
-            try await edit("address remove \(name)") {
-                try await $0.entries.remove(.init(address: name))
-            }
         default: break
+        }
+    }
+
+    private mutating func editEntry(_ name: String, _ event: EditEvent) async throws {
+        var request = EntryRequest(address: name)
+        let (entry, old) = (entry(named: name), full(name))
+        var intention = Intention(mayBeRefused: entry == nil)
+        switch event {
+        case .renamesEntry(_, let new):
+            request.name = new
+            if let entry {
+                intention = Intention(makes: [.init(entry, full(new))], mayBeRefused: isInUse(new))
+            }
+            try await edit("address set \(name) --name \(new)", intention) {
+                try await $0.entries.set(request)
+            }
+        case .aliasesEntry(_, let alias):
+            request.aliases = [alias]
+            if entry != nil {
+                intention = Intention(
+                    makes: [.init("\(full(alias)) CNAME", old)], mayBeRefused: isInUse(alias))
+            }
+            try await edit("address set \(name) --alias \(alias)", intention) {
+                try await $0.entries.set(request)
+            }
+        default:
+            if let entry { intention.removes = { $0.subject == entry || $0.owner == old } }
+            try await edit("address remove \(name)", intention) {
+                try await $0.entries.remove(request)
+            }
         }
     }
 
@@ -134,7 +193,12 @@ extension Home {
             let text = lines(names, number)
             var request = ZoneImportRequest(text: Array(text.utf8), zone: notebook.domain)
             request.merge = merges
-            try await edit("zone import\(merges ? " --merge" : ""), of \(text.debugDescription)") {
+            let intention = Intention(
+                makes: [.init("\(full(names[2])) A", "\(IPAddress.lan(number + 1))")],
+                mayBeRefused: names.contains(where: isInUse))
+            try await edit(
+                "zone import\(merges ? " --merge" : ""), of \(text.debugDescription)", intention
+            ) {
                 try await $0.zoneEdits.importFile(request)
             }
         default: break
@@ -149,7 +213,9 @@ extension Home {
             try await setRecord(full(name), "CNAME", full(target))
         case .removesRecord(let label):
             let name = full(label)
-            try await edit("record remove \(name)") {
+            let intention = Intention(
+                removes: { $0.owner == name }, mayBeRefused: !notebook.covers(name))
+            try await edit("record remove \(name)", intention) {
                 try await $0.records.remove(.init(name: name))
             }
         default:
@@ -164,7 +230,10 @@ extension Home {
 
     mutating func setRecord(_ name: String, _ type: String, _ data: String) async throws {
         try await edit(
-            "record set \(name) \(type) \(data)", makes: [.init("\(name) \(type)", data)]
+            "record set \(name) \(type) \(data)",
+            Intention(
+                makes: [.init("\(name) \(type)", data)],
+                mayBeRefused: isInUse(String(name.prefix { $0 != "." })))
         ) {
             try await $0.records.set(.init(name: name, type: type, data: [data]))
         }
@@ -176,14 +245,20 @@ extension Home {
         case .aliasesGuest(_, let alias):
             try await set(vmid, "alias \(alias)") { $0.aliases = [alias] }
         case .hidesGuest:
-            try await edit("guest hide \(vmid)", makes: [.init("guest \(vmid)", "hidden")]) {
+            try await edit(
+                "guest hide \(vmid)", Intention(makes: [.init("guest \(vmid)", "hidden")])
+            ) {
                 try await $0.guestEdits.hide(.init(vmid: vmid))
             }
         default:
             var request = GuestUnsetRequest()
             request.vmid = vmid
-            try await edit("guest unset \(vmid)") { try await $0.guestEdits.unset(request) }
-            try await edit("guest unhide \(vmid)") {
+            let subject = "guest \(vmid)"
+            try await edit(
+                "guest unset \(vmid)",
+                Intention(removes: { $0.subject == subject && $0.value != "hidden" })
+            ) { try await $0.guestEdits.unset(request) }
+            try await edit("guest unhide \(vmid)", Intention(removes: { $0.subject == subject })) {
                 try await $0.guestEdits.unhide(.init(vmid: vmid))
             }
         }
@@ -195,7 +270,10 @@ extension Home {
         var request = GuestSetRequest()
         request.vmid = vmid
         fill(&request)
-        try await edit("guest set \(vmid) --\(option)", makes: [.init("guest \(vmid)", option)]) {
+        let value = String(option.drop { $0 != " " }.dropFirst())
+        let intention = Intention(
+            makes: [.init("guest \(vmid)", option)], mayBeRefused: isInUse(value))
+        try await edit("guest set \(vmid) --\(option)", intention) {
             try await $0.guestEdits.set(request)
         }
     }

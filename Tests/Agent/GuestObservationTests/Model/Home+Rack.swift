@@ -35,7 +35,9 @@ extension Home {
         case .resize(let prefix):
             var request = NetworkRequest(network: "rack")
             request.prefix = prefix
-            try await edit("network set rack --prefix \(prefix)") {
+            try await edit(
+                "network set rack --prefix \(prefix)", .network("rack", "prefix \(prefix)")
+            ) {
                 try await $0.networkEdits.set(request)
             }
         }
@@ -46,10 +48,15 @@ extension Home {
         (rack.prefix, rack.domain) = ("10.0.5.0/27", Rack.domain)
         (rack.gateways, rack.nameServers) = (["10.0.5.1"], ["10.0.5.3"])
         (rack.ranges, rack.dhcp) = (["10.0.5.1-10.0.5.30"], ["10.0.5.25-10.0.5.30"])
-        try await edit("network add rack 10.0.5.0/27") { try await $0.networkEdits.add(rack) }
+        try await edit(
+            "network add rack 10.0.5.0/27",
+            .network("rack", "prefix 10.0.5.0/27", "domain \(Rack.domain)")
+        ) { try await $0.networkEdits.add(rack) }
         var key = UpdateKeyRequest(name: "rack")
         (key.client, key.zones) = (.nsupdate, [Rack.domain])
-        try await edit("key add rack") { try await $0.keys.add(key) }
+        try await edit("key add rack", Intention(makes: [.init("key", "rack")])) {
+            try await $0.keys.add(key)
+        }
         (books.rack, edits) = (Rack(), [])
         world.letDevicesSpeak()
         try pass(0)
@@ -82,7 +89,10 @@ extension Home {
         case .entry where !there.contains(.record):
             var request = EntryRequest(address: "\(address)")
             request.mac = "02:00:00:00:01:01"
-            let answer = try await edit("address add \(address) --mac MAC") {
+            let answer = try await edit(
+                "address add \(address) --mac MAC",
+                Intention(makes: [.init("entry \(address)", "kept")], mayBeRefused: true)
+            ) {
                 try await $0.entries.add(request)
             }
             let isFree = there.isDisjoint(with: Rack.Use.promised) && !Rack.edges.contains(number)

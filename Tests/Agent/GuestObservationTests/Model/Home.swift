@@ -38,7 +38,8 @@ struct Home {
 
     init(habits: [Story.Habit]) throws {
         world = World(habits: habits)
-        pipam = try Installation(asks: !habits.contains(.hostsDoNotAsk))
+        pipam = try Installation(
+            asks: !habits.contains(.hostsDoNotAsk), isFromSetup: habits.contains(.startsFromSetup))
     }
 
     var notebook: Notebook { books.notebook }

@@ -13,6 +13,7 @@ import Testing
         .edit(.namesDevice("tv")), .edit(.addsCNAME("www", to: "nas")), .days(3),
         .device("tv", .leases(1)), .rack(.create(110, "c1", 5)), .pipam(.isBackedUp),
         .guest(110, .isDestroyed), .rest, .pipam(.isRestored(afterSeconds: 0)), .rest,
+        .edit(.renamesEntry("tv", to: "screen")), .edit(.removesEntry("screen")),
     ])
     /// What that and the usual seeds have to meet, so that no check passes for lack of a case.
     private static let situations =

@@ -7,6 +7,7 @@ struct Story {
         case routerDeprecates = "The router advertises its former prefix as deprecated."
         case routerNamesGuests = "The router writes the names of guests too."
         case hostsDoNotAsk = "The hosts listen, but do not ask VMs."
+        case startsFromSetup = "The home's network is the one that setup has written."
     }
 
     var habits: [Habit] = []

@@ -15,7 +15,8 @@ struct Storyteller {
 
     static func story(seed: UInt64) -> Story {
         var teller = Storyteller(random: SeededRandom(seed: seed))
-        let story = teller.story(isOfRack: seed % 10 == 3, hasRoutine: seed % 40 == 5)
+        var story = teller.story(isOfRack: seed % 10 == 3, hasRoutine: seed % 40 == 5)
+        if seed % 4 < 2 { story.habits.append(.startsFromSetup) }
         return seed.isMultiple(of: 2) ? teller.addingIPv6(to: story) : story
     }
 
@@ -35,7 +36,8 @@ struct Storyteller {
     }
 
     private mutating func story(isOfRack: Bool, hasRoutine: Bool) -> Story {
-        var story = Story(habits: Story.Habit.allCases.filter { _ in random.oneIn(3) }, events: [])
+        let habits = Story.Habit.allCases.filter { $0 != .startsFromSetup && random.oneIn(3) }
+        var story = Story(habits: habits, events: [])
         var subjects = (0..<4).map { _ in random.pick(Subject.allCases) } + [.wire]
         if isOfRack { subjects += [.backups] + repeatElement(.rack, count: 24) }
         if !random.oneIn(3) { story.events.append(.edit(.addsSecondNetwork)) }

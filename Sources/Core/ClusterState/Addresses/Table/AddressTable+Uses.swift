@@ -6,7 +6,8 @@ extension AddressTable {
     /// Every use of an address, in the order of their kinds.
     func uses(of address: ScopedAddress) -> [AddressUse] {
         let declared =
-            state.networkIndex.containing(address) + state.sdn.networkIndex.containing(address)
+            state.statedNetworks.index.containing(address)
+            + state.sdn.networkIndex.containing(address)
         return Self.kinds.flatMap { uses($0, of: address, declared) }
     }
 
@@ -115,7 +116,8 @@ extension AddressTable {
         of address: ScopedAddress, _ declared: [Network]
     ) -> AddressUse.GatewayEvidence? {
         if let network = declared.first(where: { $0.gateways.contains(address.address) }) {
-            return state.networkIndex.containing(address).contains(network) ? .declared : .sdn
+            return state.statedNetworks.index.containing(address).contains(network)
+                ? .declared : .sdn
         }
         if let count = state.guestAddresses.gateways[address] { return .guests(count) }
         guard address.routingDomain == .global else { return nil }
@@ -134,9 +136,10 @@ extension AddressTable {
     /// The ranges of a network to keep away from. Its own and its broadcast address matter where it
     /// lies inside another network.
     func rangeUses(of network: Network) -> [(range: AddressRange, use: AddressUse)] {
+        let edges = network.isAmendment ? [] : edges(of: network.pool)
         let ranges: [(AddressRange, AddressUse.RangePurpose)] =
             network.dhcpRanges.map { ($0, .dhcp) } + network.reservedRanges.map { ($0, .reserved) }
-            + edges(of: network.pool).map { (AddressRange($0), .edge(of: network.prefix)) }
+            + edges.map { (AddressRange($0), .edge(of: network.prefix)) }
         return ranges.map { ($0, AddressUse(.range, .range($0, $1))) }
     }
 

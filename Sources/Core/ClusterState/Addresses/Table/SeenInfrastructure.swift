@@ -15,7 +15,8 @@ package struct SeenInfrastructure {
         hosts = PrefixIndex(state.hostAddresses.keys.filter(isWanted), address: { $0 })
         gateways = PrefixIndex(
             state.guestAddresses.gateways.keys.filter(isWanted) + routers, address: { $0 })
-        pools = PrefixIndex(pools: state.shownPools.lazy.filter { pool?.overlaps($0) ?? true })
+        pools = PrefixIndex(
+            pools: state.networks.shownPools.lazy.filter { pool?.overlaps($0) ?? true })
     }
 }
 

@@ -15,6 +15,7 @@ import {
   scrolled,
   send,
 } from './change.js';
+import { askToReserveRange } from './network.js';
 
 /** @typedef {import('../types.js').NetworkSummary} Network */
 /** @typedef {import('../types.js').AddressHolder} Holder */
@@ -168,6 +169,8 @@ export function askToUseAddress(network, chosen) {
     }
   };
   const text = 'Keeps the address for a device, a new guest or later use, until you release it.';
+  const reserve = () => askToReserveRange(network, chosen);
+  const range = { text: 'Reserve from here', style: 'plain', isUnchecked: true, act: reserve };
   ask(
     chosen ? `Use ${chosen}` : `Add a device to ${network.name || prefix}`,
     [
@@ -175,7 +178,7 @@ export function askToUseAddress(network, chosen) {
       ...entryFields({ domain }),
       !chosen && field('Address', 'address', { hint: 'Leave empty for the next free one.' }),
     ],
-    [{ text: 'Add device', act }],
+    [{ text: 'Add device', act }, ...(chosen ? [range] : [])],
   );
 }
 

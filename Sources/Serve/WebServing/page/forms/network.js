@@ -5,7 +5,7 @@ import { ask, field, listOf, pair } from '../dialog.js';
 import { element, link } from '../dom.js';
 import { leaveFor, report, warningNotes } from '../outcome.js';
 import { networkLink } from '../place.js';
-import { amount, undotted } from '../words.js';
+import { amount } from '../words.js';
 import { outdated, undoOf } from './change.js';
 import { heldNames } from './plan.js';
 
@@ -20,9 +20,9 @@ function reportChange({ outcome, name, prefix, network, held, edit, named_guests
     const review = link('#/plans', 'Review', 'button small');
     return report(heading, [warnings, heldNames(held)].flat(), [undoOf({ edit }), review]);
   }
-  const names = network && network.domain ? ` in ${undotted(network.domain)}` : '';
+  const names = network?.guest_domain ? ` in ${network.guest_domain}` : '';
   return report(
-    `Network ${name} (${prefix}) is ${outcome}.`,
+    `Network ${name === prefix ? name : `${name} (${prefix})`} is ${outcome}.`,
     [
       ...warnings,
       network && element('p', {}, `${amount(named, 'guest has', 'guests have')} a name${names}.`),
@@ -33,7 +33,20 @@ function reportChange({ outcome, name, prefix, network, held, edit, named_guests
 
 /** @param {import('../types.js').AddressRange[]} ranges */
 export const rangesText = (ranges = []) =>
-  ranges.map(({ first, last }) => `${first} – ${last}`).join(', ');
+  ranges.map(({ first, last }) => (first === last ? first : `${first} – ${last}`)).join(', ');
+
+/** @param {string} text */
+const rangesIn = (text) => listOf(text.replace(/\s*(-|–|\bto\b)\s*/g, '-'));
+
+/**
+ * The fields of a request that mean a network as it was shown.
+ *
+ * @param {Network} network
+ */
+const subjectOf = ({ name, prefix, routing_domain, fingerprint = 0 }) =>
+  name
+    ? { network: name, seen: fingerprint }
+    : { network: prefix, routing_domain, seen: fingerprint };
 
 /**
  * @param {Partial<Network>} network
@@ -41,7 +54,7 @@ export const rangesText = (ranges = []) =>
  */
 const valuesOf = (network) => ({
   prefix: network.prefix || '',
-  domain: undotted(network.domain || ''),
+  domain: network.guest_domain || '',
   gateways: network.gateway || '',
   dhcp: rangesText(network.dhcp),
   ranges: rangesText(network.ranges),
@@ -49,6 +62,11 @@ const valuesOf = (network) => ({
   bridges: (network.bridges || []).join(', '),
   vlan: String(network.vlan || ''),
   no_names: network.no_names ? 'on' : '',
+  reserved: rangesText(network.reserved),
+  description: network.description || '',
+  search_domain: network.search_domain || '',
+  group: network.group || '',
+  probe: network.probe === false ? '' : 'on',
 });
 
 /**
@@ -58,18 +76,21 @@ const valuesOf = (network) => ({
  * @param {Values} before
  */
 function requestOf(values, before) {
-  /** @param {string} text */
-  const ranges = (text) => listOf(text.replace(/\s*(-|–|\bto\b)\s*/g, '-'));
   const all = {
     prefix: values.prefix,
     domain: values.domain,
     gateways: listOf(values.gateways),
-    dhcp: ranges(values.dhcp),
-    ranges: ranges(values.ranges),
+    dhcp: rangesIn(values.dhcp),
+    ranges: rangesIn(values.ranges),
     name_servers: listOf(values.name_servers),
     bridges: listOf(values.bridges),
     vlan: Number(values.vlan),
     no_names: Boolean(values.no_names),
+    reserved: rangesIn(values.reserved),
+    description: values.description,
+    search_domain: values.search_domain,
+    group: values.group,
+    probe: Boolean(values.probe),
   };
   return Object.fromEntries(
     Object.entries(all).filter(([name]) => (values[name] || '') !== before[name]),
@@ -81,6 +102,14 @@ function networkFields(values) {
   /** @type {(label: string, name: string, hint: string, more?: object) => HTMLElement} */
   const one = (label, name, hint, more) =>
     field(label, name, { value: values[name], hint, ...more });
+  /** @type {(label: string, name: string) => HTMLElement} */
+  const box = (label, name) =>
+    element(
+      'label',
+      { class: 'check' },
+      element('input', { type: 'checkbox', name, checked: Boolean(values[name]) }),
+      label,
+    );
   return [
     pair(
       one('Prefix', 'prefix', 'Such as 10.0.5.0/24.', { required: true }),
@@ -88,17 +117,21 @@ function networkFields(values) {
     ),
     one('Domain', 'domain', 'Guests and devices get their names in it, such as lab.example.com.'),
     one('DHCP pool', 'dhcp', 'pipam gives none of these out: 10.0.5.100-10.0.5.199.'),
+    one('Reserved', 'reserved', 'Other ranges to keep free, such as that of a load balancer.'),
     one('Give out from', 'ranges', 'Ranges, as above. Without any, from the whole network.'),
     pair(
       one('VLAN', 'vlan', '', { type: 'number', min: '1', max: '4094' }),
       one('Bridges', 'bridges', ''),
       one('DNS servers', 'name_servers', ''),
     ),
+    box('Keep its guests out of DNS', 'no_names'),
     element(
-      'label',
-      { class: 'check' },
-      element('input', { type: 'checkbox', name: 'no_names', checked: Boolean(values.no_names) }),
-      'Keep its guests out of DNS',
+      'details',
+      {},
+      element('summary', {}, 'More'),
+      one('Description', 'description', ''),
+      pair(one('DNS search suffix', 'search_domain', ''), one('Foreman group', 'group', '')),
+      box('Check that an address is unused before giving it out', 'probe'),
     ),
   ];
 }
@@ -110,10 +143,11 @@ export function askToDeclareNetwork(seen = {}) {
     const request = { ...requestOf(values, valuesOf({})), routing_domain: seen.routing_domain };
     reportChange(await post('/v1/networks/add', { network: values.name, ...request }));
   };
+  const value = seen.name;
   ask(
     'Declare a network',
     [
-      field('Name', 'name', { required: true, maxlength: '64', placeholder: 'lan' }),
+      field('Name', 'name', { required: true, maxlength: '64', placeholder: 'lan', value }),
       ...networkFields(valuesOf(seen)),
     ],
     [{ text: 'Declare', act }],
@@ -125,40 +159,73 @@ export function askToEditNetwork(network) {
   const before = valuesOf(network);
   /** @param {Values} values */
   const act = async (values) => {
-    const request = { network: network.name, ...requestOf(values, before) };
-    reportChange(await post('/v1/networks/set', { ...request, seen: network.fingerprint }));
+    const changes = { name: values.name || undefined, ...requestOf(values, before) };
+    reportChange(await post('/v1/networks/set', { ...subjectOf(network), ...changes }));
     if (values.prefix !== before.prefix) leaveFor('#/networks');
   };
-  ask(`Edit ${network.name}`, networkFields(before), [{ text: 'Save', act }]);
+  const hint = 'Optional. It cannot be changed later.';
+  ask(
+    `Edit ${network.name || network.prefix}`,
+    [!network.name && field('Name', 'name', { maxlength: '64', hint }), ...networkFields(before)],
+    [{ text: 'Save', act }],
+  );
+}
+
+/**
+ * @param {Network} network
+ * @param {string} [first]
+ */
+export function askToReserveRange(network, first) {
+  /** @param {Values} values */
+  const act = async (values) => {
+    const reserved = [...rangesIn(rangesText(network.reserved)), `${values.first}-${values.last}`];
+    reportChange(await post('/v1/networks/set', { ...subjectOf(network), reserved }));
+  };
+  ask(
+    `Reserve a range in ${network.name || network.prefix}`,
+    [
+      element('p', { class: 'muted' }, 'pipam gives none of these addresses out.'),
+      pair(
+        field('First address', 'first', { value: first, required: true }),
+        field('Last address', 'last', { required: true, autofocus: Boolean(first) }),
+      ),
+    ],
+    [{ text: 'Reserve', act }],
+  );
 }
 
 /** @param {Network} network */
-export function askToRemoveNetwork({ name, prefix, fingerprint }) {
-  const request = { network: name, seen: fingerprint };
-  const act = async () => reportChange(await post('/v1/networks/remove', request));
+export function askToRemoveNetwork(network) {
+  const { name, prefix, is_added: isAdded } = network;
+  const act = async () => reportChange(await post('/v1/networks/remove', subjectOf(network)));
   const text =
-    `pipam forgets what was declared of ${prefix}. ` +
+    `pipam forgets what was ${isAdded ? 'declared of' : 'edited in'} ${prefix}. ` +
     'If guests would lose their names, the change waits for approval.';
-  ask(`Remove ${name}?`, element('p', {}, text), [{ text: 'Remove', style: 'danger', act }]);
+  const verb = isAdded ? 'Remove' : 'Reset';
+  ask(`${verb} ${name || prefix}?`, element('p', {}, text), [{ text: verb, style: 'danger', act }]);
 }
 
 /** @param {import('../types.js').ProblemAction} action */
 export async function askToNameNetwork({ network, prefix, routing_domain, domain }) {
   /** @type {import('../types.js').NetworkListAnswer} */
   const { networks } = await get('/v1/networks');
-  const added = networks.find((one) => one.is_added && one.name === network);
-  if (added && (added.prefix !== prefix || added.no_names)) throw outdated(`network ${network}`);
+  const known = networks.find(
+    (one) => (one.name || one.prefix) === network && one.routing_domain === routing_domain,
+  );
+  if (known && (known.prefix !== prefix || known.no_names)) throw outdated(`network ${network}`);
   /** @type {(name: string, naming: object) => Promise<void>} */
   const save = async (name, naming) => {
-    const request = { network: name, prefix, routing_domain, seen: added?.fingerprint, ...naming };
-    reportChange(await post(added ? '/v1/networks/set' : '/v1/networks/add', request));
+    const subject = known ? subjectOf(known) : { network: name, prefix, routing_domain };
+    reportChange(
+      await post(known ? '/v1/networks/set' : '/v1/networks/add', { ...subject, ...naming }),
+    );
   };
   const hint = 'Its guests get their names in this domain.';
   ask(
     `Name ${prefix}`,
     [
-      field('Name', 'name', { value: network, required: true, readonly: Boolean(added) }),
-      field('Domain', 'domain', { value: added?.domain || domain, required: true, hint }),
+      field('Name', 'name', { value: network, required: true, readonly: Boolean(known) }),
+      field('Domain', 'domain', { value: known?.domain || domain, required: true, hint }),
     ],
     [
       { text: 'Save', act: (values) => save(values.name, { domain: values.domain }) },

@@ -3,7 +3,7 @@
 import { badge, element, link, meter, muted, table } from '../dom.js';
 import { prefixBits } from '../ip.js';
 import { networkLink } from '../place.js';
-import { amount, undotted } from '../words.js';
+import { amount } from '../words.js';
 
 /** @typedef {import('../types.js').NetworkSummary} Network */
 
@@ -52,7 +52,7 @@ export function networkTable(networks) {
     tree.map(({ network, outer }) => [
       nameCell({ network, outer }),
       portsOf(network),
-      network.domain ? undotted(network.domain) : network.no_names && muted('No names'),
+      network.guest_domain || (network.no_names && muted('No names')),
       network.size > 2 ** 32
         ? amount(network.used)
         : [

@@ -8,6 +8,7 @@ import {
   askToDeclareNetwork,
   askToEditNetwork,
   askToRemoveNetwork,
+  askToReserveRange,
   rangesText,
 } from '../forms/network.js';
 import { askToScan } from '../forms/scan.js';
@@ -15,7 +16,7 @@ import { actionsOf, ADDRESS_LIST, addressGrid, addressTable } from '../parts/add
 import { listing, needsAll } from '../parts/listing.js';
 import { nested, networkTable, portsOf } from '../parts/networks.js';
 import { limitOf, linkTo, networkLink } from '../place.js';
-import { amount, undotted } from '../words.js';
+import { amount } from '../words.js';
 
 /** @typedef {import('../types.js').NetworkSummary} Network */
 /** @typedef {import('../types.js').AddressRow} Row */
@@ -36,11 +37,10 @@ function networkButtons(network) {
     button('Add a device', () => askToUseAddress(network), 'primary'),
     button('Import', askToImport),
     fitsMap(network.prefix) && button('Scan', () => askToScan(network)),
+    button('Edit network', () => askToEditNetwork(network)),
     !network.is_declared && button('Declare', () => askToDeclareNetwork(network)),
-    network.is_added && [
-      button('Edit network', () => askToEditNetwork(network)),
-      button('Remove network', () => askToRemoveNetwork(network)),
-    ],
+    network.fingerprint !== undefined &&
+      button(network.is_added ? 'Remove network' : 'Reset', () => askToRemoveNetwork(network)),
   );
 }
 
@@ -55,8 +55,10 @@ function networkFacts(network, outer) {
     ['To give out', amount(network.available)],
     ['On', portsOf(network)],
     ['Gateway', network.gateway && copyable(network.gateway)],
-    ['Domain', network.no_names ? 'No names' : undotted(network.domain || '')],
+    ['Domain', network.no_names ? 'No names' : network.guest_domain],
+    ['Search domain', network.search_domain],
     ['DHCP pool', rangesText(network.dhcp)],
+    ['Reserved', rangesText(network.reserved)],
     ['Given out from', rangesText(network.ranges)],
     ['Inside', parent && link(networkLink(parent), parent.name || parent.prefix, 'away')],
     ['Guests', link(linkTo('guests', { network: network.prefix }), 'List them', 'away')],
@@ -102,6 +104,7 @@ export async function networkView(place) {
   const choose = (address, row) => {
     const isPlain = mayChange && !row.is_conflict;
     if (isPlain && row.last && row.holder?.kind !== 'reserved') return use(address);
+    if (isPlain && row.last && network.reserved) return askToEditNetwork(network);
     const vmid = !row.is_conflict && row.holder?.vmid;
     const [action] = isPlain && !vmid ? actionsOf(row) : [];
     if (action) return action.act();
@@ -113,6 +116,7 @@ export async function networkView(place) {
     ...{ noun: 'row', empty: 'It has no addresses.' },
     table: (chosen) => addressTable(chosen, mayChange, use),
   };
+  const reserve = mayChange && buttons(button('Reserve a range', () => askToReserveRange(network)));
   return [
     title(
       network.name || network.prefix,
@@ -124,7 +128,7 @@ export async function networkView(place) {
       element('p', { class: 'more' }, `pipam cannot hear devices ${gap}`),
     ),
     conflicts.length > 0 && section('Conflicts', addressTable(conflicts, mayChange)),
-    hasMap && section('Map', addressGrid(rows, choose)),
+    hasMap && section('Map', addressGrid(rows, choose), reserve),
     inner.length > 0 && section('Networks in it', networkTable(inner)),
     section('Addresses', listing(list, query)),
   ];

@@ -118,7 +118,10 @@ extension Home {
         case .moveEntry(let old, let new, _):
             var request = EntryRequest(address: old)
             request.newAddress = new
-            try await edit("address set \(old) --address \(new)") {
+            try await edit(
+                "address set \(old) --address \(new)",
+                Intention(makes: [.init("entry \(new)", "kept")])
+            ) {
                 try await $0.entries.set(request)
             }
         case nil:

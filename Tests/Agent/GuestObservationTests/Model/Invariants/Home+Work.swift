@@ -3,30 +3,27 @@ import Control
 
 @testable import Operations
 
-/// What the operator made is still there, unless an answer said that it would go.
+/// pipam has what the operator's books say. They change by what he means to do, and by what an
+/// answer announces beside it.
 extension Home {
-    /// Compares the notebook with what pipam has, and brings it up to date.
-    ///
-    /// - `said`: what an answer has announced to go.
-    mutating func checkThatWorkIsKept(unless said: (Notebook.Line) -> Bool = { _ in false }) throws
-    {
-        let present = pipam.belongings
-        let gone = notebook.lines.subtracting(present.lines).filter { line in
-            // EDITING.md: what is set for a guest lasts until the guest is deleted.
-            line.owner != "guest" || remembered.keys.contains { line.subject == "guest \($0)" }
+    mutating func checkThatWorkIsKept() throws {
+        let present = pipam.belongings.lines
+        // EDITING.md: what is set for a guest lasts until the guest is deleted.
+        books.notebook.lines = notebook.lines.filter { line in
+            line.owner != "guest" || present.contains(line)
+                || remembered.keys.contains { line.subject == "guest \($0)" }
         }
-        try require(
-            gone.allSatisfy(said), .workIsKept, "\(gone.filter { !said($0) }) went unannounced")
-        if !gone.isEmpty { exercised.insert("announced removal") }
-        books.notebook = present
+        let (missing, extra) = (
+            notebook.lines.subtracting(present), present.subtracting(notebook.lines)
+        )
+        try require(missing.isEmpty, .workIsKept, "\(missing) is in the books, and not in pipam")
+        try require(extra.isEmpty, .workIsKept, "\(extra) is in pipam, and not in the books")
     }
 
     /// Makes an edit, and approves or withdraws it if it waits. Returns `nil` if it is refused.
-    ///
-    /// - `makes`: what has to be there afterwards.
     @discardableResult
     mutating func edit<Answer: EditResponse>(
-        _ command: String, makes: Set<Notebook.Line> = [], approves: Bool = true,
+        _ command: String, _ intention: Intention = Intention(), approves: Bool = true,
         _ body: (Subjects) async throws -> Answer
     ) async throws -> Answer? {
         try checkThatWorkIsKept()
@@ -36,31 +33,50 @@ extension Home {
             (before, answer) = (notebook, try await pipam.operate(probing: world.users, body))
         } catch let error as ControlError {
             world.note("pipam refuses: \(error.problem)")
-            try require(
-                pipam.belongings == notebook, .workIsKept, "a refused edit changed something")
+            try require(intention.mayBeRefused, .workIsKept, "nothing is in the way")
+            try checkThatWorkIsKept()
             return nil
         }
-        let (waits, lines) = (pipam.state.pendingSettings != nil, answer.edit?.lines ?? [])
+        let (waits, isRefused) = (
+            pipam.state.pendingSettings != nil, answer.edit?.outcome == .refused
+        )
+        try require(intention.mayBeRefused || !isRefused, .workIsKept, "nothing is in the way")
         let names = waits ? try await settle(approves: approves) : []
-        let present = pipam.belongings
-        try checkThatWorkIsKept { line in
-            line.isListed(in: lines) || names.contains { "\(line)".contains($0) }
-                // EDITING.md: entries follow their network to another domain.
-                || present.lines.contains {
-                    "\($0)" == "\(line)".replacing(before.domain, with: present.domain)
-                }
-                // A network changes only by a command that names it.
-                || line.owner == "network" && (command.hasPrefix("network") || command == "undo")
-        }
-        guard answer.edit?.outcome != .refused, approves || !waits else { return nil }
-        try require(
-            makes.isSubset(of: notebook.lines) || answer.edit?.outcome == .unchanged, .workIsKept,
-            "\(makes) was not made")
+        let isDone = !isRefused && (approves || !waits)
+        if isDone { book(intention, announced: answer.edit?.lines ?? [], approved: names) }
+        try checkThatWorkIsKept()
+        guard isDone else { return nil }
         if let number = answer.edit?.undo, command != "undo" {
             edits.append((number, before, notebook))
         }
         if notebook.domain != before.domain { try await tellRouterOfDomain() }
         return answer
+    }
+
+    /// Enters an edit into the books. A side effect counts only if it was announced.
+    ///
+    /// - `names`: those that an approved plan showed as going.
+    private mutating func book(
+        _ intention: Intention, announced lines: [String], approved names: [String]
+    ) {
+        let (before, present) = (notebook, pipam.belongings.lines)
+        let meant = Notebook(
+            lines: before.lines.filter { !intention.removes($0) }.union(intention.makes))
+        // EDITING.md: entries follow their network to another domain.
+        let bare = { (line: Notebook.Line) in
+            "\(line)".replacing(#/\.[a-z.]*example[a-z.]*/#, with: "")
+        }
+        let moves = meant.lines.subtracting(before.lines).contains { $0.owner == "network" }
+        let (old, new) = moves ? (before.lines.map(bare), present.map(bare)) : ([], [])
+        let gone = meant.lines.subtracting(present).subtracting(intention.makes).filter { line in
+            line.isListed(in: lines, with: "-") || names.contains { "\(line)".contains($0) }
+                || new.contains(bare(line))
+        }
+        let made = present.subtracting(before.lines).filter {
+            $0.isListed(in: lines, with: "+") || old.contains(bare($0))
+        }
+        if !gone.isEmpty { exercised.insert("announced removal") }
+        books.notebook.lines = meant.lines.subtracting(gone).union(made)
     }
 
     /// Returns the names that the approved plan showed as going.
@@ -117,7 +133,18 @@ extension Home {
         guard let last = edits.popLast() else { return }
         try checkThatWorkIsKept()
         let isLatest = notebook == last.after
-        let answer = try await edit("undo") { try await $0.undo.undo(.init(index: last.number)) }
+        let isMeant = { (line: Notebook.Line) in isLatest || line.owner == "network" }
+        let (back, away) = (
+            last.before.lines.subtracting(last.after.lines),
+            last.after.lines.subtracting(last.before.lines)
+        )
+        // EDITING.md: what it would bring back may be in use by now.
+        let intention = Intention(
+            makes: back.filter(isMeant), removes: away.filter(isMeant).contains,
+            mayBeRefused: !isLatest || away.isEmpty || back.contains { $0.owner != "network" })
+        let answer = try await edit("undo", intention) {
+            try await $0.undo.undo(.init(index: last.number))
+        }
         guard answer != nil, isLatest else { return }
         exercised.insert("undo")
         let difference = notebook.lines.symmetricDifference(last.before.lines)
@@ -126,13 +153,13 @@ extension Home {
 }
 
 extension Notebook.Line {
-    /// Whether the lines of an answer have this with a minus.
-    fileprivate func isListed(in lines: [String]) -> Bool {
+    /// Whether the lines of an answer have this with a plus or minus.
+    fileprivate func isListed(in lines: [String], with sign: String) -> Bool {
         // An entry's name and aliases are its records.
         let name = owner == "entry" ? value.split(separator: " ").last ?? "" : ""
         return lines.contains {
-            $0.hasPrefix("- \(subject)") && (value == "kept" || $0.contains(value))
-                || $0.hasPrefix("- \(name) ")
+            $0.hasPrefix("\(sign) \(subject)") && (value == "kept" || $0.contains(value))
+                || $0.hasPrefix("\(sign) \(name) ")
         }
     }
 }

@@ -81,11 +81,9 @@ extension Installation {
             values["guest \(id.vmid)"] =
                 entry.guest.overrides.phrases + (entry.hiding == nil ? [] : ["hidden"])
         }
-        for added in state.settings.addedNetworks {
-            values["network \(added.name)"] = ["prefix \(added.network.prefix)"]
-            if case .inDomain(let domain) = added.names {
-                values["network \(added.name)"]?.append("domain \(domain)")
-            }
+        for known in state.networks.stated() where known.command != nil {
+            values["network \(known.handle)"] =
+                ["prefix \(known.network.prefix)"] + (known.domain.map { ["domain \($0)."] } ?? [])
         }
         for claim in state.claims where claim.expiresAtSeconds == nil && !claim.address.isInRack {
             values["claim \(claim.key.text)"] = ["\(claim.address)"]

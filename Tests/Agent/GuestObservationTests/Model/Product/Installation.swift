@@ -21,8 +21,11 @@ struct Installation {
     var hosts: ListeningHosts
     var bridges = ListeningBridges()
     private var secrets = SecretStore()
+    /// The settings file maps the home's network, as `pipamctl setup` does.
+    let isFromSetup: Bool
 
-    init(asks: Bool) throws {
+    init(asks: Bool, isFromSetup: Bool) throws {
+        self.isFromSetup = isFromSetup
         hosts = try ListeningHosts(asks: asks)
         try setUp()
     }
@@ -38,6 +41,12 @@ struct Installation {
         var settings = ClusterSettings()
         settings.naming.zones = [try #require(DomainName(Rack.domain))]
         settings.networks = [Network(try #require(CIDR("10.0.5.16/30")))]
+        if isFromSetup {
+            let domain = try #require(DomainName("home.example"))
+            settings.reverseNetworks = [try #require(CIDR("192.168.1.0/24"))]
+            settings.naming.mappings = [.init(domain: domain, networks: settings.reverseNetworks)]
+            settings.naming.zones = (settings.naming.zones + [domain]).sorted()
+        }
         try hosts.apply(.found(ClusterID(high: hosts.now.seconds, low: number)))
         try hosts.apply(.configure(settings))
         let all = [

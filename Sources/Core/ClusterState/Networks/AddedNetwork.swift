@@ -1,7 +1,8 @@
 package import Inventory
 import Zones
 
-/// A network that the operator added by command.
+/// What commands have said of a network: a declaration, or an amendment of one that is known
+/// otherwise.
 package struct AddedNetwork: Hashable, Sendable {
     /// Which names its guests get.
     package enum Names: Hashable, Sendable {
@@ -12,20 +13,24 @@ package struct AddedNetwork: Hashable, Sendable {
         case leftOut
     }
 
-    /// The added network, which always has a name.
+    /// It has a name, unless it is an amendment.
     package var network: Network
     package var names: Names
+    /// The prefix under which the network was known before it got another domain or prefix. A plain
+    /// mapping gives it up. Without one, the file's mapping goes first.
+    package var replacedPrefix: CIDR?
 
     package init(_ network: Network, names: Names = .unsaid) {
         self.network = network
         self.names = names
     }
 
-    package var name: String { network.name ?? "" }
+    /// What commands call it, and what it is stored under.
+    package var name: String { network.name ?? "\(network.pool)" }
 
     /// Whether the two networks have the same name or the same addresses.
     package func clashes(with other: Network) -> Bool {
-        other.name == network.name || other.pool == network.pool
+        network.name != nil && other.name == network.name || other.pool == network.pool
     }
 }
 
@@ -42,6 +47,9 @@ package struct NetworkChange: Hashable, Sendable {
     }
 
     package var name: String { (new ?? former)?.name ?? "" }
+
+    /// Whether it is about this network. One without a name may get a name or another prefix.
+    func concerns(_ added: AddedNetwork) -> Bool { [former?.name, new?.name].contains(added.name) }
 }
 
 extension ClusterSettings {
@@ -52,16 +60,16 @@ extension ClusterSettings {
         return file
     }
 
-    /// The network that was added under this name.
-    package func addedNetwork(named name: String) -> AddedNetwork? {
-        addedNetworks.first { $0.name == name }
+    /// The network that a change is about, as these settings have it.
+    package func subject(of change: NetworkChange) -> AddedNetwork? {
+        addedNetworks.first(where: change.concerns)
     }
 
     /// The settings with a change of the added networks.
     func applying(_ change: NetworkChange) -> ClusterSettings {
         var changed = self
         changed.addedNetworks.removeAll { added in
-            added.name == change.name || change.new?.clashes(with: added.network) ?? false
+            change.concerns(added) || change.new?.clashes(with: added.network) ?? false
         }
         changed.addedNetworks = (changed.addedNetworks + [change.new].compactMap(\.self))
             .sorted { $0.name < $1.name }
@@ -69,25 +77,33 @@ extension ClusterSettings {
     }
 
     /// The mapping of the file that has this very network.
-    package func mapping(of network: Network) -> NamingPolicy.Mapping? {
-        naming.mappings.first {
-            $0.routingDomain == network.routingDomain && $0.networks.contains(network.prefix)
-        }
+    package func mapping(of pool: ClaimPool) -> NamingPolicy.Mapping? {
+        naming.mappings.first { $0.has(pool) }
     }
 
     /// The settings as if the added networks stood in the file. Where the file says something of
-    /// the same network, that goes first.
+    /// the same network, that goes first, unless a plain mapping has given it up. The values of
+    /// amendments are left to `StatedNetworks`.
     package var joined: ClusterSettings {
         guard !addedNetworks.isEmpty else { return self }
         var joined = self
         joined.firstZone = firstZone ?? naming.zones.first
         let listsReverseZones =
             Set(reverseNetworks) != Set(naming.mappings.filter(\.hasReverse).flatMap(\.networks))
+        let yielded = Set(
+            addedNetworks.flatMap(\.replacedPools).filter { mapping(of: $0)?.isPlain == true })
+        joined.naming.unmap(yielded)
         for added in addedNetworks {
             let network = added.network
-            if !networks.contains(where: added.clashes) { joined.networks.append(network) }
-            switch added.names {
-            case .inDomain(let domain) where mapping(of: network) == nil:
+            if !network.isAmendment, !networks.contains(where: added.clashes) {
+                joined.networks.append(network)
+            }
+            let former = added.replacedPools.filter(yielded.contains).compactMap(mapping).first
+            let inherited = former.map { AddedNetwork.Names.inDomain($0.domain) } ?? .unsaid
+            switch added.names == .unsaid ? inherited : added.names {
+            case .inDomain(let domain) where yielded.contains(network.pool):
+                _ = joined.naming.map(network, to: domain)
+            case .inDomain(let domain) where mapping(of: network.pool) == nil:
                 let hasReverse = joined.naming.map(network, to: domain)
                 if hasReverse, !listsReverseZones { joined.reverseNetworks.append(network.prefix) }
             case .leftOut:
@@ -104,7 +120,45 @@ extension ClusterSettings {
     }
 }
 
+extension AddedNetwork {
+    /// The networks that plain mappings give up for it.
+    package var replacedPools: [ClaimPool] {
+        replacedPrefix.map { [network.pool, ClaimPool($0, in: network.routingDomain)] } ?? []
+    }
+}
+
+extension NamingPolicy.Mapping {
+    /// The configuration keys with which it says more than which networks have its domain.
+    package var ruleKeys: [String] {
+        let isUsual: KeyValuePairs = [
+            "trust": !trustsAll, "trusted_pools": trustedPools.isEmpty,
+            "trusted_tags": trustedTags.isEmpty, "only_tags": filter.onlyTags.isEmpty,
+            "only_pools": filter.onlyPools.isEmpty, "skip_tags": filter.skippedTags.isEmpty,
+            "skip_pools": filter.skippedPools.isEmpty, "services": services.isEmpty,
+            "service_record": serviceRecords.isEmpty, "public": !isPublic,
+            "reverse": hasReverse == (routingDomain == .global),
+        ]
+        return isUsual.filter { !$0.value }.map(\.key)
+    }
+
+    /// It has only networks, as `setup` writes it, so no rule is lost if one of them leaves.
+    package var isPlain: Bool { ruleKeys.isEmpty }
+
+    fileprivate func has(_ pool: ClaimPool) -> Bool {
+        routingDomain == pool.routingDomain && networks.contains(pool.subnet)
+    }
+}
+
 extension NamingPolicy {
+    /// Takes networks out of their mappings. The zones stay, since they may have own records.
+    fileprivate mutating func unmap(_ pools: Set<ClaimPool>) {
+        mappings = mappings.compactMap { mapping in
+            var rest = mapping
+            rest.networks.removeAll { pools.contains(ClaimPool($0, in: mapping.routingDomain)) }
+            return rest.networks.isEmpty && !mapping.networks.isEmpty ? nil : rest
+        }
+    }
+
     /// Gives the guests of a network names in a domain, which gets a zone unless one holds it.
     /// Returns whether they get reverse names too.
     fileprivate mutating func map(_ network: Network, to domain: DomainName) -> Bool {

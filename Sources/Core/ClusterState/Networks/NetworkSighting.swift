@@ -29,10 +29,19 @@ struct NetworkSighting: Hashable, Sendable {
 
 extension GuestInterface {
     /// The networks that the NIC's addresses show.
-    var networkSightings: Set<NetworkSighting> { Set(addresses.compactMap(sighting)) }
+    var networkSightings: Set<NetworkSighting> {
+        Set(
+            addresses.compactMap { found in found.shownNetwork.map { sighting(of: found, in: $0) } }
+        )
+    }
 
-    private func sighting(of found: GuestAddress) -> NetworkSighting? {
-        guard let prefix = found.shownNetwork else { return nil }
+    /// What the NIC shows of a network around one of its addresses; `nil` if it lacks the address.
+    func sighting(of address: ScopedAddress, in prefix: CIDR) -> NetworkSighting? {
+        addresses.first { ScopedAddress($0.address.address, in: routingDomain) == address }
+            .map { sighting(of: $0, in: prefix) }
+    }
+
+    private func sighting(of found: GuestAddress, in prefix: CIDR) -> NetworkSighting {
         let isHeard = found.origin == .heard
         let inner = isHeard ? heard.first { $0.address == found.address.address }?.tag : nil
         let isTrunk = NICName.isVLAN(found.device) && configuredTag == nil

@@ -22,7 +22,9 @@ package struct NetworkUsage: Sendable {
     /// Computes a network's usage. The cost grows with the number of runs of adjacent addresses.
     ///
     /// - `seen`: that of the whole state, if several networks are counted.
-    package init(of network: Network, in state: ReplicatedState, seen: SeenInfrastructure? = nil) {
+    package init(of known: KnownNetwork, in state: ReplicatedState, seen: SeenInfrastructure? = nil)
+    {
+        let network = known.network
         let seen = seen ?? SeenInfrastructure(state, overlapping: network.pool)
         self.network = network
         let (pool, table) = (network.pool, state.addressTable)
@@ -30,7 +32,7 @@ package struct NetworkUsage: Sendable {
         let numbers = { (addresses: [IPAddress]) in addresses.map { $0.number...$0.number } }
         used = TakenNumbers(usedIn: pool, of: table, seen: seen, besides: numbers(own)).runs
         let inner = state.innerNumbers(of: pool, choosingIn: network.ranges.map(\.numbers))
-        let spared = numbers(own + network.likelyGateways) + inner
+        let spared = numbers(own + known.likelyGateways) + inner
         taken =
             TakenNumbers(
                 forClaimsIn: pool, of: table, isLastResort: true, seen: seen,
@@ -107,7 +109,7 @@ extension Network {
 
     /// The first and the last address, where most networks have their router, if nothing is known
     /// of this one's. Claims are not given them.
-    package var likelyGateways: [IPAddress] {
+    var likelyGateways: [IPAddress] {
         let isLarge = prefix.network.bitWidth - prefix.prefixLength >= Self.leastHostBits
         return isLarge && ranges.isEmpty && gateways.isEmpty ? pool.ends : []
     }
@@ -135,7 +137,7 @@ extension ReplicatedState {
         add(sdn.addresses.all.lazy.map(\.key).filter(addressTable.hasSDNEntry))
         add(guestAddresses.gateways.keys)
         add(links.values.flatMap(\.routers).map { ScopedAddress($0) })
-        for network in settings.networks + sdn.networks {
+        for network in statedNetworks.all + sdn.networks {
             add(network.gateways.map { ScopedAddress($0, in: network.routingDomain) })
         }
         return found.sorted()

@@ -1,0 +1,70 @@
+import ClusterState
+import Control
+import Inventory
+
+extension KnownNetwork {
+    /// Its name, or else its prefix.
+    var handle: String { network.name ?? "\(network.prefix)" }
+
+    /// The command that changes it, without options for values.
+    var setCommand: String {
+        let isClear = network.name != nil || network.routingDomain == .global
+        return "pipamctl network set \(handle)"
+            + (isClear ? "" : " --routing-domain \(network.routingDomain)")
+    }
+
+    /// Where to look for the values of an origin.
+    ///
+    /// - `path`: the settings file.
+    func place(of origin: Origin, path: String) -> String {
+        let mapped = namesOrigin == .mapping ? domain : mapping?.domainText
+        return switch origin {
+        case .section: "\(values(from: [.section]).sectionTitle) in \(path)"
+        case .command: "a command"
+        case .foreman: "smart_proxy.networks in this host's settings"
+        case .sdn: "Proxmox's SDN"
+        case .mapping: "[mapping.\"\(mapped ?? "")\"] in \(path)"
+        case .seen: "what hosts and guests use"
+        }
+    }
+
+    /// Its fields by origin, as the API shows them.
+    func originList(path: String) -> [NetworkOrigin] {
+        Origin.allCases.compactMap { origin in
+            let fields =
+                NetworkField.allCases.filter { origins[$0] == origin }.map(\.apiName)
+                + (namesOrigin == origin ? ["domain"] : [])
+            guard !fields.isEmpty else { return nil }
+            return NetworkOrigin(
+                kind: .init(origin), place: place(of: origin, path: path), fields: fields)
+        }
+    }
+}
+
+extension NetworkField {
+    /// In commands and the API, the domain is that of the guests' names.
+    var apiName: String { self == .searchDomain ? "search_domain" : rawValue }
+}
+
+extension Network {
+    var sectionTitle: String { "[network.\(name ?? "\"\(prefix)\"")]" }
+}
+
+extension NamingPolicy.Mapping {
+    /// The domain as the file has it.
+    var domainText: String { String("\(domain)".dropLast()) }
+}
+
+extension NetworkOrigin.Kind {
+    fileprivate init(_ origin: KnownNetwork.Origin) {
+        self =
+            switch origin {
+            case .section: .section
+            case .command: .command
+            case .foreman: .foreman
+            case .sdn: .sdn
+            case .mapping: .mapping
+            case .seen: .seen
+            }
+    }
+}

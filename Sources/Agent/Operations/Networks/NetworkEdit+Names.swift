@@ -1,0 +1,94 @@
+import ClusterState
+import Control
+import Inventory
+import Zones
+
+// Who decides the names of a network's guests: the command, or the settings file.
+
+extension NetworkEdit {
+    /// Lets the network take the place of a plain mapping's, if the request needs that. Throws if
+    /// the file does not allow the names that it asks for.
+    ///
+    /// - `old`: its prefix so far; `nil` for `network add`, which takes nothing from a mapping.
+    func settleNames(of new: inout AddedNetwork, formerly old: ClaimPool?) throws(ControlError) {
+        let pool = new.network.pool
+        guard request.decidesNames || pool != old ?? pool else { return }
+        if let old, pool != old, new.replacedPrefix == nil { try carryNames(to: &new, from: old) }
+        let known = networks.stated(pool)
+        let own = ([pool] + new.replacedPools).compactMap(given.mapping).first
+        if let own, new.names == .inDomain(own.domain),
+            new.network.isAmendment || new.replacedPrefix != nil
+        {
+            new.names = .unsaid
+        }
+        if new.names == .unsaid, new.replacedPrefix == pool.subnet { new.replacedPrefix = nil }
+        if let mapping = own ?? (new.network.isAmendment ? known.mapping : nil),
+            ![.unsaid, .inDomain(mapping.domain)].contains(new.names)
+        {
+            let isAsked = request.decidesNames && old != nil || new.replacedPrefix != nil
+            guard mapping.isPlain,
+                own == nil || isAsked && known.source != .section && state.rules.amendsNetworks
+            else { throw refusal(of: known, mappedBy: mapping) }
+            if own != nil { new.replacedPrefix = new.replacedPrefix ?? pool.subnet }
+        }
+        if case .inDomain(let domain) = new.names { try check(domain, for: known) }
+    }
+
+    /// A network with a new prefix keeps the domain of its plain mapping. A declared one does so
+    /// only if it grows, since the mapping may be meant for the addresses that it leaves.
+    private func carryNames(to new: inout AddedNetwork, from old: ClaimPool) throws(ControlError) {
+        let mapping = given.mapping(of: old)
+        if new.network.isAmendment {
+            if let mapping, !mapping.isPlain {
+                throw refusal(of: networks.stated(old), mappedBy: mapping)
+            }
+        } else {
+            let grows = new.network.pool.overlaps(old) && new.network.prefix.contains(old.subnet)
+            guard grows, mapping?.isPlain == true, state.rules.amendsNetworks else { return }
+        }
+        new.replacedPrefix = old.subnet
+        if mapping != nil, !request.decidesNames { new.names = .unsaid }
+    }
+
+    private func check(_ domain: DomainName, for known: KnownNetwork) throws(ControlError) {
+        let prefix = known.network.prefix
+        if known.origins[.searchDomain] == .section, let written = known.writtenDomain,
+            written != domain
+        {
+            throw .conflict(
+                "domain of network \(known.handle) is set to \("\(written)".dropLast()) in "
+                    + known.place(of: .section, path: path),
+                remedy: "give that domain, or change domain there first")
+        }
+        if let skipped = given.naming.selection.skipped.first(where: { $0.contains(prefix) }) {
+            throw .conflict(
+                "\(prefix) gets no names, since skip_cidrs in \(path) has \(skipped)",
+                remedy: "remove it from skip_cidrs there")
+        }
+        if let catalog = given.zones.catalog,
+            catalog.isAtOrBelow(domain) || domain.isAtOrBelow(catalog)
+        {
+            throw .conflict(
+                "\(domain) overlaps the catalog zone \(catalog)",
+                remedy: "give another domain")
+        }
+    }
+
+    private func refusal(of known: KnownNetwork, mappedBy mapping: NamingPolicy.Mapping)
+        -> ControlError
+    {
+        let section = known.source == .section ? [known.values(from: [.section]).sectionTitle] : []
+        let rules = (mapping.ruleKeys + section).joined(separator: " and ")
+        let isEditable = rules.isEmpty && state.rules.amendsNetworks
+        return .conflict(
+            "\(known.network.prefix) is mapped to \(mapping.domainText) in \(path)"
+                + (rules.isEmpty ? "" : ", with \(rules)"),
+            remedy: "change networks in [mapping.\"\(mapping.domainText)\"] there"
+                + (isEditable ? ", or run \(known.setCommand) with --domain or --no-names" : ""))
+    }
+}
+
+extension KnownNetwork {
+    /// Its search domain, if guests could be named in it.
+    var writtenDomain: DomainName? { network.domain.flatMap { try? AddedNetwork.domain($0) } }
+}

@@ -1,0 +1,63 @@
+import ClusterState
+import Control
+import Inventory
+
+/// Says how to reserve ranges, which somebody has given in place of single addresses.
+struct RangeAdvice {
+    private let state: ReplicatedState
+    private let file: NetworkFile
+
+    init(_ state: ReplicatedState, file: NetworkFile) { (self.state, self.file) = (state, file) }
+
+    /// The answer to `address add FIRST-LAST`.
+    func refusal(of range: AddressRange, in domain: RoutingDomain?) -> ControlError {
+        let remedy = holders(of: [range], in: domain).first.map(remedy)
+        return .invalid(
+            "\(range) is a range, and an entry has one address",
+            remedy: "to reserve it, "
+                + (remedy ?? "run pipamctl network add NAME PREFIX --reserved \(range)"))
+    }
+
+    /// One warning for each network that may still give out some of the ranges of an import.
+    func warnings(about ranges: [AddressRange]) -> [String] {
+        holders(of: ranges, in: nil).compactMap { known, ranges in
+            let kept = known.network.dhcpRanges + known.network.reservedRanges
+            let open = ranges.filter { !$0.lies(inOneOf: kept) }
+            guard !open.isEmpty else { return nil }
+            return "an import reserves no range; if pipam should not give out "
+                + open.map(\.description).joined(separator: " and ") + ", \(remedy(known, open))"
+        }
+    }
+
+    private func holders(of ranges: [AddressRange], in domain: RoutingDomain?) -> [(
+        KnownNetwork, [AddressRange]
+    )] {
+        let listed = ranges.isEmpty ? [] : NetworkResolver(state, file: file).listed
+        let groups = Dictionary(
+            grouping: Set(ranges).sorted { ($0.first, $0.last) < ($1.first, $1.last) }
+        ) { range in
+            let first = state.scoped(range.first, in: domain)
+            return listed.filter {
+                $0.network.contains(first) && $0.network.prefix.contains(range.last)
+            }
+            .deciding.narrowest?.network.pool
+        }
+        return listed.compactMap { known in groups[known.network.pool].map { (known, $0) } }
+    }
+
+    /// `--reserved` replaces the list, so the command repeats what is reserved already.
+    private func remedy(_ known: KnownNetwork, _ ranges: [AddressRange]) -> String {
+        guard known.origins[.reserved] != .section else {
+            return "add that to reserved in \(known.place(of: .section, path: file.path))"
+        }
+        let present = known.network.reservedRanges
+        let all = present + ranges.filter { !$0.lies(inOneOf: present) }
+        return "run \(known.setCommand) --reserved " + all.map(\.description).joined(separator: ",")
+    }
+}
+
+extension AddressRange {
+    fileprivate func lies(inOneOf others: [AddressRange]) -> Bool {
+        others.contains { $0.contains(first) && $0.contains(last) }
+    }
+}

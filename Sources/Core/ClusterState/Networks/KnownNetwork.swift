@@ -1,0 +1,98 @@
+package import Inventory
+
+/// A network with everything that is known of it, and the origin of each value.
+package struct KnownNetwork: Hashable, Sendable {
+    /// Where a value comes from. An earlier one goes first.
+    package enum Origin: CaseIterable, Sendable {
+        /// A `[network]` section of the settings file.
+        case section
+        case command
+        /// `smart_proxy.networks` of this host.
+        case foreman
+        case sdn
+        case mapping
+        /// Hosts, guests or claims show it.
+        case seen
+    }
+
+    /// Where a guest is attached.
+    package typealias Port = LinkPrefix.Link
+
+    package internal(set) var network: Network
+    /// Has an entry for each field with a value.
+    package internal(set) var origins: [NetworkField: Origin] = [:]
+    /// The names that its guests get.
+    package internal(set) var names = AddedNetwork.Names.unsaid
+    /// Who has decided `names`; `nil` if nobody has.
+    package internal(set) var namesOrigin: Origin?
+    /// The mapping of the file that it lies in, even if a command has given it other names.
+    package internal(set) var mapping: NamingPolicy.Mapping?
+    /// What commands have said of it.
+    package internal(set) var command: AddedNetwork?
+    /// A section, `network add` or `smart_proxy.networks` declares it. `network set` does not.
+    package internal(set) var isDeclared = false
+    /// Proxmox's SDN has it as a subnet.
+    package internal(set) var isSubnet = false
+    /// Whether guests get names in all or part of it.
+    package internal(set) var isMapped = false
+    /// Whether this very prefix was given a domain.
+    package internal(set) var isNamedAsWhole = false
+    /// The bridges and VLANs that it was declared or seen on.
+    package internal(set) var ports: Set<Port> = []
+    /// Whether `ports` can be taken for complete: it rests on more than heard VMs and trunks.
+    package internal(set) var isPlaced = false
+    /// The addresses that claims skip, since a router that nobody has named may have one.
+    package internal(set) var likelyGateways: [IPAddress] = []
+    /// The best model for a new guest.
+    var neighbour: NetworkSighting?
+    /// The ports whose bridge or vnet adds the VLAN itself.
+    var untaggedPorts: Set<Port> = []
+
+    /// Where the network itself comes from.
+    package var source: Origin { origins[.prefix] ?? .seen }
+
+    /// The domain of its guests' names, without the final dot.
+    package var domain: String? {
+        if case .inDomain(let domain) = names { String("\(domain)".dropLast()) } else { nil }
+    }
+
+    /// Whether the operator has said how long its prefix is. That of a mapping may be any.
+    package var hasStatedPrefix: Bool { isDeclared || source == .command }
+
+    /// The network with only the values of some origins.
+    package func values(from wanted: Set<Origin>) -> Network {
+        var part = Network(network.prefix, in: network.routingDomain)
+        for (field, origin) in origins where wanted.contains(origin) {
+            part.take(field, from: network)
+        }
+        return part
+    }
+
+    /// The bridge on which a port's frames have no tag. For a tag on a bridge that is not VLAN
+    /// aware, Proxmox makes one such as vmbr0v30.
+    package func untaggedBridge(of port: Port) -> String {
+        guard let vlan = port.vlan, !untaggedPorts.contains(port) else { return port.bridge }
+        return "\(port.bridge)v\(vlan.number)"
+    }
+
+    /// Takes the values that no earlier origin has given.
+    mutating func fill(from other: Network, _ origin: Origin) {
+        for field in network.fill(from: other) { origins[field] = origin }
+    }
+}
+
+extension [KnownNetwork] {
+    /// Of the networks around an address, those that decide its prefix length.
+    package var deciding: Self {
+        contains(where: \.hasStatedPrefix) ? filter(\.hasStatedPrefix) : self
+    }
+
+    package var narrowest: KnownNetwork? {
+        self.max { $0.network.prefix.prefixLength < $1.network.prefix.prefixLength }
+    }
+}
+
+extension CIDR {
+    /// Whether the prefix is small enough for a single link: at most a /16, or a /64 in IPv6.
+    package var isOneNetwork: Bool { prefixLength >= (network.bitWidth == 32 ? 16 : 64) }
+}

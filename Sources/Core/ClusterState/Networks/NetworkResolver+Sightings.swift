@@ -1,0 +1,223 @@
+package import Inventory
+
+// Adds what hosts and guests show to what was said.
+
+extension NetworkResolver {
+    /// How many guests with another mask are asked for a network's bridge and gateway.
+    private static let sampleLimit = 64
+
+    /// Everything that is known of one network, which may be nothing.
+    package subscript(pool: ClaimPool) -> KnownNetwork {
+        resolve(
+            pool,
+            sightings.filter { $0.key.pool == pool } + hearings.filter { $0.key.lies(in: pool) })
+    }
+
+    /// Every prefix that was stated, or that SDN, hosts, guests and claims show; sorted.
+    ///
+    /// - `withHeard`: count the addresses that were only heard on VMs' ports.
+    package func all(withHeard: Bool = true) -> [KnownNetwork] {
+        let sightings = Dictionary(grouping: sightings, by: \.key.pool)
+        let declared = (file.foreman + state.settings.networks).map(\.pool)
+        let declaredIndex = PrefixIndex(pools: declared)
+        // Claims that were made before a network's prefix changed keep the former one.
+        let claimed = state.claimTable.poolCounts.keys.filter {
+            declaredIndex.overlapping($0).isEmpty
+        }
+        let seen = Set(sightings.keys).union(declared + claimed + state.sdn.networks.map(\.pool))
+        let seenIndex = PrefixIndex(pools: seen)
+        // A wide mapping is a range that holds networks, and none itself.
+        let mapped = table.mappedPools.filter {
+            $0.subnet.isOneNetwork || !seenIndex.hasPool(inside: $0)
+        }
+        let heard = withHeard ? hearings : []
+        let heardIndex = PrefixIndex(
+            heard, prefix: { ($0.key.pool.subnet, $0.key.pool.routingDomain) })
+        let listed = PrefixIndex(pools: mapped)
+        let onlyHeard = heard.map(\.key.pool).filter {
+            $0.subnet.prefixLength < 32 && seenIndex.overlapping($0).isEmpty
+                && listed.overlapping($0).isEmpty
+        }
+        // Only by naming a bridge does an amendment say where an address may be heard.
+        let amended = table.all.filter { withHeard || !$0.bridges.isEmpty }.map(\.pool)
+        return seen.union(mapped + onlyHeard + amended).sorted().map { pool in
+            let inside = heardIndex.overlapping(pool).filter { $0.key.lies(in: pool) }
+            return resolve(pool, (sightings[pool] ?? []) + inside)
+        }
+    }
+
+    /// The networks that people are shown: all, but for those that are only another mask of the
+    /// guests of a stated one. Several prefixes inside a stated one are its subnets.
+    package var listed: [KnownNetwork] {
+        let all = all()
+        let hosted = Set(state.links.values.flatMap(\.networkSightings).map(\.pool))
+        let stated = PrefixIndex(pools: all.filter(\.hasStatedPrefix).map(\.network.pool))
+        let pools = PrefixIndex(pools: all.map(\.network.pool))
+        let whole = Set(
+            all.filter { $0.hasStatedPrefix && pools.overlapping($0.network.pool).count == 2 }.map(
+                \.network.pool))
+        return all.filter { known in
+            let pool = known.network.pool
+            guard !known.isDeclared, !known.isSubnet, known.command == nil, !hosted.contains(pool),
+                !known.isNamedAsWhole,
+                let holder = stated.overlapping(pool).first(where: whole.contains)?.subnet,
+                holder.isOneNetwork
+            else { return true }
+            return guestNumbers(in: pool).contains { $0.clamped(to: holder.numbers) != $0 }
+        }
+    }
+
+    /// The bridge and tag for a new guest, as the configurations of its neighbours have them.
+    package func guestPlace(in known: KnownNetwork) -> (bridge: String?, tag: VLANID?) {
+        let vlan = known.neighbour.map(\.tag) ?? known.network.vlan
+        guard let name = known.neighbour?.port?.bridge ?? known.network.bridges.first else {
+            return (nil, vlan)
+        }
+        // A host's address on eno0.20 names a NIC, whose bridge takes the guests.
+        let found = state.links.sorted { $0.key < $1.key }.compactMap { $0.value[name] }
+        if let nic = found.first, nic.kind == .nic || nic.kind == .bond {
+            return (nic.master, vlan)
+        }
+        return (name, tag(for: vlan, on: name))
+    }
+
+    /// The tag that puts a guest on a bridge into a VLAN: none if the bridge adds it itself.
+    package func tag(for vlan: VLANID?, on bridge: String) -> VLANID? {
+        guard let vlan, state.sdn.layout.vnets[bridge]?.vlan != vlan else { return nil }
+        let liesOnVLAN = state.links.values.contains { host in
+            host.links.contains { $0.master == bridge && $0.kind == .vlan(vlan) }
+        }
+        let there = state.guestAddresses.sightings.keys.filter {
+            $0.port == .init(bridge: bridge, vlan: vlan)
+        }
+        return liesOnVLAN || !there.isEmpty && there.allSatisfy { $0.tag == nil } ? nil : vlan
+    }
+
+    /// The networks that guests' interfaces and hosts' links show.
+    var shownPools: Set<ClaimPool> { Set(sightings.map(\.key.pool)) }
+
+    /// The network of hosts or guests whose own or broadcast address this is; `nil` if there is
+    /// none. A mapping's prefix may have any length, so it does not count. Where a network is
+    /// declared, the address table decides.
+    package func shownNetwork(withEdge address: ScopedAddress) -> CIDR? {
+        let declared = state.settings.networks + state.sdn.networks
+        guard !declared.contains(where: { $0.contains(address) }) else {
+            return nil
+        }
+        let around = shownPools.filter {
+            $0.routingDomain == address.routingDomain && $0.subnet.contains(address.address)
+        }
+        guard let prefix = around.map(\.subnet).max(by: { $0.prefixLength < $1.prefixLength })
+        else { return nil }
+        return prefix.hostNumbers.contains(address.address.number) ? nil : prefix
+    }
+
+    private typealias Sightings = [(key: NetworkSighting, value: Int)]
+
+    /// What guests' interfaces and hosts' links show, and how many of them.
+    private var sightings: Sightings {
+        Array(state.guestAddresses.sightings).filter { !$0.key.isHeard }
+            + state.links.values.flatMap(\.networkSightings).map { (key: $0, value: 1) }
+    }
+
+    /// The same for addresses that were only heard.
+    private var hearings: Sightings { Array(state.guestAddresses.sightings).filter(\.key.isHeard) }
+
+    /// One sighting for each port and tag: by source, and then the most usual one first.
+    private static func ranked(_ sightings: Sightings, of pool: ClaimPool) -> [NetworkSighting] {
+        var counts: [NetworkSighting: Int] = [:]
+        for (one, count) in sightings where one.port != nil {
+            counts.add(
+                count, to: .init(pool: pool, source: one.source, port: one.port, tag: one.tag))
+        }
+        let order = { (one: NetworkSighting) in
+            (
+                one.source, -counts[one, default: 0], one.port?.bridge ?? "",
+                one.port?.vlan?.number ?? 0, one.tag?.number ?? 0
+            )
+        }
+        return counts.keys.sorted { order($0) < order($1) }
+    }
+
+    private func resolve(_ pool: ClaimPool, _ sightings: Sightings) -> KnownNetwork {
+        var known = stated(pool)
+        let (said, vnets) = (known.network, state.sdn.layout.vnets)
+        let seen = Self.ranked(sightings, of: pool)
+        known.ports = Set(seen.compactMap(\.port))
+            .union(said.bridges.map { .init(bridge: $0, vlan: said.vlan ?? vnets[$0]?.vlan) })
+        known.untaggedPorts = known.ports.filter { vnets[$0.bridge]?.vlan == $0.vlan }
+            .union(seen.filter { $0.tag == nil }.compactMap(\.port))
+        known.isPlaced =
+            said.vlan != nil && !said.bridges.isEmpty
+            || sightings.contains {
+                $0.key.port != nil && !$0.key.isHeard && $0.key.source != .trunk
+            }
+        Self.learn(from: sightings, &known)
+        known.likelyGateways = known.network.likelyGateways
+        if pool.subnet.isOneNetwork, known.neighbour == nil || known.network.gateways.isEmpty {
+            Self.learn(from: otherMasks(in: pool), &known)
+        }
+        return known
+    }
+
+    /// Fills in the bridges, VLAN and gateway that most neighbours have.
+    private static func learn(from sightings: Sightings, _ known: inout KnownNetwork) {
+        let seen = ranked(sightings, of: known.network.pool)
+        let neighbours = seen.filter(known.network.admits)
+        var shown = Network(known.network.prefix)
+        if known.network.bridges.isEmpty {
+            var listed: Set<String> = []
+            shown.bridges = (neighbours + seen).compactMap(\.port?.bridge).filter {
+                listed.insert($0).inserted
+            }
+            shown.vlan = seen.first?.port?.vlan
+        } else if known.origins[.bridge] == .command {
+            shown.vlan = neighbours.first?.port?.vlan
+        }
+        let gateways = Dictionary(
+            sightings.compactMap { one in one.key.gateway.map { ($0, one.value) } },
+            uniquingKeysWith: +)
+        shown.gateways =
+            gateways.min { (-$0.value, $0.key) < (-$1.value, $1.key) }.map { [$0.key] } ?? []
+        known.fill(from: shown, .seen)
+        known.neighbour = known.neighbour ?? neighbours.first
+    }
+
+    private func guestNumbers(in pool: ClaimPool) -> [ClosedRange<UInt128>] {
+        state.guestAddresses.living.numbers(in: pool.space).runs(in: pool.subnet.numbers)
+    }
+
+    /// What hosts and guests show that have an address in the network, whatever their mask. Those
+    /// in a declared network inside it belong to that one.
+    private func otherMasks(in pool: ClaimPool) -> Sightings {
+        let inner = state.innerNumbers(of: pool)
+        let isOwn = { (number: UInt128) in !inner.contains { $0.contains(number) } }
+        var found = guestNumbers(in: pool).joined().prefix(Self.sampleLimit).filter(isOwn).flatMap {
+            number in
+            let address = ScopedAddress(pool.space.address(number), in: pool.routingDomain)
+            let guest = state.guests(using: address).first.flatMap { state.guests[$0]?.guest }
+            return guest?.interfaces.compactMap { $0.sighting(of: address, in: pool.subnet) } ?? []
+        }
+        let hosts = state.hostAddresses.filter {
+            pool.routingDomain == .global && pool.subnet.contains($0.key.address)
+        }
+        found += Set(hosts.values).flatMap { state.links[$0]?.networkSightings ?? [] }
+            .filter { $0.lies(in: pool) && isOwn($0.pool.subnet.network.number) }
+        return found.map { sighting in
+            var near = sighting
+            near.gateway = sighting.gateway.flatMap {
+                pool.subnet.contains($0) || $0.isLinkLocal ? $0 : nil
+            }
+            return (near, 1)
+        }
+    }
+}
+
+extension Network {
+    /// Whether a sighting agrees with the bridges and the VLAN that the network names.
+    fileprivate func admits(_ sighting: NetworkSighting) -> Bool {
+        guard let port = sighting.port else { return false }
+        return (bridges.isEmpty || bridges.contains(port.bridge))
+            && (vlan == nil || vlan == port.vlan)
+    }
+}

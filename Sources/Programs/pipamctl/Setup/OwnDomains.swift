@@ -1,0 +1,44 @@
+import Control
+import Inventory
+import TerminalText
+
+/// The networks whose names a command has decided, so that they do not follow `setup`.
+struct OwnDomains {
+    private var networks: [NetworkSummary] = []
+    /// The domains of those among them that setup names otherwise.
+    private(set) var overriding: [String] = []
+
+    init() {}
+
+    /// - `chosen`: the networks that setup is about to give its `domain`.
+    /// - `present`: those that have a domain in the file already. For any other that is chosen, the
+    ///   file will go first.
+    init(among known: [NetworkSummary], domain: String, chosen: [CIDR], present: [CIDR]) {
+        for network in known where network.hasOwnNames && network.namesDomain != domain {
+            guard let prefix = CIDR(network.prefix),
+                !chosen.contains(prefix) || present.contains(prefix)
+            else { continue }
+            networks.append(network)
+            if let own = network.namesDomain,
+                chosen.contains(where: { $0.contains(prefix) || prefix.contains($0) })
+            {
+                overriding.append(own)
+            }
+        }
+    }
+
+    /// Whether guests go on being named in a domain.
+    func use(_ domain: String) -> Bool {
+        networks.contains { ".\($0.namesDomain ?? "")".hasSuffix(".\(domain)") }
+    }
+
+    var text: String {
+        guard !networks.isEmpty else { return "" }
+        let lines = networks.map { network in
+            let label = network.name.map { "\($0) (\(network.prefix))" } ?? network.prefix
+            return "  \(label): \(network.namesDomain ?? "no names")".printable + "\n"
+        }
+        return "\nThese networks keep their own domain:\n" + lines.joined()
+            + "To change one, run pipamctl network set NETWORK --domain DOMAIN.\n"
+    }
+}
