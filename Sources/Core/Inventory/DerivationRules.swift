@@ -258,6 +258,7 @@ package struct DerivationRules: Hashable, Sendable {
     /// A person's last edit notes their later claim, release or other change without an undo.
     package var notesLaterChanges: Bool { level >= 6 }
 
-    /// Commands change networks that no command has declared, also those of plain mappings.
+    /// Commands change networks that no command has declared, also those of plain mappings. An
+    /// edit leaves a change of the same network waiting.
     package var amendsNetworks: Bool { level >= 6 }
 }

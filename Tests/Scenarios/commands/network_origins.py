@@ -156,6 +156,21 @@ def guests_keep_their_network(node) -> None:
     wait_for(lambda: "network set narrow --domain" in run(node, "status"), "the remedy")
 
 
+def a_change_goes_on_waiting(node) -> None:
+    prefix, before = "10.0.5.0/24", networks(node)
+    run(node, f"network set {prefix} --prefix 10.0.50.0/24", (2,))
+    assert "replaces the change" in run(node, f"network set {prefix} --domain own.example", (2,))
+    first = node.ask("network", "set", prefix, "--dhcp", "10.0.5.100-199")["edit"]["undo"]
+    assert "still waits" in run(node, f"network set {prefix} --name lan")
+    assert "has changed" in run(node, f"undo {first} --yes", (1,))
+    run(node, "plan apply")
+    lan = networks(node)[prefix]
+    found = lan["name"], lan["domain"], lan["dhcp"][0]["last"]
+    check("edits come beside the change that waits", found, ("lan", "own.example", "10.0.5.199"))
+    change(node, "network remove lan")
+    check("nothing else is left of them", networks(node), before)
+
+
 def the_file_goes_first(node) -> None:
     path = node.configuration
     for options, words in {
@@ -202,6 +217,7 @@ def main() -> None:
         run(node, "network add command 10.0.9.0/24")
         untouched = networks(node)["10.0.5.0/24"]
         guests_keep_their_network(node)
+        a_change_goes_on_waiting(node)
         the_file_goes_first(node)
         ranges_get_their_command(node)
         for origin, start in ORIGINS.items():

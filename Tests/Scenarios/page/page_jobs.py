@@ -110,6 +110,8 @@ def networks(visit: Visit, page: Page) -> None:
         ("10.0.0.1", [{"first": "10.0.9.1", "last": "10.0.9.99"}]),
     )
     visit.go(page, "networks/10.0.20.0/24", "vlan20")
+    # The view before it has that name and that button too.
+    expect(page.locator("h1")).to_contain_text("vlan20")
     press(page, "Remove network")
     submit(page, "Remove", {})
     expect_outcome(page, "waits for approval", "cam.lab.example")

@@ -32,7 +32,7 @@ package struct AddressAdvice: Sendable {
         known = networks[pool]
         place = networks.guestPlace(in: known)
         naming = state.settings.naming
-        canAmend = state.rules.amendsNetworks
+        canAmend = state.rules.amendsNetworks && (known.source != .seen || !known.ports.isEmpty)
         let near = routers.filter { pool.routingDomain == .global && pool.subnet.contains($0) }
         gateway = known.network.gateways.first ?? near.first
         let local = known.values(from: [.foreman])

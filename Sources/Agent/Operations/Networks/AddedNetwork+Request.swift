@@ -1,5 +1,6 @@
 import ClusterState
 import Control
+import Imports
 import InternationalNames
 import Inventory
 import Records
@@ -108,11 +109,11 @@ extension AddedNetwork {
 
     private static func ranges(_ texts: [String]) throws(ControlError) -> [AddressRange] {
         try texts.map { text throws(ControlError) in
-            guard let range = AddressRange(text: text) else {
+            guard let range = AddressRange(text: text) ?? WrittenRange.whole(text) else {
                 throw .invalid(
                     "\"\(text)\" is not a range of addresses",
                     remedy: """
-                        give the first and the last address in full, such as 10.0.5.50-10.0.5.99
+                        give the lowest and then the highest address, such as 10.0.5.50-10.0.5.99
                         """)
             }
             return range

@@ -13,7 +13,7 @@ struct HearingGaps {
     init(of known: KnownNetwork, in state: ReplicatedState, down: Set<String>) {
         (self.known, self.state, self.down) = (known, state, down)
         isShared =
-            known.ports.contains { $0.vlan != nil }
+            known.guestPorts.contains { $0.vlan != nil }
             && state.networks.all().map(\.network).contains {
                 $0.routingDomain != known.network.routingDomain
                     && $0.prefix.contains(known.network.prefix)
@@ -27,10 +27,10 @@ struct HearingGaps {
             return ["on any host: it listens for ARP, which IPv6 does not use"]
         }
         let nodes = Set(state.hosts.map(\.name)).union(state.links.keys).sorted().filter { node in
-            state.links[node].map { host in known.ports.contains { host[$0.bridge] != nil } }
+            state.links[node].map { host in known.guestPorts.contains { host[$0.bridge] != nil } }
                 ?? true
         }
-        guard !known.ports.isEmpty else {
+        guard !known.guestPorts.isEmpty else {
             return ["reliably: the network's bridge is not known; declare it with bridge and VLAN"]
         }
         guard !nodes.isEmpty else {
@@ -53,7 +53,7 @@ struct HearingGaps {
         case .failed: return "a socket could not be opened; see pipamctl status there"
         case .ownVLANs, .allVLANs:
             // The bridge of an isolated copy does not make up for the network's own.
-            let present = known.ports.filter { host[$0.bridge] != nil }
+            let present = known.guestPorts.filter { host[$0.bridge] != nil }
             let wired = present.filter { port in host.links.contains { $0.master == port.bridge } }
             let causes = wired.map { cause(at: $0, of: host) }
             let isHeard = zip(wired, causes).contains { $1 == nil && $0.vlan == known.network.vlan }

@@ -15,7 +15,9 @@ extension NetworkEdit {
         guard request.decidesNames || pool != old ?? pool else { return }
         if let old, pool != old, new.replacedPrefix == nil { try carryNames(to: &new, from: old) }
         let known = networks.stated(pool)
-        let own = ([pool] + new.replacedPools).compactMap(given.mapping).first
+        let own = ((known.mapping == nil ? [] : [pool]) + new.replacedPools).compactMap(
+            given.mapping
+        ).first
         if let own, new.names == .inDomain(own.domain),
             new.network.isAmendment || new.replacedPrefix != nil
         {

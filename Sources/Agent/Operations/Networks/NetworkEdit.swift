@@ -111,7 +111,8 @@ struct NetworkEdit {
         let stated = networks.stated()
         if let index = try meant(among: stated.map(\.network)) { return stated[index] }
         throw .notFound(
-            "no network \(request.network) is known",
+            "no network \(request.network) is known"
+                + (request.routingDomain.map { " in the routing domain \($0)" } ?? ""),
             remedy: "pipamctl network list shows the networks; pipamctl network add declares one")
     }
 
@@ -128,8 +129,7 @@ struct NetworkEdit {
     // MARK: Amendments
 
     private func amendment(of known: KnownNetwork) throws(ControlError) -> NetworkChange {
-        var blank = AddedNetwork(known.values(from: []))
-        blank.network.isAmendment = true
+        var blank = AddedNetwork(amending: known.network.pool)
         var new = known.command ?? blank
         try checkName(known.network.name)
         try checkOwners(of: known)
@@ -191,7 +191,7 @@ struct NetworkEdit {
             "this would move \(known.network.pool) to the routing domain \(wanted)",
             remedy: known.source == .section
                 ? "set routing_domain in \(known.place(of: .section, path: path))"
-                : "declare it there: pipamctl network add NAME \(new.prefix) "
+                : "declare it there under a new name: " + "pipamctl network add NAME \(new.prefix) "
                     + "--routing-domain \(wanted)"
         )
     }

@@ -58,23 +58,43 @@ struct NetworkEditOperations: Sendable {
         ) { result, state in
             let isHeld = result.outcome == .waiting || change.waits(in: state)
             let outcome = isSame ? .unchanged : isHeld ? .held : done
+            var subject = subject
+            if isHeld { subject.prefix = CIDR(request.network) ?? subject.prefix }
             return NetworkChangeAnswer(subject, outcome, index: result.index, in: state, file: file)
         }
+        planned.warnings = warnings(about: change, of: edit, subject)
+        return planned.about(
+            "network \(subject.name ?? "\(subject.prefix)")",
+            fingerprint: change.former?.fingerprint ?? 0)
+    }
+
+    private func warnings(about change: NetworkChange, of edit: NetworkEdit, _ subject: Network)
+        -> @Sendable (ReplicatedState) -> [String]
+    {
+        let (request, file) = (edit.request, edit.networks.file)
         var news: [String] = []
         if case .inDomain(let domain)? = change.new?.names, !edit.state.zones.holds(domain) {
             news.append(
                 "\(domain) is a new zone, which your resolver must forward; pipamctl resolver "
                     + "prints its configuration")
         }
-        planned.warnings = { [news] state in
-            guard done == .changed, !change.waits(in: state) else { return news }
+        let present =
+            change.former ?? AddedNetwork(amending: change.new?.replacedPools.last ?? subject.pool)
+        let hasWaited = !change.waits(in: edit.state) && present.hasWaitingChange(in: edit.state)
+        return { [news] state in
+            var news = news
+            let edited = change.new ?? present
+            if hasWaited {
+                news.append(
+                    !change.waits(in: state) && edited.hasWaitingChange(in: state)
+                        ? "an earlier change of this network still waits; see pipamctl plan show"
+                        : "this replaces the change of this network that waited for approval")
+            }
+            guard !change.waits(in: state) else { return news }
             return news
                 + NetworkResolver(state, file: file)[subject.pool].leftovers(
                     of: request, path: file.path)
         }
-        return planned.about(
-            "network \(subject.name ?? "\(subject.prefix)")",
-            fingerprint: change.former?.fingerprint ?? 0)
     }
 }
 
@@ -111,6 +131,15 @@ extension NetworkChangeAnswer {
                     && state.name(of: state.published(address), for: id) != nil
             }
         }
+    }
+}
+
+extension AddedNetwork {
+    fileprivate func hasWaitingChange(in state: ReplicatedState) -> Bool {
+        guard let waiting = state.pendingSettings?.settings else { return false }
+        return waiting.successor(of: self, in: state.givenSettings) != nil
+            || state.givenSettings.addedNetworks.contains(self)
+                && !waiting.addedNetworks.contains(self)
     }
 }
 

@@ -24,7 +24,8 @@ struct RangeAdvice {
             let kept = known.network.dhcpRanges + known.network.reservedRanges
             let open = ranges.filter { !$0.lies(inOneOf: kept) }
             guard !open.isEmpty else { return nil }
-            return "an import reserves no range; if pipam should not give out "
+            return "an import reserves no range (give a DHCP pool with --dhcp); "
+                + "if pipam should not give out "
                 + open.map(\.description).joined(separator: " and ") + ", \(remedy(known, open))"
         }
     }

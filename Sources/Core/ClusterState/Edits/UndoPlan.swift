@@ -68,7 +68,11 @@ struct UndoCheck {
     }
 
     private func plan(_ change: NetworkChange) throws(Refusal) -> UndoPlan {
-        let present = state.givenSettings.subject(of: change)
+        // An amendment may have got a name or another prefix since.
+        let found = change.former.flatMap { $0.network.isAmendment ? $0.firstPool : nil }
+        let present =
+            state.givenSettings.subject(of: change)
+            ?? state.givenSettings.addedNetworks.first { $0.firstPool == found }
         if present == change.former { return .network(change) }
         guard state.rules.unifiesEdits, present == change.new,
             !changedLater.contains(.network(change.name))

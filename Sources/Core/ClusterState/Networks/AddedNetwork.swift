@@ -121,6 +121,15 @@ extension ClusterSettings {
 }
 
 extension AddedNetwork {
+    /// The network as it was found, which tells an amendment under any name and prefix.
+    var firstPool: ClaimPool { replacedPools.last ?? network.pool }
+
+    /// An amendment that says nothing.
+    package init(amending pool: ClaimPool) {
+        self.init(Network(pool.subnet, in: pool.routingDomain))
+        network.isAmendment = true
+    }
+
     /// The networks that plain mappings give up for it.
     package var replacedPools: [ClaimPool] {
         replacedPrefix.map { [network.pool, ClaimPool($0, in: network.routingDomain)] } ?? []

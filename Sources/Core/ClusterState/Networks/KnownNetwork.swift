@@ -48,6 +48,11 @@ package struct KnownNetwork: Hashable, Sendable {
     /// The ports whose bridge or vnet adds the VLAN itself.
     var untaggedPorts: Set<Port> = []
 
+    /// `ports`, or else the one on which its guests are with another mask.
+    package var guestPorts: Set<Port> {
+        ports.isEmpty ? Set([neighbour?.port].compactMap(\.self)) : ports
+    }
+
     /// Where the network itself comes from.
     package var source: Origin { origins[.prefix] ?? .seen }
 

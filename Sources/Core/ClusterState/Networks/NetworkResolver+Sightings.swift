@@ -56,11 +56,14 @@ extension NetworkResolver {
         let whole = Set(
             all.filter { $0.hasStatedPrefix && pools.overlapping($0.network.pool).count == 2 }.map(
                 \.network.pool))
+        let replaced = Set(all.flatMap { $0.command?.replacedPools ?? [] })
         return all.filter { known in
             let pool = known.network.pool
             guard !known.isDeclared, !known.isSubnet, known.command == nil, !hosted.contains(pool),
                 !known.isNamedAsWhole,
-                let holder = stated.overlapping(pool).first(where: whole.contains)?.subnet,
+                let holder = stated.overlapping(pool).last(where: {
+                    whole.contains($0) || replaced.contains(pool)
+                })?.subnet,
                 holder.isOneNetwork
             else { return true }
             return guestNumbers(in: pool).contains { $0.clamped(to: holder.numbers) != $0 }
@@ -155,7 +158,11 @@ extension NetworkResolver {
         Self.learn(from: sightings, &known)
         known.likelyGateways = known.network.likelyGateways
         if pool.subnet.isOneNetwork, known.neighbour == nil || known.network.gateways.isEmpty {
-            Self.learn(from: otherMasks(in: pool), &known)
+            let others = otherMasks(in: pool)
+            // A mapping's prefix may be a range around several networks.
+            let isOneLink =
+                Set(others.map(\.key.port)).count == 1 && state.innerNumbers(of: pool).isEmpty
+            if known.hasStatedPrefix || isOneLink { Self.learn(from: others, &known) }
         }
         return known
     }

@@ -107,11 +107,20 @@ package struct NetworkResolver {
     private func addNames(to known: inout KnownNetwork) {
         let (pool, command) = (known.network.pool, known.command)
         let first = state.published(ScopedAddress(pool.subnet.network, in: pool.routingDomain))
-        let domain = state.settings.naming.mapping(for: first)?.domain
+        var domain = state.settings.naming.mapping(for: first)?.domain
         known.isMapped = domain != nil || table.mappedIndex.hasPool(inside: pool)
         known.isNamedAsWhole = table.mappedIndex.overlapping(pool).contains(pool)
         known.mapping =
             ([pool] + (command?.replacedPools ?? [])).compactMap(table.fileMapping).first
+        let isCovered = table.mappedIndex.overlapping(pool).contains {
+            $0.subnet.contains(pool.subnet)
+        }
+        // A network that has left this prefix has taken the domain along.
+        if !isCovered, command?.replacedPrefix == nil,
+            known.mapping?.networks.contains(pool.subnet) == true
+        {
+            (domain, known.mapping) = (nil, nil)
+        }
         let isOverruled = known.mapping.map {
             $0.networks.contains(pool.subnet) && !($0.isPlain && command?.replacedPrefix != nil)
         }

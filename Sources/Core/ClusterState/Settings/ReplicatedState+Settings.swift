@@ -29,13 +29,15 @@ extension ReplicatedState {
     mutating func apply(_ change: NetworkChange, undoing revision: Revision? = nil) -> CommandResult
     {
         if let refusal = objection(to: change) { return (.refused(refusal), []) }
-        let waiting = pendingSettings
+        let (waiting, given) = (pendingSettings, givenSettings)
         let result = replaceSettings(
             by: givenSettings.applying(change), mayWait: revision == nil,
             as: revision == nil ? .unreviewed : .approved, undoing: revision)
         guard let waiting, result.outcome.refusal == nil else { return result }
         let isHeld = pendingSettings != nil
-        let rest = replaceSettings(by: waiting.settings.applying(change))
+        let rebased =
+            rules.amendsNetworks ? change.rebased(onto: waiting.settings, from: given) : change
+        let rest = replaceSettings(by: waiting.settings.applying(rebased))
         return (isHeld ? rest.outcome : result.outcome, result.changes + rest.changes)
     }
 

@@ -74,8 +74,7 @@ extension ReplicatedState {
         moved.network.routingDomain = new.routingDomain
         givenSettings = givenSettings.applying(NetworkChange(from: former, to: moved))
         guard former.names != .unsaid else { return }
-        rest.network = Network(old.subnet, in: old.routingDomain)
-        rest.network.isAmendment = true
+        rest.network = AddedNetwork(amending: old).network
         givenSettings = givenSettings.applying(NetworkChange(from: nil, to: rest))
     }
 

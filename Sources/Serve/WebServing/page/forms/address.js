@@ -169,7 +169,7 @@ export function askToUseAddress(network, chosen) {
     }
   };
   const text = 'Keeps the address for a device, a new guest or later use, until you release it.';
-  const reserve = () => askToReserveRange(network, chosen);
+  const reserve = async () => askToReserveRange(network, chosen);
   const range = { text: 'Reserve from here', style: 'plain', isUnchecked: true, act: reserve };
   ask(
     chosen ? `Use ${chosen}` : `Add a device to ${network.name || prefix}`,

@@ -116,8 +116,10 @@ function networkFields(values) {
       one('Gateway', 'gateways', 'Given to new guests.'),
     ),
     one('Domain', 'domain', 'Guests and devices get their names in it, such as lab.example.com.'),
-    one('DHCP pool', 'dhcp', 'pipam gives none of these out: 10.0.5.100-10.0.5.199.'),
-    one('Reserved', 'reserved', 'Other ranges to keep free, such as that of a load balancer.'),
+    pair(
+      one('DHCP pool', 'dhcp', 'Such as 10.0.5.100-199.'),
+      one('Reserved', 'reserved', 'Other ranges to keep free.'),
+    ),
     one('Give out from', 'ranges', 'Ranges, as above. Without any, from the whole network.'),
     pair(
       one('VLAN', 'vlan', '', { type: 'number', min: '1', max: '4094' }),

@@ -116,7 +116,11 @@ export async function networkView(place) {
     ...{ noun: 'row', empty: 'It has no addresses.' },
     table: (chosen) => addressTable(chosen, mayChange, use),
   };
-  const reserve = mayChange && buttons(button('Reserve a range', () => askToReserveRange(network)));
+  const reserve = element(
+    'p',
+    { class: 'more' },
+    button('Reserve a range', () => askToReserveRange(network)),
+  );
   return [
     title(
       network.name || network.prefix,
@@ -128,7 +132,7 @@ export async function networkView(place) {
       element('p', { class: 'more' }, `pipam cannot hear devices ${gap}`),
     ),
     conflicts.length > 0 && section('Conflicts', addressTable(conflicts, mayChange)),
-    hasMap && section('Map', addressGrid(rows, choose), reserve),
+    hasMap && section('Map', addressGrid(rows, choose), mayChange && reserve),
     inner.length > 0 && section('Networks in it', networkTable(inner)),
     section('Addresses', listing(list, query)),
   ];

@@ -15,7 +15,7 @@ struct ListeningBridges {
     {
         let (now, state) = (hosts.now.seconds, hosts.state)
         guard let mac = MACAddress(mac),
-            let pool = state.settings.networks.last(where: { $0.prefix.contains(address) })?.pool
+            let pool = state.networks.stated(around: ScopedAddress(address)).narrowest?.network.pool
         else { return }
         uses.expire(atSeconds: now)
         uses.record(BridgeSighting(address, mac: mac, isReply: false), in: pool, atSeconds: now)

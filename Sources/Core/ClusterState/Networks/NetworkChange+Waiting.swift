@@ -1,0 +1,37 @@
+import Inventory
+
+// A network may be edited while another change of it waits for approval.
+
+extension ClusterSettings {
+    /// What these settings, which wait for approval, would make of a network; `nil` if they leave
+    /// it as it is in the `given` ones, or remove it.
+    package func successor(of network: AddedNetwork, in given: ClusterSettings) -> AddedNetwork? {
+        let isAlone = given.addedNetworks.allSatisfy {
+            $0 == network || $0.firstPool != network.firstPool
+        }
+        return addedNetworks.first {
+            ($0.name == network.name || isAlone && $0.firstPool == network.firstPool)
+                && !given.addedNetworks.contains($0)
+        }
+    }
+}
+
+extension NetworkChange {
+    /// The same change for the settings that wait. Another domain or prefix replaces the one that
+    /// waits; any other value comes beside it.
+    func rebased(onto waiting: ClusterSettings, from given: ClusterSettings) -> NetworkChange {
+        guard let subject = former ?? new, let held = waiting.successor(of: subject, in: given)
+        else { return self }
+        let blank = AddedNetwork(amending: subject.firstPool)
+        let (before, after) = (former ?? blank, new ?? blank)
+        guard before.names == after.names, before.network.pool == after.network.pool,
+            before.network.isAmendment == after.network.isAmendment
+        else { return NetworkChange(from: held, to: new) }
+        var merged = held
+        for field in NetworkField.allCases
+        where before.network.text(of: field) != after.network.text(of: field) {
+            merged.network.take(field, from: after.network)
+        }
+        return NetworkChange(from: held, to: merged)
+    }
+}
