@@ -149,6 +149,33 @@ EXCHANGES: list[tuple[str, str, str, str]] = [
     ("POST keys/", "pipam, nsupdate |", "pipam, nsupdate, proxmox |", "there is one more client"),
     ("POST records/", "; records of guests go with their guests", "", "no guest has that name"),
     (
+        'POST networks/set {"network":"lan","vlan":5}',
+        "",
+        "409 conflict | the bridge and VLAN of network lan belong to [network.lan] in "
+        "#/pve1/config.toml | set vlan there",
+        "the refusal names the key",
+    ),
+    (
+        'POST networks/remove {"network":"lan"}',
+        "",
+        "409 conflict | 10.0.5.0/24 comes from [network.lan] in #/pve1/config.toml | "
+        "remove it there",
+        "no change of the section removes it",
+    ),
+    (
+        "POST networks/add",
+        "; [mapping] in the same file gives its guests names",
+        "",
+        "a command may have named them",
+    ),
+    (
+        "POST networks/add",
+        "the first and the last address in full",
+        "the lowest and then the highest address",
+        "the order matters, and the last one may be short",
+    ),
+    ("POST networks/", " was added |", " is known |", "a network need not be added to be edited"),
+    (
         "POST keys/add",
         "algorithm and secret.",
         r"algorithm and secret.\n# There, turn on \"Override client update\" and "
