@@ -140,7 +140,7 @@ SCENARIOS = [
         script(f"host_moves-{n}", f"--rounds 8 --agents {n}", expect=says("wrong_answers=0\n"))
         for n in (1, 2)
     ),
-    *(script(f"host_prefixes-{way}", way, seconds=120) for way in ("radvd", "dnsmasq", "flood")),
+    *(script(f"host_prefixes-{way}", way, seconds=180) for way in ("radvd", "dnsmasq", "flood")),
     script("host_replay", seconds=200, computes=True),
     script("host_replay-pauses", "--pauses", tiers=LONG, seconds=600),
     # ipam

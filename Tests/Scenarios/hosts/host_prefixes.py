@@ -43,7 +43,8 @@ delay = 1
 """
 # Longer than the minute for which an address may be out of sight.
 OUTAGE_SECONDS = 70
-FLOOD_SECONDS, FORGED_SECONDS = 20, 25
+# Forged addresses that ran out before a slow host hears the real prefix again would trip the brake.
+FLOOD_SECONDS, FORGED_SECONDS = 20, 50
 ADVERTISEMENTS, FLOOD_KILOBYTES = 50 * FLOOD_SECONDS, 30_000
 
 
