@@ -136,7 +136,7 @@ struct NetworkEdit {
         try new.apply(request)
         new.network.name = request.name ?? new.network.name
         for field in request.fields where known.origins[field] == .section {
-            new.network.take(field, from: blank.network)
+            new.network.copy(field, from: blank.network)
         }
         try checkSections(
             against: new, amending: new.network.isAmendment ? known.network.pool : nil)
@@ -178,7 +178,7 @@ struct NetworkEdit {
     private func checkRoutingDomain(of new: Network, _ known: KnownNetwork) throws(ControlError) {
         var moved = known.network
         for field in request.fields where new.text(of: field) != nil {
-            moved.take(field, from: new)
+            moved.copy(field, from: new)
         }
         let (before, after) = (
             state.sdn.layout.routingDomain(of: known.network),

@@ -68,7 +68,7 @@ package struct KnownNetwork: Hashable, Sendable {
     package func values(from wanted: Set<Origin>) -> Network {
         var part = Network(network.prefix, in: network.routingDomain)
         for (field, origin) in origins where wanted.contains(origin) {
-            part.take(field, from: network)
+            part.copy(field, from: network)
         }
         return part
     }

@@ -30,7 +30,7 @@ extension NetworkChange {
         var merged = held
         for field in NetworkField.allCases
         where before.network.text(of: field) != after.network.text(of: field) {
-            merged.network.take(field, from: after.network)
+            merged.network.copy(field, from: after.network)
         }
         return NetworkChange(from: held, to: merged)
     }

@@ -37,12 +37,12 @@ extension Network {
     private func has(_ field: NetworkField) -> Bool {
         let open = Network(prefix, in: routingDomain)
         var filled = open
-        filled.take(field, from: self)
+        filled.copy(field, from: self)
         return field == .prefix || filled != open
     }
 
     /// Copies one field, also if the other network leaves it open.
-    package mutating func take(_ field: NetworkField, from other: Network) {
+    package mutating func copy(_ field: NetworkField, from other: Network) {
         switch field {
         case .name: name = other.name
         case .prefix: prefix = other.prefix
@@ -65,7 +65,7 @@ extension Network {
     @discardableResult
     mutating func fill(from other: Network) -> [NetworkField] {
         let open = other.fields.filter { !has($0) }
-        for field in open { take(field, from: other) }
+        for field in open { copy(field, from: other) }
         return open
     }
 
