@@ -48,12 +48,12 @@ package struct AddressClaims: Sendable {
         let isWhole = await stateStore.read { [request] state in
             state.innerNumbers(of: request.pool).isEmpty
         }
-        if request.wantsNextFree, !hasRanges, isWhole,
-            let receipt = try await allocateNext(request, giver)
-        {
-            return receipt
-        }
+        let serverMayChoose = request.wantsNextFree && !hasRanges && isWhole
         for _ in 0..<Self.attempts {
+            // In every round: only the server knows what it has just made for other requests.
+            if serverMayChoose, let receipt = try await allocateNext(request, giver) {
+                return receipt
+            }
             let (receipt, isNew) = try await choose(request, entries)
             guard case .claimed(let claim) = receipt.outcomes.first else {
                 return await namingNestedSubnet(in: receipt, request, giver)
@@ -69,7 +69,12 @@ package struct AddressClaims: Sendable {
             try await withdraw(claim)
             request = request.with(excluded: request.excluded + [AddressRange(claim.address)])
         }
-        return Self.refused(.subnetFull(.pool(request.pool)))
+        throw .server(
+            ProviderError(
+                .transient,
+                reason: "\(Self.attempts) addresses in \(request.pool) seemed free, but were taken "
+                    + "at \(giver.name)",
+                remedy: "try again; if it lasts, check that pipam may read all addresses there"))
     }
 
     /// Makes sure that nobody else holds the claimed address at an IPAM server. Where a server

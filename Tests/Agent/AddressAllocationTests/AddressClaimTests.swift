@@ -131,6 +131,19 @@ import Threads
         #expect(await made == ["10.0.5.1", "10.0.5.2", "10.0.5.50"])
     }
 
+    /// As after the death of a host with many requests under way.
+    @Test func interruptedRequestsDoNotMakeANetworkLookFull() async throws {
+        for number in 1...10 {
+            await server.set { $0.losesAnswer = true }
+            await #expect(throws: ClaimFailure.self) { try await claim("lost\(number)") }
+        }
+        let guest = try cluster.report(101, "web1", ["10.0.5.11/24"])
+        try await alone.stateStore.propose([.reportGuests([guest])], atSeconds: cluster.seconds)
+        #expect(try await claim("a") == "12")
+        // With a range the server cannot choose, so the caller has to try again.
+        await #expect(throws: ClaimFailure.self) { try await claim("b", from: 1) }
+    }
+
     @Test func aFailureLeavesNothingHalfDone() async throws {
         let away = ProviderError(.transient, reason: "NetBox does not answer", remedy: "start it")
         await server.set { $0.failure = away }
