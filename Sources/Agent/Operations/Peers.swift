@@ -13,6 +13,7 @@ struct Peers: ControlHost {
     private static let timeout = Duration.seconds(50)
     /// The leader's timeout for long requests: a little less than the forwarding agent's.
     private static let longTimeout = Duration.seconds(590)
+    private static let electionTime = Duration.seconds(10)
 
     let store: ControlStore
     /// The cluster's runtime; `nil` where a state store is used without a cluster.
@@ -53,6 +54,12 @@ struct Peers: ControlHost {
     func forwardToLeader<Answer>(_ call: ControlCall<Answer>) async throws(ControlError) -> [UInt8]?
     {
         if call.endpoint.answerer == .leaderIfAny, await store.lead.leader == nil { return nil }
+        // A change waits for an election that is under way, such as just after the start.
+        if call.endpoint.kind != .read, await store.lead.since + Self.electionTime > .now,
+            await store.stateStore.obstacle == nil
+        {
+            await store.stateStore.waitForLead()
+        }
         return try await sendToLeader(call, within: nil)
     }
 

@@ -96,7 +96,8 @@ extension StateStore {
     }
 
     /// Waits for a leader. Returns `false` if there is none in time.
-    private func waitForLead() async -> Bool {
+    @discardableResult
+    package func waitForLead() async -> Bool {
         guard let log else { return false }
         guard log.lead.leader == nil else { return true }
         guard leadWaiters.count < Self.maximumReaders else { return false }
