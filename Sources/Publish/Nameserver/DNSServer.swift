@@ -1,12 +1,8 @@
 package import Inventory
-import NIOCore
 
 /// The name server: listens on its endpoints over UDP and TCP, on others over TLS, and answers from
 /// the zones of a store until its task is cancelled.
 package final class DNSServer: Sendable {
-    /// How often a port is chosen again when the kernel's choice for TCP is taken for UDP.
-    private static let maximumPortChoices = 16
-
     private let settings: NameserverSettings
     private let store: ZoneStore
     private let identity: ServedIdentity
@@ -16,9 +12,9 @@ package final class DNSServer: Sendable {
     private let admission: TransferAdmission
     private let hub: DnstapHub?
 
-    /// Creates the server; `run` starts it. `onListening` is called once, when all endpoints are
-    /// bound and answers are given, with the endpoints in the order of the settings, those for TLS
-    /// last, and the ports that the kernel chose.
+    /// Creates the server. `run()` starts it, and calls `onListening` when all endpoints answer:
+    /// with these in the order of the settings, those for TLS last, and the ports that the kernel
+    /// chose.
     ///
     /// - `identity`: what is shown over TLS. While it is empty, connections there are closed.
     package init(
@@ -82,6 +78,18 @@ package final class DNSServer: Sendable {
     /// returns. Throws if an endpoint cannot be bound, in which case none stays bound, or if a
     /// worker fails later.
     package func run() async throws(NameserverError) {
+        try await run { listeners throws(NameserverError) in
+            for place in listeners.places.indices { try await listeners.open(place) }
+            try await listeners.startNotifying()
+            onListening(listeners.places.compactMap(\.bound))
+            while !Task.isCancelled { try await listeners.pause() }
+        }
+    }
+
+    /// Serves at the endpoints that `body` opens, and closes all sockets when it returns.
+    package func run(
+        _ body: (Listeners) async throws(NameserverError) -> Void
+    ) async throws(NameserverError) {
         try settings.check()
         var dnstap: DnstapService?
         if let hub { dnstap = try DnstapService(hub, answers: settings.answers) }
@@ -90,71 +98,15 @@ package final class DNSServer: Sendable {
         let streams = try await StreamService(
             settings: settings, store: store, streams: streams, admission: admission,
             identity: identity, dnstap: dnstap)
+        let listeners = Listeners(
+            settings: settings, store: store, streams: streams, counters: datagramCounters,
+            admission: admission, dnstap: dnstap)
         do throws(NameserverError) {
-            try await serve(streams, dnstap)
+            try await body(listeners)
         } catch {
-            await streams.stop()
+            await listeners.close()
             throw error
         }
-        await streams.stop()
-    }
-
-    private func serve(
-        _ streams: StreamService, _ dnstap: DnstapService?
-    ) async throws(NameserverError) {
-        var bound: [Bound] = []
-        for endpoint in settings.endpoints { bound.append(try await bind(endpoint, streams)) }
-        for endpoint in settings.tls?.endpoints ?? [] {
-            let listener = try await streams.bind(endpoint, over: .tls)
-            bound.append(Bound(listener: listener, sockets: []))
-        }
-        let (failures, report) = AsyncStream.makeStream(
-            of: NameserverError.self, bufferingPolicy: .bufferingOldest(1))
-        let datagrams = try DatagramService(
-            sockets: bound.flatMap(\.sockets), settings: settings, store: store,
-            counters: datagramCounters, admission: admission, dnstap: dnstap,
-            reportFailure: { report.yield($0) })
-        defer { datagrams.stop() }
-        for endpoint in bound { try await endpoint.listener.accept() }
-        let notifier = try await NotifyService(
-            settings: settings, store: store, admission: admission, eventLoop: streams.eventLoop)
-        defer { notifier.stop() }
-        onListening(bound.map(\.listener.endpoint))
-        // Ends with the task's cancellation, or with the first failure.
-        for await failure in failures { throw failure }
-    }
-
-    /// One endpoint's sockets.
-    private struct Bound {
-        let listener: Listener
-        let sockets: [DatagramSocket]
-    }
-
-    /// Binds an endpoint, TCP first: without SO_REUSEPORT it detects another name server on the
-    /// same endpoint, which shared UDP sockets would not.
-    private func bind(
-        _ endpoint: Endpoint, _ streams: StreamService
-    ) async throws(NameserverError) -> Bound {
-        var choices = 1
-        while true {
-            let listener = try await streams.bind(endpoint, over: .tcp)
-            do throws(NameserverError) {
-                return Bound(listener: listener, sockets: try sockets(for: listener.endpoint))
-            } catch {
-                await listener.close()
-                guard endpoint.port == 0, case .endpointInUse = error,
-                    choices < Self.maximumPortChoices
-                else { throw error }
-                choices += 1
-            }
-        }
-    }
-
-    private func sockets(for endpoint: Endpoint) throws(NameserverError) -> [DatagramSocket] {
-        try (0..<max(1, settings.workersPerEndpoint)).map { _ throws(NameserverError) in
-            try DatagramSocket(
-                endpoint, isShared: settings.workersPerEndpoint > 1,
-                bufferOctets: settings.socketBufferOctets)
-        }
+        await listeners.close()
     }
 }

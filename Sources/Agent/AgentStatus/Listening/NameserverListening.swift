@@ -10,6 +10,8 @@ package struct NameserverListening {
     package let problem: Problem
     /// The endpoint that is in use, if the kernel does not reveal by which program.
     package private(set) var taken: StatusAnswer.TakenEndpoint?
+    /// The port is left to another program, and not tried again.
+    package private(set) var isYielding = false
 
     package init(
         _ error: NameserverError,
@@ -34,6 +36,7 @@ package struct NameserverListening {
     ///
     /// - `record`: the file that says so.
     package init(yielding endpoint: Endpoint, record: String) {
+        isYielding = true
         let holder =
             PortHolder.name(of: endpoint, over: .udp) ?? PortHolder.name(of: endpoint, over: .tcp)
         if holder == nil { taken = .init(endpoint: "\(endpoint)", transport: "udp") }

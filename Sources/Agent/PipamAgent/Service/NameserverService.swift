@@ -8,12 +8,10 @@ import Problems
 import ServiceLifecycle
 import Threads
 
-/// Answers DNS until the agent stops. If it cannot listen, for example because the port is taken or
-/// an address is missing, the problem is reported and listening is tried again. The rest of the
-/// agent works without it.
+/// Answers DNS until the agent stops. If it cannot listen at an endpoint, for example because the
+/// port is taken or the address is missing, it reports that and tries again. The other endpoints
+/// and the rest of the agent work meanwhile.
 struct NameserverService: Service {
-    private static let retryInterval = Duration.seconds(5)
-
     /// The one that the agent was started with.
     let configuration: Configuration
     /// With the addresses that the host had then.
@@ -36,7 +34,7 @@ struct NameserverService: Service {
             var record = DNSPortRecord(
                 dataDirectory: configuration.dataDirectory, followsHost: followsHost)
             while !Task.isCancelled {
-                if await !attempt(settings, &record) { await Task.pause(for: Self.retryInterval) }
+                if await !attempt(settings, &record) { await Task.pause(for: Beat.interval) }
                 if !Task.isCancelled { settings = presentSettings() ?? settings }
             }
         }
@@ -47,101 +45,107 @@ struct NameserverService: Service {
         try? NameserverSettings(configuration)
     }
 
-    /// Serves as long as it can. Returns `false` after it has reported a problem.
+    /// Serves until the task is cancelled or a new server is needed. Returns `false` after it has
+    /// reported a problem of the whole server.
     private func attempt(_ settings: NameserverSettings, _ record: inout DNSPortRecord) async
         -> Bool
     {
-        if let endpoint = record.yielded(among: settings.endpoints) {
-            report(NameserverListening(yielding: endpoint, record: record.path), hasYielded: true)
-            return false
-        }
-        guard let error = await serve(settings, &record) else { return true }
-        if case .endpointInUse(let endpoint, _) = error { record.recordInUse(endpoint) }
-        guard record.yielded(among: settings.endpoints) == nil else { return true }
-        if case .addressNotHere(let endpoint, let transport) = error, transport != .tls {
-            report(NameserverListening(lacking: endpoint, followsHost: followsHost))
-        } else {
-            report(NameserverListening(error))
-        }
-        return false
-    }
-
-    private func report(_ listening: NameserverListening, hasYielded: Bool = false) {
-        let (problem, taken) = (listening.problem, listening.taken)
-        if parts.set([problem], of: .nameServer) {
-            logger.error(
-                "\(problem)\(hasYielded ? "" : ", retrying every \(Self.retryInterval)")")
-        }
-        parts.update {
-            $0.nameserver = .init(taken: taken)
-            $0.nameserver?.hasYielded = hasYielded
-        }
-    }
-
-    /// Returns `nil` when the task is cancelled, or the host has other addresses.
-    private func serve(
-        _ settings: NameserverSettings, _ record: inout DNSPortRecord
-    ) async -> NameserverError? {
-        let (bound, announce) = AsyncStream.makeStream(of: [Endpoint].self)
-        let server = DNSServer(settings: settings, store: store, identity: identity) { endpoints in
-            show(endpoints, of: settings, lacking: [])
-            announce.yield(endpoints)
-        }
+        let server = DNSServer(settings: settings, store: store, identity: identity)
         statistics.replace(with: server)
         // Cancelled when the server ends and this scope is left.
         async let _ = NameserverLog(settings: settings, logger: logger).follow(server)
-        return await withTaskGroup(of: NameserverError?.self) { group in
-            group.addTask {
-                defer { announce.finish() }
-                do throws(NameserverError) { try await server.run() } catch { return error }
-                return nil
+        do {
+            try await server.run { listeners throws(NameserverError) in
+                try await tend(listeners, of: settings, &record)
             }
-            if let endpoints = await bound.first(where: { _ in true }) {
-                record.recordAnswering(at: settings.endpoints)
-                group.addTask {
-                    await watchAddresses(endpoints, of: settings)
-                    return nil
-                }
-            }
-            defer { group.cancelAll() }
-            return await group.next() ?? nil
+            return true
+        } catch {
+            show(answering: [], [NameserverListening(error)])
+            return false
         }
     }
 
-    /// Reports addresses that the host loses: their sockets stay open without an error, and work
-    /// again if the address returns. Returns when the server should move to other addresses.
-    private func watchAddresses(_ endpoints: [Endpoint], of settings: NameserverSettings) async {
+    /// Opens endpoints as they become possible. Reports addresses that the host loses: their
+    /// sockets stay open without an error, and work again if the address returns.
+    private func tend(
+        _ listeners: Listeners, of settings: NameserverSettings, _ record: inout DNSPortRecord
+    ) async throws(NameserverError) {
         var wanted = settings.endpoints
         var last: (lacking: [Endpoint], hosts: [UInt8]?) = ([], nil)
         while true {
-            await Task.pause(untilBeat: Beat.interval)
+            guard let faults = await openMissing(listeners, &record),
+                try await listeners.startNotifying()
+            else { return }
+            let lacking = listeners.places.compactMap(\.bound).filter {
+                LocalHost.lacks($0.address)
+            }
+            let names = listeners.places.compactMap { place in
+                place.bound.flatMap {
+                    lacking.contains($0) ? nil : "\($0)\(place.isTLS ? " TLS" : "")"
+                }
+            }
+            show(
+                answering: names,
+                faults + lacking.map { .init(lacking: $0, followsHost: followsHost) })
+            try await listeners.pause()
             guard !Task.isCancelled else { return }
-            let lacking = endpoints.filter { LocalHost.lacks($0.address) }
             let hosts = try? FileContent(path: "/etc/hosts", maximumOctets: 1 << 20).octets
             // Only then, since outside Proxmox the lookup may wait for a resolver.
-            if (lacking, hosts) != last { wanted = presentSettings()?.endpoints ?? wanted }
+            if !faults.isEmpty || (lacking, hosts) != last {
+                wanted = presentSettings()?.endpoints ?? wanted
+            }
             if wanted != settings.endpoints,
-                !wanted.contains(where: { LocalHost.lacks($0.address) })
+                listeners.openEndpoints.isEmpty
+                    || wanted.contains(where: { !LocalHost.lacks($0.address) })
             {
                 return
             }
-            if lacking != last.lacking { show(endpoints, of: settings, lacking: lacking) }
             last = (lacking, hosts)
         }
     }
 
-    /// Updates the status and the log with the endpoints that are bound, those for TLS last.
-    private func show(_ endpoints: [Endpoint], of settings: NameserverSettings, lacking: [Endpoint])
+    /// Tries each endpoint that is not open, and returns why it stays so; `nil` if an open one has
+    /// to be left to another program too.
+    private func openMissing(_ listeners: Listeners, _ record: inout DNSPortRecord) async
+        -> [NameserverListening]?
     {
-        let names = endpoints.enumerated().filter { !lacking.contains($0.element) }.map {
-            $0.offset < settings.endpoints.count ? "\($0.element)" : "\($0.element) TLS"
+        let missing = listeners.places.enumerated().filter { $1.bound == nil }
+        guard !missing.isEmpty else { return [] }
+        var faults: [NameserverListening] = []
+        for (index, place) in missing {
+            var failure: NameserverError?
+            if record.yielded(among: [place.endpoint]) == nil {
+                do { try await listeners.open(index) } catch { failure = error }
+            }
+            if case .endpointInUse(let endpoint, _) = failure { record.recordInUse(endpoint) }
+            if let endpoint = record.yielded(among: [place.endpoint]) {
+                faults.append(.init(yielding: endpoint, record: record.path))
+            } else if case .addressNotHere(let endpoint, _) = failure, !place.isTLS {
+                faults.append(.init(lacking: endpoint, followsHost: followsHost))
+            } else if let failure {
+                faults.append(.init(failure))
+            }
         }
-        let problems = lacking.prefix(1).map {
-            NameserverListening(lacking: $0, followsHost: followsHost).problem
+        guard record.yielded(among: listeners.openEndpoints) == nil else { return nil }
+        record.recordAnswering(at: listeners.openEndpoints)
+        return faults
+    }
+
+    /// Brings status and log up to date.
+    private func show(answering names: [String], _ faults: [NameserverListening]) {
+        let former = parts.current.nameserver?.endpoints ?? []
+        let isNews = parts.set(faults.map(\.problem), of: .nameServer)
+        guard isNews || names != former else { return }
+        parts.update {
+            $0.nameserver = .init(endpoints: names, taken: faults.first?.taken)
+            $0.nameserver?.hasYielded = faults.contains(where: \.isYielding)
         }
-        parts.update { $0.nameserver = .init(endpoints: names) }
-        parts.set(problems, of: .nameServer)
-        for problem in problems { logger.error("\(problem)") }
-        for name in names { logger.notice("DNS answers", metadata: ["endpoint": "\(name)"]) }
+        for fault in faults where isNews {
+            logger.error(
+                "\(fault.problem)\(fault.isYielding ? "" : ", retrying every \(Beat.interval)")")
+        }
+        for name in names where !former.contains(name) {
+            logger.notice("DNS answers", metadata: ["endpoint": "\(name)"])
+        }
     }
 }
