@@ -1,4 +1,5 @@
 import ArgumentParser
+import Control
 import PipamAgent
 
 /// `pipam web`
@@ -10,7 +11,7 @@ struct Web: AsyncParsableCommand {
     /// The `--directory` option of `pipam web prepare` and `pipam web serve`.
     struct Directory: ParsableArguments {
         @Option(help: "Where the server's settings and certificate are.", completion: .directory)
-        var directory = "/var/lib/pipam-web"
+        var directory = PreparedPage.usualFolder
     }
 
     /// `pipam web prepare`

@@ -190,6 +190,22 @@ def proxmox_certificate(api: API) -> None:
         until("a key may be in TLS_KEY_FILE", lambda: shown() == in_file("pveproxy-ssl.pem"))
 
 
+def links() -> None:
+    """Mail has the same address of the page as pipamctl web."""
+    os.remove("/etc/default/pveproxy")
+    for names, wanted in (
+        ("DNS:example.net,DNS:*.example.net", f"{os.uname().nodename}.example.net"),
+        ("DNS:proxmox.example.net", "proxmox.example.net"),
+    ):
+        order = "openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=x"
+        files = f"-keyout {PVE}/local/pveproxy-ssl.key -out {PVE}/local/pveproxy-ssl.pem"
+        host.run(*f"{order} {files} -addext subjectAltName={names}".split())
+        host.run(f"{PROGRAMS}/pipam", "web", "prepare")
+        for text in (setup(), host.run(f"{PROGRAMS}/pipamctl", "web")):
+            assert f"https://{wanted}:8053/" in text, text
+    assert "example.net" not in setup("--no-proxmox-certificate")
+
+
 def another_cluster() -> None:
     """pvecm add replaces /etc/pve with that of another cluster."""
     setup("--no-proxmox-certificate")
@@ -227,6 +243,7 @@ def main() -> None:
     try:
         firewall()
         proxmox_certificate(api)
+        links()
         another_cluster()
     except AssertionError:
         print(pathlib.Path("/run/agent.log").read_text()[-3000:])

@@ -1,4 +1,5 @@
 package import ConfigurationFiles
+import Control
 import Glibc
 package import GuardedFiles
 package import Problems
@@ -6,8 +7,6 @@ package import Problems
 /// Why the web server cannot be prepared. Only root can read all that it needs, so
 /// `pipam web prepare` leaves its error in a file for the agent.
 package enum PageFailure {
-    /// Where the package's units prepare the page.
-    private static let usualFolder = "/var/lib/pipam-web"
     private static let fileName = "failure"
 
     /// Saves the error for the agent until `clear`. If saving fails, the caller's log still has it.
@@ -48,7 +47,8 @@ package enum PageFailure {
 
     /// The problem that keeps the web interface from starting; `nil` if none is known.
     package static func problem(_ web: Configuration.Web) -> Problem? {
-        (ofOwnFiles(web) ?? read(in: usualFolder).map { String(decoding: $0, as: UTF8.self) })
+        (ofOwnFiles(web)
+            ?? read(in: PreparedPage.usualFolder).map { String(decoding: $0, as: UTF8.self) })
             .map { Problem(.pageUnusable, .agent, $0) }
     }
 

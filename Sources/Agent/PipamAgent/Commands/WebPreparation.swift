@@ -81,7 +81,13 @@ package enum WebPreparation {
         if !FileContent.exists("\(folder)/\(WebSettings.sessionSecretName)") {
             try own.replace(WebSettings.sessionSecretName, with: RandomOctets.make(32), mode: 0o400)
         }
-        if let identity = try identity(web, configuration, in: open) {
+        let identity = try identity(web, configuration, in: open)
+        if let name = identity.flatMap({ web.name(in: $0.leaf) }) {
+            try open.replace(PreparedPage.certifiedName, with: Array(name.utf8), mode: 0o644)
+        } else {
+            try open.remove(PreparedPage.certifiedName)
+        }
+        if let identity {
             let chain = try identity.chain.map { try $0.pem }.joined()
             try own.replace(
                 WebSettings.identityName, with: Array((identity.key.pem + chain).utf8),
@@ -193,9 +199,30 @@ extension Configuration.Web {
     /// The page, by the name that people most likely use for Proxmox: only then does their browser
     /// send its ticket here.
     var url: String {
-        let host =
-            names.first ?? ownAddress ?? allNames.first { IPAddress($0) != nil } ?? LocalHost.name()
+        let certified = FileContent.text(
+            at: "\(PreparedPage.usualFolder)/\(PreparedPage.certifiedName)", maximumOctets: 255)
+        let name = names.first ?? (certified.isEmpty ? nil : certified)
+        let host = name ?? ownAddress ?? allNames.first { IPAddress($0) != nil } ?? LocalHost.name()
         return "https://\(host.contains(":") ? "[\(host)]" : host):\(port)/"
+    }
+
+    /// The name in a custom certificate of Proxmox's that most likely leads to the page; `nil` for
+    /// other certificates, and if the page is at another address than Proxmox's.
+    fileprivate func name(in certificate: Certificate) -> String? {
+        let addresses = ((try? LocalHost.managementAddresses()) ?? []).map(\.description)
+        guard showsProxmoxCertificate, ownAddress.map(addresses.contains) ?? true,
+            WebPreparation.certificateFiles(self)?.certificate.hasSuffix("/pve-ssl.pem") == false
+        else { return nil }
+        let own = LocalHost.name().lowercased() + "."
+        let listed = ((try? certificate.hostNames) ?? []).map { $0.lowercased() }
+        let expanded = listed.filter { $0.hasPrefix("*.") }.map { own + $0.dropFirst(2) }
+        let usable = (listed + expanded).filter { name in
+            name != "localhost"
+                && name.split(separator: ".").allSatisfy { HostLabel(String($0)) != nil }
+        }
+        let known = allNames
+        return usable.first { $0.hasPrefix(own) && known.contains($0) }
+            ?? usable.first { $0.hasPrefix(own) } ?? usable.first
     }
 
     private var ownAddress: String? {

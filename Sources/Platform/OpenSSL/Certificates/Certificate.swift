@@ -45,6 +45,16 @@ package struct Certificate: Hashable, Sendable {
         commonName = Self.commonName(of: certificate)
     }
 
+    /// The subject alternative names of kind DNS.
+    package var hostNames: [String] {
+        get throws(OpenSSLError) {
+            let handle = try Self.decoded(der)
+            var status: Int32 = 0
+            let names = X509_get_ext_d2i(handle.pointer, NID_subject_alt_name, &status, nil)
+            return try AlternativeNames.texts(of: GEN_DNS, in: names, status: status)
+        }
+    }
+
     /// All certificates of a text, in its order; empty if there are none. Throws if one of them is
     /// damaged or if there are more than `maximumChain`.
     package static func chain(pem: String) throws(OpenSSLError) -> [Certificate] {
@@ -135,6 +145,13 @@ enum AlternativeNames {
     static func uris(
         in names: UnsafeMutableRawPointer?, status: Int32
     ) throws(OpenSSLError) -> [String] {
+        try texts(of: GEN_URI, in: names, status: status)
+    }
+
+    /// The same for any kind of name that is a text.
+    static func texts(
+        of wanted: Int32, in names: UnsafeMutableRawPointer?, status: Int32
+    ) throws(OpenSSLError) -> [String] {
         guard let names = names.map({ OpaquePointer($0) }) else {
             guard status == -1 else {
                 throw .unusable(what: "certificate", reason: "its names cannot be read")
@@ -142,17 +159,17 @@ enum AlternativeNames {
             return []
         }
         defer { GENERAL_NAMES_free(names) }
-        var uris: [String] = []
+        var texts: [String] = []
         for index in 0..<OPENSSL_sk_num(names) {
             guard let name = OPENSSL_sk_value(names, index) else { continue }
             var kind: Int32 = 0
             let value = GENERAL_NAME_get0_value(
                 name.assumingMemoryBound(to: GENERAL_NAME.self), &kind)
-            guard kind == GEN_URI, let value else { continue }
+            guard kind == wanted, let value else { continue }
             let text = UnsafePointer(value.assumingMemoryBound(to: ASN1_STRING.self))
-            uris.append(try uri(text))
+            texts.append(try plain(text))
         }
-        return uris
+        return texts
     }
 
     /// A stack of one `GENERAL_NAME` that holds `uri`.
@@ -179,7 +196,7 @@ enum AlternativeNames {
         return names
     }
 
-    private static func uri(_ text: UnsafePointer<ASN1_STRING>) throws(OpenSSLError) -> String {
+    private static func plain(_ text: UnsafePointer<ASN1_STRING>) throws(OpenSSLError) -> String {
         let octets = UnsafeBufferPointer(
             start: ASN1_STRING_get0_data(text), count: Int(ASN1_STRING_length(text)))
         // A zero octet or a letter of another script could make one name look like another.

@@ -210,7 +210,12 @@ struct SetupSettings {
         let address = ([place?.address].compactMap(\.self) + host.namedAddresses).first {
             !$0.isWildcard
         }
-        let name = own.text.texts(["web", "names"])?.first ?? address?.description ?? host.name
+        let path = "\(host.root)\(PreparedPage.usualFolder)/\(PreparedPage.certifiedName)"
+        let octets = showsProxmoxCertificate ? try? SettingsFile.read(path) : nil
+        let certified = octets.map { String(decoding: $0, as: UTF8.self) }
+        let name =
+            own.text.texts(["web", "names"])?.first ?? certified ?? address?.description
+            ?? host.name
         return "https://\(name.contains(":") ? "[\(name)]" : name):\(place?.port ?? 8053)/"
     }
 
