@@ -9,6 +9,8 @@ package struct LocalMail: Sendable {
     /// Why the mail server did not accept a message.
     package struct Failure: Error, CustomStringConvertible {
         let reason: String
+        /// The server has refused for good.
+        var isRefusal = false
 
         package var description: String {
             "the mail server at \(LocalMail.server) did not accept the message: \(reason)"
@@ -21,8 +23,14 @@ package struct LocalMail: Sendable {
     /// RFC 5322 section 2.1.1 allows 998.
     private static let lineOctets = 900
 
+    private let domain: String
+    /// All but the first header.
+    private let rest: String
+    /// Without a domain, the mail server adds the one that all system mail gets (`myorigin`).
+    private var sender = "root"
+
     /// Headers and body, in ASCII with CRLF. libcurl doubles a dot at the start of a line.
-    let text: String
+    var text: String { "From: pipam <\(sender)>\r\n" + rest }
 
     /// Makes a message. No argument can add a header or end the message.
     package init(host: String, subject: String, lines: [String]) {
@@ -31,9 +39,9 @@ package struct LocalMail: Sendable {
             $0.utf8.count <= Self.lineOctets && $0.utf8.allSatisfy(visible.contains)
         }
         let body = lines.joined(separator: "\r\n")
-        let domain = host.filter { $0.isASCII && ($0.isLetter || $0.isNumber || "-.".contains($0)) }
+        domain = host.filter { $0.isASCII && ($0.isLetter || $0.isNumber || "-.".contains($0)) }
         let headers = [
-            "From: pipam <root@\(domain)>", "To: \(Self.recipient)", "Subject: \(subject)",
+            "To: \(Self.recipient)", "Subject: \(subject)",
             "Date: \(Self.date)", "Message-ID: <\(UUID())@\(domain)>",
             "Auto-Submitted: auto-generated", "MIME-Version: 1.0",
             "Content-Type: text/plain; charset=utf-8",
@@ -42,14 +50,27 @@ package struct LocalMail: Sendable {
         .map { String(decoding: $0.utf8.filter(visible.contains), as: UTF8.self) }
         let encoded =
             isPlain ? body : Data(body.utf8).base64EncodedString(options: .lineLength76Characters)
-        text = headers.map { $0.prefix(Self.lineOctets) + "\r\n" }.joined() + "\r\n\(encoded)\r\n"
+        rest = headers.map { $0.prefix(Self.lineOctets) + "\r\n" }.joined() + "\r\n\(encoded)\r\n"
     }
 
     /// Returns when the server has accepted the message. A cancelled task does not wait for that.
     package func send() async throws(Failure) {
+        do {
+            try await submit(from: sender)
+        } catch {
+            guard error.isRefusal else { throw error }
+            // Exim takes no sender without a domain over SMTP.
+            var qualified = self
+            qualified.sender = "root@\(domain)"
+            try await qualified.submit(from: Self.recipient)
+        }
+    }
+
+    /// - `origin`: the sender in the envelope.
+    private func submit(from origin: String) async throws(Failure) {
         let (results, result) = AsyncStream.makeStream(of: Result<Void, Failure>.self)
         do {
-            try OwnThread("pipam-mail") { transfer { result.yield($0) } }.detach()
+            try OwnThread("pipam-mail") { transfer(from: origin) { result.yield($0) } }.detach()
         } catch {
             throw Failure(reason: error.reason)
         }
@@ -58,7 +79,7 @@ package struct LocalMail: Sendable {
     }
 
     /// Reports the outcome before it closes the connection, which may wait for the server again.
-    private func transfer(_ report: (Result<Void, Failure>) -> Void) {
+    private func transfer(from origin: String, _ report: (Result<Void, Failure>) -> Void) {
         guard curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK, let easy = curl_easy_init()
         else { return report(.failure(Failure(reason: "libcurl gives no handle"))) }
         let recipients = curl_slist_append(nil, "<\(Self.recipient)>")
@@ -75,7 +96,7 @@ package struct LocalMail: Sendable {
             return [
                 pipam_curl_set_text(easy, CURLOPT_URL, "smtp://\(Self.server)/localhost"),
                 pipam_curl_set_text(easy, CURLOPT_PROXY, ""),
-                pipam_curl_set_text(easy, CURLOPT_MAIL_FROM, "<\(Self.recipient)>"),
+                pipam_curl_set_text(easy, CURLOPT_MAIL_FROM, "<\(origin)>"),
                 pipam_curl_set_pointer(easy, CURLOPT_MAIL_RCPT, recipients),
                 pipam_curl_set_pointer(easy, CURLOPT_READDATA, file),
                 pipam_curl_set_long(easy, CURLOPT_UPLOAD, 1),
@@ -90,7 +111,7 @@ package struct LocalMail: Sendable {
         _ = pipam_curl_get_long(easy, CURLINFO_RESPONSE_CODE, &status)
         let reason =
             status >= 400 ? "SMTP status \(status)" : String(cString: curl_easy_strerror(code))
-        report(.failure(Failure(reason: reason)))
+        report(.failure(Failure(reason: reason, isRefusal: status >= 500)))
     }
 
     /// The present time as in RFC 5322 section 3.3.
