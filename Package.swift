@@ -245,7 +245,7 @@ let agent: [Target] = [
         "Inventory", "Planning", "Records", "Zones", "ClusterState", "Consensus",
         "PeerConnections", "Nameserver", "Signing", "Webhook", "Control", "ControlServing",
         "InternationalNames", "OpenSSL", "TerminalText", "Threads", "DNSWire", "Imports",
-        "SmartProxy", "HTTPClient", log),
+        "SmartProxy", "HTTPClient", "ResolverSetup", log),
     part(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
@@ -349,7 +349,8 @@ let tests: [Target] = [
         "Agent/ImportsTests", "Inventory", "Records", "Zones", "ClusterState", "Control",
         "Imports"),
     suite(
-        "Agent/OperationsTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
+        "Agent/OperationsTests", "ResolverSetup", "Problems", "StateStorage", "AgentStatus",
+        "ZonePublishing",
         "Operations", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Signing",
         "Control", "ControlText", "ControlServing", "OpenSSL", "Threads", "AgentTestSupport",
         "TestServers", "Consensus", "Nameserver", "Proxmox", "TerminalText", "TestSupport",

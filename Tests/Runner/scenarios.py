@@ -159,6 +159,8 @@ SCENARIOS = [
     script("problems-slow", "--slow", tiers=LONG, seconds=900),
     # setup
     script("own_domains"),
+    script("laptop_names-check", "check", seconds=90),
+    script("laptop_names-watch", "watch", seconds=180),
     script("firewall_and_page", SHIPPED, seconds=40),
     script("first_setup", SHIPPED),
     script("manual_output", before=ISOLATED, seconds=40),

@@ -80,6 +80,9 @@ class Site:
                     found.add(("record", f"{name} {data.rdtype.name} {data}", ttl))
         found |= {("entry", row) for row in self.read("addresses/export").splitlines()}
         found |= {("mute", str(one)) for one in json.loads(self.read("problems"))["mutes"]}
+        status = json.loads(self.read("status"))
+        found |= {("resolver", one["address"]) for one in status.get("resolvers", [])}
+        found.add(("next step", status.get("needs_resolver", False)))
         for kind in ("network", "key", "guest"):
             items = json.loads(self.read(f"{kind}s"))[f"{kind}s"]
             found |= {(kind, json.dumps(item, sort_keys=True)) for item in items}

@@ -47,9 +47,8 @@ exec dhcpcd --nobackground --config /run/dhcpcd.conf --script /bin/true eth0
 class InstalledHome(Home):
     """A host with the package's units and paths, and a router on each of its bridges."""
 
-    def __init__(self, directory: pathlib.Path, bridges: int):
-        programs = problem_lab.visible(host_lab.PROGRAMS, directory / "programs")
-        self.lab = problem_lab.Lab(directory, programs, None, 1)
+    def __init__(self, lab: problem_lab.Lab, bridges: int):
+        self.lab = lab
         self.host = self.lab.leader
         self.host.files = self.lab.proxmox.files
         self.host.files.node = self.host.name
@@ -59,7 +58,7 @@ class InstalledHome(Home):
             assert ctypes.CDLL(None).setns(space.fileno(), 0) == 0
         for number in range(1, bridges):
             host_lab.ip(f"link add vmbr{number} up type bridge forward_delay 0")
-        self.routers = [Router(directory, number) for number in range(bridges)]
+        self.routers = [Router(lab.directory, number) for number in range(bridges)]
         self.host.run(f"systemctl start {problem_lab.UNITS}")
 
     def set_up(self, *networks: str) -> None:
@@ -86,15 +85,22 @@ class InstalledHome(Home):
 
 
 @contextlib.contextmanager
-def installed_home(bridges: int):
-    """A home in a file system of its own. Nothing is deleted there: it has the programs mounted."""
+def installed_lab():
+    """A host in a file system of its own. Nothing is deleted there: it has the programs mounted."""
     folder = pathlib.Path(tempfile.mkdtemp(prefix="pipam-installed-"))
     subprocess.run(["mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder], check=True)
     try:
-        yield InstalledHome(folder, bridges)
+        programs = problem_lab.visible(host_lab.PROGRAMS, folder / "programs")
+        yield problem_lab.Lab(folder, programs, None, 1)
     finally:
         subprocess.run(["umount", "--lazy", folder], check=True)
         folder.rmdir()
+
+
+@contextlib.contextmanager
+def installed_home(bridges: int):
+    with installed_lab() as lab:
+        yield InstalledHome(lab, bridges)
 
 
 class Machine(Guest):

@@ -227,7 +227,7 @@ enum ImportRules {
                 "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState",
                 "Consensus", "PeerConnections", "Nameserver", "Signing", "Webhook", "Control",
                 "ControlServing", "InternationalNames", "OpenSSL", "TerminalText", "Threads",
-                "DNSWire", "Imports", "SmartProxy", "HTTPClient", "Logging",
+                "DNSWire", "Imports", "SmartProxy", "HTTPClient", "ResolverSetup", "Logging",
             ]),
         Target(
             .agent, "PipamAgent",

@@ -10,9 +10,11 @@ struct Feature {
     private let level: UInt32
     private let refusal: @Sendable (_ present: UInt32) -> ControlError
 
+    func isAvailable(at present: UInt32) -> Bool { present >= level }
+
     /// Throws if a cluster of this level lacks the feature.
     func require(at present: UInt32) throws(ControlError) {
-        guard present >= level else { throw refusal(present) }
+        guard isAvailable(at: present) else { throw refusal(present) }
     }
 
     /// Throws if a cluster of this level cannot take the command.
@@ -63,6 +65,8 @@ extension Feature {
     private static let networkAmendments = Feature(
         level: 6, "this change of a network needs version 0.6.0 on every host",
         remedy: "\(olderHosts), or use pipamctl network add or the settings file")
+    static let watchingResolvers = Feature(
+        level: 6, "watching resolvers needs version 0.6.0 on every host", remedy: olderHosts)
     static let links = version5("links need")
     static let entryAliases = version5("aliases of entries need")
     static let muting = version5("muting needs")

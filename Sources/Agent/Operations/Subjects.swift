@@ -54,7 +54,7 @@ package struct Subjects: Sendable {
             provisioning.routes, dnssec.routes, plans.routes, providers.routes, collection.routes,
             settings.routes, history.routes, undo.routes, backups.routes, clusterStatus.routes,
             memberList.routes, members.routes, joins.routes, status.routes, health.routes,
-            links.routes, muting.routes, notify.routes,
+            links.routes, muting.routes, notify.routes, resolverEdits.routes,
         ]
         return Router(Array(routes.joined()), events: events, host: peers)
     }
@@ -91,6 +91,8 @@ package struct Subjects: Sendable {
     var resolvers: ResolverOperations {
         .init(store: store, peers: peers, cluster: cluster, parts: parts)
     }
+    var resolverEdits: ResolverEditOperations { .init(editor: editor, parts: parts) }
+    package var resolverWatch: ResolverWatch { .init(operations: resolvers) }
     var provisioning: ProvisioningOperations { .init(store: store, proxyLog: proxyLog) }
     var dnssec: SigningOperations { .init(store: store, signing: signing) }
     var plans: PlanOperations {

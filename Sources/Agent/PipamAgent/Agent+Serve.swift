@@ -20,6 +20,7 @@ extension Agent {
         return listeners(for: subjects, configuration) + [
             BackgroundService { await problems.run() },
             BackgroundService { await units.run() },
+            BackgroundService { [watch = subjects.resolverWatch] in await watch.run() },
             BackgroundService { [survey = subjects.survey] in
                 var notifier = Notifier(survey: survey, members: mail, logger: logger)
                 await notifier.run()

@@ -503,6 +503,14 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._body = .keyed(newValue)}
   }
 
+  package var reportResolver: MessageWatchedResolver {
+    get {
+      if case .reportResolver(let v)? = _storage._body {return v}
+      return MessageWatchedResolver()
+    }
+    set {_uniqueStorage()._body = .reportResolver(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Body: Equatable, Sendable {
@@ -554,6 +562,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     case changeNetwork(MessageChangeNetwork)
     case edit(MessageEdit)
     case keyed(MessageKeyedChange)
+    case reportResolver(MessageWatchedResolver)
 
   }
 
@@ -1208,6 +1217,15 @@ package nonisolated struct MessageEdit: Sendable {
     set {edit = .mute(newValue)}
   }
 
+  /// From level 6 on.
+  package var resolver: MessageResolverEdit {
+    get {
+      if case .resolver(let v)? = edit {return v}
+      return MessageResolverEdit()
+    }
+    set {edit = .resolver(newValue)}
+  }
+
   /// Others that have the names or addresses lose them.
   package var replaces: Bool = false
 
@@ -1222,6 +1240,8 @@ package nonisolated struct MessageEdit: Sendable {
     case forget(MessageReportGone)
     /// From level 5 on.
     case mute(MessageMutings)
+    /// From level 6 on.
+    case resolver(MessageResolverEdit)
 
   }
 
@@ -1356,6 +1376,65 @@ package nonisolated struct MessageMutings: Sendable {
   package var mutings: [MessageMuting] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// A resolver, and zones that have to resolve there. From level 6 on.
+package nonisolated struct MessageWatchedResolver: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Address and port.
+  package var endpoint: String = String()
+
+  package var zones: [String] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+package nonisolated struct MessageResolverEdit: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var edit: MessageResolverEdit.OneOf_Edit? = nil
+
+  package var watch: MessageWatchedResolver {
+    get {
+      if case .watch(let v)? = edit {return v}
+      return MessageWatchedResolver()
+    }
+    set {edit = .watch(newValue)}
+  }
+
+  package var unwatch: MessageWatchedResolver {
+    get {
+      if case .unwatch(let v)? = edit {return v}
+      return MessageWatchedResolver()
+    }
+    set {edit = .unwatch(newValue)}
+  }
+
+  package var dismissStep: Bool {
+    get {
+      if case .dismissStep(let v)? = edit {return v}
+      return false
+    }
+    set {edit = .dismissStep(newValue)}
+  }
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated enum OneOf_Edit: Equatable, Sendable {
+    case watch(MessageWatchedResolver)
+    case unwatch(MessageWatchedResolver)
+    case dismissStep(Bool)
+
+  }
 
   package init() {}
 }
@@ -1704,6 +1783,15 @@ package nonisolated struct MessageRevision: Sendable {
       set {step = .muting(newValue)}
     }
 
+    /// From level 6 on.
+    package var resolver: MessageResolverEdit {
+      get {
+        if case .resolver(let v)? = step {return v}
+        return MessageResolverEdit()
+      }
+      set {step = .resolver(newValue)}
+    }
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package nonisolated enum OneOf_Step: Equatable, Sendable {
@@ -1718,6 +1806,8 @@ package nonisolated struct MessageRevision: Sendable {
       case rights(MessageRevision.Rights)
       case keyed(MessageRevision.Keyed)
       case muting(MessageMuting)
+      /// From level 6 on.
+      case resolver(MessageResolverEdit)
 
     }
 
@@ -6583,6 +6673,17 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
     set {_uniqueStorage()._mutes = newValue}
   }
 
+  /// From level 6 on.
+  package var resolvers: [MessageWatchedResolver] {
+    get {_storage._resolvers}
+    set {_uniqueStorage()._resolvers = newValue}
+  }
+
+  package var isResolverStepDismissed: Bool {
+    get {_storage._isResolverStepDismissed}
+    set {_uniqueStorage()._isResolverStepDismissed = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -7274,7 +7375,7 @@ nonisolated extension MessageNodeKey: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0\u{2}\u{14}keyed\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0\u{2}\u{14}keyed\0\u{4}t\u{2}report_resolver\0")
 
   fileprivate class _StorageClass {
     var _timeSeconds: UInt64 = 0
@@ -7943,6 +8044,19 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
             _storage._body = .keyed(v)
           }
         }()
+        case 600: try {
+          var v: MessageWatchedResolver?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .reportResolver(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .reportResolver(v)
+          }
+        }()
         default: break
         }
       }
@@ -8165,6 +8279,10 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case .keyed?: try {
         guard case .keyed(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 420)
+      }()
+      case .reportResolver?: try {
+        guard case .reportResolver(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 600)
       }()
       default: break
       }
@@ -9022,7 +9140,7 @@ nonisolated extension MessageOwnEntries: SwiftProtobuf.Message, SwiftProtobuf._M
 
 nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Edit"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}entries\0\u{1}undo\0\u{1}forget\0\u{1}replaces\0\u{2}\u{f}mute\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}entries\0\u{1}undo\0\u{1}forget\0\u{1}replaces\0\u{2}\u{f}mute\0\u{2}\u{a}resolver\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -9091,6 +9209,19 @@ nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._Message
           self.edit = .mute(v)
         }
       }()
+      case 30: try {
+        var v: MessageResolverEdit?
+        var hadOneofValue = false
+        if let current = self.edit {
+          hadOneofValue = true
+          if case .resolver(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.edit = .resolver(v)
+        }
+      }()
       default: break
       }
     }
@@ -9123,9 +9254,17 @@ nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._Message
     if self.replaces != false {
       try visitor.visitSingularBoolField(value: self.replaces, fieldNumber: 5)
     }
-    try { if case .mute(let v)? = self.edit {
+    switch self.edit {
+    case .mute?: try {
+      guard case .mute(let v)? = self.edit else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 20)
-    } }()
+    }()
+    case .resolver?: try {
+      guard case .resolver(let v)? = self.edit else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 30)
+    }()
+    default: break
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -9329,6 +9468,120 @@ nonisolated extension MessageMutings: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
   package static func ==(lhs: MessageMutings, rhs: MessageMutings) -> Bool {
     if lhs.mutings != rhs.mutings {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageWatchedResolver: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".WatchedResolver"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}endpoint\0\u{1}zones\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.endpoint) }()
+      case 2: try { try decoder.decodeRepeatedStringField(value: &self.zones) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.endpoint.isEmpty {
+      try visitor.visitSingularStringField(value: self.endpoint, fieldNumber: 1)
+    }
+    if !self.zones.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.zones, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageWatchedResolver, rhs: MessageWatchedResolver) -> Bool {
+    if lhs.endpoint != rhs.endpoint {return false}
+    if lhs.zones != rhs.zones {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageResolverEdit: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ResolverEdit"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}watch\0\u{1}unwatch\0\u{3}dismiss_step\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try {
+        var v: MessageWatchedResolver?
+        var hadOneofValue = false
+        if let current = self.edit {
+          hadOneofValue = true
+          if case .watch(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.edit = .watch(v)
+        }
+      }()
+      case 2: try {
+        var v: MessageWatchedResolver?
+        var hadOneofValue = false
+        if let current = self.edit {
+          hadOneofValue = true
+          if case .unwatch(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.edit = .unwatch(v)
+        }
+      }()
+      case 3: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.edit != nil {try decoder.handleConflictingOneOf()}
+          self.edit = .dismissStep(v)
+        }
+      }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    switch self.edit {
+    case .watch?: try {
+      guard case .watch(let v)? = self.edit else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    }()
+    case .unwatch?: try {
+      guard case .unwatch(let v)? = self.edit else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    }()
+    case .dismissStep?: try {
+      guard case .dismissStep(let v)? = self.edit else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 3)
+    }()
+    case nil: break
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageResolverEdit, rhs: MessageResolverEdit) -> Bool {
+    if lhs.edit != rhs.edit {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -9713,7 +9966,7 @@ nonisolated extension MessageRevision.Hiding: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageRevision.protoMessageName + ".Step"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}entry\0\u{1}overrides\0\u{1}hiding\0\u{1}network\0\u{1}zone\0\u{1}rights\0\u{1}keyed\0\u{2}\u{c}muting\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}entry\0\u{1}overrides\0\u{1}hiding\0\u{1}network\0\u{1}zone\0\u{1}rights\0\u{1}keyed\0\u{2}\u{c}muting\0\u{2}\u{a}resolver\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -9833,6 +10086,19 @@ nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf
           self.step = .muting(v)
         }
       }()
+      case 30: try {
+        var v: MessageResolverEdit?
+        var hadOneofValue = false
+        if let current = self.step {
+          hadOneofValue = true
+          if case .resolver(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.step = .resolver(v)
+        }
+      }()
       default: break
       }
     }
@@ -9879,6 +10145,10 @@ nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf
     case .muting?: try {
       guard case .muting(let v)? = self.step else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 20)
+    }()
+    case .resolver?: try {
+      guard case .resolver(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 30)
     }()
     case nil: break
     }
@@ -17702,7 +17972,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -17729,6 +17999,8 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _beforeLeapSeconds: UInt64 = 0
     var _hostDomain: String? = nil
     var _mutes: [MessageProblemKey] = []
+    var _resolvers: [MessageWatchedResolver] = []
+    var _isResolverStepDismissed: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -17763,6 +18035,8 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _beforeLeapSeconds = source._beforeLeapSeconds
       _hostDomain = source._hostDomain
       _mutes = source._mutes
+      _resolvers = source._resolvers
+      _isResolverStepDismissed = source._isResolverStepDismissed
     }
   }
 
@@ -17805,6 +18079,8 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 400: try { try decoder.decodeSingularMessageField(value: &_storage._sdnNetworks) }()
         case 520: try { try decoder.decodeSingularStringField(value: &_storage._hostDomain) }()
         case 540: try { try decoder.decodeRepeatedMessageField(value: &_storage._mutes) }()
+        case 600: try { try decoder.decodeRepeatedMessageField(value: &_storage._resolvers) }()
+        case 601: try { try decoder.decodeSingularBoolField(value: &_storage._isResolverStepDismissed) }()
         default: break
         }
       }
@@ -17889,6 +18165,12 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       if !_storage._mutes.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._mutes, fieldNumber: 540)
       }
+      if !_storage._resolvers.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._resolvers, fieldNumber: 600)
+      }
+      if _storage._isResolverStepDismissed != false {
+        try visitor.visitSingularBoolField(value: _storage._isResolverStepDismissed, fieldNumber: 601)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -17922,6 +18204,8 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._beforeLeapSeconds != rhs_storage._beforeLeapSeconds {return false}
         if _storage._hostDomain != rhs_storage._hostDomain {return false}
         if _storage._mutes != rhs_storage._mutes {return false}
+        if _storage._resolvers != rhs_storage._resolvers {return false}
+        if _storage._isResolverStepDismissed != rhs_storage._isResolverStepDismissed {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -82,6 +82,8 @@ package struct Command: Hashable, Sendable {
         case reportLinks(HostLinks)
         /// Record devices that are no guests.
         case reportDevices(DeviceReport)
+        /// These zones have passed a check at a watched resolver.
+        case reportResolver(WatchedResolver)
         /// Hide a guest, or publish it again.
         case hideGuest(GuestHiding)
         /// Raise the serials of zones. Version 0.2.0 also restored backups with it.

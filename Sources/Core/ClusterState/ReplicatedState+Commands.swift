@@ -106,6 +106,7 @@ extension ReplicatedState {
         case .recordGuests(let report): apply(report)
         case .reportLinks(let links): return apply(links, command, by: node)
         case .reportDevices(let report): record(report)
+        case .reportResolver(let passed): resolvers.record(passed, among: zones)
         case .hideGuest(let hiding): return apply(hiding)
         case .keepMarks(let provider, let marks): keep(marks, for: provider)
         case .forgetProvider(let name): formerProviders[name] = nil
@@ -195,7 +196,7 @@ extension Command.Body {
             .changeSDN,
             .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords, .importZone,
             .removeZone, .reverseZone, .signZone, .unsignZone, .shareSecret, .hideGuest,
-            .reportDevices,
+            .reportDevices, .reportResolver,
             .restoreState, .reportLinks, .forgetProvider, .provisionRecord, .reserveAddress,
             .freeAddress, .allocate, .stageBackup, .restoreBackup, .changeNetwork, .edit, .keyed:
             false

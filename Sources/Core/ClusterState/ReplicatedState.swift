@@ -92,6 +92,8 @@ package struct ReplicatedState: Sendable {
     var entries = EntryTable()
     /// The problems that the operator accepts. From level 5 on.
     package internal(set) var mutes = Mutes()
+    /// The resolvers that the leader checks. From level 6 on.
+    package internal(set) var resolvers = WatchedResolvers()
     /// The operator's recent changes, the latest last.
     package internal(set) var revisions: [Revision] = []
     /// The addresses that are reserved for hosts.

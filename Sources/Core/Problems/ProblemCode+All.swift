@@ -22,7 +22,7 @@ extension ProblemCode {
         providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent,
         signaturesEnding, keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift,
         addressInUseTwice, tokenMissing, listeningFailed, publishingPaused, guestsNotRecorded,
-        firewallLimits, addressContested, guestsNotBack,
+        resolverFailing, firewallLimits, addressContested, guestsNotBack,
         addressUsedByDevice, tooManyDevices, guestAddressContradicted,
         guestAddressDoubted, guestAddressRefused, guestAddressSilent, guestDHCPUnanswered,
         guestAddressReused, guestPrefixEnded, networkUnmapped, guestNoAgent,

@@ -1,9 +1,13 @@
 // MARK: - Notices
 
 extension ProblemCode {
+    package static let resolverFailing = Self(
+        "resolver_failing", .notice, .network, title: "Names fail at your resolver",
+        "A watched resolver no longer gives the names of a zone.",
+        remedy: "run pipamctl resolver check --server ADDRESS, which names the cause")
     package static let firewallLimits = Self(
         "firewall_limits", .notice, .network, title: "Firewall limits a port",
-        "Proxmox's firewall opens a port to others, but not to this host's network or resolver.",
+        "Proxmox's firewall opens a port to others, but not to your resolver or network.",
         remedy: "run the pvesh commands that pipamctl status prints")
     package static let addressContested = Self(
         "address_contested", .notice, .guests, title: "Address contested",

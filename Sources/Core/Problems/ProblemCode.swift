@@ -57,6 +57,7 @@ package struct ProblemCode: Sendable {
     /// Whether only the leader can detect the problem, so that other hosts ask the leader.
     package var isKnownToLeader: Bool {
         part == .provider && self != .providerAbandoned || self == .proxmoxHostOffline
+            || self == .resolverFailing
             || [.voterDead, .memberSilent, .zoneNotSigned, .providersDiffer, .removedHostBack]
                 .contains(self)
     }

@@ -27,6 +27,8 @@ package struct ProblemRegistry: Sendable {
         case units
         /// Carries out dynamic updates.
         case updates
+        /// On the leader: checks the watched resolvers.
+        case resolvers
     }
 
     /// The problems that began and ended with one call.

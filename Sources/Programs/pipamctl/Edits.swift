@@ -57,12 +57,12 @@ struct Undo: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Undo your last change, or one that pipamctl history lists.",
         discussion: """
-            It undoes changes to guests, address entries, records, zones, networks, mutes and \
-            keys' permissions, and withdraws a change that waits for approval. It refuses if the \
-            item has changed since, or now has another holder. Repeating it changes nothing: give \
-            the numbers of earlier changes, the latest first. It cannot undo claims, releases, key \
-            add, key remove, a new secret and guest forget; without a number it stops at them. On \
-            a terminal it shows what would change, and asks.
+            It undoes changes to guests, address entries, records, zones, networks, mutes, watched \
+            resolvers and keys' permissions, and withdraws a change that waits for approval. It \
+            refuses if the item has changed since, or now has another holder. Repeating it changes \
+            nothing: give the numbers of earlier changes, the latest first. It cannot undo claims, \
+            releases, key add, key remove, a new secret and guest forget; without a number it \
+            stops at them. On a terminal it shows what would change, and asks.
             """)
 
     @OptionGroup var common: CommonOptions

@@ -15,9 +15,43 @@ extension StatusAnswer {
             ? "Publishing is paused; pipamctl publish resume continues it.\n" : ""
         let title = "pipam \(version) on \(host), up \(age), \(cluster), ".printable
         let all = section("To do", errors.map(\.line)) + noticeSection(notices)
-        let end = all.isEmpty ? "\nNothing needs to be done.\n" : all
+        let end = all.isEmpty && nextStep.isEmpty ? "\nNothing needs to be done.\n" : all
         return "\(first)\(title)state \(stateIndex)\n\(publishing)\n\(sourceTable)\n"
-            + nameServerLine + providerTables + end + mutingLines
+            + nameServerLine + resolverLines + providerTables + end + mutingLines + nextStep
+    }
+
+    /// How to get the names to other computers, while no resolver is known to have them.
+    private var nextStep: String {
+        guard needsResolver != true else {
+            return """
+
+                Next step: connect your resolver, so that your computers find these names.
+                  pipamctl resolver                 shows how, also if you have none
+                  pipamctl resolver watch ADDRESS   keeps checking it, once it is connected
+                  pipamctl resolver dismiss         hides this step
+
+                """
+        }
+        let states = Set((resolvers ?? []).flatMap(\.zones).map(\.state))
+        guard states == [.notForwarded], let address = resolvers?.first?.address else { return "" }
+        return "\nNext step: find out why your resolver does not have the names yet.\n"
+            + "  pipamctl resolver check --server \(address.shellWord)".printable + "\n"
+    }
+
+    private var resolverLines: String {
+        (resolvers ?? []).map { resolver in
+            let parts = ResolverZone.State.allCases.compactMap { state -> String? in
+                let names = resolver.zones.filter { $0.state == state }.map { $0.name.dropLast() }
+                let label = state == .answers ? "answers for" : "\(Wording.words(state)):"
+                return names.isEmpty ? nil : "\(label) \(names.joined(separator: ", "))"
+            }
+            let result =
+                parts.isEmpty
+                ? "not checked yet"
+                : parts.joined(separator: "; ")
+                    + " (\(Wording.past(resolver.checkedAt, now: time)))"
+            return "Resolver \(resolver.address): \(result)".printable + "\n"
+        }.joined()
     }
 
     /// Counts what is muted, or else tells how to mute.

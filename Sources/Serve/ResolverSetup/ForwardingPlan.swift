@@ -5,6 +5,8 @@ package import Inventory
 package struct ForwardingPlan: Hashable, Sendable {
     /// The most agents in a recipe: more would make the configuration longer, but no safer.
     package static let maximumServers = 6
+    /// Older clients search no more domains.
+    private static let maximumDomains = 6
 
     /// A zone, as configurations write it.
     struct Zone: Hashable {
@@ -13,6 +15,8 @@ package struct ForwardingPlan: Hashable, Sendable {
         let isReverse: Bool
         /// Resolvers can validate the zone.
         let isSecure: Bool
+        /// pipam has a wildcard for the names directly below it.
+        let hasWildcard: Bool
     }
 
     /// Forward zones first.
@@ -27,6 +31,10 @@ package struct ForwardingPlan: Hashable, Sendable {
     let servers: [ForwardingServer]
     /// How many agents are left out.
     let furtherServers: Int
+    /// The domains that clients should search for short names.
+    let searchDomains: [String]
+    /// An alias leads out of our zones.
+    let hasOutsideAlias: Bool
 
     /// Selects the zones and agents for a recipe. Throws `unavailable` if there are no zones or no
     /// agents.
@@ -36,8 +44,8 @@ package struct ForwardingPlan: Hashable, Sendable {
     package init(_ answer: ForwardingAnswer, guestsOnly: [CIDR]) throws(ControlError) {
         let named = answer.zones.map { zone in
             Zone(
-                name: String(zone.name.hasSuffix(".") ? zone.name.dropLast() : zone.name[...]),
-                isReverse: zone.isReverse, isSecure: zone.isSecure)
+                name: zone.name.undotted, isReverse: zone.isReverse, isSecure: zone.isSecure,
+                hasWildcard: zone.hasWildcard ?? false)
         }
         let usable = named.filter { Self.isPlain($0.name) }
         let isOurs = { (zone: Zone) in
@@ -49,6 +57,10 @@ package struct ForwardingPlan: Hashable, Sendable {
         zones = usable.filter { !$0.isReverse } + reverse.filter(isOurs)
         sharedZones = reverse.filter { !isOurs($0) }.map(\.name)
         oddZones = named.filter { !Self.isPlain($0.name) }.map(\.name)
+        let domains = answer.domains?.map(\.undotted).filter(Self.isPlain) ?? []
+        let forward = usable.filter { !$0.isReverse }.map(\.name)
+        searchDomains = Array((domains.isEmpty ? forward : domains).prefix(Self.maximumDomains))
+        hasOutsideAlias = answer.zones.contains { $0.hasOutsideAlias == true }
         let reachable = answer.servers.filter { !$0.endpoints.isEmpty }
         let ordered = reachable.filter(\.isAnswering) + reachable.filter { !$0.isAnswering }
         servers = Array(ordered.prefix(Self.maximumServers))
@@ -73,10 +85,14 @@ package struct ForwardingPlan: Hashable, Sendable {
     var insecureZones: [Zone] { zones.filter { !$0.isSecure } }
     /// Zones that hold addresses of names.
     var forwardZones: [Zone] { zones.filter { !$0.isReverse } }
+    /// The guests' main domain, for examples.
+    var mainDomain: String { searchDomains.first ?? "DOMAIN" }
+    /// `searchDomains` with blanks between them.
+    var searchList: String { searchDomains.joined(separator: " ") }
 
     /// Whether a name has only characters that need no quotes. Zones of networks smaller than a /24
     /// have a slash in their names (RFC 2317).
-    private static func isPlain(_ name: String) -> Bool {
+    static func isPlain(_ name: String) -> Bool {
         !name.isEmpty
             && name.utf8.allSatisfy { $0.isLetterOrDigit || "-._/".utf8.contains($0) }
     }

@@ -39,6 +39,9 @@ package struct NameServerEndpoint: Hashable, Sendable {
     /// Whether the address is IPv6, and so needs brackets in front of a port.
     package var isIPv6: Bool { address.contains(":") }
 
+    /// As people type it: with the port only if that is not 53.
+    package var shortText: String { port == Self.usualPort ? address : description }
+
     /// Address and port with a separator between them; many configurations use `@` or `#`.
     func text(separator: Character) -> String { "\(address)\(separator)\(port)" }
 }

@@ -22,6 +22,7 @@ package struct ResolverListAnswer: Codable, Hashable, Sendable {
         var table = TextTable("NAME", "RESOLVER")
         for resolver in resolvers { table.append(resolver.name, resolver.title) }
         return table.text + "\nPrint the configuration for one: pipamctl resolver NAME\n"
+            + "If you have only the router of your internet provider: pipamctl resolver none\n"
             + "Test this host's resolvers: pipamctl resolver check\n"
     }
 }

@@ -7,7 +7,8 @@ import Testing
 /// A host at 10.0.1.11/24 on vmbr0, with the resolver 10.0.2.53 and guests in 10.0.5.0/24.
 @Suite struct FirewallCheckTests {
     private func problem(
-        _ rules: String, for clients: FirewallPort.Clients = .resolvers, at port: UInt16 = 53
+        _ rules: String, for clients: FirewallPort.Clients = .resolvers, at port: UInt16 = 53,
+        watched: [String] = []
     ) throws -> Problem? {
         let (own, lan) = (try #require(IPAddress("10.0.1.11")), try #require(CIDR("10.0.1.0/24")))
         let all = try #require(CIDR("0.0.0.0/0"))
@@ -16,12 +17,14 @@ import Testing
             routes: [
                 .init(network: lan, interface: "vmbr0", isAttached: true),
                 .init(network: all, interface: "vmbr0", isAttached: false),
-            ], resolvers: ["10.0.2.53", "198.51.100.53"].compactMap { IPAddress($0) })
+            ], resolvers: ["10.0.2.53", "198.51.100.53"].compactMap { IPAddress($0) },
+            routers: [try #require(IPAddress("10.0.1.1"))])
         let file = FirewallFile("[OPTIONS]\nenable: 1\n[RULES]\n\(rules)")
         let firewall = ProxmoxFirewall(cluster: file, host: FirewallFile("")) { lan }
         let check = FirewallCheck(
             firewall: try #require(firewall), host: host, node: "pve1",
-            guests: [try #require(CIDR("10.0.5.0/24"))], peers: [])
+            guests: [try #require(CIDR("10.0.5.0/24"))], peers: [],
+            watched: watched.compactMap { IPAddress($0) })
         let endpoints = [Endpoint(address: own, port: port)]
         return check.problems(
             at: [FirewallPort(purpose: "it", clients: clients, endpoints: endpoints)], isAlone: true
@@ -49,12 +52,22 @@ import Testing
     }
 
     @Test(arguments: [
-        "IN DNS(ACCEPT) -source 10.0.2.53", "IN ACCEPT -source 10.0.1.2", "IN ACCEPT -i vmbr0",
+        "IN DNS(ACCEPT) -source 10.0.2.53", "IN ACCEPT -source 10.0.1.1", "IN ACCEPT -i vmbr0",
         "IN ACCEPT -source 10.0.1.1/24\nIN DROP",
         "IN ACCEPT -source +management\n[IPSET management]\n203.0.113.7",
     ])
-    func theResolverOrANeighbourIsEnough(rules: String) throws {
+    func theResolverOrTheRouterIsEnough(rules: String) throws {
         #expect(try problem(rules) == nil)
+    }
+
+    @Test func aRuleForOneComputerIsEnoughOnlyIfThatIsTheWatchedResolver() throws {
+        let rule = "IN ACCEPT -source 10.0.1.50"
+        let guess = try #require(try problem(rule))
+        #expect(guess.message.contains("to 10.0.1.50, but not to the router 10.0.1.1 or"))
+        #expect(try problem(rule, watched: ["10.0.1.50"]) == nil)
+        let known = try #require(try problem(rule, watched: ["10.0.1.50", "10.0.9.53"]))
+        #expect(known.message.hasSuffix("but not to the watched resolver 10.0.9.53"))
+        #expect(!known.isError && known.remedy.hasSuffix(",10.0.9.53/32"))
     }
 
     @Test(arguments: [

@@ -61,13 +61,15 @@ import Testing
         try await agent.apply(
             .configure(settings),
             .reportGuests([ignored, stopped, hidden, outside]),
-            .hideGuest(GuestHiding(hidden.guest.id, isHidden: true)))
+            .hideGuest(GuestHiding(hidden.guest.id, isHidden: true)),
+            .edit(.resolver(.dismissStep(true))))
         let text = try await agent.control.status.status().text
         #expect(text.hasPrefix("1 of 4 running guests have a name; 3 are left out on purpose.\n"))
         #expect(text.hasSuffix("Nothing needs to be done.\n"))
     }
 
     @Test func tenThousandFitAScreen() async throws {
+        try await agent.apply(.edit(.resolver(.dismissStep(true))))
         let reasons: [AddressSilence] = [.agentDisabled, .agentNotRunning, .locked, .notAskedYet]
         for start in stride(from: UInt32(1_000), to: 11_000, by: 2_000) {
             let reports = try (start..<start + 2_000).map { try silent($0, reasons[Int($0 % 4)]) }

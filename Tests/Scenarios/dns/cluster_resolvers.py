@@ -174,12 +174,12 @@ def find_faults(agent, directory, anchor):
     def without(word):
         return '\n'.join(line for line in text.splitlines() if word not in line) + '\n'
     cases = [
-        (resolvers.Unbound(directory, anchor, '', 21), ['not_forwarded', 'not_forwarded']),
+        (resolvers.Unbound(directory, anchor, '', 21), ['not_forwarded', 'left_to_others']),
         (resolvers.Unbound(directory, anchor, without('private-domain'), 22),
          ['rebinding_protection', 'answers']),
         (resolvers.Unbound(directory, anchor, without('domain-insecure'), 23),
          ['not_validated', 'not_validated']),
-        (resolvers.Dnsmasq(directory, anchor, '', 24), ['not_forwarded', 'not_forwarded']),
+        (resolvers.Dnsmasq(directory, anchor, '', 24), ['not_forwarded', 'left_to_others']),
     ]
     try:
         for server, wanted in cases:

@@ -366,6 +366,21 @@ def new_guest(visit: Visit, page: Page) -> None:
     expect(opening).to_have_attribute("href", "https://home.example/a")
 
 
+def resolver(visit: Visit, page: Page) -> None:
+    visit.go(page, "", "Next step")
+    press(page, "Show how")
+    page.get_by_label("Your resolver").select_option("Unbound")
+    recipe = visit.node.ctl("resolver", "unbound")
+    check("the page has the recipe", page.locator("dialog pre").text_content(), recipe)
+    submit(page, "Watch", {"Its address": "127.0.0.1:5399"})
+    expect(page.get_by_label("Next step")).to_have_count(0)
+    visit.go(page, "cluster", "lab.example: not forwarded")
+    press(page, "Unwatch: 127.0.0.1:5399")
+    visit.go(page, "", "Next step")
+    press(page, "Dismiss")
+    expect(page.get_by_label("Next step")).to_have_count(0)
+
+
 def reader(visit: Visit) -> None:
     page = visit.open(visit.ticket("eve@pve", LOOKING))
     offered = set()
@@ -393,7 +408,7 @@ def main() -> None:
         page = visit.open(ticket)
         for job in (guest_list, finding, networks, reserved_ranges, records, staying_true):
             job(visit, page)
-        for job in (guests, devices, importing, updates, muting, new_guest, two_tabs):
+        for job in (guests, devices, importing, updates, muting, resolver, new_guest, two_tabs):
             job(visit, page)
         page.context.close()
         tabs(visit, ticket)

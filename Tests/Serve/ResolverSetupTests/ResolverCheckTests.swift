@@ -1,3 +1,4 @@
+import Control
 import Testing
 
 @testable import ResolverSetup
@@ -68,50 +69,52 @@ import Testing
         #expect(DNSReply(octets, id: 7) == nil)
     }
 
+    /// - `random`: the answers for the random names; by default as for the real one.
     private func state(
-        _ outcome: DNSExchange.Outcome, unchecked: DNSExchange.Outcome? = nil,
-        authority: DNSExchange.Outcome? = nil, version: DNSExchange.Outcome? = nil
+        _ outcome: DNSExchange.Outcome, random: [DNSExchange.Outcome]? = nil,
+        kind: ResolverKind? = .dnsmasq, unchecked: DNSExchange.Outcome? = nil,
+        authority: DNSExchange.Outcome? = nil, zone change: (inout ForwardedZone) -> Void = { _ in }
     ) -> ResolverCheckAnswer.State {
-        ResolverFindings(
-            wanted: Self.wanted, outcome: outcome, unchecked: unchecked, authority: authority,
-            version: version, primary: "pve1.example.com"
+        var zone = ForwardedZone(name: "example.com.", isReverse: false)
+        zone.primary = "pve1.example.com."
+        change(&zone)
+        let random = random ?? [outcome]
+        return ResolverFindings(
+            probe: ZoneProbe(zone), wanted: Self.wanted, outcome: outcome, random: random,
+            program: .init(kind: kind, hasAnswered: kind != nil), unchecked: unchecked,
+            authority: authority, wildcard: random.first
         ).state
+    }
+
+    private static func denial(by primary: String = "pve1.example.com") throws
+        -> DNSExchange.Outcome
+    {
+        try reply(code: 3, authorities: [authority(primary)])
     }
 
     @Test func whatIsNoAnswerIsDistinguished() throws {
         #expect(state(.closed) == .portClosed)
-        #expect(state(.silence, version: .silence) == .silent)
-        #expect(state(.silence, version: try Self.reply()) == .agentsUnreachable)
-        #expect(state(try Self.reply(code: 5)) == .refused)
-        #expect(state(try Self.reply([Self.address])) == .answers)
-        let other: Record = ("web1.example.com", .a, [10, 0, 0, 2])
-        #expect(state(try Self.reply([other])) == .different)
+        #expect(state(.silence, kind: nil) == .silent)
+        #expect(state(.silence) == .agentsUnreachable)
+        #expect(state(try Self.reply(code: 5), kind: nil) == .refused)
+        // It refuses what it has no server for, and never its own host.
+        #expect(state(try Self.reply(code: 5), kind: .systemdResolved) == .notForwarded)
     }
 
     @Test func causesAreDistinguished() throws {
-        let ours = try Self.reply([Self.authority("pve1.example.com")])
-        let others = try Self.reply([Self.authority("ns.example.net")])
-        let denial = try Self.reply(code: 3, authorities: [Self.authority("a", of: "com")])
-        #expect(state(denial, authority: denial) == .notForwarded)
-        // Another server has a zone of the same name.
-        #expect(state(denial, authority: others) == .notForwarded)
-        #expect(state(denial, authority: ours) == .remembersNothing)
-        #expect(state(try Self.reply(), authority: ours) == .rebindingProtection)
+        let ours = try Self.denial()
+        #expect(state(try Self.reply([Self.address]), random: [ours, .silence]) == .answers)
+        let other = try Self.reply([("web1.example.com", .a, [10, 0, 0, 2])])
+        #expect(state(other, random: [ours]) == .different)
+        #expect(state(other) == .wildcard)
+        #expect(state(try Self.denial(by: "ns.example.net")) == .notForwarded)
+        #expect(state(ours) == .remembersNothing)
+        #expect(state(try Self.reply(), random: [ours]) == .rebindingProtection)
         let failure = try Self.reply(code: 2)
         #expect(state(failure, unchecked: try Self.reply([Self.address])) == .notValidated)
         #expect(state(try Self.reply(code: 2, explained: 9)) == .notValidated)
-        #expect(state(failure, unchecked: failure, authority: ours) == .rebindingProtection)
-        #expect(state(failure, unchecked: failure, authority: failure) == .agentsUnreachable)
-    }
-
-    /// systemd-resolved refuses what it has no server for, and never its own host.
-    @Test func aResolverWithoutServersIsDistinguishedFromOneThatRefusesUs() throws {
-        let findings = ResolverFindings(wanted: Self.wanted, outcome: try Self.reply(code: 5))
-        func state(_ server: String) throws -> ResolverCheckAnswer.State {
-            ResolverCheckAnswer.Step(try #require(NameServerEndpoint(server)), findings).state
-        }
-        #expect(try state("127.0.0.53") == .notForwarded)
-        #expect(try state("192.0.2.1") == .refused)
+        #expect(state(failure, random: [ours], unchecked: failure) == .rebindingProtection)
+        #expect(state(failure, unchecked: failure) == .agentsUnreachable)
     }
 
     @Test(arguments: [
@@ -132,17 +135,28 @@ import Testing
         #expect(ResolverConfiguration.servers(in: "").map(\.description) == ["127.0.0.1:53"])
     }
 
-    @Test func aNameFromDnsmasqsLeasesProvesNoForwarding() throws {
-        let server = try #require(NameServerEndpoint("192.0.2.1"))
-        var findings = ResolverFindings(
-            wanted: Self.wanted, outcome: try Self.reply([Self.address]))
-        findings.version = try Self.reply([("version.bind", .txt, [7] + Array("dnsmasq".utf8))])
-        findings.uncached = try Self.reply(code: 3)
-        #expect(ResolverCheckAnswer.Step(server, findings).state == .notForwarded)
-        var stored = findings
-        stored.mayBeStored = true
-        #expect(ResolverCheckAnswer.Step(server, stored).state == .answers)
-        findings.uncached = try Self.reply(code: 3, authorities: [Self.authority("pve1")])
-        #expect(ResolverCheckAnswer.Step(server, findings).state == .answers)
+    @Test func aRightAddressProvesNoForwarding() throws {
+        let (right, bare) = (try Self.reply([Self.address]), try Self.reply(code: 3))
+        let cached = try Self.reply([Self.authority("pve1.example.com")])
+        #expect(state(right, random: [bare]) == .notForwarded)
+        #expect(state(right, random: [bare], kind: nil, authority: bare) == .notForwarded)
+        #expect(state(right, random: [.silence], authority: cached) == .agentsUnreachable)
+        #expect(state(right, random: [try Self.denial(), bare]) == .unreliable)
+        // The guest is the proxy that the wildcard leads to.
+        #expect(state(right, authority: cached) == .wildcard)
+        // An unknown router may leave the SOA record out of its denials.
+        #expect(state(right, random: [bare], kind: nil, authority: cached) == .answers)
+    }
+
+    @Test func aProvidersAnswerCounts() throws {
+        let (right, bare) = (try Self.reply([Self.address]), try Self.reply(code: 3))
+        let theirs = try Self.denial(by: "ns.example.net")
+        let published = { (zone: inout ForwardedZone) in zone.providerZones = ["example.com."] }
+        #expect(state(right, random: [theirs], authority: theirs) == .notForwarded)
+        #expect(state(right, random: [theirs], authority: theirs, zone: published) == .answers)
+        #expect(state(right, random: [bare], authority: bare, zone: published) == .notForwarded)
+        // A public provider gets no private addresses.
+        #expect(state(theirs, authority: theirs, zone: published) == .notForwarded)
+        #expect(state(right, random: [bare]) { $0.hasWebhook = true } == .answers)
     }
 }

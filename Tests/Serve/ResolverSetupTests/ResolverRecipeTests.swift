@@ -32,7 +32,27 @@ import Testing
         text.split(separator: "\n").filter { !$0.hasPrefix("#") && !$0.hasPrefix("//") }
     }
 
+    /// The others only point to further recipes.
+    private static let forwarders = ResolverKind.allCases.filter {
+        ![.noResolver, .wireGuard].contains($0)
+    }
+
     @Test(arguments: ResolverKind.allCases)
+    func aRecipeBeginsWithWhatToPasteAndTellsOfShortNames(kind: ResolverKind) throws {
+        let text = try recipe(kind, guestsOnly: [])
+        let first = try #require(settings(text).first)
+        #expect(text.split(separator: "\n").prefix(6).contains(first))
+        #expect(text.contains("Short names"))
+    }
+
+    @Test(arguments: [ResolverKind.mikroTik, .noResolver, .tailscale, .uniFi, .windows])
+    func whatNeedsPort53SaysSoIfThatIsMissing(kind: ResolverKind) throws {
+        let answer = ForwardingAnswer(index: 1, zones: zones, servers: [servers[0]])
+        #expect(kind.recipe(try ForwardingPlan(answer, guestsOnly: [])).contains("port 53 only"))
+        #expect(!(try recipe(kind)).contains("port 53 only"))
+    }
+
+    @Test(arguments: forwarders)
     func phonesKeepTheirReverseNamesByDefault(kind: ResolverKind) throws {
         let text = try recipe(kind, guestsOnly: [])
         #expect(!settings(text).contains { $0.contains(".arpa") })
@@ -59,18 +79,20 @@ import Testing
         #expect(!(try recipe(.piHole)).contains("revServers"))
         let text = try recipe(
             .piHole, adding: [ForwardedZone(name: "home.arpa.", isReverse: false)])
-        #expect(text.contains(#""[$kept"'"true,10.0.0.2/32,10.0.0.2#53,home.arpa"]'"#))
+        #expect(text.contains(#"'["true,10.0.0.2/32,10.0.0.2#53,home.arpa"]'"#))
     }
 
-    @Test(arguments: ResolverKind.allCases)
+    @Test(arguments: forwarders)
     func everyRecipeNamesZonesAndAgents(kind: ResolverKind) throws {
         let text = try recipe(kind)
         for word in ["lab.internal", "signed.example", "0.10.in-addr.arpa", "10.0.0.2", "fd00::2"] {
             #expect(text.contains(word), "\(word)")
         }
         #expect(text.contains("pve1 did not answer"))
-        // These forward to port 53 only.
-        #expect(text.contains("5300") == ![.mikroTik, .uniFi, .windows].contains(kind))
+        // These forward to port 53 only, or to one port.
+        #expect(
+            text.contains("5300") == ![.macOS, .mikroTik, .tailscale, .uniFi, .windows].contains(
+                kind))
         #expect(text.hasSuffix("\n") && !text.hasSuffix("\n\n"))
     }
 
@@ -88,7 +110,7 @@ import Testing
         let unbound = try recipe(.unbound)
         #expect(unbound.contains("local-zone: \"0.10.in-addr.arpa\" transparent\n"))
         #expect(unbound.contains("local-zone: \"d.f.ip6.arpa\" nodefault\n"))
-        #expect(!unbound.contains("local-zone: \"lab.internal\""))
+        #expect(unbound.contains("local-zone: \"lab.internal\" transparent\n"))
         let bind = try recipe(.bind)
         #expect(bind.contains("disable-empty-zone \"10.in-addr.arpa\";"))
         #expect(BuiltInZones.below("172.in-addr.arpa").count == 16)

@@ -56,6 +56,22 @@ extension FakeService {
         edit("problem \(request.code)", to: ["muted"], request.dryRun)
     }
 
+    package func recipes() async throws(ControlError) -> RecipeListAnswer {
+        .init(recipes: [.init(name: "dnsmasq", title: "dnsmasq", text: "server=/a.example/::1\n")])
+    }
+
+    package func firewall(_ address: String) async throws(ControlError) -> ResolverFirewallAnswer {
+        .init(commands: [])
+    }
+
+    package func watch(_ request: ResolverRequest) async throws(ControlError) -> EditAnswer {
+        edit("resolver \(request.address)", to: ["watched"], request.dryRun)
+    }
+
+    package func dismiss(_ request: DismissRequest) async throws(ControlError) -> EditAnswer {
+        edit("the reminder to connect a resolver", to: ["dismissed"], request.dryRun)
+    }
+
     package func undo(_ request: UndoRequest) async throws(ControlError) -> EditAnswer {
         var answer = edit("entry 10.0.0.30", to: [], request.dryRun)
         answer.undoes = .init(

@@ -10,6 +10,8 @@ package struct FirewallCheck {
         let code: ProblemCode
         let name: String
         let commands: [String]
+        /// Who is admitted and who is not, where that is known.
+        var detail: String?
     }
 
     /// More networks would not fit into a rule.
@@ -24,6 +26,8 @@ package struct FirewallCheck {
     let guests: [CIDR]
     /// The addresses of each other member.
     let peers: [[Endpoint]]
+    /// The addresses of the watched resolvers.
+    var watched: [IPAddress] = []
 
     /// Checks the agent's ports against the firewall. Returns an error for ports closed to
     /// everybody or to a member, and a notice for those open only to other than the usual clients.
@@ -31,15 +35,26 @@ package struct FirewallCheck {
     /// - `configuration`: the one that the agent was started with.
     package static func problems(
         node: String, configuration: Configuration, parts: PartStatus.Values, guests: [CIDR],
-        peers: [[Endpoint]]
+        peers: [[Endpoint]], watched: [IPAddress]
     ) -> [Problem] {
+        guard let check = current(node: node, guests: guests, peers: peers, watched: watched) else {
+            return []
+        }
+        return check.problems(
+            at: FirewallPort.all(configuration, parts, own: check.host.addresses),
+            isAlone: peers.isEmpty && ProxmoxFileSystem.hosts()?.count ?? 0 < 2)
+    }
+
+    /// The check with this host's files and routes; `nil` if the firewall is off.
+    static func current(node: String, guests: [CIDR], peers: [[Endpoint]], watched: [IPAddress])
+        -> Self?
+    {
         lazy var host = HostSurroundings.current()
         let firewall = ProxmoxFirewall.current { host.addresses.first.flatMap(host.network) }
-        guard let firewall else { return [] }
-        return Self(firewall: firewall, host: host, node: node, guests: guests, peers: peers)
-            .problems(
-                at: FirewallPort.all(configuration, parts, own: host.addresses),
-                isAlone: peers.isEmpty && ProxmoxFileSystem.hosts()?.count ?? 0 < 2)
+        guard let firewall else { return nil }
+        return Self(
+            firewall: firewall, host: host, node: node, guests: guests, peers: peers,
+            watched: watched)
     }
 
     func problems(at ports: [FirewallPort], isAlone: Bool) -> [Problem] {
@@ -53,16 +68,23 @@ package struct FirewallCheck {
         }
         all += [outboundGap].compactMap(\.self)
         return Dictionary(grouping: all, by: \.code).map { code, gaps in
-            let names = gaps.map(\.name).joined(separator: ", ")
-            return Problem(
-                code, .agent,
-                code == .firewallBlocks
-                    ? "Proxmox's firewall is on, and blocks \(names)"
-                    : "Proxmox's firewall lets others reach \(names), but neither this host's "
-                        + "network nor its resolver",
+            Problem(
+                code, .agent, Self.message(code, gaps),
                 remedy: "run " + gaps.flatMap(\.commands).joined(separator: " && "),
                 items: gaps.map { String($0.name.prefix { $0 != " " }) })
         }.sorted()
+    }
+
+    private static func message(_ code: ProblemCode, _ gaps: [Gap]) -> String {
+        let names = gaps.filter { $0.detail == nil }.map(\.name).joined(separator: ", ")
+        guard code != .firewallBlocks else {
+            return "Proxmox's firewall is on, and blocks \(names)"
+        }
+        let general = "lets others reach \(names), but neither this host's network nor its resolver"
+        let clauses =
+            gaps.compactMap { gap in gap.detail.map { "opens \(gap.name) \($0)" } }
+            + (names.isEmpty ? [] : [general])
+        return "Proxmox's firewall " + clauses.joined(separator: "; it ")
     }
 
     // MARK: Who is blocked
@@ -75,7 +97,9 @@ package struct FirewallCheck {
             let names = transports.map { "\(number)/\($0)" }.joined(separator: " and ")
             return Gap(
                 code: code, name: "\(names) (\(port.purpose))",
-                commands: transports.flatMap { commands(opening: port, $0) })
+                commands: transports.flatMap { commands(opening: port, $0) },
+                detail: code == .firewallLimits && port.clients == .resolvers
+                    ? resolverDetail(port.endpoints, transports[0]) : nil)
         }
     }
 
@@ -92,6 +116,9 @@ package struct FirewallCheck {
                 .filter { !$0.possible.isSubset(of: AddressSet(addresses: [endpoint.address])) }
         }
         guard !open.isEmpty else { return .firewallBlocks }
+        if port.clients == .resolvers, let missed = missedResolvers(port.endpoints, transport) {
+            return missed.isEmpty ? nil : .firewallLimits
+        }
         guard !endpoints.contains(where: { admitsNeighbour(transport, $0) }) else { return nil }
         guard port.clients != .resolvers else { return .firewallLimits }
         let isLikeProxmox =
@@ -154,14 +181,14 @@ package struct FirewallCheck {
     }
 
     /// The interfaces that rules name, and "" for all others if the host has any.
-    private var interfaces: [String] {
+    var interfaces: [String] {
         let named = firewall.interfaces
         let hasOthers = named.isEmpty || host.routes.contains { !named.contains($0.interface) }
         return (hasOthers ? [""] : []) + named.sorted()
     }
 
     /// - `isAnywhere`: the server also listens at the host's other addresses.
-    private func verdict(
+    func verdict(
         _ transport: String, _ endpoint: Endpoint, on interface: String, isAnywhere: Bool = false
     ) -> ProxmoxFirewall.Verdict {
         firewall.verdict(
@@ -194,7 +221,11 @@ package struct FirewallCheck {
     private func sources(for clients: FirewallPort.Clients, at endpoint: Endpoint) -> [Sources] {
         var networks = [host.network(of: endpoint.address)].compactMap(\.self)
         switch clients {
-        case .resolvers: networks += guests + neighbours(of: endpoint)
+        case .resolvers:
+            networks += guests + neighbours(of: endpoint)
+            networks += watched.filter(\.isUsable).compactMap {
+                CIDR($0, prefixLength: $0.bitWidth)
+            }
         case .others: networks += guests
         case .members: networks += peerNetworks
         case .operators:
@@ -220,7 +251,7 @@ package struct FirewallCheck {
     /// A new rule comes first in its file, and has addresses of one family.
     ///
     /// - `options`: they end with the one that takes the networks.
-    private func commands(_ options: String, _ networks: [CIDR], isForHost: Bool) -> [String] {
+    func commands(_ options: String, _ networks: [CIDR], isForHost: Bool) -> [String] {
         let place = isForHost ? "/nodes/\(node)" : "/cluster"
         return [32, 128].flatMap { width in
             var list: [CIDR] = []

@@ -10,6 +10,8 @@ struct HostSurroundings {
     var routes: [KernelRoutes.Route]
     /// The name servers in /etc/resolv.conf.
     var resolvers: [IPAddress]
+    /// The routers that this host uses.
+    var routers: [IPAddress] = []
 
     static func current() -> Self {
         let lines = FileContent.text(at: "/etc/resolv.conf", maximumOctets: 1 << 16)
@@ -17,7 +19,8 @@ struct HostSurroundings {
         return Self(
             addresses: (try? LocalHost.managementAddresses()) ?? [], routes: KernelRoutes.all(),
             resolvers: lines.filter { $0.count > 1 && $0[0] == "nameserver" }
-                .compactMap { IPAddress($0[1]) })
+                .compactMap { IPAddress($0[1]) },
+            routers: KernelRoutes.routers().filter(\.isUsable))
     }
 
     /// The network of this host that has the address, else the address alone.

@@ -53,6 +53,7 @@ extension Refusal {
         case .tooMany(.overrides): "give fewer, or remove some with pipamctl guest unset"
         case .tooMany(.networks): "remove one with pipamctl network remove"
         case .tooMany(.mutes): "name fewer, or end some with pipamctl problem unmute"
+        case .tooMany(.resolvers): "remove one with pipamctl resolver unwatch ADDRESS"
         case .tooMany(.keys): "remove one with pipamctl key remove"
         case .levelUnsupported: "pipamctl cluster members shows each host's version"
         case .unusableEdit(let flaw), .unusableRecord(let flaw): flaw.remedy

@@ -166,7 +166,7 @@ struct KeyOperations: Sendable {
         }
         // This host first.
         let own = peers.nodeName
-        let servers = try await resolvers.forwarding().servers.sorted {
+        let servers = await resolvers.servers().sorted {
             $0.node == own && $1.node != own
         }
         let settings = ClientSettings(

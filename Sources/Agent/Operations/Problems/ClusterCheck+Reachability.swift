@@ -10,7 +10,7 @@ import Synchronization
 /// Problems of the network between this host and others.
 extension ClusterCheck {
     /// The ports of this host that Proxmox's firewall blocks.
-    func firewallProblems(_ facts: ClusterFacts) -> [Problem] {
+    func firewallProblems(_ facts: ClusterFacts) async -> [Problem] {
         guard let cluster else { return [] }
         let peers = facts.list.filter { $0.node != cluster.identity.node }.map { member in
             member.addresses.compactMap { Endpoint($0, defaultPort: MemberAddress.usualPort) }
@@ -18,7 +18,8 @@ extension ClusterCheck {
         let mappings = (files?.loaded.configuration ?? cluster.configuration).mappings
         return FirewallCheck.problems(
             node: cluster.nodeName, configuration: cluster.configuration, parts: parts.current,
-            guests: mappings.flatMap(\.networks), peers: peers)
+            guests: mappings.flatMap(\.networks), peers: peers,
+            watched: await store.read { $0.resolvers.all.map(\.endpoint.address) })
     }
 
     /// Problems of the web page: it cannot be served, or it ignores pveproxy's access list.

@@ -33,7 +33,7 @@ struct ClusterCheck: Sendable {
         }
         let own = [await obstacle(facts), certificateProblem(nowSeconds), settings].compactMap(
             \.self)
-        let network = firewallProblems(facts) + lostAddressProblems(facts) + pageProblems
+        let network = await firewallProblems(facts) + lostAddressProblems(facts) + pageProblems
         return own + network + facts.problems
             + (cluster?.removals.returnedHosts.map(\.problem) ?? [])
     }

@@ -268,6 +268,7 @@ package struct ProblemSurvey: Sendable {
             return []
         }
         parts.set(reported.problemsKnownToLeader(named: leader.name), of: .relayed)
+        parts.update { $0.resolvers = reported.resolvers ?? [] }
         return reported.providers
     }
 

@@ -125,6 +125,7 @@ package struct EventFeed: Sendable {
             [("up to date at \(report.server): \(Wording.count(report.done.count, "guest"))", nil)]
         case .reportLinks(let links):
             [("\(links.node) reported \(Wording.count(links.links.count, "link"))", nil)]
+        case .reportResolver(let passed): [("resolver \(passed.endpoint) passed", nil)]
         case .reportDevices(let report):
             [("\(Wording.count(report.devices.count, "device")) seen in \(report.pool)", nil)]
         case .keepMarks(let provider, let marks):
@@ -159,6 +160,7 @@ package struct EventFeed: Sendable {
             [("\(Wording.count(edit.changes.count, "entry", "entries")) changed", nil)]
         case .mute(let all):
             [(all.contains(where: \.isMuted) ? "problem muted" : "problem unmuted", nil)]
+        case .resolver(let edit): [("\(edit.subject) changed", nil)]
         case .undo: [("a change undone", nil)]
         case .forget(let ids): each(ids.map(\.vmid), "guest forgotten", "guests forgotten")
         }

@@ -1,3 +1,7 @@
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import ResolverSetup
 import AgentStatus
 import Control
 import ControlServing
@@ -16,7 +20,7 @@ package struct StatusOperations: Sendable {
     func status() async throws(ControlError) -> StatusAnswer {
         let overview = await survey.overview()
         let (parts, view, now) = (overview.parts, overview.state, overview.nowSeconds)
-        return StatusAnswer(
+        var answer = StatusAnswer(
             version: PipamVersion.text, host: peers.host, cluster: view.cluster,
             stateIndex: view.index, time: now, uptimeSeconds: now - min(now, parts.startedSeconds),
             isPublishingPaused: view.isPaused, sources: peers.isWitness ? [] : Self.sources(parts),
@@ -24,6 +28,32 @@ package struct StatusOperations: Sendable {
             problems: overview.reportedErrors, notices: overview.reportedNotices,
             guests: parts.guests?.count, muted: overview.reportedMuted,
             mutes: parts.problems.mutes.count)
+        let resolvers = await survey.store.read(\.resolvers.all).map(\.server.shortText).map {
+            address in
+            parts.resolvers.first { $0.address == address } ?? ResolverStatus(address: address)
+        }
+        answer.resolvers = resolvers.isEmpty ? nil : resolvers
+        if view.hasDomain, parts.nameserver != nil, await needsResolver {
+            answer.needsResolver = true
+        }
+        return answer
+    }
+
+    /// Whether no way is known by which the names reach other computers.
+    private var needsResolver: Bool {
+        get async {
+            if let transfer = survey.files?.loaded.configuration.nameserver.transfer,
+                !transfer.secondaries.isEmpty || !transfer.networks.isEmpty
+                    || !transfer.allowedKeys.isEmpty
+            {
+                return false
+            }
+            return await survey.store.read { state in
+                state.resolvers.all.isEmpty && !state.resolvers.isStepDismissed
+                    && state.settings.providers.isEmpty
+                    && Feature.watchingResolvers.isAvailable(at: state.level)
+            }
+        }
     }
 
     /// The agent's status in one line for systemd. Asks no other host or provider.

@@ -71,6 +71,7 @@ extension AppliedStep {
         case .allocate(.end), .allocate(.forget): "claim over"
         case .reportLinks, .changeSDN: "host reported"
         case .reportDevices(let report): report.wasAsked ? "device answered" : "device heard"
+        case .reportResolver: "resolver checked"
         case .provisionRecord(let provision): "asked for by \(provision.requester)"
         case .reserveAddress(let reservation, _): "asked for by \(reservation.requester)"
         case .keyed(.update(let update)): "update with key \(update.keyName)"
@@ -122,7 +123,7 @@ extension AppliedStep {
             .keyed, .stageRecords, .publishZone,
             .keepSecret, .shareSecret, .markGuestsPending, .recordGuests, .keepMarks,
             .forgetProvider,
-            .reportLinks, .reportDevices, .provisionRecord, .stageBackup:
+            .reportLinks, .reportDevices, .reportResolver, .provisionRecord, .stageBackup:
             []
         }
     }

@@ -73,10 +73,10 @@ struct CommandContext: Sendable {
             .reportMember, .requestJoin, .allowReplacement, .editRecords, .stageRecords,
             .publishZone, .keepSecret, .shareSecret, .markGuestsPending, .recordGuests,
             .restoreState,
-            .reportDevices,
+            .reportDevices, .reportResolver,
             .reportLinks, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
-            .freeAddress, .allocate, .stageBackup, .edit(.entries), .edit(.mute), .turnClockBack,
-            .keyed:
+            .freeAddress, .allocate, .stageBackup, .edit(.entries), .edit(.mute),
+            .edit(.resolver), .turnClockBack, .keyed:
             break
         }
     }

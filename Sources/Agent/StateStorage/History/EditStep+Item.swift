@@ -31,6 +31,9 @@ extension EditStep {
             return HistoryItem(
                 origin, .cluster, muting.subject, from: muting.isMuted ? [] : ["muted"],
                 to: muting.isMuted ? ["muted"] : [], guest: muting.guest?.vmid)
+        case .resolver(let edit):
+            return HistoryItem(
+                origin, .cluster, edit.subject, from: edit.reversed.phrases, to: edit.phrases)
         case .record(let place, let from?, let to?) where from.comment != to.comment:
             let words = { (comment: String) in comment.isEmpty ? [] : ["comment \"\(comment)\""] }
             return HistoryItem(

@@ -11,6 +11,7 @@ package enum Edit: Hashable, Sendable {
     /// These guests of a restored backup will not come back.
     case forget([GuestID])
     case mute([Muting])
+    case resolver(ResolverEdit)
 
     /// Whether applying the edit to `state` would change anything. Throws if it would be refused;
     /// an undo is only checked when it is applied.
@@ -21,6 +22,7 @@ package enum Edit: Hashable, Sendable {
         case .undo(let order): state.revision(order: order)?.isUndone != true
         case .forget(let ids): !ids.isEmpty
         case .mute(let mutings): try !Muting.steps(mutings, in: state).isEmpty
+        case .resolver(let edit): try !edit.steps(in: state.resolvers).isEmpty
         }
     }
 }
@@ -104,6 +106,7 @@ package enum EditStep: Hashable, Sendable {
     /// The texts are the comments of the hiding; `nil` for a guest that is shown.
     case hiding(GuestID, from: String?, to: String?)
     case muting(Muting)
+    case resolver(ResolverEdit)
     case network(NetworkChange)
     /// An import, addition or removal of a zone, which `ZoneChangeRecord` has.
     case zone(DomainName)
@@ -118,6 +121,7 @@ package enum EditStep: Hashable, Sendable {
         case .overrides(let id, let from, let to): .overrides(id, from: to, to: from)
         case .hiding(let id, let from, let to): .hiding(id, from: to, to: from)
         case .muting(let muting): .muting(muting.reversed)
+        case .resolver(let edit): .resolver(edit.reversed)
         case .network(let change): .network(NetworkChange(from: change.new, to: change.former))
         case .rights(let from, let to): .rights(from: to, to: from)
         case .keyed(let step): .keyed(step.reversed)
@@ -139,6 +143,7 @@ package enum EditStep: Hashable, Sendable {
         case .entry(let address, _, _): .entry(address)
         case .overrides(let id, _, _), .hiding(let id, _, _): .guest(vmid: id.vmid)
         case .muting(let muting): .problem("\(muting.key)")
+        case .resolver(let edit): .resolver(edit.subject)
         case .network(let change): .network(change.name)
         case .rights(let key, _): .updateKey(key.name)
         case .keyed(let step): .updateKey(step.keyName)

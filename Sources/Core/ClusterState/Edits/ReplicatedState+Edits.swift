@@ -15,6 +15,7 @@ extension ReplicatedState {
                 lastSteps = try EditPlan(edit, in: self).steps
                 endClaim(of: edit)
             case .mute(let mutings): lastSteps = try Muting.steps(mutings, in: self)
+            case .resolver(let edit): lastSteps = try edit.steps(in: resolvers)
             case .undo(let order): return try undo(order, by: node)
             case .forget(let ids):
                 for id in ids where guests[id]?.isMissing ?? false { remove(id) }
@@ -78,6 +79,7 @@ extension ReplicatedState {
             case .hiding(let id, _, let comment):
                 _ = apply(GuestHiding(id, isHidden: comment != nil, comment: comment ?? ""))
             case .muting(let muting): mutes[muting.key] = muting.isMuted
+            case .resolver(let edit): resolvers.apply(edit)
             case .rights(_, let new): setRights(new)
             case .keyed(let step):
                 // The same update is no repeat once its records are gone.

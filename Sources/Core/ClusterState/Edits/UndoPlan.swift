@@ -56,6 +56,7 @@ struct UndoCheck {
         if let step = steps.first(where: { !isAsLeft($0) }) { throw .changedSince(step.subject) }
         let mutings = steps.compactMap { if case .muting(let muting) = $0 { muting } else { nil } }
         if !mutings.isEmpty { _ = try Muting.steps(mutings, in: state) }
+        for case .resolver(let edit) in steps { _ = try edit.steps(in: state.resolvers) }
         let undo = KeyedUndo(steps, in: state)
         if undo.steps.isEmpty, let step = undo.obstacle {
             let isGone = state.updateKeys[step.keyName] == nil
@@ -105,6 +106,7 @@ struct UndoCheck {
             state.guests[id].map { $0.hiding?.comment == present } ?? false
         // A mute that has ended with its guest does not keep the others from being undone.
         case .muting: !changedLater.contains(step.subject)
+        case .resolver: !changedLater.contains(step.subject)
         case .rights(let present, _): state.updateKeys[present.name]?.rights == present
         case .keyed, .network, .zone: true
         }

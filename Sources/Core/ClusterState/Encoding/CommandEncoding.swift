@@ -97,7 +97,7 @@ extension Command.Body {
         case .keepSecret(let message): self = .keepSecret(SecretOffer(message))
         case .shareSecret(let message): self = .shareSecret(SecretOffer(message))
         case .oweGuests, .recordGuests, .hideGuest, .restoreState, .reportLinks, .keepMarks,
-            .reportDevices,
+            .reportDevices, .reportResolver,
             .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress, .allocateAddress,
             .stageBackup, .restoreBackup, .turnClockBack, .changeNetwork, .edit, .keyed:
             self = try Self(later: message, cluster: cluster)
@@ -117,6 +117,7 @@ extension Command.Body {
             self = .recordGuests(GuestWriteReport(message, cluster: try Self.founded(cluster)))
         case .reportLinks(let message): self = .reportLinks(try HostLinks(message))
         case .reportDevices(let message): self = .reportDevices(try DeviceReport(message))
+        case .reportResolver(let message): self = .reportResolver(try WatchedResolver(message))
         case .hideGuest(let message):
             self = .hideGuest(GuestHiding(message, cluster: try Self.founded(cluster)))
         case .restoreState(let message): self = .restoreState(try Restoration(message))
@@ -197,7 +198,8 @@ extension Command.Body {
             return .shareSecret(
                 .with { ($0.id, $0.copies) = (offer.id, offer.copies.map(\.message)) })
         case .markGuestsPending, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
-            .reportDevices, .forgetProvider, .allocate, .stageBackup, .restoreBackup,
+            .reportDevices, .reportResolver, .forgetProvider, .allocate, .stageBackup,
+            .restoreBackup,
             .turnClockBack, .changeNetwork, .edit, .keyed, .provisionRecord, .reserveAddress,
             .freeAddress:
             return laterMessage
@@ -212,6 +214,7 @@ extension Command.Body {
         case .recordGuests(let report): return .recordGuests(report.message)
         case .reportLinks(let links): return .reportLinks(links.message)
         case .reportDevices(let report): return .reportDevices(report.message)
+        case .reportResolver(let passed): return .reportResolver(passed.message)
         case .hideGuest(let hiding): return .hideGuest(hiding.message)
         case .restoreState(let restoration): return .restoreState(restoration.message)
         case .keepMarks(let provider, let marks):

@@ -115,6 +115,7 @@ extension Edit {
             edit.records = try RecordSet.sets(list.records, "records")
             self = .entries(edit)
         case .mute(let list): self = .mute(list.mutings.map { Muting($0, cluster: cluster) })
+        case .resolver(let edit): self = .resolver(try ResolverEdit(edit))
         case .undo(let order): self = .undo(order: order)
         case .forget(let list): self = .forget(list.guests.map { GuestID($0, cluster: cluster) })
         case nil: throw .unknownCommand
@@ -141,6 +142,7 @@ extension Edit {
             message.entries.records = edit.records.map(\.message)
             message.replaces = edit.replaces
         case .mute(let mutings): message.mute.mutings = mutings.map(\.message)
+        case .resolver(let edit): message.resolver = edit.message
         case .undo(let order): message.undo = order
         case .forget(let ids): message.forget.guests = ids.map(\.message)
         }
@@ -183,6 +185,7 @@ extension EditStep {
                 GuestID(step.guest, cluster: cluster), from: step.hasFormer ? step.former : nil,
                 to: step.hasNew ? step.new : nil)
         case .muting(let muting): self = .muting(Muting(muting, cluster: cluster))
+        case .resolver(let edit): self = .resolver(try ResolverEdit(edit))
         case .network(let change): self = .network(try NetworkChange(change))
         case .zone(let apex): self = .zone(try FieldReading.name(apex, "revision.zone"))
         case .rights(let step):
@@ -216,6 +219,7 @@ extension EditStep {
             if let former { message.hiding.former = former }
             if let new { message.hiding.new = new }
         case .muting(let muting): message.muting = muting.message
+        case .resolver(let edit): message.resolver = edit.message
         case .network(let change): message.network = change.message
         case .zone(let apex): message.zone = apex.description
         case .rights(let former, let new):

@@ -135,6 +135,7 @@ extension ReplicatedState {
         let former = guests[id]?.guest
         let claims = entry.derive(
             under: settings.naming, rules, nowSeconds: seconds, order: order)
+        if !isRestored { resolvers.follow(guests[id], to: entry, under: settings.naming) }
         keep(entry, as: id)
         if isRestored {
             zones.restoreClaims(claims, of: id)

@@ -19,6 +19,7 @@ extension Command.Body {
             2
         case .stageBackup, .restoreBackup, .turnClockBack: 3
         case .changeSDN, .reportDevices: 4
+        case .reportResolver: 6
         case .changeNetwork(let change): change.new?.level ?? 4
         case .claim(let request): request.level
         case .settleClaim(let settlement): settlement.key.level
@@ -63,6 +64,7 @@ extension Edit {
         case .guest(let edit): edit.new.link == nil ? 4 : 5
         case .entries(let edit): edit.level
         case .mute: 5
+        case .resolver: 6
         }
     }
 }

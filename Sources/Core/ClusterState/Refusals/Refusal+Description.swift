@@ -113,6 +113,7 @@ extension Refusal.Subject: CustomStringConvertible {
         case .recordSets(let count, let zone): "\(count) in \(zone)"
         case .record(let key): "the record \(key)"
         case .problem(let key): "the muting of \(key)"
+        case .resolver(let words): words
         case .someRecord: "a record of yours"
         case .entry(let address): "the entry for \(address)"
         case .updateKey(let name): "key \(name)"
@@ -131,6 +132,7 @@ extension Refusal.Limit: CustomStringConvertible {
         case .secrets: "secrets that something is sealed with"
         case .networks: "networks"
         case .mutes: "mutes: there can be \(Mutes.limit)"
+        case .resolvers: "watched resolvers: there can be \(WatchedResolvers.limit)"
         case .keys: "keys: there can be \(UpdateKey.limit)"
         case .aliases: "aliases: an entry can have \(OwnEntry.aliasLimit)"
         case .entries: "entries: there can be \(OwnEntry.limit)"

@@ -96,6 +96,7 @@ extension Refusal {
         case entry(ScopedAddress)
         case network(String)
         case problem(String)
+        case resolver(String)
         case updateKey(String)
         case zone(DomainName)
     }
@@ -103,6 +104,7 @@ extension Refusal {
     /// The limit that a refused command would exceed.
     package enum Limit: Hashable, Sendable {
         case pendingJoins, backupBytes, secrets, networks, keys, entries, aliases, overrides, mutes
+        case resolvers
     }
 
     /// An address or a name that an edit needs, and who or what has it.

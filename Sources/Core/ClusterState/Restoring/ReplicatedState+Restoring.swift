@@ -70,6 +70,7 @@ extension ReplicatedState {
         devices.merge(present.devices)
         keepGuests(of: present)
         for key in present.mutes.sorted where mutes.count < Mutes.limit { mutes[key] = true }
+        resolvers.merge(present.resolvers)
         keepAddresses(of: present)
         keepKeys(of: present)
         keepAllPointers()

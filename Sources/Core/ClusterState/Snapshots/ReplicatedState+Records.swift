@@ -44,6 +44,8 @@ extension ReplicatedState {
         message.staticVersion = staticIndex.version
         if let formerCluster { message.marks = formerCluster.message }
         message.mutes = mutes.sorted.map(\.message)
+        message.resolvers = resolvers.all.map(\.message)
+        message.isResolverStepDismissed = resolvers.isStepDismissed
         message.orderOffset = orderOffset
         message.beforeLeapSeconds = beforeLeapSeconds
         if let hostDomain { message.hostDomain = hostDomain.description }
@@ -127,6 +129,8 @@ extension ReplicatedState {
         staticIndex.version = header.staticVersion
         formerCluster = header.hasMarks ? ClusterID(header.marks) : nil
         for key in header.mutes { mutes[ProblemKey(key)] = true }
+        for resolver in header.resolvers { resolvers.all.append(try WatchedResolver(resolver)) }
+        resolvers.isStepDismissed = header.isResolverStepDismissed
         orderOffset = header.orderOffset
         beforeLeapSeconds = header.beforeLeapSeconds
         if header.hasHostDomain {

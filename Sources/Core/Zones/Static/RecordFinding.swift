@@ -83,7 +83,9 @@ extension RecordFinding: CustomStringConvertible {
         case .targetWithoutAddress(let name): "\(name) has no address"
         case .targetIsAlias(let name): "\(name) is an alias, which RFC 2181 section 10.3 forbids"
         case .targetElsewhere(let name):
-            "\(name) is outside pipam's zones, so clients of dnsmasq or Pi-hole get no address"
+            "\(name) is outside pipam's zones, so clients of dnsmasq or Pi-hole get no address; "
+                + "print their configuration again with pipamctl resolver, or \(name) itself may "
+                + "stop resolving"
         case .glueMissing(let name): "\(name) is under the delegation and has no address here"
         case .hostName: "replaces the record that pipam makes for a host or name server"
         case .circularAlias: "the alias leads back to itself, so that nobody gets an answer"

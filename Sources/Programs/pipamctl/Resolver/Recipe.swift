@@ -16,7 +16,9 @@ struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
     static var configuration: CommandConfiguration {
         CommandConfiguration(
             commandName: Kind.kind.rawValue,
-            abstract: "Print the configuration for \(Kind.kind.title), ready to paste.",
+            abstract: Kind.kind == .noResolver
+                ? "Show the choices for a network without a resolver that can forward."
+                : "Print the configuration for \(Kind.kind.title), ready to paste.",
             discussion: "With --json it prints the zones and the agents' addresses instead.")
     }
 
@@ -63,7 +65,9 @@ enum Recipes {
     enum AdGuardHome: RecipeKind { static let kind = ResolverKind.adGuardHome }
     enum BIND: RecipeKind { static let kind = ResolverKind.bind }
     enum Dnsmasq: RecipeKind { static let kind = ResolverKind.dnsmasq }
+    enum MacOS: RecipeKind { static let kind = ResolverKind.macOS }
     enum MikroTik: RecipeKind { static let kind = ResolverKind.mikroTik }
+    enum NoResolver: RecipeKind { static let kind = ResolverKind.noResolver }
     enum OpenWrt: RecipeKind { static let kind = ResolverKind.openWrt }
     enum OPNsense: RecipeKind { static let kind = ResolverKind.opnSense }
     enum PfSense: RecipeKind { static let kind = ResolverKind.pfSense }
@@ -71,8 +75,10 @@ enum Recipes {
     enum PowerDNS: RecipeKind { static let kind = ResolverKind.powerDNS }
     enum PowerDNS4: RecipeKind { static let kind = ResolverKind.powerDNS4 }
     enum SystemdResolved: RecipeKind { static let kind = ResolverKind.systemdResolved }
+    enum Tailscale: RecipeKind { static let kind = ResolverKind.tailscale }
     enum Technitium: RecipeKind { static let kind = ResolverKind.technitium }
     enum Unbound: RecipeKind { static let kind = ResolverKind.unbound }
     enum UniFi: RecipeKind { static let kind = ResolverKind.uniFi }
     enum Windows: RecipeKind { static let kind = ResolverKind.windows }
+    enum WireGuard: RecipeKind { static let kind = ResolverKind.wireGuard }
 }

@@ -6,20 +6,23 @@ import TerminalText
 /// `pipamctl resolver`
 struct Resolver: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Print configurations for resolvers, and test them.",
+        abstract: "Print configurations for resolvers, test them and watch them.",
         discussion: """
             Name a resolver to print the configuration with which it forwards pipam's zones to the \
             agents' current addresses. Its comments say where to paste it and how to apply it.
             """,
-        subcommands: [List.self, Check.self] + recipes, defaultSubcommand: List.self)
+        subcommands: [List.self, Check.self, Watch.self, Unwatch.self, Dismiss.self] + recipes,
+        defaultSubcommand: List.self)
 
     private static let recipes: [any ParsableCommand.Type] = [
         Recipe<Recipes.AdGuardHome>.self, Recipe<Recipes.BIND>.self, Recipe<Recipes.Dnsmasq>.self,
-        Recipe<Recipes.MikroTik>.self, Recipe<Recipes.OpenWrt>.self, Recipe<Recipes.OPNsense>.self,
+        Recipe<Recipes.MacOS>.self, Recipe<Recipes.MikroTik>.self, Recipe<Recipes.NoResolver>.self,
+        Recipe<Recipes.OpenWrt>.self, Recipe<Recipes.OPNsense>.self,
         Recipe<Recipes.PfSense>.self, Recipe<Recipes.PiHole>.self, Recipe<Recipes.PowerDNS>.self,
         Recipe<Recipes.PowerDNS4>.self, Recipe<Recipes.SystemdResolved>.self,
-        Recipe<Recipes.Technitium>.self, Recipe<Recipes.Unbound>.self, Recipe<Recipes.UniFi>.self,
-        Recipe<Recipes.Windows>.self,
+        Recipe<Recipes.Tailscale>.self, Recipe<Recipes.Technitium>.self,
+        Recipe<Recipes.Unbound>.self, Recipe<Recipes.UniFi>.self,
+        Recipe<Recipes.Windows>.self, Recipe<Recipes.WireGuard>.self,
     ]
 
     /// `pipamctl resolver list`
@@ -42,9 +45,10 @@ struct Resolver: AsyncParsableCommand {
             abstract: "Test whether this host's resolvers can resolve a guest's name.",
             discussion: """
                 It queries the resolvers and every agent for a guest's name and reverse name, and \
-                reports what is wrong and what to do. It also finds reverse names that the router \
-                has and a resolver denies. Exits with 2 if a resolver or an agent gives a wrong \
-                answer.
+                reports what is wrong and what to do. Random names in every forward zone show \
+                whether a resolver really asks pipam. It also finds reverse names that the router \
+                has and a resolver denies. Exits with 2 if a resolver or an agent fails for the \
+                guest; other zones do not count for that.
                 """)
 
         @OptionGroup var common: CommonOptions
@@ -75,16 +79,25 @@ struct Resolver: AsyncParsableCommand {
             let isAttentionNeeded = try await common.withClient { client in
                 let forwarding = try await client.answer(to: ZoneAPI.forwarding())
                 let number = try await client.publishedGuest(guest)
-                let check = try ResolverCheck(
-                    try await client.answer(to: GuestAPI.show(number)), forwarding)
-                let answer = await check.run(
-                    try server.map { [$0] } ?? ResolverConfiguration.servers(),
+                let check = ResolverCheck(forwarding) { resolver in
+                    // An agent of an earlier version does not have this operation.
+                    (try? await client.answer(to: ResolverAPI.firewall(resolver.address)))?.commands
+                        ?? []
+                }
+                let resolvers = try server.map { [$0] } ?? ResolverConfiguration.servers()
+                let answer = try await check.run(
+                    for: try await client.answer(to: GuestAPI.show(number)), at: resolvers,
                     router: router ?? LostReverseNames.router())
+                let unwatched = resolvers.filter {
+                    forwarding.watched?.contains("\($0)") == false && !$0.address.contains("%")
+                }
                 let layout = TableLayout(width: TableLayout.terminalWidth)
                 try StandardStreams.emit(
                     common.json
                         ? try JSONText.encode(answer)
-                        : TableLayout.$current.withValue(layout) { Array(answer.text.utf8) })
+                        : TableLayout.$current.withValue(layout) {
+                            Array(answer.text(unwatched: unwatched).utf8)
+                        })
                 return answer.needsAttention
             }
             if isAttentionNeeded { throw CommonOptions.attention }

@@ -10,7 +10,9 @@ struct ResolverRecipes {
     func name(_ text: String) throws(ControlError) -> String {
         let wanted = Self.letters(text)
         let exact = names.first { Self.letters($0) == wanted }
-        let begun = names.filter { Self.letters($0).hasPrefix(wanted) }
+        var begun = names.filter { Self.letters($0).hasPrefix(wanted) }
+        // An abbreviation that 0.5.0 accepted keeps its meaning.
+        if begun.count > 1 { begun.removeAll(where: ["macos", "tailscale", "wireguard"].contains) }
         guard !wanted.isEmpty, let name = exact ?? (begun.count == 1 ? begun[0] : nil) else {
             throw .invalid(
                 "there is no recipe for \"\(text)\"",

@@ -298,7 +298,8 @@ struct Setup: AsyncParsableCommand {
         let resolver = try questions.resolver(found: listen.resolver)
         let answers = SetupQuestions.Answers(
             domain: domain, resolver: resolver,
-            guestsOnly: resolver == nil ? [] : try questions.guestsOnly(among: networks),
+            guestsOnly: resolver ?? "none" == "none"
+                ? [] : try questions.guestsOnly(among: networks),
             decided: decided)
         var plan = SetupPlan(host: host, accounts: commands, settings: settings, token: token)
         if listen.takesPort { plan.portRecord = settings.portRecord }
@@ -428,7 +429,8 @@ struct Setup: AsyncParsableCommand {
         if answers.resolver == nil {
             try StandardStreams.emit(
                 """
-                To use the names on other computers, configure their resolver: pipamctl resolver\n
+                To use the names on other computers, configure their resolver: pipamctl resolver
+                If you have none that can forward a domain: pipamctl resolver none\n
                 """)
         }
         if let resolver = answers.resolver.flatMap(ResolverKind.init(rawValue:)) {

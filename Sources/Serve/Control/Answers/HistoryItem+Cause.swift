@@ -4,6 +4,7 @@ extension HistoryItem {
         "addresses": "address", "guests": "guest", "keys": "key", "missing-guests": "guest",
         "networks": "network", "publishing": "publish", "records": "record",
         "signing": "zone dnssec", "static-zones": "zone", "problems": "problem",
+        "resolvers": "resolver",
     ]
 
     /// The cause of a change as people type it. The history keeps a request in the words of its

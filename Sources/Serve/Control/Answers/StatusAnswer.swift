@@ -31,6 +31,11 @@ package struct StatusAnswer: Codable, Hashable, Sendable {
     package let muted: [ReportedProblem]?
     /// How many subjects are muted, whether their problems stand or not.
     package let mutes: Int?
+    /// The watched resolvers; missing if there are none.
+    package var resolvers: [ResolverStatus]?
+    /// `true` while connecting a resolver is the next step: none is watched, no DNS provider or
+    /// secondary is set up, and nobody has dismissed it. Otherwise missing.
+    package var needsResolver: Bool?
 
     package init(
         version: String, host: String, cluster: String? = nil, stateIndex: UInt64, time: UInt64,

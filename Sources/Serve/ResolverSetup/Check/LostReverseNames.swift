@@ -30,7 +30,7 @@ package enum LostReverseNames {
         let questions = (1...254).map { DNSQuestion(name: "\($0)\(network)", type: .ptr) }
         let reported = await DNSExchange.ask(questions.map { (router, $0) }, timeout: timeout)
         let named = zip(questions, reported).compactMap { question, outcome in
-            outcome.reply.flatMap { WantedRecord.data(of: .ptr, in: $0).first }
+            outcome.reply?.data(of: .ptr).first
                 .map { (question: question, name: $0) }
         }
         let outcomes = await DNSExchange.ask(named.map { (resolver, $0.question) })

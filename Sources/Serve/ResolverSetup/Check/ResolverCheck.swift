@@ -1,97 +1,113 @@
 package import Control
 import Threads
 
-/// Queries agents and resolvers for a guest's records.
+/// Finds out whether resolvers get our zones from the agents, for `pipamctl resolver check` and for
+/// the agent's watch.
 package struct ResolverCheck: Sendable {
-    private typealias Step = ResolverCheckAnswer.Step
+    /// The result for one server and question.
+    package typealias Step = ResolverCheckAnswer.Step
+    /// Returns the commands that let a resolver through Proxmox's firewall, if it is shut out.
+    package typealias Opening = @Sendable (NameServerEndpoint) async -> [String]
 
-    private let guest: GuestAnswer
-    private let wanted: [WantedRecord]
-    private let agents: [(node: String, endpoint: NameServerEndpoint)]
+    /// The most forward zones that are checked. More could trip a resolver's rate limit.
+    package static let zoneLimit = 100
+    /// How many zones are checked at a time, each with a thread and some sockets.
+    private static let zonesAtOnce = 8
 
-    /// Selects the guest's records. Throws `notFound` if the guest has none.
-    package init(_ guest: GuestAnswer, _ forwarding: ForwardingAnswer) throws(ControlError) {
-        self.guest = guest
-        wanted = WantedRecord.records(of: guest, in: forwarding.zones)
-        agents = forwarding.servers.flatMap { server in
-            server.endpoints.compactMap { NameServerEndpoint($0) }.map { (server.node, $0) }
-        }
+    private let forwarding: ForwardingAnswer
+    private let opening: Opening
+
+    package init(_ forwarding: ForwardingAnswer, opening: @escaping Opening) {
+        (self.forwarding, self.opening) = (forwarding, opening)
+    }
+
+    /// Checks every forward zone at a resolver.
+    package func run(at resolver: NameServerEndpoint) async -> [Step] {
+        await steps(for: forwardZones, at: resolver, await .ask(resolver))
+    }
+
+    /// Checks a guest's records at the agents and at resolvers, and the other forward zones at the
+    /// resolvers. Throws `notFound` if the guest has no records.
+    ///
+    /// - `router`: who may have reverse names of others than guests; `nil` to look for none.
+    package func run(
+        for guest: GuestAnswer, at resolvers: [NameServerEndpoint], router: NameServerEndpoint?
+    ) async throws(ControlError) -> ResolverCheckAnswer {
+        let wanted = WantedRecord.records(of: guest, in: forwarding.zones)
         guard !wanted.isEmpty else {
             throw .notFound(
                 "guest \(guest.vmid) has no published name",
                 remedy: "pipamctl guest show \(guest.vmid) says why")
         }
+        async let agentSteps = askAgents(for: wanted)
+        let known = await resolvers.concurrentMap { ($0, await ResolverProgram.ask($0)) }
+        let others = forwardZones.filter { !wanted.map(\.zone).contains($0.name.undotted) }
+        async let zones = known.concurrentMap { await steps(for: others, at: $0, $1) }
+        let asked = wanted.flatMap { record in known.map { (record, $0, $1) } }
+        let found = await asked.concurrentMap { await steps(for: $0, at: $1, $2, router: router) }
+        return await ResolverCheckAnswer(
+            guest: guest.name ?? "\(guest.vmid)", steps: agentSteps + found.joined(),
+            zones: Array(zones.joined()))
     }
 
-    /// Queries all servers at the same time. Those that do not answer as expected get further
-    /// queries, to find the cause.
-    ///
-    /// - `router`: who may have reverse names of others than guests; `nil` to look for none.
-    package func run(
-        _ resolvers: [NameServerEndpoint], router: NameServerEndpoint? = nil
-    ) async -> ResolverCheckAnswer {
-        async let agentSteps = askAgents()
-        let primaries = await primaries()
-        let asked = wanted.flatMap { record in resolvers.map { (record, $0) } }
-        let found = await asked.concurrentMap { record, resolver in
-            await ask(resolver, for: record, primaries[record.zone])
+    /// Those with guests first.
+    private var forwardZones: [ForwardedZone] {
+        let all = forwarding.zones.filter { !$0.isReverse && ForwardingPlan.isPlain($0.name) }
+        let hasGuests = { (zone: ForwardedZone) in
+            (forwarding.domains ?? []).contains { ".\($0)".hasSuffix(".\(zone.name)") }
         }
-        var steps = await agentSteps
-        var knowing: Set<NameServerEndpoint> = []
-        // The name comes before the reverse name.
-        for ((record, resolver), findings) in zip(asked, found) {
-            steps.append(Step(resolver, findings, knowsName: knowing.contains(resolver)))
-            guard findings.state == .answers else { continue }
-            knowing.insert(resolver)
-            if let router,
-                let loss = await LostReverseNames.step(
-                    around: record, resolver: resolver, router: router)
-            {
-                steps.append(loss)
+        return Array((all.filter(hasGuests) + all.filter { !hasGuests($0) }).prefix(Self.zoneLimit))
+    }
+
+    private func askAgents(for wanted: [WantedRecord]) async -> [Step] {
+        let agents = forwarding.servers.flatMap { server in
+            server.endpoints.compactMap { NameServerEndpoint($0) }.map { (server.node, $0) }
+        }
+        let asked = wanted.flatMap { record in agents.map { (record: record, node: $0, at: $1) } }
+        let outcomes = await DNSExchange.ask(asked.map { ($0.at, $0.record.question) })
+        return zip(asked, outcomes).map { Step(agent: $0.node, $0.at, $0.record, $1) }
+    }
+
+    private func steps(
+        for record: WantedRecord, at resolver: NameServerEndpoint, _ program: ResolverProgram,
+        router: NameServerEndpoint?
+    ) async -> [Step] {
+        guard let zone = forwarding.zones.first(where: { $0.name.undotted == record.zone }) else {
+            return []
+        }
+        let diagnosis = await diagnose(zone, for: record, at: resolver, program)
+        let step = diagnosis.step(for: record)
+        guard let router, step.state == .answers, diagnosis.findings.hasOurSOA,
+            let loss = await LostReverseNames.step(
+                around: record, resolver: resolver, router: router)
+        else { return [step] }
+        return [step, loss]
+    }
+
+    private func steps(
+        for zones: [ForwardedZone], at resolver: NameServerEndpoint, _ program: ResolverProgram
+    ) async -> [Step] {
+        var steps: [Step] = []
+        for start in stride(from: 0, to: zones.count, by: Self.zonesAtOnce) {
+            steps += await Array(zones[start...].prefix(Self.zonesAtOnce)).concurrentMap {
+                await diagnose($0, for: nil, at: resolver, program).step()
             }
         }
-        return ResolverCheckAnswer(guest: guest.name ?? "\(guest.vmid)", steps: steps)
+        return steps
     }
 
-    private func askAgents() async -> [Step] {
-        let asked = wanted.flatMap { record in agents.map { (record, $0) } }
-        let outcomes = await DNSExchange.ask(
-            asked.map { (server: $0.1.endpoint, question: $0.0.question) })
-        return zip(asked, outcomes).map { question, outcome in
-            Step(agent: question.1.node, question.1.endpoint, question.0, outcome)
+    private func diagnose(
+        _ zone: ForwardedZone, for record: WantedRecord?, at resolver: NameServerEndpoint,
+        _ program: ResolverProgram
+    ) async -> ResolverDiagnosis {
+        let agents = forwarding.servers.filter(\.isAnswering).compactMap {
+            $0.endpoints.first.flatMap { NameServerEndpoint($0) }
         }
-    }
-
-    /// The primary server of each zone, from the SOA records of the agents that answer.
-    private func primaries() async -> [String: String] {
-        let questions = Set(wanted.map(\.zone)).flatMap { zone in
-            agents.map { (server: $0.endpoint, question: DNSQuestion(name: zone, type: .soa)) }
-        }
-        return await DNSExchange.ask(questions).compactMap(\.reply).flatMap(\.answers)
-            .reduce(into: [:]) { $0[$1.owner] = $1.data }
-    }
-
-    private func ask(
-        _ resolver: NameServerEndpoint, for record: WantedRecord, _ primary: String?
-    ) async -> ResolverFindings {
-        let first = await DNSExchange.ask([(resolver, record.question), (resolver, .version)])
-        var findings = ResolverFindings(wanted: record, outcome: first[0])
-        findings.version = first[1]
-        findings.primary = primary
-        findings.mayBeStored = guest.names.contains { !$0.providers.isEmpty }
-        if findings.outcome.reply != nil, findings.state != .answers {
-            var unchecked = record.question
-            unchecked.isUnchecked = true
-            let authority = DNSQuestion(name: record.zone, type: .soa, isUnchecked: true)
-            let further = await DNSExchange.ask([(resolver, unchecked), (resolver, authority)])
-            findings.unchecked = further[0]
-            findings.authority = further[1]
-        }
-        // Never for the parent itself: that query would bring the fault about.
-        if findings.outcome.reply != nil, record.type != .ptr {
-            let name = "check-\(UInt32.random(in: 0 ... .max)).\(record.zone)"
-            findings.uncached = await DNSExchange.ask([(resolver, .init(name: name, type: .a))])[0]
-        }
-        return findings
+        let probe = await ZoneProbe(zone, asking: Array(agents.prefix(2)))
+        let findings = await ResolverFindings.ask(resolver, program, with: probe, for: record)
+        // A resolver that tells no version seems silent while it waits for the agents.
+        let isWaiting = [.silent, .agentsUnreachable].contains(findings.state)
+        return ResolverDiagnosis(
+            server: resolver, findings: findings, opening: isWaiting ? await opening(resolver) : [])
     }
 }

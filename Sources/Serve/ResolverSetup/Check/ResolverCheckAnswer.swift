@@ -5,6 +5,8 @@ package struct ResolverCheckAnswer: Codable, Hashable, Sendable {
     package let guest: String
     /// One step for each server and query.
     package let steps: [Step]
+    /// One step for each resolver and each other forward zone. They do not change the exit status.
+    package let zones: [Step]
 }
 
 extension ResolverCheckAnswer {
@@ -35,6 +37,10 @@ extension ResolverCheckAnswer {
         case remembersNothing = "remembers_nothing"
         /// The resolver does not ask the agents for the zone.
         case notForwarded = "not_forwarded"
+        /// A wildcard in the resolver, or further up in the DNS, answers for the zone's names.
+        case wildcard
+        /// The resolver has some answers from the agents, and some from another server.
+        case unreliable
         /// The resolver asks the agents, but denies all names that it has not cached, since it has
         /// learnt that the zone's parent does not exist (RFC 8020).
         case deniesParent = "denies_parent"
@@ -45,8 +51,8 @@ extension ResolverCheckAnswer {
         case notValidated = "not_validated"
         /// The resolver asks the agents and gets no answer.
         case agentsUnreachable = "agents_unreachable"
-        /// The resolver knows the guest's name, and leaves reverse names to others. That is right
-        /// where others than guests are in the network.
+        /// The resolver leaves reverse names to others. That is right where others than guests are
+        /// in the network.
         case leftToOthers = "left_to_others"
         /// The resolver asks the agents for the name of an address that only the router knows.
         case hidesOthers = "hides_others"
@@ -67,5 +73,7 @@ extension ResolverCheckAnswer {
         package let message: String?
         /// The remedy; missing if there is none, or if nothing is wrong.
         package let remedy: String?
+        /// The zone that a resolver was asked about, with the dot at the end.
+        package var zone: String?
     }
 }

@@ -1,89 +1,144 @@
-/// A resolver's answers to the queries that tell the possible causes apart.
-struct ResolverFindings: Hashable, Sendable {
-    let wanted: WantedRecord
-    /// The result of the query for the record.
+import Control
+
+/// A resolver's answers about one zone, and the cause that they point to.
+struct ResolverFindings: Sendable {
+    typealias State = ResolverCheckAnswer.State
+
+    let probe: ZoneProbe
+    /// The real record that was asked for; `nil` if the zone has no addresses.
+    let wanted: WantedRecord?
+    /// The result of the query for the record, or else of the first random name.
     let outcome: DNSExchange.Outcome
-    /// The result of the same query without validation.
+    /// The results of the probe's questions.
+    var random: [DNSExchange.Outcome] = []
+    var program = ResolverProgram()
+    /// The result of the query for the record without validation.
     var unchecked: DNSExchange.Outcome?
-    /// The result of a query for the zone's SOA record, without validation.
+    /// The result of `ZoneProbe.authority`.
     var authority: DNSExchange.Outcome?
-    var version: DNSExchange.Outcome?
-    /// The result of a query for a name in the zone that no cache can have.
-    var uncached: DNSExchange.Outcome?
-    /// The primary server in the agents' SOA record of the zone; `nil` if no agent answered. A
-    /// resolver that names another one has the zone from elsewhere.
-    var primary: String?
-    /// A provider has the record, and may have stored it at this resolver.
-    var mayBeStored = false
+    /// The result of `ZoneProbe.wildcard`.
+    var wildcard: DNSExchange.Outcome?
 
     /// The extended errors for failed validation (RFC 8914 sections 4.7 to 4.13).
     private static let doubts: ClosedRange<UInt16> = 6...12
 
     /// What is wrong, if anything.
-    var state: ResolverCheckAnswer.State {
-        switch outcome {
-        case .closed: .portClosed
-        case .unreachable: .unreachable
-        // The resolver itself answers, so it is waiting for another server.
-        case .silence: version?.reply == nil ? .silent : .agentsUnreachable
-        case .reply(let reply): state(of: reply)
+    var state: State {
+        let replies = ([outcome] + random).compactMap(\.reply)
+        if case .unreachable = outcome { return .unreachable }
+        if outcome == .closed { return .portClosed }
+        if replies.isEmpty, !program.hasAnswered { return .silent }
+        if outcome.reply?.code == DNSReply.Code.refused, sources != [.agents, .others] {
+            return program.kind?.refusesForLackOfServers == true ? unforwarded : .refused
         }
+        if outcome.reply.map(isDoubted) == true { return .notValidated }
+        if probe.zone.isReverse { return isGiven || hasOurSOA ? stateOfRecord : .leftToOthers }
+        if sources == [.agents] || isServedOtherwise { return stateOfRecord }
+        // The resolver itself answers, so it is waiting for another server.
+        guard !sources.isEmpty else {
+            return isRedirected && hasOurSOA ? .answers : .agentsUnreachable
+        }
+        guard sources == [.others] else { return .unreliable }
+        if !wildcardAddresses.isEmpty { return .wildcard }
+        let isCached = isGiven && outcome.reply?.isAuthoritative == false
+        return deniedParent != nil && (isCached || hasOurSOA) ? .deniesParent : .notForwarded
     }
+
+    /// Whether the resolver has the real record, from wherever.
+    var isGiven: Bool { outcome.reply.flatMap { wanted?.isGiven(by: $0) } ?? false }
+    /// What the resolver has for the real name.
+    var givenData: [String] { wanted.flatMap { outcome.reply?.data(of: $0.type) } ?? [] }
+    /// The addresses that the resolver gives for any name in the zone.
+    var wildcardAddresses: [String] { wildcard?.reply?.data(of: .a) ?? [] }
+    var hasOurSOA: Bool { authority?.reply.map(probe.hasOurSOA) ?? false }
 
     /// For how many seconds the resolver keeps a negative answer, if it says so.
     var rememberedSeconds: UInt32? { outcome.reply?.authorities.map(\.ttlSeconds).min() }
 
-    /// The zone's parent, if a zone further up denies the uncached name: "internal" for
-    /// "vm.internal", which the root denies.
+    /// The zone's parent, if a zone further up denies a random name: "internal" for "vm.internal",
+    /// which the root denies. Only Unbound concludes anything from that.
     var deniedParent: String? {
-        let parent = wanted.zone.split(separator: ".").dropFirst()
-        guard let reply = uncached?.reply, reply.code == DNSReply.Code.nameError,
-            let denier = reply.authorities.first(where: {
-                $0.type == DNSQuestion.RecordType.soa.rawValue
-            }), denier.owner.split(separator: ".").count < parent.count
+        let parent = probe.name.split(separator: ".").dropFirst()
+        guard program.kind ?? .unbound == .unbound, let reply = random.first?.reply,
+            reply.code == DNSReply.Code.nameError, let denier = reply.soaRecords.first,
+            denier.owner.split(separator: ".").count < parent.count
         else { return nil }
         return parent.joined(separator: ".")
     }
 
-    /// Whether the uncached name was denied without the SOA record that an agent sends.
-    var isDeniedByOthers: Bool {
-        guard let reply = uncached?.reply, reply.authorities.isEmpty else { return false }
-        return [DNSReply.Code.nameError, DNSReply.Code.refused].contains(reply.code)
+    /// The zone has only a DNAME record. Unbound follows that for any type, and fails with its
+    /// target, which has a check of its own.
+    private var isRedirected: Bool { wanted == nil && !probe.aliases.isEmpty }
+    private var sources: Set<ZoneProbe.Source> { Set(random.compactMap(probe.source)) }
+    private var unforwarded: State { probe.zone.isReverse ? .leftToOthers : .notForwarded }
+
+    /// The resolver has the records from a provider, or is a router that leaves the SOA record out
+    /// of every denial.
+    private var isServedOtherwise: Bool {
+        guard isGiven || wanted == nil else { return false }
+        if probe.zone.hasWebhook == true { return true }
+        let replies = random.compactMap(\.reply)
+        let isBare = replies.allSatisfy { $0.answers.isEmpty && $0.authorities.isEmpty }
+        return sources.contains(.others) && authority?.reply.map(probe.hasProvidersSOA) == true
+            || sources == [.others] && program.kind == nil && isBare && hasOurSOA
     }
 
-    private func state(of reply: DNSReply) -> ResolverCheckAnswer.State {
-        if deniedParent != nil, wanted.isGiven(by: reply) || isForwarded { return .deniesParent }
-        if wanted.isGiven(by: reply) { return .answers }
-        if !WantedRecord.data(of: wanted.type, in: reply).isEmpty { return .different }
-        switch reply.code {
-        case DNSReply.Code.refused: return .refused
-        case DNSReply.Code.serverFailure: return failure(reply)
-        default: return isForwarded ? denial(reply) : .notForwarded
+    private func isDoubted(_ reply: DNSReply) -> Bool {
+        reply.code == DNSReply.Code.serverFailure
+            && (unchecked?.reply.flatMap { wanted?.isGiven(by: $0) } == true
+                || reply.explanations.contains(where: Self.doubts.contains))
+    }
+
+    /// The state of a resolver that is known to ask the agents.
+    private var stateOfRecord: State {
+        guard let wanted, !isGiven else { return .answers }
+        guard let reply = outcome.reply else { return .agentsUnreachable }
+        guard givenData.isEmpty else {
+            return Set(givenData) == Set(wildcardAddresses) ? .wildcard : .different
         }
+        // BIND fails for its deny-answer-addresses. Others remove them, without denying the name.
+        let isFailure = reply.code == DNSReply.Code.serverFailure
+        guard wanted.type != .ptr else { return isFailure ? .agentsUnreachable : .remembersNothing }
+        let isEmpty =
+            reply.code == DNSReply.Code.noError && reply.answers.isEmpty && reply.soaRecords.isEmpty
+        return isFailure || isEmpty ? .rebindingProtection : .remembersNothing
     }
+}
 
-    private func failure(_ reply: DNSReply) -> ResolverCheckAnswer.State {
-        let isThere = unchecked?.reply.map(wanted.isGiven) ?? false
-        if isThere || reply.explanations.contains(where: Self.doubts.contains) {
-            return .notValidated
+extension ResolverFindings {
+    /// Asks a resolver for the probe's random names and for real ones. If it does not answer as
+    /// expected, it gets further queries, to find the cause.
+    ///
+    /// - `required`: has to be right. Of the zone's samples one is enough, since the owner may have
+    ///   overridden the others.
+    static func ask(
+        _ resolver: NameServerEndpoint, _ program: ResolverProgram, with probe: ZoneProbe,
+        for required: WantedRecord?
+    ) async -> Self {
+        let samples = (probe.zone.samples ?? []).map { WantedRecord($0, zone: probe.name) }
+        let records = [required].compactMap(\.self) + samples.filter { $0 != required }
+        let questions = records.map(\.question) + probe.questions
+        let outcomes = await DNSExchange.ask(questions.map { (resolver, $0) })
+        let random = Array(outcomes.suffix(probe.questions.count))
+        let all = zip(records.isEmpty ? [nil] : records.map(Optional.some), outcomes).map {
+            Self(probe: probe, wanted: $0, outcome: $1, random: random, program: program)
         }
-        // BIND answers with a failure if the address is one of its deny-answer-addresses.
-        return isForwarded && wanted.type != .ptr ? .rebindingProtection : .agentsUnreachable
-    }
-
-    /// The resolver gets the zone from the agents, but returns no record. One that removes private
-    /// addresses does not deny that the name exists: its answer is empty.
-    private func denial(_ reply: DNSReply) -> ResolverCheckAnswer.State {
-        let isEmpty = reply.code == DNSReply.Code.noError && reply.authorities.isEmpty
-        return isEmpty && wanted.type != .ptr ? .rebindingProtection : .remembersNothing
-    }
-
-    /// Whether the resolver gets the zone from the agents.
-    private var isForwarded: Bool {
-        guard let reply = authority?.reply else { return false }
-        let primaries = reply.answers.filter {
-            $0.type == DNSQuestion.RecordType.soa.rawValue && $0.owner == wanted.zone
-        }.map(\.data)
-        return primaries.contains { primary == nil || $0 == primary }
+        var findings = all[0]
+        if required == nil || findings.isGiven {
+            // A name from a lease passes rebinding protection.
+            let removed = all.first { $0.state == .rebindingProtection && $0.wanted?.type == .a }
+            findings = removed ?? all.first(where: \.isGiven) ?? findings
+        }
+        guard findings.outcome.reply != nil || findings.isRedirected,
+            findings.state != .answers || probe.zone.isReverse
+        else { return findings }
+        var unchecked = findings.wanted?.question ?? probe.authority
+        unchecked.isUnchecked = true
+        // Never for the zone's parent: that query would make Unbound deny the zone.
+        let further = [unchecked, probe.authority, probe.wildcard].compactMap(\.self)
+        let results = await DNSExchange.ask(further.map { (resolver, $0) })
+        (findings.unchecked, findings.authority) = (results[0], results[1])
+        findings.wildcard = results.dropFirst(2).first
+        return findings
     }
 }

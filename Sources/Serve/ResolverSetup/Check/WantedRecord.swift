@@ -1,6 +1,6 @@
 import Control
 
-/// A guest's record that every resolver should return.
+/// A record that every resolver should return.
 struct WantedRecord: Hashable, Sendable {
     /// The owner of the record, without the dot at the end.
     let name: String
@@ -17,12 +17,7 @@ struct WantedRecord: Hashable, Sendable {
 
     /// Whether an answer contains the record.
     func isGiven(by reply: DNSReply) -> Bool {
-        !data.isDisjoint(with: Self.data(of: type, in: reply))
-    }
-
-    /// All data of a type in an answer.
-    static func data(of type: DNSQuestion.RecordType, in reply: DNSReply) -> [String] {
-        reply.answers.filter { $0.type == type.rawValue }.map(\.data)
+        !data.isDisjoint(with: reply.data(of: type))
     }
 
     /// One record from a name to an address, and one from an address to a name, if the guest has
@@ -39,18 +34,28 @@ struct WantedRecord: Hashable, Sendable {
     ) -> WantedRecord? {
         guard let first = records.first(where: { $0.type == type }), let number = numbers[type]
         else { return nil }
-        let name = plain(first.name)
-        let around = zones.map { plain($0.name) }.filter { name == $0 || name.hasSuffix(".\($0)") }
+        let name = first.name.undotted
+        let around = zones.map(\.name.undotted).filter { name == $0 || name.hasSuffix(".\($0)") }
         guard let zone = around.max(by: { $0.count < $1.count }) else { return nil }
         let data = records.filter { $0.type == type && $0.name == first.name }.map(\.data)
-        return WantedRecord(name: name, type: number, data: Set(data.map(plain)), zone: zone)
+        return WantedRecord(name: name, type: number, data: Set(data.map(\.undotted)), zone: zone)
     }
 
     private static let numbers: [String: DNSQuestion.RecordType] = [
         "A": .a, "AAAA": .aaaa, "PTR": .ptr,
     ]
+}
 
-    private static func plain(_ name: String) -> String {
-        (name.hasSuffix(".") ? String(name.dropLast()) : name).lowercased()
+extension WantedRecord {
+    init(_ sample: SampleName, zone: String) {
+        let isIPv6 = sample.addresses.contains { $0.contains(":") }
+        self.init(
+            name: sample.name.undotted, type: isIPv6 ? .aaaa : .a, data: Set(sample.addresses),
+            zone: zone)
     }
+}
+
+extension String {
+    /// A name as replies and configurations have it: in lower case, without the dot at the end.
+    var undotted: String { (hasSuffix(".") ? String(dropLast()) : self).lowercased() }
 }

@@ -17,7 +17,7 @@ package enum AddressLookup: Equatable, Sendable {
     init(_ outcome: DNSExchange.Outcome) {
         switch outcome {
         case .reply(let reply) where reply.code == DNSReply.Code.noError:
-            self = .addresses([.a, .aaaa].flatMap { WantedRecord.data(of: $0, in: reply) })
+            self = .addresses(reply.data(of: .a) + reply.data(of: .aaaa))
         case .reply(let reply):
             let names = [1: "FORMERR", 2: "SERVFAIL", 3: "NXDOMAIN", 4: "NOTIMP", 5: "REFUSED"]
             self = .refusal(names[Int(reply.code)] ?? "code \(reply.code)")

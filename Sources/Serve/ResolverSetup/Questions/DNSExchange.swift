@@ -32,8 +32,9 @@ enum DNSExchange {
         _ questions: [(server: NameServerEndpoint, question: DNSQuestion)],
         timeout: Duration = timeout
     ) async -> [Outcome] {
+        guard !Task.isCancelled else { return questions.map { _ in .silence } }
         do throws(OwnThreadError) {
-            return try await OwnThread.run("pipamctl-dns") {
+            return try await OwnThread.run("pipam-asking") {
                 let inquiries = questions.map { Inquiry($0.question, to: $0.server) }
                 wait(for: inquiries, until: .now + timeout)
                 return inquiries.map { $0.outcome ?? .silence }

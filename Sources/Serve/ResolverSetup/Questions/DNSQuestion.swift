@@ -3,6 +3,7 @@ struct DNSQuestion: Hashable, Sendable {
     /// Types of records, by their numbers (RFC 1035 section 3.2.2, RFC 3596).
     enum RecordType: UInt16, Sendable {
         case a = 1
+        case cname = 5
         case soa = 6
         case ptr = 12
         case txt = 16

@@ -21,6 +21,8 @@ struct DNSReply: Hashable, Sendable {
     }
 
     private(set) var code: UInt8
+    /// The server has the data itself (AA).
+    let isAuthoritative: Bool
     private(set) var answers: [Record] = []
     private(set) var authorities: [Record] = []
     /// The codes of extended errors (RFC 8914 section 4).
@@ -37,6 +39,7 @@ struct DNSReply: Hashable, Sendable {
             message[2] & 0x80 != 0
         else { return nil }
         code = message[3] & 0xF
+        isAuthoritative = message[2] & 0x04 != 0
         var offset = Self.headerOctets
         for _ in 0..<(reader.number(at: 4) ?? 0) {
             guard let (_, end) = reader.name(at: offset) else { return nil }
@@ -49,6 +52,16 @@ struct DNSReply: Hashable, Sendable {
                 offset = next
             }
         }
+    }
+
+    /// The data of all answers of a type.
+    func data(of type: DNSQuestion.RecordType) -> [String] {
+        answers.filter { $0.type == type.rawValue }.map(\.data)
+    }
+
+    /// The SOA records among answers and authorities.
+    var soaRecords: [Record] {
+        (answers + authorities).filter { $0.type == DNSQuestion.RecordType.soa.rawValue }
     }
 
     /// Reads a record and returns the offset after it.
@@ -93,7 +106,7 @@ struct DNSReply: Hashable, Sendable {
             case .a where end - start == 4, .aaaa where end - start == 16:
                 IPAddress(octets: message[start..<end])?.description
             case .a, .aaaa: nil
-            case .ptr, .soa: name(at: start)?.text
+            case .cname, .ptr, .soa: name(at: start)?.text
             case .txt:
                 String(
                     decoding: message[start..<end].dropFirst().prefix(

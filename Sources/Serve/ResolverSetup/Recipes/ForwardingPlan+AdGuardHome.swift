@@ -1,24 +1,36 @@
 extension ForwardingPlan {
     /// AdGuard Home has a separate list of servers for private addresses, at least one of which
     /// must serve all zones.
-    var adGuardHome: String {
+    var adGuardHome: Recipe {
         let servers = endpoints.map(\.description).joined(separator: " ")
         let line = { (zone: Zone) in "[/\(zone.name)/]\(servers)" }
-        // In this configuration a slash ends a name.
-        let usable = zones.filter { !$0.name.contains("/") }
+        let usable = zonesWithoutSlash
         let reverse = usable.filter { BuiltInZones.isLocallyServed($0.name) }
         let open = reverse.isEmpty ? [] : endpoints.prefix(1).map { "#\($0)" }
         let others = usable.filter { !BuiltInZones.isLocallyServed($0.name) }
-        return Self.lines(
+        let lines =
             Self.remarked(
                 "# 1. Settings > DNS settings > Upstream DNS servers: add these lines, and Apply.",
                 others.map(line))
-                + Self.remarked(
-                    """
+            + Self.remarked(
+                """
 
-                    # 2. Private reverse DNS servers, on the same page: add these lines, tick
-                    #    "Use private reverse DNS resolvers", and Apply. One line there has to
-                    #    be without [/ /]: leave yours, or take the # off the last one.
-                    """, reverse.map(line) + open))
+                # 2. Private reverse DNS servers, on the same page: add these lines, tick
+                #    "Use private reverse DNS resolvers", and Apply. One line there has to
+                #    be without [/ /]: leave yours, or take the # off the last one.
+                """, reverse.map(line) + open)
+        let exceptions = forwardZones.flatMap { ["*.\($0.name)", $0.name] }.map {
+            "\n  - {domain: '\($0)', answer: '\($0)', enabled: true}"
+        }
+        let notes = [
+            "A DNS rewrite with a wildcard for a parent domain hides these names. If you have one, "
+                + "stop AdGuard Home, add these exceptions to filtering.rewrites in "
+                + "AdGuardHome.yaml (its web page may reject them), and start it:"
+                + exceptions.joined(),
+            "If AdGuard Home is your DHCP server, it forwards nothing in or below its own domain "
+                + "(dhcp.local_domain_name, usually lan). If \(mainDomain) is there, move the "
+                + "guests:\n  pipamctl setup --domain \(OtherDomain.apart(from: mainDomain))",
+        ]
+        return Recipe(lines: lines, notes: forwardZones.isEmpty ? [] : notes)
     }
 }

@@ -1,7 +1,7 @@
 extension ForwardingPlan {
-    var bind: String {
-        Self.lines(
-            ["// 1. Into options { } of /etc/bind/named.conf.options."] + bindOptions
+    var bind: Recipe {
+        Recipe(
+            lines: ["// 1. Into options { } of /etc/bind/named.conf.options."] + bindOptions
                 + [
                     "", "// 2. Into /etc/bind/named.conf.local, then:",
                     "//   named-checkconf && rndc reconfig && rndc flush",
@@ -27,11 +27,15 @@ extension ForwardingPlan {
         BuiltInZones.around(zone.name).map { [$0] } ?? []
     }
 
+    /// A zone of the type `forward` would lose against a parent zone that BIND serves itself. The
+    /// forwarders are still needed: `server-addresses` takes no port.
     private var bindZones: [String] {
         let forwarders = endpoints.map { "\($0.address) port \($0.port);" }.joined(separator: " ")
+        let addresses = Set(endpoints.map { "\($0.address);" }).sorted().joined(separator: " ")
         return zones.flatMap { zone in
             [
-                "zone \"\(zone.name)\" {", "    type forward;", "    forward only;",
+                "zone \"\(zone.name)\" {", "    type static-stub;",
+                "    server-addresses { \(addresses) };", "    forward only;",
                 "    forwarders { \(forwarders) };", "};",
             ]
         }

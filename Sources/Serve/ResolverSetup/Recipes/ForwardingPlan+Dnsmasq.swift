@@ -1,100 +1,67 @@
 extension ForwardingPlan {
-    var dnsmasq: String {
-        """
-        # Write this to /etc/dnsmasq.d/pipam.conf, then:
-        #   dnsmasq --test && systemctl restart dnsmasq
-        # If your router cannot forward, dnsmasq can run on a host, at an address that pipam does
-        # not listen on. Add these lines, and let the router's DHCP hand that address out:
-        #   listen-address=THAT-ADDRESS
-        #   bind-dynamic
-        #   no-resolv
-        #   server=THE-ROUTER
-
-        """ + Self.lines(dnsmasqLines(withRemarks: true))
-    }
-
-    /// Pi-hole's resolver is dnsmasq. Its own setting `dns.revServers` accepts only networks, with
-    /// one server for each.
-    var piHole: String {
-        let lines = dnsmasqLines(withRemarks: false)
-        return piHoleExceptions + """
-            # Run this as root on the Pi-hole; it restarts its resolver. It replaces what
-            # misc.dnsmasq_lines has: if the first command shows any lines, add them to the second.
-            # With Docker, FTLCONF_misc_dnsmasq_lines takes the lines, separated by semicolons.
-            # A zone must not be Pi-hole's own domain (dns.domain.name), which it forwards nowhere.
-            # Nor may conditional forwarding send it to the router: names would fail at random.
-            # Keep CNAMEs to these names in pipam, since Pi-hole does not follow its own there.
-            pihole-FTL --config misc.dnsmasq_lines
-            pihole-FTL --config misc.dnsmasq_lines '[
-            \(lines.map { "  \"\($0)\"" }.joined(separator: ",\n"))
-            ]'
-
-            """
-    }
-
-    /// Pi-hole 6.2 and later forward `home.arpa` and `internal` nowhere, whatever other lines say,
-    /// unless an entry of `dns.revServers` has that domain. The entry needs a network too, and an
-    /// agent's own address takes no other reverse name away.
-    private var piHoleExceptions: String {
-        let zones = forwardZones.map(\.name).filter { ["home.arpa", "internal"].contains($0) }
-        guard let agent = endpoints.first else { return "" }
-        return zones.map { zone in
-            let network = "\(agent.address)/\(agent.isIPv6 ? 128 : 32)"
-            let entry = "true,\(network),\(agent.text(separator: "#")),\(zone)"
-            return #"""
-                # Pi-hole keeps \#(zone) to itself unless dns.revServers names it. As root on the
-                # Pi-hole, this adds an entry, and leaves the others.
-                kept=$(pihole-FTL --config dns.revServers | sed 's/^\[ *//; s/ *]$//; s/, /\n/g' |
-                    grep , | grep -vxF '\#(entry)' | sed 's/.*/"&",/')
-                pihole-FTL --config dns.revServers "[$kept"'"\#(entry)"]'
-
-
-                """#
-        }.joined()
+    var dnsmasq: Recipe {
+        let leftOut = zones.map(\.name).filter { $0.contains("/") }.joined(separator: ", ")
+        return Recipe(
+            lines: [
+                "# Write this to /etc/dnsmasq.d/pipam.conf, then:",
+                "#   dnsmasq --test && systemctl restart dnsmasq",
+            ] + dnsmasqLines,
+            shortNames: shortNames(adding: "this line", "dhcp-option=\(searchOption)"),
+            notes: leftOut.isEmpty ? [] : ["dnsmasq cannot name \(leftOut)."])
     }
 
     /// OpenWrt makes the lines of its dnsmasq from these options.
-    var openWrt: String {
-        let usable = zones.filter { !$0.name.contains("/") }
-        let servers = usable.flatMap { zone in
+    var openWrt: Recipe {
+        let servers = zonesWithoutSlash.flatMap { zone in
             endpoints.map { "server='/\(zone.name)/\($0.text(separator: "#"))'" }
         }
-        let options = servers + usable.filter { !$0.isReverse }.map { "rebind_domain='\($0.name)'" }
-        return Self.lines(
-            [
-                "# Run this in a shell on the router. A zone must not be the router's own domain",
-                "# (Network > DHCP and DNS > Resolve these locally), which it forwards nowhere.",
-            ]
-                + options.flatMap { option in
-                    ["-q del_list", "add_list"].map { "uci \($0) dhcp.@dnsmasq[0].\(option)" }
-                }
-                + (endpoints.count > 1 ? ["uci set dhcp.@dnsmasq[0].allservers=1"] : [])
-                + ["uci commit dhcp", "/etc/init.d/dnsmasq restart"])
+        let exempt = zonesWithoutSlash.filter { !$0.isReverse }.map { "rebind_domain='\($0.name)'" }
+        var lines = ["# Run this in a shell on the router."]
+        for option in servers + exempt {
+            lines += ["-q del_list", "add_list"].map { "uci \($0) dhcp.@dnsmasq[0].\(option)" }
+        }
+        if endpoints.count > 1 { lines.append("uci set dhcp.@dnsmasq[0].allservers=1") }
+        if hasOutsideAlias { lines.append("uci set dhcp.@dnsmasq[0].nonegcache=1") }
+        return Recipe(
+            lines: lines + ["uci commit dhcp", "/etc/init.d/dnsmasq restart"],
+            shortNames: shortNames(
+                adding: "this before the commit",
+                "uci add_list dhcp.lan.dhcp_option='\(searchOption)'"),
+            notes: [
+                "The router does not forward its own domain (Network > DHCP and DNS > Resolve "
+                    + "these locally). If that is \(mainDomain), move the guests:\n"
+                    + "  pipamctl setup --domain \(OtherDomain.below(mainDomain))"
+            ])
     }
 
-    private func dnsmasqLines(withRemarks: Bool) -> [String] {
-        // In this configuration a slash ends a name.
-        let usable = zones.filter { !$0.name.contains("/") }
-        let leftOut = zones.filter { $0.name.contains("/") }
-        var lines: [String] = []
-        if withRemarks, !leftOut.isEmpty {
-            lines.append("# dnsmasq cannot name \(leftOut.map(\.name).joined(separator: ", ")).")
+    /// DHCP option 119, as dnsmasq writes it.
+    var searchOption: String { "option:domain-search," + searchDomains.joined(separator: ",") }
+
+    /// How to get short names from a resolver that may be the DHCP server too.
+    func shortNames(adding place: String, _ line: String) -> String {
+        """
+        if this is your DHCP server, add \(place). Put your present search domain at the end of \
+        the list:
+          \(line)
+        Otherwise set it on each computer, on Linux in /etc/resolv.conf:
+          search \(searchList)
+        """
+    }
+
+    /// dnsmasq's settings, with comments.
+    var dnsmasqLines: [String] {
+        var lines = zonesWithoutSlash.flatMap { zone in
+            endpoints.map { "server=/\(zone.name)/\($0.text(separator: "#"))" }
         }
-        for zone in usable {
-            lines += endpoints.map { "server=/\(zone.name)/\($0.text(separator: "#"))" }
-        }
-        if withRemarks {
-            lines.append(
-                "# Private addresses are right in these zones (rebinding protection).")
-        }
-        lines += usable.filter { !$0.isReverse }.map { "rebind-domain-ok=/\($0.name)/" }
-        guard endpoints.count > 1 else { return lines }
-        if withRemarks {
-            lines += [
-                "# Ask all servers at once. Otherwise names are missing for more than a minute",
-                "# if the host dies that was asked last.",
-            ]
-        }
-        return lines + ["all-servers"]
+        lines += Self.remarked(
+            "# Private addresses are right in these zones (rebinding protection).",
+            zonesWithoutSlash.filter { !$0.isReverse }.map { "rebind-domain-ok=/\($0.name)/" })
+        lines += Self.remarked(
+            "# Without this, names are missing for a minute when a host dies.",
+            endpoints.count > 1 ? ["all-servers"] : [])
+        return lines
+            + Self.remarked(
+                "# Without this, your CNAME out of pipam's zones makes dnsmasq deny its target.",
+                hasOutsideAlias ? ["no-negcache"] : [])
     }
 }

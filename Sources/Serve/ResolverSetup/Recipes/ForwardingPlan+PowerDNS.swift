@@ -1,6 +1,6 @@
 extension ForwardingPlan {
     /// The settings in YAML; PowerDNS joins the lists of several files.
-    var powerDNS: String {
+    var powerDNS: Recipe {
         let forwarders = endpoints.map { "'\($0)'" }.joined(separator: ", ")
         var lines = [
             "# Write this to /etc/powerdns/recursor.d/pipam.yml, then:",
@@ -9,7 +9,7 @@ extension ForwardingPlan {
         for zone in zones {
             lines += ["    - zone: '\(zone.name)'", "      forwarders: [\(forwarders)]"]
         }
-        guard !insecureZones.isEmpty else { return Self.lines(lines) }
+        guard !insecureZones.isEmpty else { return Recipe(lines: lines) }
         lines += [
             "# Do not validate these zones: they have no DS record.", "dnssec:",
             "  negative_trustanchors:",
@@ -17,11 +17,11 @@ extension ForwardingPlan {
         for zone in insecureZones {
             lines += ["    - name: '\(zone.name)'", "      reason: pipam"]
         }
-        return Self.lines(lines)
+        return Recipe(lines: lines)
     }
 
     /// The settings as `name=value` lines; those for DNSSEC have to be in Lua.
-    var powerDNS4: String {
+    var powerDNS4: Recipe {
         let forwarders = endpoints.map(\.description).joined(separator: ";")
         let pairs = zones.map { "\($0.name)=\(forwarders)" }
         let lines = [
@@ -33,8 +33,8 @@ extension ForwardingPlan {
             # 2. Add this to /etc/powerdns/recursor.lua. It turns DNSSEC validation off for these
             #    zones, which have no DS record.
             """
-        return Self.lines(
-            lines
+        return Recipe(
+            lines: lines
                 + Self.remarked(remark, insecureZones.map { "addNTA('\($0.name)', 'pipam')" })
                 + ["", "# Then: systemctl restart pdns-recursor"])
     }

@@ -1,9 +1,9 @@
 extension ForwardingPlan {
     /// A static entry of RouterOS forwards to one address, or to a named list of them.
-    var mikroTik: String {
+    var mikroTik: Recipe {
         atUsualPort("RouterOS") { addresses in
-            Self.lines(
-                [
+            Recipe(
+                lines: [
                     "# Paste this into the router's terminal. It replaces what it added before.",
                     "/ip dns static remove [find comment=pipam]",
                     "/ip dns forwarders remove [find name=pipam]",
@@ -18,24 +18,13 @@ extension ForwardingPlan {
     }
 
     /// UniFi has only its web pages for this.
-    var uniFi: String {
+    var uniFi: Recipe {
         atUsualPort("UniFi") { addresses in
-            Self.lines(
-                [
+            Recipe(
+                lines: [
                     "# In the gateway's settings, create a DNS record of the type Forward Domain",
                     "# for each line: its domain name, and its DNS server.",
                 ] + zones.flatMap { zone in addresses.map { "\(zone.name)  \($0)" } })
         }
-    }
-
-    /// The recipe for a program that asks port 53 only, or why there is none.
-    func atUsualPort(_ program: String, _ recipe: (_ addresses: [String]) -> String) -> String {
-        let usual = endpoints.filter { $0.port == NameServerEndpoint.usualPort }
-        guard usual.isEmpty else { return recipe(usual.map(\.address)) }
-        return Self.lines([
-            "# \(program) asks port 53 only, and the agents answer at "
-                + endpoints.map(\.description).joined(separator: ", ") + ".",
-            "# Have them listen at port 53 (nameserver.listen in /etc/pipam/config.toml).",
-        ])
     }
 }

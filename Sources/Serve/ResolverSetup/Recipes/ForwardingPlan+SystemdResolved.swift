@@ -2,30 +2,34 @@ extension ForwardingPlan {
     /// Since version 258, systemd-resolved can have servers for certain domains. Before, only links
     /// and the whole system have servers, and those of the system also get queries for all other
     /// names.
-    var systemdResolved: String {
+    var systemdResolved: Recipe {
         let servers = endpoints.map(\.description).joined(separator: " ")
-        let names = zones.map(\.name)
-        let domains = names.map { "~\($0)" }.joined(separator: " ")
-        return """
-            # systemd 258 and later (systemctl --version): write this to
-            # /etc/systemd/dns-delegate.d/pipam.dns-delegate, then:
-            #   systemctl restart systemd-resolved
+        // With a tilde, a domain is not searched for short names.
+        let routed = zones.map(\.name).filter { !searchDomains.contains($0) }.map { "~\($0)" }
+        let domains = (searchDomains + routed).joined(separator: " ")
+        let files = """
+            # systemd 258 and later: write this to /etc/systemd/dns-delegate.d/pipam.dns-delegate,
+            # then: systemctl restart systemd-resolved
             [Delegate]
-            DNS=\(servers)
-            Domains=\(names.joined(separator: " "))
-
-            # Before 258: write this to /etc/systemd/resolved.conf.d/pipam.conf, then the same.
-            # It works where the other servers belong to a link, as DHCP, netplan and
-            # NetworkManager have it (see resolvectl). Where resolved.conf lists them, each is
-            # asked anything: there, have those servers forward the zones.
-            [Resolve]
             DNS=\(servers)
             Domains=\(domains)
 
-            # Only with DNSSEC=yes: list the unsigned zones one a line in
-            # /etc/dnssec-trust-anchors.d/pipam.negative too. That file takes the place of a
-            # built-in list, which has private reverse zones, internal, lan and home.arpa.
-
+            # Before 258: write this to /etc/systemd/resolved.conf.d/pipam.conf, then the same.
+            [Resolve]
+            DNS=\(servers)
+            Domains=\(domains)
             """
+        let links = """
+            Before 258 this works only if your other DNS servers belong to a link, as with DHCP. \
+            If resolved.conf lists them, let those servers forward the zones instead.
+            """
+        let anchors = """
+            With DNSSEC=yes, list the unsigned zones in \
+            /etc/dnssec-trust-anchors.d/pipam.negative, one on each line. That file replaces the \
+            built-in list of private reverse zones, internal, lan and home.arpa.
+            """
+        return Recipe(
+            lines: [files], shortNames: "the line Domains makes it search \(searchList).",
+            notes: [links] + (insecureZones.isEmpty ? [] : [anchors]), isCheckable: false)
     }
 }

@@ -1,13 +1,10 @@
 extension ForwardingPlan {
     /// Uses the HTTP API, since the web pages need one dialog for each zone and server.
-    var technitium: String {
+    var technitium: Recipe {
         let servers = endpoints.map { "'\($0)'" }.joined(separator: " ")
         let zones = zones.map { "'\($0.name)'" }.joined(separator: " ")
-        return """
-            # Run this in a shell on the server, with a token of Administration > Sessions >
-            # Create Token. A zone that is there already says so, and gets these addresses in place
-            # of those it had. By hand: Zones > Add Zone > Conditional Forwarder Zone for each zone,
-            # without DNSSEC validation, then an FWD record for each further address.
+        let script = """
+            # Run this in a shell on the server, with a token from Administration > Sessions.
             token=TOKEN
             api=http://localhost:5380/api/zones
             for zone in \(zones); do
@@ -22,7 +19,12 @@ extension ForwardingPlan {
                     overwrite=false
                 done
             done
-
             """
+        let note = """
+            A zone that is there already says so, and gets these addresses in place of those it \
+            had. By hand: Zones > Add Zone > Conditional Forwarder Zone for each zone, without \
+            DNSSEC validation, then an FWD record for each further address.
+            """
+        return Recipe(lines: [script], notes: [note])
     }
 }

@@ -1,11 +1,11 @@
 extension ForwardingPlan {
     /// Both methods of Windows query port 53 only.
-    var windows: String { atUsualPort("Windows", windowsCommands) }
+    var windows: Recipe { atUsualPort("Windows", windowsCommands) }
 
-    private func windowsCommands(_ addresses: [String]) -> String {
+    private func windowsCommands(_ addresses: [String]) -> Recipe {
         let servers = addresses.map { "\"\($0)\"" }.joined(separator: ", ")
         let names = zones.map { "\"\($0.name)\"" }.joined(separator: ", ")
-        return """
+        let script = """
             $zones = \(names)
             $agents = \(servers)
 
@@ -21,7 +21,11 @@ extension ForwardingPlan {
                 Add-DnsClientNrptRule -Namespace ".$zone" -NameServers $agents
             }
             Clear-DnsClientCache
-
             """
+        let domains = searchDomains.map { "\"\($0)\"" }.joined(separator: ", ")
+        return Recipe(
+            lines: [script],
+            shortNames: "run this on each computer, with your present search domains added to the "
+                + "list:\n  Set-DnsClientGlobalSetting -SuffixSearchList \(domains)")
     }
 }

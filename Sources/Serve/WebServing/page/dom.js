@@ -41,13 +41,19 @@ function toast(text) {
   toastTimer = window.setTimeout(() => byId('toast').replaceChildren(), 3000);
 }
 
+/**
+ * @param {string} text Goes to the clipboard.
+ * @param {string} [what] What to call it.
+ */
+export const copy = (text, what = text) =>
+  navigator.clipboard.writeText(text).then(
+    () => toast(`Copied ${what}`),
+    () => toast('The browser does not allow copying.'),
+  );
+
 /** @param {string} text A name or address that a click copies. */
 export function copyable(text) {
-  const click = () =>
-    navigator.clipboard.writeText(text).then(
-      () => toast(`Copied ${text}`),
-      () => toast('The browser does not allow copying.'),
-    );
+  const click = () => copy(text);
   return element('button', { type: 'button', class: 'copy', title: 'Copy', click }, text);
 }
 

@@ -136,6 +136,7 @@
  *   since: number}} ProvisionedEntry
  * @typedef {{module: string, status: number, count: number}} ProxyRequests
  * @typedef {{voters: number, reachable?: number, is_held: boolean}} Quorum
+ * @typedef {{recipes: ResolverRecipe[]}} RecipeListAnswer
  * @typedef {{index: number, zone: string, outcome: string, version: number, added: number,
  *   changed: number, removed: number, differences: RecordDifference[], findings: RecordRemark[],
  *   guests: number[], zone_change?: string, can_undo?: boolean, tables?: ImportedTable[],
@@ -151,6 +152,9 @@
  * @typedef {{about: string, message: string, remedy: string, code?: string, severity?: string,
  *   subject?: ProblemSubject, since?: number, action?: ProblemAction, title?: string,
  *   subjects?: string[], is_muted?: boolean}} ReportedProblem
+ * @typedef {{name: string, title: string, text: string}} ResolverRecipe
+ * @typedef {{address: string, checked_at?: number, zones: ResolverZone[]}} ResolverStatus
+ * @typedef {{name: string, state: string, message?: string}} ResolverZone
  * @typedef {{address: string, mac: string}} ScannedDevice
  * @typedef {{index: number, time: number, guests: GuestSummary[], addresses: AddressRow[],
  *   networks: NetworkSummary[], records: FoundRecord[], hosts?: HostSummary[], order?: string[],
@@ -161,8 +165,8 @@
  * @typedef {{version: string, host: string, cluster?: string, state_index: number, time: number,
  *   uptime_seconds: number, is_publishing_paused: boolean, sources: Source[],
  *   name_server?: NameServer, providers: Provider[], problems: ReportedProblem[],
- *   notices?: ReportedProblem[], guests?: GuestCount, muted?: ReportedProblem[],
- *   mutes?: number}} StatusAnswer
+ *   notices?: ReportedProblem[], guests?: GuestCount, muted?: ReportedProblem[], mutes?: number,
+ *   resolvers?: ResolverStatus[], needs_resolver?: boolean}} StatusAnswer
  * @typedef {{action: string, name: string, type: string, from: string[], to: string[]}} Step
  * @typedef {{steps: Step[]}} StepGroup
  * @typedef {{endpoint: string, transport: string}} TakenEndpoint

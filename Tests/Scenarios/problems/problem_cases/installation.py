@@ -76,6 +76,7 @@ def a_muted_host_is_off_at_night(lab):
     first, second = lab.hosts
     second.run('pipamctl problem mute two_hosts')
     first.run('pipamctl problem mute proxmox_host_offline pve2')
+    first.run('pipamctl resolver dismiss')
     assert 'Nothing needs to be done' in first.run('pipamctl status --exit-code')
     second.run('systemctl crash pipam')
     lab.proxmox.set_offline(second)

@@ -6,6 +6,7 @@ import email.policy
 import signal
 import time
 
+from home_resolvers import Dnsmasq
 from problem_hosts import ROOT, write
 from problem_lab import SETUP, case, shown, wait
 
@@ -22,6 +23,7 @@ setgid_group = news
 inet_interfaces = loopback-only
 inet_protocols = ipv4
 alias_maps =
+myorigin = origin.example
 forward_path = /run/forward.$user
 '''
 FORWARD = '"|cd /run/mail && cat > .$$ && mv .$$ $(date +%s%N)"\n'
@@ -112,6 +114,26 @@ def a_mail_server_that_is_absent_or_hangs_holds_up_nothing(lab):
     said = host.run('pipamctl notify test')
     assert 'system-mail' in said and 'are off' in said, said
     mail.expect('This is a test')
+    senders = {(parse(path)['From'], parse(path)['Return-Path']) for path in mail.read}
+    assert senders == {('pipam <root@origin.example>', '<root@origin.example>')}, senders
+
+
+@case('resolver_failing', hosts=2, bare=True)
+def a_new_leader_reports_a_reinstalled_resolver(lab):
+    mail, resolver = Mailbox(lab), Dnsmasq(lab.new_host('router'))
+    mail.serve(lab.leader)
+    lab.leader.run(f'{SETUP} --notify')
+    lab.lead(lab.follower)
+    resolver.start(lab.leader.run('pipamctl resolver dnsmasq'))
+    lab.leader.run(f'pipamctl resolver watch {resolver.address}')
+    wait('it passes', lambda: ':53 passed' in lab.leader.run('pipamctl events'))
+    resolver.start()
+    lab.lead()
+    mail.expect(f'fail at the resolver {resolver.address}')
+    problem = lab.see('resolver_failing', words='does not forward')
+    resolver.start(problem.type('pipamctl resolver dnsmasq', lab.follower).replace('\r', ''))
+    mail.skip(1)
+    problem.ends()
 
 
 @case(bare=True)

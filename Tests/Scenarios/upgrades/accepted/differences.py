@@ -198,6 +198,13 @@ EXCHANGES: list[tuple[str, str, str, str]] = [
         "one device rarely has two addresses on purpose",
     ),
     (
+        'POST records/add {"name":"i.s.test","type":"CNAME","data":["b.test."],"replace":true}',
+        "get no address",
+        "get no address; print their configuration again with pipamctl resolver, or b.test. itself "
+        "may stop resolving",
+        "dnsmasq then needs no-negcache",
+    ),
+    (
         'POST networks/add {"network":"held","prefix":"10.0.9.0/24"',
         "",
         '200 {"name":"held","named_guests":0,"outcome":"added","prefix":"10.0.9.0/24"}',

@@ -1,4 +1,4 @@
-// The parts of the cluster: hosts, zones and providers, and all their problems.
+// The parts of the cluster: hosts, zones, providers and resolvers, and all their problems.
 
 import { get } from '../api.js';
 import {
@@ -21,6 +21,7 @@ import {
   openProblems,
   problemWithGuests,
 } from '../parts/problems.js';
+import { resolverSection } from '../parts/resolvers.js';
 import { linkTo } from '../place.js';
 import { amount, sentence, undotted } from '../words.js';
 
@@ -80,10 +81,11 @@ export async function clusterView({ session }) {
     providerState(provider, problems),
   ]);
   const notes = problems.map((problem) => problemWithGuests(problem, [], session.may_change));
+  const isDone = !problems.length && !status.needs_resolver;
   return [
     title(
       'Cluster',
-      `pipam ${status.version} on ${status.host}.${problems.length ? '' : ' Nothing needs you.'}`,
+      `pipam ${status.version} on ${status.host}.${isDone ? ' Nothing needs you.' : ''}`,
     ),
     element(
       'div',
@@ -99,6 +101,7 @@ export async function clusterView({ session }) {
     providerRows.length > 0 &&
       section('Providers', table(['Provider', 'Server|minor', 'State'], providerRows)),
     problems.length > 0 && section('Needs you', notes),
+    resolverSection(status, session.may_change),
     mutedSection(status, mutes, session.may_change),
   ];
 }

@@ -8,6 +8,7 @@ import { addressesOf, deviceAsGuest, guestTable, joinedByName, namesOf } from '.
 import { hostState } from '../parts/hosts.js';
 import { FETCHED_AT_ONCE, listing, needsAll } from '../parts/listing.js';
 import { openProblems, problemStrip } from '../parts/problems.js';
+import { resolverStep } from '../parts/resolvers.js';
 import { limitOf, linkTo } from '../place.js';
 import { amount, guestName, sentence } from '../words.js';
 
@@ -159,6 +160,7 @@ export async function guestListView(place) {
   return [
     title(heading, headline(status)),
     problems.length > 0 && problemStrip(problems, isPart ? [] : guests, session.may_change),
+    status.needs_resolver && resolverStep(session.may_change),
     element('section', { class: 'close', 'data-key': 'guests' }, listing(list, query)),
     hostList(hosts, status),
   ];

@@ -6,6 +6,7 @@ import ControlServing
 import Inventory
 import NodeEnrolment
 import Records
+import ResolverSetup
 import Threads
 import Zones
 
@@ -19,22 +20,48 @@ struct ResolverOperations: Sendable {
     let cluster: ClusterRuntime?
     let parts: PartStatus
 
-    var routes: [Route] { [Route(ZoneAPI.forwarding, forwarding)] }
+    var routes: [Route] {
+        [
+            Route(ZoneAPI.forwarding, forwarding), Route(ResolverAPI.recipes, recipes),
+            Route(ResolverAPI.firewall, firewall),
+        ]
+    }
 
-    func forwarding() async throws(ControlError) -> ForwardingAnswer {
-        let (index, zones, members) = await store.read { state in
-            (
-                state.index, ForwardedZone.all(in: state.zones),
-                state.memberList.filter {
-                    $0.kind == .full && $0.successor == nil && !$0.isUninstalled
-                }
-            )
+    func forwarding() async -> ForwardingAnswer {
+        let servers = await servers()
+        let state = await store.state
+        var answer = ForwardingAnswer(
+            index: state.index, zones: ForwardedZone.all(in: state), servers: servers)
+        var seen: Set<DomainName> = []
+        let domains =
+            [state.mainDomain].compactMap(\.self) + state.settings.naming.mappings.map(\.domain)
+        answer.domains = domains.filter { seen.insert($0).inserted }.map(\.description)
+        if Feature.watchingResolvers.isAvailable(at: state.level) {
+            answer.watched = state.resolvers.all.map { "\($0.endpoint)" }
         }
-        return ForwardingAnswer(index: index, zones: zones, servers: await servers(members))
+        return answer
+    }
+
+    func recipes() async throws(ControlError) -> RecipeListAnswer {
+        let plan = try ForwardingPlan(await forwarding(), guestsOnly: [])
+        return RecipeListAnswer(
+            recipes: ResolverKind.allCases.map {
+                .init(name: $0.rawValue, title: $0.title, text: $0.recipe(plan))
+            })
+    }
+
+    func firewall(_ address: String) async throws(ControlError) -> ResolverFirewallAnswer {
+        let resolver = try Endpoint(resolver: address).address
+        return ResolverFirewallAnswer(
+            commands: FirewallCheck.commands(
+                admitting: resolver, node: peers.nodeName, parts: parts.current))
     }
 
     /// The members' name servers. Each member is asked, since only it knows where it listens.
-    private func servers(_ members: [Member]) async -> [ForwardingServer] {
+    func servers() async -> [ForwardingServer] {
+        let members = await store.read(\.memberList).filter {
+            $0.kind == .full && $0.successor == nil && !$0.isUninstalled
+        }
         let own = parts.current.nameserver?.endpoints ?? []
         let ownPort = own.lazy.compactMap { MemberAddress($0)?.port }.first
         guard let cluster, !members.isEmpty else {
@@ -89,13 +116,30 @@ extension ForwardingServer {
 
 extension ForwardedZone {
     /// All zones except the catalog, which only secondaries need.
-    static func all(in zones: borrowing ZoneSet) -> [ForwardedZone] {
-        zones.zones.keys.filter { $0 != zones.catalog }.sorted().map { apex in
-            let signed = zones.signed[apex]
-            let isKnown = signed?.keys.contains { $0.parentSinceSeconds != 0 } ?? false
-            return ForwardedZone(
-                name: apex.description, isReverse: apex.isReverse,
-                isSecure: signed?.isServed == true && isKnown)
+    static func all(in state: ReplicatedState) -> [ForwardedZone] {
+        let zones = state.zones.zones.values.filter { $0.apex != state.zones.catalog }
+        return zones.sorted { $0.apex < $1.apex }.map { ForwardedZone($0, in: state) }
+    }
+
+    private init(_ zone: Zone, in state: ReplicatedState) {
+        let (apex, signed) = (zone.apex, state.zones.signed[zone.apex])
+        let isKnown = signed?.keys.contains { $0.parentSinceSeconds != 0 } ?? false
+        self.init(
+            name: "\(apex)", isReverse: apex.isReverse,
+            isSecure: signed?.isServed == true && isKnown)
+        primary = "\(zone.authority.primary)"
+        guard !isReverse else { return }
+        samples = state.zones.samples(of: zone).map { set in
+            let addresses = set.data.compactMap { IPAddress(octets: $0)?.description }
+            return SampleName(name: "\(set.key.owner)", addresses: addresses)
         }
+        hasWildcard = state.zones.hasWildcard(below: apex)
+        hasOutsideAlias = state.zones.hasOutsideAlias(in: zone)
+        let published = state.settings.providers.keys.flatMap { provider in
+            (state.providers[provider]?.zones ?? [:]).keys.compactMap { DomainName($0) }
+                .filter(apex.isAtOrBelow).map { (provider: provider, zone: "\($0)") }
+        }
+        providerZones = Set(published.map(\.zone)).sorted()
+        hasWebhook = published.contains { $0.provider.hasPrefix("webhook.") }
     }
 }

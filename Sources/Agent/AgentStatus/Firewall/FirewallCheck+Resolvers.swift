@@ -1,0 +1,96 @@
+import ConfigurationFiles
+package import Inventory
+
+/// Whether the owner's resolver gets through to the name server.
+extension FirewallCheck {
+    /// How many of the admitted networks a message names.
+    private static let namedNetworks = 4
+
+    /// The commands that let a resolver ask this host; empty if it is not shut out.
+    package static func commands(
+        admitting resolver: IPAddress, node: String, parts: PartStatus.Values
+    ) -> [String] {
+        let endpoints = (parts.nameserver?.endpoints ?? []).filter { !$0.hasSuffix("TLS") }
+            .compactMap(Endpoint.init(listener:))
+        guard let check = current(node: node, guests: [], peers: [], watched: []),
+            let source = CIDR(resolver, prefixLength: resolver.bitWidth)
+        else { return [] }
+        return ["udp", "tcp"].flatMap { transport -> [String] in
+            guard check.admits(resolver, endpoints, transport) == false,
+                let (port, verdict) = check.verdicts(on: resolver, endpoints, transport).first
+            else { return [] }
+            return check.commands(
+                "--type in --proto \(transport) --dport \(port) --source", [source],
+                isForHost: verdict.stoppedByHost.contains(resolver.number))
+        }
+    }
+
+    /// The watched resolvers that are shut out. With none watched, the router and the host's local
+    /// resolvers, if all of them are. `nil` if there is nobody to judge by.
+    func missedResolvers(_ endpoints: [Endpoint], _ transport: String) -> [IPAddress]? {
+        let known = (watched.isEmpty ? likelyResolvers : watched).filter {
+            admits($0, endpoints, transport) != nil
+        }
+        guard !known.isEmpty else { return nil }
+        let missed = known.filter { admits($0, endpoints, transport) == false }
+        return watched.isEmpty && missed != known ? [] : Set(missed).sorted()
+    }
+
+    /// Who may ask and which resolvers may not, as the end of a sentence.
+    func resolverDetail(_ endpoints: [Endpoint], _ transport: String) -> String? {
+        guard let missed = missedResolvers(endpoints, transport) else { return nil }
+        let names = missed.map { address in
+            let guess = host.routers.contains(address) ? "the router" : "this host's resolver"
+            return "\(watched.isEmpty ? guess : "the watched resolver") \(address)"
+        }
+        let hint = " (if your resolver is admitted, pipamctl resolver watch ADDRESS ends this)"
+        return "to \(admitted(endpoints, transport)), but not to \(names.joined(separator: " or "))"
+            + (watched.isEmpty ? hint : "")
+    }
+
+    private var likelyResolvers: [IPAddress] {
+        let networks = host.addresses.compactMap(host.network)
+        return (host.routers + host.resolvers).filter { address in
+            AddressClass.isPrivate(address) || networks.contains { $0.contains(address) }
+        }
+    }
+
+    /// `nil` if the name server has no address of the resolver's family.
+    private func admits(_ resolver: IPAddress, _ endpoints: [Endpoint], _ transport: String)
+        -> Bool?
+    {
+        // The host's own packets pass the firewall.
+        guard !host.addresses.contains(resolver), LocalHost.lacks(resolver) else { return true }
+        let all = verdicts(on: resolver, endpoints, transport)
+        return all.isEmpty ? nil : all.contains { $1.possible.contains(resolver.number) }
+    }
+
+    private func verdicts(on resolver: IPAddress, _ endpoints: [Endpoint], _ transport: String)
+        -> [(port: UInt16, ProxmoxFirewall.Verdict)]
+    {
+        let (interface, isAnywhere) = (
+            host.interface(to: resolver), endpoints.contains(where: \.isWildcard)
+        )
+        return host.reachable(endpoints).filter { $0.address.bitWidth == resolver.bitWidth }.map {
+            ($0.port, verdict(transport, $0, on: interface, isAnywhere: isAnywhere))
+        }
+    }
+
+    private func admitted(_ endpoints: [Endpoint], _ transport: String) -> String {
+        var names: [String] = []
+        for endpoint in host.reachable(endpoints) {
+            let width = endpoint.address.bitWidth
+            for interface in interfaces {
+                let sources = verdict(transport, endpoint, on: interface).admitted
+                for network in sources.networks(bitWidth: width).prefix(Self.namedNetworks + 1) {
+                    let name = network.prefixLength == width ? "\(network.network)" : "\(network)"
+                    let placed = interface.isEmpty ? name : "\(name) on \(interface)"
+                    if !names.contains(name), !names.contains(placed) { names.append(placed) }
+                }
+            }
+        }
+        guard !names.isEmpty else { return "others" }
+        return names.prefix(Self.namedNetworks).joined(separator: ", ")
+            + (names.count > Self.namedNetworks ? " and more" : "")
+    }
+}

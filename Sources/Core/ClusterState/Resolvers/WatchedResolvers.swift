@@ -1,0 +1,67 @@
+package import Inventory
+import Zones
+
+/// A resolver that the leader checks. From level 6 on.
+package struct WatchedResolver: Hashable, Sendable {
+    package let endpoint: Endpoint
+    /// The zones whose failure there is a problem: those that once passed, and those that their
+    /// guests have moved to.
+    package fileprivate(set) var zones: Set<DomainName>
+
+    package init(_ endpoint: Endpoint, zones: Set<DomainName> = []) {
+        (self.endpoint, self.zones) = (endpoint, zones)
+    }
+}
+
+/// The resolvers that the operator wants to have checked.
+package struct WatchedResolvers: Equatable, Sendable {
+    /// The most resolvers.
+    package static let limit = 8
+
+    /// Sorted by address and port.
+    package internal(set) var all: [WatchedResolver] = []
+    /// The operator does not want to be told to connect a resolver.
+    package internal(set) var isStepDismissed = false
+
+    /// The resolver at an endpoint; `nil` if it is not watched.
+    package subscript(endpoint: Endpoint) -> WatchedResolver? {
+        all.first { $0.endpoint == endpoint }
+    }
+
+    mutating func apply(_ edit: ResolverEdit) {
+        switch edit {
+        case .watch(let resolver):
+            guard self[resolver.endpoint] == nil else { return }
+            all.append(resolver)
+            all.sort {
+                ($0.endpoint.address, $0.endpoint.port) < ($1.endpoint.address, $1.endpoint.port)
+            }
+        case .unwatch(let resolver): all.removeAll { $0.endpoint == resolver.endpoint }
+        case .dismissStep(let isDismissed): isStepDismissed = isDismissed
+        }
+    }
+
+    /// Adds the zones that have passed a check, and forgets those that no longer exist.
+    mutating func record(_ passed: WatchedResolver, among zones: ZoneSet) {
+        guard let place = all.firstIndex(where: { $0.endpoint == passed.endpoint }) else { return }
+        all[place].zones = all[place].zones.union(passed.zones).filter { zones.zones[$0] != nil }
+    }
+
+    /// Expects the new domain of a guest at every resolver that had the domain which it has left.
+    mutating func follow(_ former: GuestEntry?, to entry: GuestEntry, under naming: NamingPolicy) {
+        guard !all.isEmpty, let former else { return }
+        let before = Set(former.nameStamps.keys.compactMap(\.parent))
+        let after = Set(entry.nameStamps.keys.compactMap(\.parent))
+        let left = before.subtracting(after).flatMap(\.selfAndAncestors)
+        let entered = after.subtracting(before).compactMap(naming.zone)
+        for place in all.indices where !all[place].zones.isDisjoint(with: left) {
+            all[place].zones.formUnion(entered)
+        }
+    }
+
+    /// Adds to a restored backup what the cluster had before, as far as there is room.
+    mutating func merge(_ present: WatchedResolvers) {
+        for resolver in present.all where all.count < Self.limit { apply(.watch(resolver)) }
+        isStepDismissed = isStepDismissed || present.isStepDismissed
+    }
+}

@@ -1,0 +1,120 @@
+import Control
+
+/// Words the likely cause of a resolver's failure, and its remedy.
+struct ResolverDiagnosis {
+    let server: NameServerEndpoint
+    let findings: ResolverFindings
+    /// The commands that let the resolver through Proxmox's firewall; empty if it is not shut out.
+    var opening: [String] = []
+
+    private var zone: String { findings.probe.name }
+    private var kind: ResolverKind? { findings.program.kind }
+    private var record: String { findings.wanted?.text ?? "\(zone) SOA" }
+    private var isShutOut: Bool { !opening.isEmpty }
+
+    /// - `asked`: the guest's record, if the check is about one.
+    func step(for asked: WantedRecord? = nil) -> ResolverCheckAnswer.Step {
+        .init(
+            role: .resolver, name: findings.program.name, server: "\(server)",
+            question: asked?.text ?? record, state: findings.state,
+            message: isShutOut ? "Proxmox's firewall does not let it ask pipam" : message,
+            remedy: isShutOut ? "run " + opening.joined(separator: " && ") : remedy,
+            zone: findings.probe.zone.name)
+    }
+
+    private var message: String? {
+        switch findings.state {
+        case .answers, .leftToOthers, .hidesOthers: return nil
+        case .silent: return "no answer"
+        case .portClosed: return "nothing listens on that port"
+        case .unreachable:
+            guard case .unreachable(let reason) = findings.outcome else { return nil }
+            return reason
+        case .refused: return "it does not answer this host"
+        case .missing: return "it has no \(record)"
+        case .different:
+            return "for \(record) it says \(findings.givenData.joined(separator: ", ")), and the "
+                + "agents \((findings.wanted?.data ?? []).sorted().joined(separator: ", "))"
+        case .remembersNothing:
+            let rest = findings.rememberedSeconds.map { " for \($0) s more" } ?? ""
+            return "it remembers\(rest) that there was no \(record)"
+        case .notForwarded:
+            let own =
+                ", and knows \(findings.wanted?.name ?? "") only from a lease or its own record"
+            // With nothing of the zone in its cache, the two causes give the same answers.
+            let causes = denial.map { ": it lacks the zone, or \($0)" } ?? ""
+            return "it does not forward \(zone) to pipam" + (findings.isGiven ? own : causes)
+        case .wildcard:
+            return "a wildcard answers instead of pipam: every name in \(zone) gets "
+                + findings.wildcardAddresses.sorted().joined(separator: ", ")
+        case .unreliable:
+            return "it also asks another server about \(zone), so names fail at random"
+        case .deniesParent: return denial.map { "it \($0)" }
+        case .rebindingProtection: return "it removes private addresses (rebinding protection)"
+        case .notValidated: return "it expects DNSSEC signatures in \(zone), which has none"
+        case .agentsUnreachable:
+            return "it gets no answer about \(zone), and may have an old address of pipam"
+        }
+    }
+
+    private var denial: String? {
+        findings.deniedParent.map { "has cached that \($0) does not exist" }
+    }
+
+    private var remedy: String? {
+        switch findings.state {
+        case .answers, .leftToOthers, .hidesOthers: nil
+        case .silent:
+            "check that it runs, and that no firewall blocks its port \(server.port); if it "
+                + "answers other names, \(recipe)"
+        case .portClosed: "start it, or use another resolver"
+        case .unreachable: "see ip route get \(server.address)"
+        case .refused: "allow this host to query it: allow-query, access-control or the like"
+        case .missing, .remembersNothing: "wait, or restart it"
+        case .different:
+            "remove its own record of that name; if it has none, wait for the TTL or restart it"
+        case .notForwarded: recipe + (rival.map { "; if it has that already, \($0)" } ?? "")
+        case .wildcard where findings.hasOurSOA: "remove its wildcard for \(zone)\(wildcardMove)"
+        case .wildcard:
+            "forward the zone: \(recipe); if the wildcard is for \(zone) itself, remove it"
+                + wildcardMove
+        case .unreliable: "remove the other server for that domain, such as conditional forwarding"
+        case .deniesParent, .rebindingProtection, .notValidated: recipe
+        case .agentsUnreachable:
+            "\(recipe); if it has that already, open pipam's DNS port to it in Proxmox's firewall "
+                + "and in any between them, for UDP and TCP"
+        }
+    }
+
+    private var recipe: String {
+        kind.map { "give it the configuration from pipamctl resolver \($0.rawValue)" }
+            ?? "give it its configuration, which pipamctl resolver lists"
+    }
+
+    private var wildcardMove: String {
+        guard findings.probe.zone.hasWildcard != true, ForwardingPlan.isPlain(zone) else {
+            return ""
+        }
+        return " and run pipamctl record add '*.\(zone)' A "
+            + findings.wildcardAddresses.sorted().joined(separator: " ")
+    }
+
+    /// What else in the resolver may keep the zone from the agents.
+    private var rival: String? {
+        let opnSense =
+            "a forward-zone for \(zone) goes first, such as OPNsense's Query Forwarding of its own "
+            + "domain: use pipamctl setup --domain \(OtherDomain.below(zone))"
+        let adGuard =
+            "AdGuard Home with DHCP forwards nothing below its own domain: use pipamctl setup "
+            + "--domain \(OtherDomain.apart(from: zone))"
+        return switch kind {
+        case nil: "\(opnSense); \(adGuard)"
+        case .unbound: opnSense
+        case .piHole:
+            "take \(zone) out of conditional forwarding; Pi-hole's own domain needs "
+                + "dns.domain.local false"
+        case .dnsmasq: "remove local=/\(zone)/ and any other server for that domain"
+        default: nil
+        }
+    }
+}

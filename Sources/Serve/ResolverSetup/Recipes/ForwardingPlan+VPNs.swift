@@ -1,0 +1,55 @@
+extension ForwardingPlan {
+    /// Split DNS, as the admin console and Headscale's file have it.
+    var tailscale: Recipe {
+        atUsualPort("Tailscale") { addresses in
+            let zones = zonesWithoutSlash.map(\.name)
+            let list = { (items: [String]) in items.map { "\"\($0)\"" }.joined(separator: ", ") }
+            var lines = [
+                "# Tailscale: in the admin console, DNS > Add nameserver > Custom. Enter each",
+                "# address, turn on \"Restrict to domain\", and enter its domain:",
+            ]
+            lines += zones.flatMap { zone in addresses.map { "\($0)  \(zone)" } }
+            lines += [
+                "", "# Headscale: merge this into config.yaml, and restart it.", "dns:",
+                "  nameservers:", "    split:",
+            ]
+            lines += zones.map { "      \($0): [\(list(addresses))]" }
+            lines.append("  search_domains: [\(list(searchDomains))]")
+            return Recipe(
+                lines: lines,
+                shortNames: "in the admin console, add \(searchList) to DNS > Search domains. "
+                    + "Headscale's lines do that already.",
+                notes: Self.tailscaleNotes, isCheckable: false)
+        }
+    }
+
+    private static let tailscaleNotes = [
+        """
+        Away from home, devices need a subnet route to pipam and to the guests. On a machine at \
+        home that forwards IP, run this with their networks and any that it has now, then approve \
+        the routes:
+          tailscale set --advertise-routes=NETWORK,NETWORK
+        Linux clients also need:
+          tailscale set --accept-routes
+        """,
+        """
+        Proxmox's firewall has to admit that machine, or 100.64.0.0/10 if Tailscale runs on the \
+        host itself. An exit node overrides these settings by default.
+        """,
+    ]
+
+    /// WireGuard's `DNS` takes all queries, so it cannot name pipam.
+    var wireGuard: Recipe {
+        Recipe(
+            lines: [
+                "# Add this to [Interface] on each device, with the address of your resolver.",
+                "DNS = " + (["RESOLVER-ADDRESS"] + searchDomains).joined(separator: ", "),
+            ], shortNames: "the domain in that line is the search domain.",
+            notes: [
+                "Do not enter pipam's address: WireGuard sends all queries there, and pipam "
+                    + "answers only for its own zones. Your resolver has to forward them to pipam, "
+                    + "and to listen at port 53. To set that up:\n  pipamctl resolver",
+                "AllowedIPs in [Peer] has to include the resolver and the guests' networks.",
+            ])
+    }
+}

@@ -1,0 +1,96 @@
+import Control
+import TerminalText
+
+/// What to paste into one kind of resolver, and the notes that follow it as comments.
+struct Recipe {
+    private static let width = 88
+
+    /// With comments that say where they belong.
+    let lines: [String]
+    /// How to get short names; `nil` if that is up to the DHCP server.
+    var shortNames: String?
+    /// Paragraphs, which are wrapped. A line that begins with a blank stays whole, to be copied.
+    var notes: [String] = []
+    /// The names reach clients through a resolver that pipam can check.
+    var isCheckable = true
+
+    func text(for kind: ResolverKind, _ plan: ForwardingPlan) -> String {
+        let short =
+            shortNames ?? "let your DHCP server hand out the search list \(plan.searchList) "
+            + "(option 119). Or set it on each computer, on Linux in /etc/resolv.conf:\n"
+            + "  search \(plan.searchList)"
+        let check =
+            isCheckable
+            ? "Then test it on a Proxmox host:\n  pipamctl resolver check --server RESOLVER-ADDRESS"
+            : "pipam cannot test this for you. To hide its reminder:\n  pipamctl resolver dismiss"
+        let closing = kind == .noResolver ? [] : plan.omissions(for: kind) + [check]
+        let paragraphs = (["Short names (ssh web1): \(short)"] + notes + closing).map { paragraph in
+            paragraph.split(separator: "\n").flatMap(Self.wrapped).map {
+                "\(kind == .bind ? "//" : "#") \($0.printable)"
+            }
+        }
+        return ([lines] + paragraphs).joined(separator: [""]).map { $0 + "\n" }.joined()
+    }
+
+    private static func wrapped(_ line: Substring) -> [String] {
+        guard !line.hasPrefix(" ") else { return [String(line)] }
+        return line.split(separator: " ").reduce(into: []) { lines, word in
+            guard let last = lines.last, last.count + word.count < width else {
+                return lines.append(String(word))
+            }
+            lines[lines.count - 1] += " \(word)"
+        }
+    }
+}
+
+extension ForwardingPlan {
+    /// What a recipe leaves out, and when it is out of date.
+    fileprivate func omissions(for kind: ResolverKind) -> [String] {
+        var notes: [String] = []
+        if !sharedZones.isEmpty, kind != .wireGuard {
+            let leases = kind.isDnsmasq ? ", or if this is your DHCP server" : ""
+            notes.append(
+                "Reverse names stay with whoever answers them now, usually the router. For a "
+                    + "network that has only guests\(leases), use instead:\n"
+                    + "  pipamctl resolver \(kind.rawValue) --guests-only NETWORK")
+        }
+        let silent = servers.filter { !$0.isAnswering }.map(\.node)
+        if !silent.isEmpty {
+            notes.append(
+                "\(silent.joined(separator: ", ")) did not answer, so its address may be wrong.")
+        }
+        if furtherServers > 0 {
+            notes.append("Left out: \(Wording.count(furtherServers, "further host")).")
+        }
+        if !oddZones.isEmpty {
+            notes.append(
+                "Left out, since it cannot forward them: \(oddZones.joined(separator: ", ")).")
+        }
+        let options = zones.contains(where: \.isReverse) ? ", with the same --guests-only" : ""
+        return notes + ["Print this again when you add a domain or a host\(options)."]
+    }
+
+    /// The zones for configurations in which a slash ends a name.
+    var zonesWithoutSlash: [Zone] { zones.filter { !$0.name.contains("/") } }
+
+    /// The agents' addresses at port 53.
+    var usualAddresses: [String] {
+        endpoints.filter { $0.port == NameServerEndpoint.usualPort }.map(\.address)
+    }
+
+    /// The recipe for a program that asks port 53 only, or why there is none.
+    func atUsualPort(_ program: String, _ recipe: (_ addresses: [String]) -> Recipe) -> Recipe {
+        guard usualAddresses.isEmpty else { return recipe(usualAddresses) }
+        return Recipe(lines: [
+            "# \(program) asks port 53 only, and pipam answers at "
+                + endpoints.map(\.description).joined(separator: ", ") + ".",
+            "# Give pipam an address whose port 53 is free: pipamctl setup --listen ADDRESS",
+            "# Or point \(program) at a resolver that forwards to pipam: pipamctl resolver",
+        ])
+    }
+
+    /// The lines below a remark; empty if there are no lines.
+    static func remarked(_ remark: String, _ lines: [String]) -> [String] {
+        lines.isEmpty ? [] : [remark] + lines
+    }
+}
