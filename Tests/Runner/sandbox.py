@@ -56,7 +56,8 @@ def run(part: Part) -> bool:
 
 def separate(part: Part, scratch: pathlib.Path) -> None:
     """Gives this process an environment of its own, and mounts that end with it if it may."""
-    if not (isinstance(part, Scenario) and part.builds):
+    builds = isinstance(part, Scenario) and part.builds
+    if not builds:
         for name in list(os.environ):
             if not name.startswith(("PIPAM_", "DEADLINE")):
                 del os.environ[name]
@@ -70,6 +71,11 @@ def separate(part: Part, scratch: pathlib.Path) -> None:
         subprocess.run(["mount", "--make-rprivate", "/"], check=True)
         # libfaketime leaves files there, named by process ids that recur in other namespaces.
         subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/dev/shm"], check=True)
+        # An agent asks its host's resolver about each new domain. Tests must not depend on it.
+        if not builds and os.path.exists("/etc/resolv.conf"):
+            own = pathlib.Path("/dev/shm/resolv.conf")
+            own.write_text("nameserver 127.0.0.1\n")
+            subprocess.run(["mount", "--bind", own, "/etc/resolv.conf"], check=True)
 
 
 def run_scenario(scenario: Scenario) -> None:

@@ -159,6 +159,7 @@ SCENARIOS = [
     script("problems-slow", "--slow", tiers=LONG, seconds=900),
     # setup
     script("own_domains"),
+    script("reverse_proxy", seconds=80),
     script("laptop_names-check", "check", seconds=90),
     script("laptop_names-watch", "watch", seconds=180),
     script("firewall_and_page", SHIPPED, seconds=40),

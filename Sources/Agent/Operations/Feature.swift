@@ -67,6 +67,9 @@ extension Feature {
         remedy: "\(olderHosts), or use pipamctl network add or the settings file")
     static let watchingResolvers = Feature(
         level: 6, "watching resolvers needs version 0.6.0 on every host", remedy: olderHosts)
+    static let linksWithoutHost = Feature(
+        level: 6, "such a link needs version 0.6.0 on every host",
+        remedy: "\(olderHosts), or give a whole URL")
     static let links = version5("links need")
     static let entryAliases = version5("aliases of entries need")
     static let muting = version5("muting needs")

@@ -80,13 +80,17 @@ package struct Subjects: Sendable {
     var networks: NetworkOperations {
         .init(store: store, files: files, memberList: memberList)
     }
-    var networkEdits: NetworkEditOperations { .init(editor: editor, files: files) }
+    var networkEdits: NetworkEditOperations {
+        .init(editor: editor, files: files, newDomains: newDomains)
+    }
     var scans: ScanOperations { .init(store: store, peers: peers, network: network) }
     var search: SearchOperations {
         .init(store: store, hosts: hosts, files: files)
     }
     var zones: ZoneOperations { .init(store: store, parts: parts) }
-    var zoneEdits: ZoneEditOperations { .init(store: store, editor: editor) }
+    var zoneEdits: ZoneEditOperations {
+        .init(store: store, editor: editor, newDomains: newDomains)
+    }
     var records: RecordOperations { .init(editor: editor) }
     var resolvers: ResolverOperations {
         .init(store: store, peers: peers, cluster: cluster, parts: parts)
@@ -138,5 +142,6 @@ package struct Subjects: Sendable {
         .init(store: store, cluster: cluster, files: files, parts: parts, onlineHosts: onlineHosts)
     }
     var diagnosis: GuestDiagnosis { .init(files: files, parts: parts) }
+    var newDomains: NewDomainCheck { .init(store: store, isOn: network.asksResolvers) }
     var editor: Editor { .init(store: store) }
 }

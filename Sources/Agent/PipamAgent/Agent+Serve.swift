@@ -50,6 +50,7 @@ extension Agent {
         subjects.network.askNeighbour = { await devices.probe($0, in: $1) }
         subjects.network.scan = { await devices.scan($0, of: $1) }
         subjects.network.zoneOfVNet = { host.zone(of: $0) }
+        subjects.network.asksResolvers = true
         return subjects
     }
 

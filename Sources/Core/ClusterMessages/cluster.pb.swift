@@ -1396,6 +1396,26 @@ package nonisolated struct MessageWatchedResolver: Sendable {
   package init() {}
 }
 
+/// The aliases that went with a destroyed guest. From level 6 on.
+package nonisolated struct MessageOrphanedAliases: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var vmid: UInt32 = 0
+
+  /// The guest's own names.
+  package var names: [String] = []
+
+  package var aliases: [String] = []
+
+  package var goneAtSeconds: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
 package nonisolated struct MessageResolverEdit: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -6684,6 +6704,11 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
     set {_uniqueStorage()._isResolverStepDismissed = newValue}
   }
 
+  package var orphanedAliases: [MessageOrphanedAliases] {
+    get {_storage._orphanedAliases}
+    set {_uniqueStorage()._orphanedAliases = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -9503,6 +9528,51 @@ nonisolated extension MessageWatchedResolver: SwiftProtobuf.Message, SwiftProtob
   package static func ==(lhs: MessageWatchedResolver, rhs: MessageWatchedResolver) -> Bool {
     if lhs.endpoint != rhs.endpoint {return false}
     if lhs.zones != rhs.zones {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageOrphanedAliases: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".OrphanedAliases"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}names\0\u{1}aliases\0\u{3}gone_at_seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.vmid) }()
+      case 2: try { try decoder.decodeRepeatedStringField(value: &self.names) }()
+      case 3: try { try decoder.decodeRepeatedStringField(value: &self.aliases) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.goneAtSeconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.vmid != 0 {
+      try visitor.visitSingularUInt32Field(value: self.vmid, fieldNumber: 1)
+    }
+    if !self.names.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.names, fieldNumber: 2)
+    }
+    if !self.aliases.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.aliases, fieldNumber: 3)
+    }
+    if self.goneAtSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.goneAtSeconds, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageOrphanedAliases, rhs: MessageOrphanedAliases) -> Bool {
+    if lhs.vmid != rhs.vmid {return false}
+    if lhs.names != rhs.names {return false}
+    if lhs.aliases != rhs.aliases {return false}
+    if lhs.goneAtSeconds != rhs.goneAtSeconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -17972,7 +18042,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -18001,6 +18071,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _mutes: [MessageProblemKey] = []
     var _resolvers: [MessageWatchedResolver] = []
     var _isResolverStepDismissed: Bool = false
+    var _orphanedAliases: [MessageOrphanedAliases] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -18037,6 +18108,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _mutes = source._mutes
       _resolvers = source._resolvers
       _isResolverStepDismissed = source._isResolverStepDismissed
+      _orphanedAliases = source._orphanedAliases
     }
   }
 
@@ -18081,6 +18153,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 540: try { try decoder.decodeRepeatedMessageField(value: &_storage._mutes) }()
         case 600: try { try decoder.decodeRepeatedMessageField(value: &_storage._resolvers) }()
         case 601: try { try decoder.decodeSingularBoolField(value: &_storage._isResolverStepDismissed) }()
+        case 602: try { try decoder.decodeRepeatedMessageField(value: &_storage._orphanedAliases) }()
         default: break
         }
       }
@@ -18171,6 +18244,9 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       if _storage._isResolverStepDismissed != false {
         try visitor.visitSingularBoolField(value: _storage._isResolverStepDismissed, fieldNumber: 601)
       }
+      if !_storage._orphanedAliases.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._orphanedAliases, fieldNumber: 602)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -18206,6 +18282,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._mutes != rhs_storage._mutes {return false}
         if _storage._resolvers != rhs_storage._resolvers {return false}
         if _storage._isResolverStepDismissed != rhs_storage._isResolverStepDismissed {return false}
+        if _storage._orphanedAliases != rhs_storage._orphanedAliases {return false}
         return true
       }
       if !storagesAreEqual {return false}

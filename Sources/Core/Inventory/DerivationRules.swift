@@ -261,4 +261,7 @@ package struct DerivationRules: Hashable, Sendable {
     /// Commands change networks that no command has declared, also those of plain mappings. An
     /// edit leaves a change of the same network waiting.
     package var amendsNetworks: Bool { level >= 6 }
+
+    /// The aliases of a destroyed guest are remembered for its successor.
+    package var remembersAliases: Bool { level >= 6 }
 }

@@ -17,7 +17,7 @@ extension Address {
         @Option(help: "A note, which pipamctl search finds.")
         var note: String?
 
-        @Option(help: "What the page opens: an http or https address, a port, or none.")
+        @Option(help: "What the page opens: a URL, a port such as 8123 or https:8443, or none.")
         var link: String?
 
         @OptionGroup var scope: ScopeOption

@@ -34,7 +34,7 @@ extension Guest {
                 """)
         var interface: String?
 
-        @Option(help: "What the page opens: an http or https address, a port, or none.")
+        @Option(help: "What the page opens: a URL, a port such as 8123 or https:8443, or none.")
         var link: String?
 
         @Flag(help: "Take the name or address from whoever has it.")

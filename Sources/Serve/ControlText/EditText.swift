@@ -10,7 +10,31 @@ extension EditAnswer {
         let entry =
             outcome == .unchanged ? address.map { "The entry has the address \($0).\n" } : nil
         return start + (tables ?? []).text + report.text + (entry ?? "")
-            + section("Warnings", warnings + (report.warnings ?? []))
+            + section("Warnings", warnings + (report.warnings ?? [])) + differingText
+    }
+
+    /// Both answers for each name that differs from an imported list, and how to keep the list's.
+    private var differingText: String {
+        let (all, list) = (
+            differingNames ?? [], { (texts: [String]) in texts.joined(separator: " ") }
+        )
+        let (ours, others) = (all.filter { !$0.records.isEmpty }, all.filter(\.records.isEmpty))
+        let answers = ours.map {
+            "\($0.name) is \(list($0.listed)) in the list, and "
+                + "\($0.answered.isEmpty ? "unknown" : list($0.answered)) in pipam"
+        }
+        let commands = ours.flatMap { differing in
+            differing.records.map {
+                "pipamctl record \($0.isFirst ? "set" : "add") "
+                    + list([differing.name, $0.type, $0.data].map(\.shellWord)) + " --replace"
+            }
+        }
+        let rest = furtherDifferingNames.map { "\n\($0) more names differ from the list.\n" }
+        return section(
+            "Keep these in your resolver, since they are outside pipam's zones",
+            others.map { "\($0.name) is \(list($0.listed)) in the list" })
+            + section("pipam answers these names differently from the list", answers)
+            + section("To keep the list's answers, run", commands) + (rest ?? "")
     }
 }
 

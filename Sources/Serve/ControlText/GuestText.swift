@@ -12,7 +12,7 @@ extension GuestListAnswer: TabularAnswer {
             Self.headings, minor: ["TYPE", "NODE", "STATUS", "UNPUBLISHED"],
             whole: ["VMID", "NAME", "PUBLISHED NAME", "ADDRESS"])
         for guest in guests {
-            let (names, addresses) = (guest.allNames, guest.addresses)
+            let (names, addresses) = (guest.allNames, guest.knownAddresses)
             table.append(
                 "\(guest.vmid)", guest.type, guest.node, guest.state, guest.name, names.first,
                 addresses.first, guest.reason)
@@ -29,6 +29,12 @@ extension GuestListAnswer: TabularAnswer {
 extension GuestListAnswer.GuestSummary {
     /// Its published names, and then its aliases.
     var allNames: [String] { ownNames + (aliases ?? []) }
+
+    /// Its published addresses, and then the others. Those of IPv6 are left out if it has published
+    /// ones, since they come and go.
+    fileprivate var knownAddresses: [String] {
+        addresses + (unpublishedAddresses ?? []).filter { addresses.isEmpty || !$0.contains(":") }
+    }
 
     /// Its published names that are no aliases.
     var ownNames: [String] { names.filter { aliases?.contains($0) != true } }
@@ -51,6 +57,8 @@ extension GuestAnswer {
                 (names + addresses).filter { !$0.isPublished }.map {
                     "\($0.value): \($0.reason ?? "no reason is known")"
                 })
+            + section(
+                "You gave its name away", cededName.map { [$0.sentence, $0.offer(to: vmid)] } ?? [])
             + section("To do", problem.map { ["\($0.message); \($0.remedy)"] } ?? [])
     }
 

@@ -9,10 +9,19 @@ import Testing
     func portsAndWebAddressesAreLinks(text: String) { #expect(WebLink.isValid(text)) }
 
     @Test(arguments: [
-        "", "0", "65536", "+80", "nas:80", "//nas", "javascript:alert(1)//http://nas", "ftp://nas",
+        "", "0", "65536", "+80", "a@b:80", "//nas", "javascript:alert(1)//http://nas", "ftp://nas",
         " http://nas", "http://", "http:///a", "http://nas:0", "http://a:b@nas", "http://[nas]",
         "http://10.0.5.700", "http://nas/\n", "http://nas\\@a", "http://nas/\u{202E}",
         "http://nas/" + String(repeating: "a", count: WebLink.limitOctets),
     ])
-    func nothingElseIs(text: String) { #expect(!WebLink.isValid(text)) }
+    func nothingElseIs(text: String) {
+        #expect(!WebLink.isValid(text) && WebLink.read(text) == nil)
+    }
+
+    @Test(arguments: [
+        ("8443", "8443"), ("https:8443", "https://:8443"), ("HTTP:443/a", "http://:443/a"),
+        ("10.0.1.5:8443", "https://10.0.1.5:8443"), ("nas:80/a:1", "http://nas:80/a:1"),
+        ("[fd00::5]:81", "http://[fd00::5]:81"), ("https://:8443/", "https://:8443/"),
+    ])
+    func shortFormsAreCompleted(text: String, link: String) { #expect(WebLink.read(text) == link) }
 }

@@ -85,7 +85,8 @@ def false_passes(home: Home) -> None:
     dnsmasq.start(f"{lease}local=/{ZONE}/")
     home.expect("a lease is no forwarding", dnsmasq, 2, "only from a lease")
     home.unbound.start(
-        home.recipe("opnsense") + f"forward-zone:\n name: {ZONE}\n forward-addr: {dnsmasq.address}\n"
+        home.recipe("opnsense")
+        + f"forward-zone:\n name: {ZONE}\n forward-addr: {dnsmasq.address}\n"
     )
     home.expect("OPNsense's own domain", home.unbound, 2, f"setup --domain pve.{ZONE}")
     dnsmasq.start(lease + recipe.replace("rebind-domain-ok", "#"))

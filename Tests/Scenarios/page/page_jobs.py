@@ -197,6 +197,7 @@ def guests(visit: Visit, page: Page) -> None:
     submit(page, "Save", {"Address": "10.0.5.15"})
     expect_outcome(page, "silent.lab.example A")
     page.get_by_role("link", name="silent", exact=True).click()
+    expect(page.locator("h1")).to_have_text("silent")
     press(page, "Rename")
     submit(page, "Rename", {"Name": "series"})
     expect_outcome(page, "series.lab.example A", "silent.lab.example A")
@@ -381,6 +382,25 @@ def resolver(visit: Visit, page: Page) -> None:
     expect(page.get_by_label("Next step")).to_have_count(0)
 
 
+def proxied(visit: Visit, page: Page) -> None:
+    visit.lab.proxmox.do("add", guest=container(110, "cinema", "10.0.5.110/24"))
+    wait_for(lambda: visit.answers("cinema"), "the guest's name")
+    visit.go(page, "networks", "lan")
+    press(page, "Import")
+    submit(page, "Preview", {"Paste rows": "10.0.5.111 gate cinema\n"})
+    expect(page.get_by_role("alert")).to_contain_text("10.0.5.110")
+    submit(page, "Import", {})
+    press(page, "Use the list: cinema.lab.example", "#outcome")
+    expect_outcome(page, "Kept")
+    visit.go(page, "guests/110", "leads to gate.lab.example")
+    opening = page.get_by_role("link", name="Open cinema")
+    expect(opening).to_have_attribute("href", "http://cinema.lab.example/")
+    visit.node.ctl("guest", "set", "110", "--link", "https:8443")
+    press(page, "Give it a second name")
+    submit(page, "Rename", {})
+    expect(opening).to_have_attribute("href", "https://cinema-ct.lab.example:8443")
+
+
 def reader(visit: Visit) -> None:
     page = visit.open(visit.ticket("eve@pve", LOOKING))
     offered = set()
@@ -410,6 +430,7 @@ def main() -> None:
             job(visit, page)
         for job in (guests, devices, importing, updates, muting, resolver, new_guest, two_tabs):
             job(visit, page)
+        proxied(visit, page)
         page.context.close()
         tabs(visit, ticket)
         reader(visit)

@@ -148,6 +148,24 @@ import Testing
         #expect(state(right, random: [bare], kind: nil, authority: cached) == .answers)
     }
 
+    @Test func aDomainIsInUseByAZoneOfItsOwnOnly() throws {
+        func evidence(_ outcome: DNSExchange.Outcome) -> DomainUse.Evidence? {
+            var survey = DomainSurvey("example.com", guests: [:])
+            for question in survey.questions { survey.replies[question] = outcome.reply }
+            return survey.evidence(primaries: ["pve1.example.com"])
+        }
+        #expect(evidence(.silence) == nil)
+        #expect(evidence(try Self.denial()) == nil)
+        #expect(evidence(try Self.denial(by: "localhost")) == nil)
+        #expect(
+            evidence(try Self.denial(by: "ns.test"))
+                == .names(["all that its name server ns.test has"]))
+        let alias: Record = ("example.com", .cname, Self.name("com"))
+        #expect(
+            evidence(try Self.reply([alias, Self.authority("ns.test", of: "com")]))
+                == .parentWildcard)
+    }
+
     @Test func aProvidersAnswerCounts() throws {
         let (right, bare) = (try Self.reply([Self.address]), try Self.reply(code: 3))
         let theirs = try Self.denial(by: "ns.example.net")

@@ -97,9 +97,9 @@ extension HostList {
             {
                 continue
             }
-            guard ["", "CNAME"].contains(record.type.uppercased()), let name = record.domainName,
-                let addresses
-            else {
+            let isAlias = ["", "CNAME"].contains(record.type.uppercased())
+            guard isAlias, let name = record.domainName, let addresses else {
+                if isAlias { looseAliases.append((record.name, record.data)) }
                 report.leaveOut(
                     ListReport.quoted("\(record.name) \(record.type)"), line: record.line,
                     since:

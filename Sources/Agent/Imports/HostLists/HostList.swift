@@ -15,6 +15,8 @@ package struct HostList: Sendable {
     private(set) var unnamed: [ListedHost] = []
     /// The rows that have a record type.
     var records: [ListedRecord] = []
+    /// The CNAME records that `address import` leaves out, since their targets are not in the list.
+    package internal(set) var looseAliases: [(name: String, target: String)] = []
     /// What refuses every import.
     private(set) var mistakes: [(line: Int, problem: String, remedy: String)] = []
     /// Lines that could have been records. They refuse the import of a zone, which would lose them.

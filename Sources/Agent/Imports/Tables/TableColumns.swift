@@ -118,7 +118,11 @@ struct TableColumns {
         // "Link" may also be the state of a switch's port.
         assignFirst(
             .link,
-            titled(["link"]).filter { values[$0].map(\.text).contains(where: WebLink.isValid) })
+            titled(["link"]).filter { column in
+                values[column].map(\.text).contains {
+                    WebLink.isValid($0) || $0.contains(".") && WebLink.read($0) != nil
+                }
+            })
         assignFirst(.mac, open.filter { titles[$0].mentions(["mac"]) && hasMACs($0) })
     }
 

@@ -22,14 +22,15 @@ extension WebLink {
         -> String?
     {
         guard !text.isEmpty else { return nil }
-        guard isValid(text) else {
+        guard let link = read(text) else {
             throw .invalid(
                 "the link is neither an http or https address nor a port from 1 to 65535",
-                remedy: "give one such as 8123 or https://nas.example.com:5001/, without blanks, "
-                    + "user or password")
+                remedy: "give one such as 8123, https:8443 or https://nas.example.com:5001/, "
+                    + "without blanks, user or password")
         }
         try Feature.links.require(at: rules.level)
-        return text
+        if lacksHost(link) { try Feature.linksWithoutHost.require(at: rules.level) }
+        return link
     }
 }
 

@@ -20,9 +20,10 @@ extension EntryOperations {
             let plan = try EntryImport(list, into: state)
             let advice = RangeAdvice(state, file: claims.files.networkFile)
             let (edit, warnings) = (plan.edit, plan.warnings + advice.warnings(about: list.ranges))
-            return try PlannedEdit(.entries(edit), in: state) { answer, _ in
+            return try PlannedEdit(.entries(edit), in: state) { answer, state in
                 answer.warnings = warnings
                 answer.tables = list.report.tables
+                ListAnswers(list, in: state).report(to: &answer)
             }
         }
     }

@@ -113,6 +113,7 @@ extension GuestListAnswer.GuestSummary {
         let guest = entry.guest
         guard let status = state.publicationStatus(of: guest.id) else { return nil }
         let nameless = state.namelessness(of: guest.id, &judge)
+        let ceded = CededNameAnswer(nameless, of: guest.id, in: state)
         let findings = status.findings.filter { $0.reason != .notRoutable }
         self.init(
             vmid: guest.id.vmid, type: guest.kind.rawValue, node: guest.node,
@@ -121,9 +122,11 @@ extension GuestListAnswer.GuestSummary {
             addresses: Set(status.published.compactMap { $0.address?.address }).sorted()
                 .map(\.description),
             unpublished: findings.count,
-            reason: nameless?.words ?? findings.first.map { "\($0.subject): \($0.reason)" },
+            reason: ceded?.sentence ?? nameless?.words
+                ?? findings.first.map { "\($0.subject): \($0.reason)" },
             code: guest.runState == .running ? nameless?.cause.code?.name : nil)
         (tags, pool, link) = (guest.tags, guest.pool, state.webLink(of: guest))
+        cededName = ceded
         isMissing = entry.isMissing ? true : nil
         macs = guest.interfaces.compactMap { $0.mac?.description }
         vlans = Set(guest.interfaces.compactMap { $0.vlan.map { Int($0.number) } }).sorted()

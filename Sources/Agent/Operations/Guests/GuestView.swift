@@ -32,6 +32,8 @@ struct GuestView {
         let notes = state.ownEntries(of: guest.id).map(\.note).filter { !$0.isEmpty }
         answer.note = notes.isEmpty ? nil : notes.joined(separator: "; ")
         (answer.link, answer.fingerprint) = (state.webLink(of: guest), entry.fingerprint)
+        answer.cededName = CededNameAnswer(
+            state.namelessness(of: guest.id), of: guest.id, in: state)
         let set = guest.overrides
         guard !set.isEmpty else { return answer }
         answer.overrides = GuestOverridesAnswer(

@@ -20,6 +20,8 @@ package struct LocalNetwork: Sendable {
     }
     /// The SDN zone of a vnet, as this host's files have it.
     package var zoneOfVNet: @Sendable (String) -> String? = { _ in nil }
+    /// Whether this host's resolvers are asked about new domains.
+    package var asksResolvers = false
 }
 
 extension SettingsProposer? {

@@ -9,6 +9,7 @@ import Zones
 struct NetworkEditOperations: Sendable {
     let editor: Editor
     let files: SettingsProposer?
+    let newDomains: NewDomainCheck
 
     var routes: [Route] {
         [
@@ -35,10 +36,14 @@ struct NetworkEditOperations: Sendable {
         _ change: @Sendable (NetworkEdit) throws(ControlError) -> NetworkChange
     ) async throws(ControlError) -> NetworkChangeAnswer {
         let file = files.networkFile
-        return try await editor.run(request, needs: .addedNetworks(settingsPath: file.path)) {
-            request, state throws(ControlError) in
-            let edit = NetworkEdit(request, in: state, file: file)
-            return try plan(change(edit), of: edit, as: outcome)
+        let network = request.prefix ?? request.network
+        return try await newDomains.warning(about: request.domain, for: network) {
+            () throws(ControlError) in
+            try await editor.run(request, needs: .addedNetworks(settingsPath: file.path)) {
+                request, state throws(ControlError) in
+                let edit = NetworkEdit(request, in: state, file: file)
+                return try plan(change(edit), of: edit, as: outcome)
+            }
         }
     }
 

@@ -28,8 +28,10 @@ struct GuestDiagnosis: Sendable {
             return heard
         }
         if let ending = EndingProblems(state: state).notice(about: guest) { return ending }
+        let nameless = state.namelessness(of: guest.id)
+        guard nameless?.ceded == nil else { return nil }
         guard
-            let network = state.namelessness(of: guest.id)?.network
+            let network = nameless?.network
                 ?? MissingIPv4(of: guest.id, in: state)?.network
         else {
             return Problem(nameless: guest, in: state, listening: listening)

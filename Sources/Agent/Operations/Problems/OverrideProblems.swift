@@ -80,20 +80,47 @@ extension ReplicatedState {
     /// A notice for each guest whose aliases went out of DNS when another guest took its name.
     var lostAliases: [Problem] {
         let ids = guests.filter { !$1.guest.overrides.aliases.isEmpty && !hasName($0) }.keys
-        return ids.sorted().compactMap { id in
+        let displaced = ids.sorted().compactMap { id -> Problem? in
             for finding in publicationStatus(of: id)?.findings ?? [] {
                 guard case .nameHeld(let name, let heir) = finding.reason, heir != id,
-                    let aliases = guests[id]?.guest.overrides.aliases
+                    let entry = guests[id]
                 else { continue }
-                return Problem(
-                    .recordTargetMissing, .zone("\(zones.apex(of: name) ?? .root)"),
-                    "the aliases of guest \(id) are not answered, since guest \(heir) has its name "
-                        + "\(name)",
-                    remedy: "to hand them over, run pipamctl guest set \(heir) --replace"
-                        + aliases.map { " --alias \($0.shellWord)" }.joined(),
-                    items: ["\(id)"])
+                let answered = assignedNames(of: entry).filter { zones.hasRecords(at: $0.name) }
+                let aliases = entry.guest.overrides.aliases.filter {
+                    !answered.map(\.text).contains($0)
+                }
+                guard !aliases.isEmpty else { return nil }
+                return lost(aliases, of: "guest \(id)", item: "\(id)", to: (heir, name))
             }
             return nil
         }
+        return displaced + orphanedAliases.compactMap(offer)
+    }
+
+    /// The notice for the successor of a guest that is gone; `nil` if there is none.
+    private func offer(_ orphans: OrphanedAliases) -> Problem? {
+        let missing = orphans.aliases.filter { zones.holds($0) && !zones.hasRecords(at: $0) }
+        guard !missing.isEmpty, let heir = orphans.successor(in: self) else { return nil }
+        // A short alias follows its guest to another domain.
+        let aliases = missing.map { alias in
+            let base = alias.isWildcard ? alias.parent : alias
+            guard let domain = heir.name.parent, base?.parent == domain else { return "\(alias)" }
+            return String("\(alias)".dropLast(".\(domain)".count))
+        }
+        let owner = "the destroyed guest \(orphans.vmid)"
+        return lost(aliases, of: owner, item: "\(orphans.vmid)", to: heir)
+    }
+
+    private func lost(
+        _ aliases: [String], of owner: String, item: String,
+        to heir: (guest: GuestID, name: DomainName)
+    ) -> Problem {
+        Problem(
+            .recordTargetMissing, .zone("\(zones.apex(of: heir.name) ?? .root)"),
+            "the aliases of \(owner) are not answered, since guest \(heir.guest) has its name "
+                + "\(heir.name)",
+            remedy: "to hand them over, run pipamctl guest set \(heir.guest) --replace"
+                + aliases.map { " --alias \($0.shellWord)" }.joined(),
+            items: [item])
     }
 }

@@ -57,7 +57,15 @@ extension PlannedEdit<RecordChangeAnswer> {
         let takesNames = try review.takesNames(replace: edit.takesNames, isDryRun: isDryRun)
         self.init(
             .editRecords(RecordEdit(edit.changes, takesNames: takesNames, in: edit.zone)), review)
-        warnings = { _ in staying }
+        let displaced = state.displaced(by: changes, in: edit.zone)
+        warnings = { state in
+            staying
+                + displaced.compactMap { id in
+                    CededNameAnswer(state.namelessness(of: id), of: id, in: state).map {
+                        "guest \(id) gives its name up; \($0.offer(to: id.vmid))"
+                    }
+                }
+        }
     }
 
     /// Checks the requested version or absence, even if nothing would change.

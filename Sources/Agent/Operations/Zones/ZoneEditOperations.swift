@@ -11,6 +11,7 @@ import Zones
 struct ZoneEditOperations: Sendable {
     let store: ControlStore
     let editor: Editor
+    let newDomains: NewDomainCheck
 
     var routes: [Route] {
         [
@@ -38,7 +39,10 @@ struct ZoneEditOperations: Sendable {
     }
 
     func add(_ request: ZoneAddRequest) async throws(ControlError) -> RecordChangeAnswer {
-        try await editor.run(request, plan: Self.planAdd)
+        try await newDomains.warning(about: request.zone) {
+            () throws(ControlError) in
+            try await editor.run(request, plan: Self.planAdd)
+        }
     }
 
     private static func planAdd(_ request: ZoneAddRequest, _ state: ReplicatedState)

@@ -235,7 +235,8 @@ extension AppliedStep {
     private func item(_ origin: HistoryItem.Origin, gone id: GuestID) -> HistoryItem? {
         guard let past = context.guests[id] else { return nil }
         return HistoryItem(
-            origin, .guest, "guest \(id.vmid)", from: [Self.place(past.name, past.node)],
+            origin, .guest, "guest \(id.vmid)",
+            from: [Self.place(past.name, past.node)] + past.aliases.map { "alias \($0)" },
             to: ["destroyed"], guest: id.vmid)
     }
 

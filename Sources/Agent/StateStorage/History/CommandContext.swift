@@ -13,11 +13,14 @@ struct CommandContext: Sendable {
         let isGone: Bool
         /// Empty for a destroyed guest.
         let addresses: Set<ScopedAddress>
+        /// Those that the operator has set, and those in its notes.
+        let aliases: [String]
 
         init(_ entry: GuestEntry) {
             (node, name) = (entry.guest.node, entry.guest.name)
             isGone = entry.goneAtSeconds != nil
             addresses = isGone ? [] : entry.usedAddresses
+            aliases = entry.guest.overrides.aliases + entry.guest.settings.aliases
         }
     }
 

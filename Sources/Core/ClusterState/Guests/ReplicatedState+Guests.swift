@@ -65,6 +65,7 @@ extension ReplicatedState {
         let isRestored = rules.awaitsRestoredGuests && before?.isRestored(as: report.guest) == true
         let goesOn = isRestored || before?.guest.id == id && entry.goneAtSeconds == nil
         let overrides = (goesOn ? before?.guest.overrides : nil) ?? GuestOverrides()
+        if !goesOn { orphanAliases(of: id) }
         if isRestored { entry.hiding = before?.hiding }
         for key in muted where goesOn || before == nil { mutes[key] = true }
         let (former, used) = (entry.guest, awaitsAddresses ? entry.usedAddresses : [])
@@ -108,7 +109,13 @@ extension ReplicatedState {
         }
     }
 
+    private mutating func orphanAliases(of id: GuestID) {
+        let orphans = guests[id].flatMap { OrphanedAliases(of: $0, in: self) }
+        orphanedAliases.remember(orphans)
+    }
+
     mutating func remove(_ id: GuestID) {
+        orphanAliases(of: id)
         keep(nil, as: id)
         dueSeconds[id] = nil
         if idsByNumber[id.vmid] == id {
@@ -144,6 +151,7 @@ extension ReplicatedState {
             noteEndings(of: entry, after: former, in: claims)
             setClaims(claims, of: id, isMoved: isMoved)
             takeOver(by: entry.guest)
+            orphanedAliases.forget(takenBy: entry)
         }
         schedule(id)
     }

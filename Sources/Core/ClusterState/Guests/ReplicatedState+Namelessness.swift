@@ -4,7 +4,8 @@ package import Inventory
 package struct Namelessness: Hashable, Sendable {
     /// The reasons, as far as they have different remedies.
     package enum Cause: Hashable, CaseIterable, Sendable {
-        /// Somebody wants it so: the guest is ignored, hidden or filtered, or its network skipped.
+        /// Somebody wants it so: the guest is ignored, hidden or filtered, its network skipped, or
+        /// its name given away.
         case chosen
         /// Its addresses are in networks that nobody has mapped or skipped.
         case unmapped
@@ -28,6 +29,8 @@ package struct Namelessness: Hashable, Sendable {
     package var network: Network?
     /// With `refused`: the address.
     package var refused: RefusedAddress?
+    /// With `chosen`: its name, if the operator has given that to something else.
+    package var ceded: CededName?
 }
 
 extension ReplicatedState {
@@ -50,7 +53,11 @@ extension ReplicatedState {
             return Namelessness(
                 cause: .refused, reason: .heardInVain(refused.heard.address), refused: refused)
         }
-        if let reason = first(.taken) { return Namelessness(cause: .taken, reason: reason) }
+        if let reason = first(.taken) {
+            let ceded = CededName(reason, of: entry, in: self)
+            return Namelessness(
+                cause: ceded == nil ? .taken : .chosen, reason: reason, ceded: ceded)
+        }
         // Without a usable name, no address is looked up in the mappings.
         let counted = entry.verdicts(under: settings.naming, rules).filter {
             $0.isAccepted || $0.outcome == .withheld(.noMapping)

@@ -46,6 +46,7 @@ extension ReplicatedState {
         message.mutes = mutes.sorted.map(\.message)
         message.resolvers = resolvers.all.map(\.message)
         message.isResolverStepDismissed = resolvers.isStepDismissed
+        message.orphanedAliases = orphanedAliases.map(\.message)
         message.orderOffset = orderOffset
         message.beforeLeapSeconds = beforeLeapSeconds
         if let hostDomain { message.hostDomain = hostDomain.description }
@@ -131,6 +132,9 @@ extension ReplicatedState {
         for key in header.mutes { mutes[ProblemKey(key)] = true }
         for resolver in header.resolvers { resolvers.all.append(try WatchedResolver(resolver)) }
         resolvers.isStepDismissed = header.isResolverStepDismissed
+        for orphans in header.orphanedAliases {
+            orphanedAliases.append(try OrphanedAliases(orphans))
+        }
         orderOffset = header.orderOffset
         beforeLeapSeconds = header.beforeLeapSeconds
         if header.hasHostDomain {

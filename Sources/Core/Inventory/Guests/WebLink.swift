@@ -1,8 +1,10 @@
 /// Where "Open" on the page leads for a guest or device: an http or https URL, or a port at its
-/// name.
+/// name. From level 6 on, a URL may leave out its host, for which the name stands.
 package enum WebLink {
     /// The longest link, in bytes.
     package static let limitOctets = 500
+    /// The ports at which a host without a scheme is taken to speak HTTPS.
+    private static let securePorts: Set<UInt16> = [443, 8006, 8007, 8443, 9443]
 
     /// Whether a text is such a link. A URL with a user or password is none, since every reader of
     /// the page would see them (RFC 9110 section 4.2.4).
@@ -15,6 +17,7 @@ package enum WebLink {
         var host = text.dropFirst(scheme.count).prefix { !"/?#".contains($0) }
         if let colon = host.lastIndex(of: ":"), isPort(host[colon...].dropFirst()) {
             host = host[..<colon]
+            if host.isEmpty { return true }
         }
         if host.first == "[", host.last == "]" {
             return IPAddress(String(host.dropFirst().dropLast()))?.bitWidth == 128
@@ -22,6 +25,25 @@ package enum WebLink {
         return IPAddress(String(host))?.bitWidth == 32
             || host.contains(where: \.isLetter)
                 && host.allSatisfy { $0.isLetter || $0.isNumber || "-._".contains($0) }
+    }
+
+    /// The link that a text means, such as "https:8443" or "10.0.1.5:8443"; `nil` if there is none.
+    package static func read(_ text: String) -> String? {
+        if isValid(text) { return text }
+        let place = text.prefix { !"/?#".contains($0) }
+        guard let colon = place.lastIndex(of: ":"), let port = UInt16(place[colon...].dropFirst())
+        else { return nil }
+        let start = String(place[..<colon]).asciiLowercased
+        let link =
+            ["http", "https"].contains(start)
+            ? "\(start)://\(text[colon...])"
+            : "\(securePorts.contains(port) ? "https" : "http")://\(text)"
+        return isValid(link) ? link : nil
+    }
+
+    /// Whether a link is a URL without a host.
+    package static func lacksHost(_ link: String) -> Bool {
+        ["http://:", "https://:"].contains(where: link.asciiLowercased.hasPrefix)
     }
 
     private static func isPort(_ text: Substring) -> Bool {

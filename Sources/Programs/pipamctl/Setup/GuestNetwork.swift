@@ -1,5 +1,4 @@
 import Control
-import GuardedFiles
 import Inventory
 
 /// A network that guests may be in, and where it was found.
@@ -19,14 +18,9 @@ struct GuestNetwork: Hashable {
     /// The networks in which guests of this host have fixed addresses. The host itself may have no
     /// address there, as in most VLANs.
     static func configured(on host: SetupHost) -> [GuestNetwork] {
-        let folders = ["lxc", "qemu-server"].map { "\(host.root)/etc/pve/local/\($0)" }
-        let files = folders.flatMap { folder in
-            (FolderListing.names(in: folder) ?? []).filter { $0.hasSuffix(".conf") }
-                .map { "\(folder)/\($0)" }
-        }
         var counts: [CIDR: Int] = [:]
-        for file in files.prefix(maximumGuests) {
-            let octets = (try? SettingsFile.read(file)) ?? []
+        for file in host.guestFiles.prefix(maximumGuests) {
+            let octets = (try? SettingsFile.read(host.root + file)) ?? []
             for network in Set(networks(in: String(decoding: octets, as: UTF8.self))) {
                 counts[network, default: 0] += 1
             }

@@ -162,7 +162,15 @@ struct Setup: AsyncParsableCommand {
             commonLevel: cluster?.standing == .member ? cluster?.highestLevel : nil)
         let seen = await GuestNetwork.seen(by: client)
         let known = (try? await client.answer(to: NetworkAPI.list()).networks) ?? []
-        let (plan, answers) = try prepare(host, program, questions, seen: seen, known: known)
+        if questions.isAsked {
+            try StandardStreams.emit(
+                "pipam on \(host.name). Press Enter to accept the value in brackets.\n\n"
+                    .printableLines)
+        }
+        let domain = try await DomainChoice(questions: questions, host: host, client: client)
+            .run(try SetupSettings(host))
+        let (plan, answers) = try prepare(
+            host, program, questions, domain: domain, seen: seen, known: known)
         guard try isWanted(plan) else { throw ExitCode.failure }
         if dryRun { return try StandardStreams.emit(await FirewallAdvice.text(from: client)) }
         let approval = await SettingsApproval(client, plan.settings, on: host)
@@ -241,21 +249,10 @@ struct Setup: AsyncParsableCommand {
     /// - `known`: all networks that the agent knows.
     private func prepare(
         _ host: SetupHost, _ program: AccountProgram?, _ questions: SetupQuestions,
-        seen: [GuestNetwork], known: [NetworkSummary]
+        domain: String, seen: [GuestNetwork], known: [NetworkSummary]
     ) throws -> (SetupPlan, SetupQuestions.Answers) {
         var settings = try SetupSettings(host)
         let interfaces = HostInterfaces.current()
-        if questions.isAsked {
-            try StandardStreams.emit(
-                "pipam on \(host.name). Press Enter to accept the value in brackets.\n\n"
-                    .printableLines)
-        }
-        let domain = try questions.domain(settings, host)
-        if !settings.domains.contains(domain),
-            let warning = SetupWarnings.about(domain: domain, on: host)
-        {
-            StandardStreams.complain(warning)
-        }
         let own =
             settings.inheritsIPv4Names
             ? interfaces.lastingCandidates(fixed: host.staticAddresses, known: known)

@@ -1,3 +1,4 @@
+import GuardedFiles
 import Control
 import FoundationEssentials
 import Glibc
@@ -100,6 +101,14 @@ struct SetupHost {
         sdnGateways.union(
             words(in: "/etc/network/interfaces").filter { $0.count > 1 && $0[0] == "address" }
                 .compactMap { line in IPAddress(line[1].prefix { $0 != "/" }) })
+    }
+
+    /// The configuration files of this host's guests, without `root`.
+    var guestFiles: [String] {
+        ["/etc/pve/local/lxc", "/etc/pve/local/qemu-server"].flatMap { folder in
+            (FolderListing.names(in: root + folder) ?? []).filter { $0.hasSuffix(".conf") }
+                .map { "\(folder)/\($0)" }
+        }
     }
 
     /// The words of each line that has any; none if the file cannot be read.

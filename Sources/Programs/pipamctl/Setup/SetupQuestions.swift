@@ -54,9 +54,7 @@ struct SetupQuestions {
 
     // MARK: The questions
 
-    /// - `host`: its cluster's name gives the default if no domain is set.
-    func domain(_ settings: SetupSettings, _ host: SetupHost) throws -> String {
-        let known = settings.domains.first ?? host.proposedDomain
+    func domain(proposing known: String) throws -> String {
         guard given.domain == nil, isAsked else { return given.domain ?? known }
         return try ask("Domain of the guests' names", known, Self.domain)
     }

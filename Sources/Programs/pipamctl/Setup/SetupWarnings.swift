@@ -8,7 +8,9 @@ enum SetupWarnings {
     ]
 
     /// The warning about a new domain, if there is one.
-    static func about(domain: String, on host: SetupHost) -> String? {
+    ///
+    /// - `isUsed`: the resolver has shown that it is in use, so there is no need to guess.
+    static func about(domain: String, on host: SetupHost, isUsed: Bool = false) -> String? {
         if ".\(domain)".hasSuffix(".local") {
             return """
                 Most computers resolve names in .local by multicast, and not in DNS; choose \
@@ -16,7 +18,7 @@ enum SetupWarnings {
                 """
         }
         let isSearched = host.searchedDomains.contains(domain)
-        guard isSearched || routerDomains.contains(domain) else { return nil }
+        guard !isUsed, isSearched || routerDomains.contains(domain) else { return nil }
         let use = isSearched ? "is in this host's search list" : "is the domain of many routers"
         return """
             \(domain) \(use). A resolver that forwards it to pipam loses the other names in it; a \

@@ -80,6 +80,11 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
     package var undoes: Undone?
     /// The first 256 tables of an imported list; missing for other edits.
     package var tables: [ImportedTable]?
+    /// The names of an imported list that pipam answers differently, at most `listed`; missing if
+    /// there are none.
+    package var differingNames: [DifferingName]?
+    /// How many such names are left out; missing if none is.
+    package var furtherDifferingNames: Int?
     package var edit: EditReport?
 
     /// How many changes are listed.

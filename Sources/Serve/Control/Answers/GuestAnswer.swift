@@ -24,6 +24,8 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package var note: String?
     /// The URL or port that the page opens; missing if none is set.
     package var link: String?
+    /// Its name, if it has none because the operator has given that to something else.
+    package var cededName: CededNameAnswer?
     /// For `seen` of an edit.
     package var fingerprint: Fingerprint?
     /// `true` if the operator hides it; otherwise missing.

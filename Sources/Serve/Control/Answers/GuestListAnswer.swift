@@ -55,6 +55,8 @@ extension GuestListAnswer {
         package var vlans: [Int]?
         /// `true` if an operator has hidden the guest; otherwise missing.
         package var isHidden: Bool?
+        /// Its name, if it has none because the operator has given that to something else.
+        package var cededName: CededNameAnswer?
 
         package init(
             vmid: UInt32, type: String, node: String, status: String, name: String? = nil,

@@ -6,6 +6,7 @@ struct DNSQuestion: Hashable, Sendable {
         case cname = 5
         case soa = 6
         case ptr = 12
+        case mx = 15
         case txt = 16
         case aaaa = 28
     }

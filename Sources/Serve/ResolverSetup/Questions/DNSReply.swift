@@ -107,6 +107,7 @@ struct DNSReply: Hashable, Sendable {
                 IPAddress(octets: message[start..<end])?.description
             case .a, .aaaa: nil
             case .cname, .ptr, .soa: name(at: start)?.text
+            case .mx: name(at: start + 2)?.text
             case .txt:
                 String(
                     decoding: message[start..<end].dropFirst().prefix(

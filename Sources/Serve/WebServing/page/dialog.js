@@ -83,7 +83,7 @@ export const namesIn = (text) =>
 
 /** @param {string} [value] */
 export const linkField = (value) =>
-  field('Link', 'link', { value, hint: 'For Open: a port such as 8123, or a URL.' });
+  field('Link', 'link', { value, hint: 'For Open: a port such as 8123 or https:8443, or a URL.' });
 
 /**
  * Puts the name that a refusal proposes into its field, where Enter accepts it.

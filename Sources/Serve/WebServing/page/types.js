@@ -22,6 +22,7 @@
  *   left: number, problem?: string, remedy?: string}} AppliedZone
  * @typedef {{zones: AppliedZone[], settings?: AppliedSettings}} ApplyAnswer
  * @typedef {{addresses: string[], answer: string, time: number}} AskedAddresses
+ * @typedef {{name: string, leads_to: string[], proposal: string}} CededName
  * @typedef {{name: string, is_healthy: boolean, message: string, remedy?: string,
  *   code?: string}} Check
  * @typedef {{name: string, id: string}} ClusterNode
@@ -34,10 +35,13 @@
  * @typedef {{provider: string, zone: string, name: string, type: string, reason: string,
  *   is_adoptable: boolean, standing: string[], wanted: string[]}} Conflict
  * @typedef {{conflicts: Conflict[]}} ConflictListAnswer
+ * @typedef {{name: string, listed: string[], answered: string[],
+ *   records: KeepingRecord[]}} DifferingName
  * @typedef {{index: number, is_equal: boolean, nodes: NodeDigest[]}} DigestComparison
  * @typedef {{index: number, outcome: string, changes: EditChange[], further_changes: number,
  *   warnings: string[], address?: string, guest?: GuestNetworkSettings, undoes?: UndoneChange,
- *   tables?: ImportedTable[], edit?: EditReport}} EditAnswer
+ *   tables?: ImportedTable[], differing_names?: DifferingName[], further_differing_names?: number,
+ *   edit?: EditReport}} EditAnswer
  * @typedef {{kind: string, subject: string, from: string[], to: string[]}} EditChange
  * @typedef {{outcome: string, lines: string[], further_changes: number, undo?: number,
  *   is_final?: boolean, warnings?: string[], fingerprint?: number}} EditReport
@@ -46,10 +50,11 @@
  *   covered_by?: string, last_written?: number, version?: number, comment?: string}} FoundRecord
  * @typedef {{index: number, vmid: number, type: string, node: string, status: string,
  *   name?: string, host_name?: string, is_template: boolean, is_gone: boolean,
- *   overrides?: GuestOverrides, note?: string, link?: string, fingerprint?: number,
- *   is_hidden?: boolean, pool?: string, tags: string[], virtual_cpus: number, memory_bytes: number,
- *   disk_bytes: number, interfaces: GuestInterface[], names: GuestItem[], addresses: GuestItem[],
- *   duplicates?: TopologyDuplicate[], problem?: ReportedProblem}} GuestAnswer
+ *   overrides?: GuestOverrides, note?: string, link?: string, ceded_name?: CededName,
+ *   fingerprint?: number, is_hidden?: boolean, pool?: string, tags: string[], virtual_cpus: number,
+ *   memory_bytes: number, disk_bytes: number, interfaces: GuestInterface[], names: GuestItem[],
+ *   addresses: GuestItem[], duplicates?: TopologyDuplicate[],
+ *   problem?: ReportedProblem}} GuestAnswer
  * @typedef {{running: number, named: number, left_out: number}} GuestCount
  * @typedef {{index: number, vmid: number, is_hidden: boolean, names: string[],
  *   edit?: EditReport}} GuestHideAnswer
@@ -69,7 +74,7 @@
  *   is_gone: boolean, is_missing?: boolean, names: string[], addresses: string[],
  *   unpublished: number, reason?: string, code?: string, tags?: string[], pool?: string,
  *   link?: string, macs?: string[], aliases?: string[], unpublished_addresses?: string[],
- *   vlans?: number[], is_hidden?: boolean}} GuestSummary
+ *   vlans?: number[], is_hidden?: boolean, ceded_name?: CededName}} GuestSummary
  * @typedef {{is_healthy: boolean, checks: Check[], problems?: ReportedProblem[],
  *   notices?: ReportedProblem[]}} HealthAnswer
  * @typedef {{address: string, evidence: string, since: number, reason?: string,
@@ -93,6 +98,7 @@
  * @typedef {{hosts?: string[], hostvars?: Record<string,InventoryVariables>}} InventoryGroup
  * @typedef {{ansible_host: string, pipam_vmid: number, pipam_type: string, pipam_node: string,
  *   pipam_status: string}} InventoryVariables
+ * @typedef {{type: string, data: string, is_first: boolean}} KeepingRecord
  * @typedef {{first_index: number, last_index: number, size_octets: number}} LogSize
  * @typedef {{code: string, title: string, subjects: string[]}} MutedCode
  * @typedef {{endpoints: string[], zones: number, problem?: string, remedy?: string,

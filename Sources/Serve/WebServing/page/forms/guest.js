@@ -35,7 +35,7 @@ export async function askToRename(shown) {
   const hint = 'Its name in DNS: short, or fully qualified. The name in Proxmox stays.';
   /** @param {Values} values */
   const act = ({ name }) => set(guest, { name }, `${guestName(guest)} is named ${name}.`);
-  const value = guest.overrides?.name;
+  const value = guest.ceded_name?.proposal ?? guest.overrides?.name;
   ask(
     `Rename ${guestName(guest)}`,
     field('Name', 'name', { required: true, value, placeholder: guest.name, hint }),

@@ -2,10 +2,11 @@
 
 import { Failure, post } from '../api.js';
 import { ask, labelled } from '../dialog.js';
-import { element } from '../dom.js';
+import { element, scrollBox } from '../dom.js';
 import { report } from '../outcome.js';
+import { differingNames } from '../parts/differing.js';
 import { amount } from '../words.js';
-import { asShown, consequences, scrolled, undoOf } from './change.js';
+import { asShown, consequences, undoOf } from './change.js';
 
 /** @typedef {import('../types.js').EditAnswer} EditAnswer */
 
@@ -14,6 +15,9 @@ const MOST_BYTES = 4 << 20;
 
 /** @param {EditAnswer} answer */
 const countOf = (answer) => amount(answer.changes.length + answer.further_changes, 'change');
+
+/** @param {EditAnswer} answer */
+const details = (answer) => [...differingNames(answer), ...consequences(answer)];
 
 /** The roles that mean something for devices. */
 const ROLES = 'address name alias mac note link status domain routing_domain'.split(' ');
@@ -75,11 +79,11 @@ async function preview(content, roles) {
   const act = async () => {
     /** @type {EditAnswer} */
     const answer = await post('/v1/addresses/import', copy, asShown({ columns }, shown));
-    report(`The import made ${countOf(answer)}.`, consequences(answer), undoOf(answer));
+    report(`The import made ${countOf(answer)}.`, details(answer), undoOf(answer));
   };
   const heading = element('p', { class: 'strong' }, `The import would make ${countOf(shown)}.`);
   return {
-    content: [heading, scrolled(shown)],
+    content: [heading, scrollBox(details(shown))],
     choice: shown.changes.length ? { text: 'Import', act } : undefined,
   };
 }

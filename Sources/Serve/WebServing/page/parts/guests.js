@@ -43,12 +43,15 @@ export function namesOf({ name = '', names, aliases = [] }) {
  * Links to a guest's own web server, and to its console in Proxmox.
  *
  * @param {{vmid: number, type: string, node: string, name?: string, names: string[],
- *   addresses: string[], unpublished_addresses?: string[], is_gone: boolean, link?: string}} guest
+ *   addresses: string[], unpublished_addresses?: string[], is_gone: boolean, link?: string,
+ *   ceded_name?: {name: string}}} guest
  * @param {Session} session
  * @param {string} style
  */
 export function guestLinks(guest, session, style) {
   const hosts = [...namesOf(guest), ...guest.addresses, ...(guest.unpublished_addresses || [])];
+  // Its former name leads to its service, unless a link names a port of the machine itself.
+  if (guest.ceded_name && !guest.link) hosts.unshift(undotted(guest.ceded_name.name));
   const { proxmox_port: port, proxmox_url: url } = session;
   const proxmox = guest.vmid > 0 && (port ? `https://${location.hostname}:${port}` : url);
   const query = new URLSearchParams({

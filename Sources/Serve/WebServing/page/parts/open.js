@@ -20,9 +20,10 @@ export const awayLink = (text, href, label, style) =>
 export function openLink(hosts, link, style) {
   const host = hosts.find((one) => /^[\da-z:][\w.:-]*$/i.test(one));
   const label = `Open ${host || link}`;
-  if (link && /^https?:\/\//i.test(link)) return awayLink('Open', link, label, style);
+  if (link && /^https?:\/\/[^:]/i.test(link)) return awayLink('Open', link, label, style);
   if (!host) return null;
   const [server, port] = [host.includes(':') ? `[${host}]` : host, Number(link)];
+  if (link && !port) return awayLink('Open', link.replace('//', `//${server}`), label, style);
   const href = port === 443 ? `https://${server}/` : `http://${server}${port ? `:${port}` : ''}/`;
   return awayLink('Open', href, label, style);
 }

@@ -60,6 +60,7 @@ export async function guestView({ name, session }) {
   const notes = [
     ...conflicts.map(conflictNote),
     ...(guest.problem ? [problemNote(guest.problem, session.may_change, guest)] : []),
+    ...(guest.ceded_name ? [cededNote(guest, guest.ceded_name, session)] : []),
     ...(guest.duplicates || []).map((duplicate) => duplicateNote(duplicate, guest)),
     ...warningNotes(findings.map((item) => item.reason || '')),
   ];
@@ -110,7 +111,10 @@ export async function guestView({ name, session }) {
 function guestButtons(guest, session) {
   /** @param {Item[]} items */
   const published = (items) => items.filter((item) => item.is_published).map((item) => item.value);
-  const reached = { names: published(guest.names), addresses: published(guest.addresses) };
+  const reached = {
+    ...{ names: published(guest.names), addresses: published(guest.addresses) },
+    unpublished_addresses: guest.ceded_name && guest.addresses.map((item) => item.value),
+  };
   const mayChange = session.may_change && !guest.is_gone;
   return buttons(
     guestLinks({ ...guest, ...reached }, session, 'button'),
@@ -158,6 +162,17 @@ function duplicateNote({ address, holders, is_in_use_twice: isInUse }, guest) {
     .filter(({ vmid }) => vmid !== guest.vmid)
     .map((one) => [' ', link(`#/guests/${one.vmid}`, guestName(one))]);
   return note([[`${address} is also the address of`], ...others], '', isInUse);
+}
+
+/**
+ * @param {Guest} guest
+ * @param {import('../types.js').CededName} ceded
+ * @param {Session} session
+ */
+function cededNote(guest, { name, leads_to: targets }, session) {
+  const text = `${undotted(name)} leads to ${targets.map(undotted).join(' and ')}, as you chose.`;
+  const offer = button('Give it a second name', () => askToRename(guest), 'small');
+  return note(text, '', false, session.may_change && buttons(offer));
 }
 
 /** @param {Guest} guest Its configuration may not say: then a figure is 0. */

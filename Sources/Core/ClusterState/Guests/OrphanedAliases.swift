@@ -1,0 +1,77 @@
+package import Inventory
+import Zones
+
+/// The aliases that went with a destroyed guest. They are remembered, so that they can be offered
+/// to a successor. From level 6 on.
+package struct OrphanedAliases: Hashable, Sendable {
+    /// How long after the guest's end another one that takes its name counts as its successor.
+    private static let successionSeconds: UInt64 = 7 * 86_400
+    /// The most guests whose aliases are remembered. The oldest make room.
+    fileprivate static let limit = 256
+
+    package let vmid: UInt32
+    /// The guest's own names, sorted.
+    let names: [DomainName]
+    /// Sorted.
+    package fileprivate(set) var aliases: [DomainName]
+    let goneAtSeconds: UInt64
+
+    /// The guest that has taken one of the names in time, and that name.
+    package func successor(in state: ReplicatedState) -> (guest: GuestID, name: DomainName)? {
+        for name in names {
+            let guest = state.zones.occupants(of: name).sorted().first { id in
+                guard let entry = state.guests[id], entry.goneAtSeconds == nil,
+                    let since = entry.nameStamps[name]?.seconds
+                else { return false }
+                return since <= goneAtSeconds.adding(Self.successionSeconds)
+            }
+            if let guest { return (guest, name) }
+        }
+        return nil
+    }
+}
+
+extension OrphanedAliases {
+    /// What a guest leaves behind; `nil` if it has no aliases.
+    init?(of entry: GuestEntry, in state: ReplicatedState) {
+        let (guest, naming) = (entry.guest, state.settings.naming)
+        guard state.rules.remembersAliases,
+            !guest.overrides.aliases.isEmpty || !guest.settings.aliases.isEmpty
+        else { return nil }
+        let claims = entry.publication(under: naming, state.rules).claims
+        let all = entry.assignedAliases(in: state) + claims.filter { $0.target != nil }.map(\.name)
+        let aliases = Set(all).filter { state.zones.occupants(of: $0).isSubset(of: [guest.id]) }
+        guard !aliases.isEmpty else { return nil }
+        var names = claims.filter(\.isHost).map(\.name)
+        // A guest without an address has no domain.
+        if names.isEmpty,
+            let label = (guest.overrides.name ?? guest.name).flatMap({ HostLabel($0) })
+        {
+            names = naming.mappings.compactMap { label.name(in: $0.domain) }
+        }
+        self.init(
+            vmid: guest.id.vmid, names: Set(names).sorted(), aliases: aliases.sorted(),
+            goneAtSeconds: entry.goneAtSeconds ?? state.clockSeconds)
+    }
+}
+
+extension [OrphanedAliases] {
+    mutating func remember(_ orphans: OrphanedAliases?) {
+        if let orphans { self = suffix(OrphanedAliases.limit - 1) + [orphans] }
+    }
+
+    /// Forgets the aliases that a guest has taken over.
+    mutating func forget(takenBy entry: GuestEntry) {
+        guard !isEmpty, entry.goneAtSeconds == nil, entry.nameStamps.count > 1 else { return }
+        for place in indices { self[place].aliases.removeAll { entry.nameStamps[$0] != nil } }
+        removeAll(where: \.aliases.isEmpty)
+    }
+}
+
+extension GuestEntry {
+    /// The names of the aliases that the operator has set.
+    func assignedAliases(in state: ReplicatedState) -> [DomainName] {
+        state.assignedNames(of: self).filter { guest.overrides.aliases.contains($0.text) }
+            .map(\.name)
+    }
+}

@@ -1,0 +1,76 @@
+/// The questions that show whether a domain is in use, and one resolver's replies.
+struct DomainSurvey {
+    let domain: String
+    var replies: [DNSQuestion: DNSReply] = [:]
+    /// The addresses of guests, by the names that they would get.
+    private var guests: [String: [String]] = [:]
+    /// Random names below the domain and beside it.
+    private let child: String
+    private let sibling: String
+
+    init(_ domain: String, guests: [String: [String]]) {
+        let label = "check-\(UInt32.random(in: 0 ... .max))"
+        self.domain = domain
+        (child, sibling) = ("\(label).\(domain)", label + domain.drop { $0 != "." })
+        for name in guests.keys.filter(ForwardingPlan.isPlain).sorted().prefix(DomainUse.guestLimit)
+        {
+            self.guests["\(name.lowercased().prefix { $0 != "." }).\(domain)"] = guests[name]
+        }
+    }
+
+    var questions: [DNSQuestion] { [authority] + inside + Self.questions(for: sibling) }
+
+    private var authority: DNSQuestion { DNSQuestion(name: domain, type: .soa) }
+
+    private var inside: [DNSQuestion] {
+        Self.questions(for: domain) + Self.questions(for: child)
+            + Set(guests.keys + ["www.\(domain)"]).sorted().map { DNSQuestion(name: $0, type: .a) }
+    }
+
+    private static func questions(for name: String) -> [DNSQuestion] {
+        [.a, .aaaa, .mx].map { DNSQuestion(name: name, type: $0) }
+    }
+
+    /// `nil` if nothing shows a use, or if the resolver asks pipam already.
+    func evidence(primaries: Set<String>) -> DomainUse.Evidence? {
+        // Through a wildcard CNAME, a reply may have the SOA record of any other zone.
+        let primary = questions.compactMap { replies[$0] }.flatMap(\.soaRecords)
+            .first { $0.owner == domain }?.data
+        guard !primaries.contains(primary ?? "") else { return nil }
+        // The empty zones that Unbound and BIND have built in.
+        let isBuiltIn =
+            primary == "localhost" || primary == domain && BuiltInZones.around(domain) != nil
+        let answered = inside.filter { !data($0).isEmpty }
+        if let primary, !isBuiltIn {
+            return .names(lines(answered) + ["all that its name server \(primary) has"])
+        }
+        if answered.contains(where: { data($0) != data(.init(name: sibling, type: $0.type)) }) {
+            let lines = lines(answered)
+            return lines.isEmpty ? .namesBelow : .names(lines)
+        }
+        guard answered.isEmpty else { return .parentWildcard }
+        let codes = [domain, child].map { replies[DNSQuestion(name: $0, type: .a)]?.code }
+        let isParent = codes == [DNSReply.Code.noError, DNSReply.Code.nameError]
+        return isParent && !isBuiltIn ? .namesBelow : nil
+    }
+
+    /// An alias counts by its target, whose addresses may differ from one reply to the next.
+    private func data(_ question: DNSQuestion) -> [String] {
+        guard let reply = replies[question] else { return [] }
+        return reply.data(of: .cname).first.map { [$0] } ?? reply.data(of: question.type).sorted()
+    }
+
+    /// What would be lost. A guest's name that has the guest's address would stay as it is.
+    private func lines(_ answered: [DNSQuestion]) -> [String] {
+        var seen: Set<[String]> = []
+        return answered.compactMap { question in
+            let (data, guest) = (data(question), guests[question.name])
+            guard !Set(data).isSubset(of: guest ?? []), seen.insert([question.name] + data).inserted
+            else { return nil }
+            let name = question.name == child ? "*.\(domain)" : question.name
+            let future = guest.map { ", then \($0.first ?? "the guest's address")" } ?? ""
+            return (question.type == .mx ? "mail for " : "")
+                + "\(name) (now \(data.joined(separator: " and "))\(future))"
+        }
+    }
+}
