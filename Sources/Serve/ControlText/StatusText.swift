@@ -32,9 +32,9 @@ extension StatusAnswer {
 
                 """
         }
-        let states = Set((resolvers ?? []).flatMap(\.zones).map(\.state))
-        guard states == [.notForwarded], let address = resolvers?.first?.address else { return "" }
-        return "\nNext step: find out why your resolver does not have the names yet.\n"
+        let unconnected = resolvers?.first { Set($0.zones.map(\.state)) == [.notForwarded] }
+        guard let address = unconnected?.address else { return "" }
+        return "\nNext step: find out why a watched resolver does not have the names yet.\n"
             + "  pipamctl resolver check --server \(address.shellWord)".printable + "\n"
     }
 

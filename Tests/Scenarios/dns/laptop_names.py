@@ -91,6 +91,8 @@ def false_passes(home: Home) -> None:
     home.expect("OPNsense's own domain", home.unbound, 2, f"setup --domain pve.{ZONE}")
     dnsmasq.start(lease + recipe.replace("rebind-domain-ok", "#"))
     home.expect("a lease does not hide the protection", dnsmasq, 2, "rebinding protection")
+    dnsmasq.start(f"{recipe}{lease}host-record=web1.{ZONE},10.0.5.99")
+    home.expect("a wrong address beside the right one", dnsmasq, 2, "remove its own record")
     dnsmasq.start(f"{recipe}address=/{ZONE}/{WEB1}")
     home.expect("a wildcard with the right address", dnsmasq, 2, "remove its wildcard")
 

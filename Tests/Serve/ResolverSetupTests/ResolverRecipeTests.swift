@@ -41,7 +41,7 @@ import Testing
     func aRecipeBeginsWithWhatToPasteAndTellsOfShortNames(kind: ResolverKind) throws {
         let text = try recipe(kind, guestsOnly: [])
         let first = try #require(settings(text).first)
-        #expect(text.split(separator: "\n").prefix(6).contains(first))
+        #expect(text.split(separator: "\n").prefix(7).contains(first))
         #expect(text.contains("Short names"))
     }
 

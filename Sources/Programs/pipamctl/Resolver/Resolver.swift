@@ -88,8 +88,10 @@ struct Resolver: AsyncParsableCommand {
                 let answer = try await check.run(
                     for: try await client.answer(to: GuestAPI.show(number)), at: resolvers,
                     router: router ?? LostReverseNames.router())
+                let agents = forwarding.servers.flatMap(\.endpoints)
                 let unwatched = resolvers.filter {
                     forwarding.watched?.contains("\($0)") == false && !$0.address.contains("%")
+                        && !agents.contains("\($0)")
                 }
                 let layout = TableLayout(width: TableLayout.terminalWidth)
                 try StandardStreams.emit(

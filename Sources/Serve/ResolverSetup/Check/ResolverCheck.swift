@@ -103,8 +103,8 @@ package struct ResolverCheck: Sendable {
         let agents = forwarding.servers.filter(\.isAnswering).compactMap {
             $0.endpoints.first.flatMap { NameServerEndpoint($0) }
         }
-        let probe = await ZoneProbe(zone, asking: Array(agents.prefix(2)))
-        let findings = await ResolverFindings.ask(resolver, program, with: probe, for: record)
+        let probe = await ZoneProbe(zone, for: record, asking: Array(agents.prefix(2)))
+        let findings = await ResolverFindings.ask(resolver, program, with: probe)
         // A resolver that tells no version seems silent while it waits for the agents.
         let isWaiting = [.silent, .agentsUnreachable].contains(findings.state)
         return ResolverDiagnosis(

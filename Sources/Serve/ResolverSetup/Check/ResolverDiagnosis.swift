@@ -79,7 +79,8 @@ struct ResolverDiagnosis {
             "forward the zone: \(recipe); if the wildcard is for \(zone) itself, remove it"
                 + wildcardMove
         case .unreliable: "remove the other server for that domain, such as conditional forwarding"
-        case .deniesParent, .rebindingProtection, .notValidated: recipe
+        case .deniesParent, .notValidated: recipe
+        case .rebindingProtection: "\(recipe); if it asks another resolver, that needs its own too"
         case .agentsUnreachable:
             "\(recipe); if it has that already, open pipam's DNS port to it in Proxmox's firewall "
                 + "and in any between them, for UDP and TCP"

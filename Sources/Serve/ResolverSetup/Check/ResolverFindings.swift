@@ -109,12 +109,11 @@ extension ResolverFindings {
     /// Asks a resolver for the probe's random names and for real ones. If it does not answer as
     /// expected, it gets further queries, to find the cause.
     ///
-    /// - `required`: has to be right. Of the zone's samples one is enough, since the owner may have
-    ///   overridden the others.
+    /// Of the zone's samples one is enough, since the owner may have overridden the others.
     static func ask(
-        _ resolver: NameServerEndpoint, _ program: ResolverProgram, with probe: ZoneProbe,
-        for required: WantedRecord?
+        _ resolver: NameServerEndpoint, _ program: ResolverProgram, with probe: ZoneProbe
     ) async -> Self {
+        let required = probe.required
         let samples = (probe.zone.samples ?? []).map { WantedRecord($0, zone: probe.name) }
         let records = [required].compactMap(\.self) + samples.filter { $0 != required }
         let questions = records.map(\.question) + probe.questions

@@ -6,7 +6,7 @@ struct WantedRecord: Hashable, Sendable {
     let name: String
     let type: DNSQuestion.RecordType
     /// The expected data, any of which is right: addresses, or names without the dot at the end.
-    let data: Set<String>
+    var data: Set<String>
     /// The zone that it is in, without the dot at the end.
     let zone: String
 
@@ -15,9 +15,10 @@ struct WantedRecord: Hashable, Sendable {
     /// The record in words: "web1.example.com A".
     var text: String { "\(name) \("\(type)".uppercased())" }
 
-    /// Whether an answer contains the record.
+    /// Whether an answer has the record, and no wrong address beside it.
     func isGiven(by reply: DNSReply) -> Bool {
-        !data.isDisjoint(with: reply.data(of: type))
+        let given = reply.data(of: type)
+        return !data.isDisjoint(with: given) && (type == .ptr || data.isSuperset(of: given))
     }
 
     /// One record from a name to an address, and one from an address to a name, if the guest has

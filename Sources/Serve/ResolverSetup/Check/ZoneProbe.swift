@@ -18,6 +18,8 @@ struct ZoneProbe: Sendable {
     private(set) var questions: [DNSQuestion]
     /// Where a wildcard CNAME or a DNAME of ours leads the names.
     private(set) var aliases: Set<String> = []
+    /// The record that has to be right. It has the agents' data too, since guests may share a name.
+    private(set) var required: WantedRecord?
 
     var name: String { zone.name.undotted }
 
@@ -30,11 +32,19 @@ struct ZoneProbe: Sendable {
     }
 
     /// Also asks agents, to learn how they answer.
-    init(_ zone: ForwardedZone, asking agents: [NameServerEndpoint]) async {
+    init(_ zone: ForwardedZone, for record: WantedRecord?, asking agents: [NameServerEndpoint])
+        async
+    {
         self.init(zone)
-        let asked = (questions + [authority]).flatMap { question in agents.map { ($0, question) } }
+        required = record
+        let all = questions + [authority, record?.question].compactMap(\.self)
+        let asked = all.flatMap { question in agents.map { ($0, question) } }
         let replies = await DNSExchange.ask(asked, timeout: Self.agentTimeout).compactMap(\.reply)
         let name = name
+        let own = replies.flatMap(\.answers).filter {
+            $0.owner == record?.name && $0.type == record?.type.rawValue
+        }
+        required?.data.formUnion(own.map(\.data))
         primary = primary ?? replies.flatMap(\.soaRecords).first { $0.owner == name }?.data
         aliases = Set(replies.compactMap { $0.data(of: .cname).first })
         // With this type the resolver does not follow the alias, nor caches a denial of its target.

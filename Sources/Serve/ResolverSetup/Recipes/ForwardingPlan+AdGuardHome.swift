@@ -10,14 +10,14 @@ extension ForwardingPlan {
         let others = usable.filter { !BuiltInZones.isLocallyServed($0.name) }
         let lines =
             Self.remarked(
-                "# 1. Settings > DNS settings > Upstream DNS servers: add these lines, and Apply.",
+                "# Settings > DNS settings > Upstream DNS servers: add these lines, and Apply.",
                 others.map(line))
             + Self.remarked(
                 """
 
-                # 2. Private reverse DNS servers, on the same page: add these lines, tick
-                #    "Use private reverse DNS resolvers", and Apply. One line there has to
-                #    be without [/ /]: leave yours, or take the # off the last one.
+                # Private reverse DNS servers, on the same page: add these lines, tick
+                # "Use private reverse DNS resolvers", and Apply. One line there has to
+                # be without [/ /]: leave yours, or take the # off the last one.
                 """, reverse.map(line) + open)
         let exceptions = forwardZones.flatMap { ["*.\($0.name)", $0.name] }.map {
             "\n  - {domain: '\($0)', answer: '\($0)', enabled: true}"

@@ -27,7 +27,7 @@ extension ForwardingPlan {
     /// Of two `local-zone` lines for one name the last counts, so ours may end an owner's wildcard.
     private func unboundRecipe(_ place: String...) -> Recipe {
         let warning = Self.remarked(
-            "# This disables any wildcard in Unbound for pipam's own domain. To keep it, run:",
+            "# If Unbound has exactly this wildcard, these lines disable it. To keep it, run:",
             forwardZones.filter { !$0.hasWildcard }.map {
                 "#   pipamctl record add '*.\($0.name)' A PROXY-ADDRESS"
             })

@@ -26,8 +26,8 @@ extension ForwardingPlan {
     private static let tailscaleNotes = [
         """
         Away from home, devices need a subnet route to pipam and to the guests. On a machine at \
-        home that forwards IP, run this with their networks and any that it has now, then approve \
-        the routes:
+        home that forwards IP, run this with the networks from pipamctl network list. Keep any \
+        routes that it has. Then approve them in the admin console:
           tailscale set --advertise-routes=NETWORK,NETWORK
         Linux clients also need:
           tailscale set --accept-routes

@@ -23,13 +23,13 @@ struct Recipe {
             isCheckable
             ? "Then test it on a Proxmox host:\n  pipamctl resolver check --server RESOLVER-ADDRESS"
             : "pipam cannot test this for you. To hide its reminder:\n  pipamctl resolver dismiss"
+        let comment = { (line: String) in "\(kind == .bind ? "//" : "#") \(line.printable)" }
         let closing = kind == .noResolver ? [] : plan.omissions(for: kind) + [check]
         let paragraphs = (["Short names (ssh web1): \(short)"] + notes + closing).map { paragraph in
-            paragraph.split(separator: "\n").flatMap(Self.wrapped).map {
-                "\(kind == .bind ? "//" : "#") \($0.printable)"
-            }
+            paragraph.split(separator: "\n").flatMap(Self.wrapped).map(comment)
         }
-        return ([lines] + paragraphs).joined(separator: [""]).map { $0 + "\n" }.joined()
+        let title = kind == .noResolver ? [] : [comment("\(kind.title): \(plan.summary).")]
+        return ([title + lines] + paragraphs).joined(separator: [""]).map { $0 + "\n" }.joined()
     }
 
     private static func wrapped(_ line: Substring) -> [String] {
@@ -44,6 +44,15 @@ struct Recipe {
 }
 
 extension ForwardingPlan {
+    /// "lab.example, 1 reverse zone from pve1, pve2"
+    fileprivate var summary: String {
+        let reverse = zones.count - forwardZones.count
+        let names =
+            forwardZones.map(\.name) + (reverse > 0 ? [Wording.count(reverse, "reverse zone")] : [])
+        return names.joined(separator: ", ") + " from "
+            + servers.map(\.node).joined(separator: ", ")
+    }
+
     /// What a recipe leaves out, and when it is out of date.
     fileprivate func omissions(for kind: ResolverKind) -> [String] {
         var notes: [String] = []

@@ -1,6 +1,6 @@
 // The watched resolvers, and the step of connecting one.
 
-import { ago, aside, button, buttons, element, line, section, state, table } from '../dom.js';
+import { ago, aside, button, element, line, section, state, table } from '../dom.js';
 import { change } from '../forms/change.js';
 import { askToConnectResolver } from '../forms/resolver.js';
 import { sentence, undotted } from '../words.js';
@@ -58,9 +58,10 @@ export function resolverSection({ resolvers = [] }, mayChange) {
     ];
   });
   const keys = resolvers.map(({ address }) => address);
+  const connect = button('Connect a resolver', () => askToConnectResolver(mayChange), 'small');
   return section(
     'Resolvers',
     rows.length > 0 && table(['Resolver', 'Zones', 'Checked|minor', '|end'], rows, keys),
-    buttons(button('Connect a resolver', () => askToConnectResolver(mayChange), 'small')),
+    element('p', { class: 'more' }, connect),
   );
 }
