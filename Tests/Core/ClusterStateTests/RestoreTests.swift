@@ -82,6 +82,19 @@ import Zones
         #expect(state.guests.keys.map(\.vmid).sorted() == [103, 200])
     }
 
+    @Test func watchedResolversOfBothClustersStay() throws {
+        var lost = try StateUnderTest()
+        let places = ["10.0.0.53", "[fd00::53]:5353"].compactMap { Endpoint($0, defaultPort: 53) }
+        let passed = WatchedResolver(places[0], zones: [try StateUnderTest.name("example.com")])
+        try lost.apply(.edit(.resolver(.watch(WatchedResolver(places[0])))))
+        try lost.apply(.reportResolver(passed))
+        var state = try newCluster(atSeconds: lost.time)
+        let new = WatchedResolver(places[1])
+        _ = try state.apply(Command(.edit(.resolver(.watch(new))), atSeconds: lost.time))
+        try restore(lost.state, into: &state)
+        #expect(state.resolvers.all == [passed, new])
+    }
+
     @Test(arguments: seeds(0...24)) func anyStateComesBack(seed: UInt64) throws {
         var lost = ReplicatedState()
         for command in RandomCommands.list(seed: seed, count: 150) { _ = try lost.follow(command) }
