@@ -30,6 +30,7 @@ import Testing
         5|records/remove|{"key":"a","older_than":1}|changing a key's records needs
         6|networks/add|{"network":"a","prefix":"10.9.0.0/24","probe":false}|this change of a net
         6|networks/set|{"network":"10.0.0.0/8","vlan":5}|this change of a network needs
+        6|guests/101/set|{"link":"https:8443"}|such a link needs
         6|resolvers/watch|{"address":"10.0.0.53"}|watching resolvers needs
         """.split(separator: "\n")
 

@@ -95,6 +95,32 @@ import Zones
         #expect(state.resolvers.all == [passed, new])
     }
 
+    @Test func cededNamesAndOrphanedAliasesComeBack() throws {
+        var lost = try StateUnderTest()
+        let reports = try (1...3).map { try lost.report(100 + $0, "g\($0)", "10.0.0.\($0)") }
+        try lost.apply(.reportGuests(Array(reports[...1])))
+        for label in ["g2", "g3"] {
+            let owner = try StateUnderTest.name("\(label).example.com")
+            let set = RecordSet(owner: owner, type: .a, ttlSeconds: 60, data: [[10, 0, 0, 80]])
+            try lost.apply(.editRecords(RecordEdit([.init(set.key, set)], takesNames: true)))
+        }
+        try lost.apply(.reportGuests([reports[2]]))
+        var overrides = GuestOverrides()
+        overrides.aliases = ["wiki"]
+        try lost.apply(.edit(.guest(GuestEdit(reports[0].guest.id, from: .init(), to: overrides))))
+        try lost.destroy(101..<102)
+        try lost.apply(.advance, after: 3_600)
+        var state = try newCluster(atSeconds: lost.time)
+        try restore(lost.state, into: &state)
+        for report in reports[1...] { try see(report, in: &state) }
+        #expect(
+            state.guests.keys.sorted().map { state.namelessness(of: $0)?.cause } == [
+                .chosen, .taken,
+            ])
+        try see(try lost.report(104, "g1", "10.0.0.4"), in: &state)
+        #expect(state.orphanedAliases.map { $0.successor(in: state)?.guest.vmid } == [104])
+    }
+
     @Test(arguments: seeds(0...24)) func anyStateComesBack(seed: UInt64) throws {
         var lost = ReplicatedState()
         for command in RandomCommands.list(seed: seed, count: 150) { _ = try lost.follow(command) }
