@@ -67,7 +67,7 @@ extension PublishingTests {
             #expect(third.contains("192.168.7.7: "), "\(third)")
             #expect(third.contains("shop: shop.example.com. was chosen by"), "\(third)")
             let list = try lab.agent.control("guest", "list").output
-            #expect(list.split(separator: "\n").count == 4)
+            #expect(list.split(separator: "\n").count == 5 && list.contains(" 192.168.7.7\n"))
         }
 
         @Test func metricsAreSensible() async throws {
