@@ -22,6 +22,7 @@ import control_fixture
             "/v1/search?text=web", "/v1/hosts", "/v1/inventory", "/v1/targets?port=9100",
             "/v1/plan?", "/v1/zones/example.com/file", "/v1/openapi.yaml", "/v1/events",
             "/v1/signing", "/v1/signing?zone=example.com&stale=true", "/v1/forwarding",
+            "/v1/resolvers/recipes", "/v1/resolvers/firewall?address=10.0.0.53",
             "/v1/history", "/v1/history?about=10.0.0.1&since=7&after=8&limit=9&own=true&wait=true",
         ]
         try await RunningServer.with { server in
@@ -66,7 +67,9 @@ import control_fixture
             ("/v1/backup", nil), ("/v1/backup", #"{"recipient": "MCowBQYDK2VuAyEA"}"#),
             ("/v1/restore?dry_run=true", "pipam backup 1\n"),
             ("/v1/guests/101/hide", #"{"comment": "a test"}"#), ("/v1/guests/101/unhide", nil),
-            ("/v1/notify/test", nil),
+            ("/v1/notify/test", nil), ("/v1/resolvers/dismiss", nil),
+            ("/v1/resolvers/watch", #"{"address": "[fd00::53]:5353"}"#),
+            ("/v1/resolvers/unwatch", #"{"address": "10.0.0.53", "dry_run": true}"#),
             ("/v1/web/link", nil), ("/v1/undo", nil), ("/v1/missing-guests/forget", nil),
             ("/v1/problems/mute", #"{"code": "guest_locked", "subjects": ["101"]}"#),
             ("/v1/problems/unmute", #"{"code": "two_hosts", "subjects": [""]}"#),
@@ -93,8 +96,8 @@ import control_fixture
     }
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
-        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .read }.count == 30)
-        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 54)
+        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .read }.count == 32)
+        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 57)
     }
 
     @Test func badRequestsAreRefused() async throws {

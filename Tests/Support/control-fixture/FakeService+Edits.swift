@@ -57,7 +57,9 @@ extension FakeService {
     }
 
     package func recipes() async throws(ControlError) -> RecipeListAnswer {
-        .init(recipes: [.init(name: "dnsmasq", title: "dnsmasq", text: "server=/a.example/::1\n")])
+        .init(
+            index: 42,
+            recipes: [.init(name: "dnsmasq", title: "dnsmasq", text: "server=/a.example/::1\n")])
     }
 
     package func firewall(_ address: String) async throws(ControlError) -> ResolverFirewallAnswer {

@@ -43,8 +43,10 @@ struct ResolverOperations: Sendable {
     }
 
     func recipes() async throws(ControlError) -> RecipeListAnswer {
-        let plan = try ForwardingPlan(await forwarding(), guestsOnly: [])
+        let forwarding = await forwarding()
+        let plan = try ForwardingPlan(forwarding, guestsOnly: [])
         return RecipeListAnswer(
+            index: forwarding.index,
             recipes: ResolverKind.allCases.map {
                 .init(name: $0.rawValue, title: $0.title, text: $0.recipe(plan))
             })

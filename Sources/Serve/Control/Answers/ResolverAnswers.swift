@@ -52,10 +52,12 @@ package struct RecipeListAnswer: Codable, Hashable, Sendable {
         }
     }
 
+    /// The log index of the state that this answer describes.
+    package let index: LogIndex
     /// Sorted by name. They leave out the reverse zones.
     package let recipes: [Recipe]
 
-    package init(recipes: [Recipe]) { self.recipes = recipes }
+    package init(index: UInt64, recipes: [Recipe]) { (self.index, self.recipes) = (index, recipes) }
 }
 
 /// The answer of `GET /v1/resolvers/firewall`.

@@ -142,7 +142,7 @@
  *   since: number}} ProvisionedEntry
  * @typedef {{module: string, status: number, count: number}} ProxyRequests
  * @typedef {{voters: number, reachable?: number, is_held: boolean}} Quorum
- * @typedef {{recipes: ResolverRecipe[]}} RecipeListAnswer
+ * @typedef {{index: number, recipes: ResolverRecipe[]}} RecipeListAnswer
  * @typedef {{index: number, zone: string, outcome: string, version: number, added: number,
  *   changed: number, removed: number, differences: RecordDifference[], findings: RecordRemark[],
  *   guests: number[], zone_change?: string, can_undo?: boolean, tables?: ImportedTable[],
