@@ -70,6 +70,18 @@ import Zones
         try expectUncounted(30..<40, rest + [Self.old])
     }
 
+    @Test mutating func addressesOfASecondRouterRunOut() throws {
+        try report(0..<30, [Self.four, Self.local])
+        try expectUncounted(0..<30, [Self.four, Self.local, Self.old])
+        try expectUncounted(0..<30, [Self.four, Self.local])
+    }
+
+    @Test mutating func theLossOfTheLastIPv6AddressCounts() throws {
+        try report(0..<30, [Self.four, Self.old])
+        try report(0..<30, [Self.four])
+        #expect(try test.lookUp("web29.example.com", .aaaa) == [Self.old + "30"])
+    }
+
     @Test mutating func aliasesAndInheritedNamesGoWithTheAddress() throws {
         try report(30..<40, [Self.four, Self.new])
         try expectUncounted(30..<40, [Self.new], ended: [Self.four])

@@ -43,8 +43,8 @@ delay = 1
 """
 # Longer than the minute for which an address may be out of sight.
 OUTAGE_SECONDS = 70
-# Forged addresses that ran out before a slow host hears the real prefix again would trip the brake.
-FLOOD_SECONDS, FORGED_SECONDS = 20, 50
+# Forged addresses run out both during the flood and after it.
+FLOOD_SECONDS, FORGED_SECONDS = 20, 15
 ADVERTISEMENTS, FLOOD_KILOBYTES = 50 * FLOOD_SECONDS, 30_000
 
 
@@ -218,7 +218,7 @@ def flood(home: Home) -> None:
     site.follows("names recover", FIRST)
     watcher.end()
     check("no IPv4 address was removed", watcher.wrong, [])
-    # Each of 30 guests takes and drops a dozen forged addresses. How many of these changes share
+    # Each of 30 guests takes and drops two dozen forged addresses. How many of these changes share
     # an entry depends on timing, but the advertisements themselves must cost none.
     entries = home.log_index() - index
     check(f"flood and recovery took {entries} log entries", entries < ADVERTISEMENTS, True)

@@ -55,6 +55,7 @@ package struct HostWatch: Sendable {
         /// The last turn has changed a guest.
         var hasChanged = false
         var endings = EndingWatch()
+        var routers = HostRouters()
     }
 
     /// Reports this host's guests to the cluster until the task is cancelled.
@@ -119,7 +120,7 @@ package struct HostWatch: Sendable {
         var findings = heard ?? Findings(time: now, hostNews: .silent)
         if await stateStore.lead.isOurs { findings.sdn = view.sdn(at: now) }
         findings.links?.hearing = hearing
-        findings.links?.addRouters(KernelRoutes.routers())
+        findings.links?.addRouters(progress.routers.current())
         if configuration.listensToGuests == true, let links = findings.links {
             findings.links = await progress.endings.addingPrefixes(to: links, of: self)
         }

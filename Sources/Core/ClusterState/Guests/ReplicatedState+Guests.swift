@@ -162,10 +162,11 @@ extension ReplicatedState {
     ) {
         guard rules.endsAddresses, let former else { return }
         let naming = settings.naming
-        let lost = entry.guest.interfaces.flatMap { nic in
-            nic.addressesBeforeMove.filter { !nic.has($0) }.map(naming.selection.published)
+        var lost = entry.guest.interfaces.flatMap { nic in
+            nic.addressesBeforeMove.filter { !nic.has($0) }
         }
-        if !lost.isEmpty { zones.noteLosses(Set(lost), in: claims) }
+        if rules.checksIPv6 { lost += entry.guest.lapsedIPv6(since: former) }
+        if !lost.isEmpty { zones.noteLosses(Set(lost.map(naming.selection.published)), in: claims) }
         let ended = former.endedAddresses.union(entry.guest.endedAddresses)
         guard !ended.isEmpty else { return }
         zones.noteEndings(
@@ -222,5 +223,17 @@ extension Guest {
     /// The addresses that have ended, as the guest had them.
     var endedAddresses: Set<IPAddress> {
         Set(interfaces.flatMap(\.ended).map(\.found.address.address))
+    }
+
+    /// The automatic IPv6 addresses that NICs have lost while they keep others. They run out in
+    /// all guests at once, also with a prefix that the host has not followed.
+    fileprivate func lapsedIPv6(since former: Guest) -> [IPAddress] {
+        interfaces.flatMap { nic -> [IPAddress] in
+            guard nic.addresses(128).contains(where: { !$0.address.address.isLinkLocal }),
+                let before = former.interfaces.first(where: { $0.key == nic.key })
+            else { return [] }
+            return before.addresses(128).map(\.address.address)
+                .filter { !nic.has($0) && !before.isConfigured($0) }
+        }
     }
 }

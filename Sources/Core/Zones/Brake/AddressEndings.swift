@@ -31,8 +31,9 @@ extension ZoneSet {
         guestChanges.endings.aliases.formUnion(difference { $0.target == nil ? nil : $0.name })
     }
 
-    /// Notes the addresses that a guest has lost with a move, also those whose removal is held.
-    /// They count only if it is seen with another address under its name.
+    /// Notes the addresses that a guest has lost with a move or at the end of their lifetime, also
+    /// those whose removal is held. They count only if it is seen with another address under its
+    /// name.
     package mutating func noteLosses(_ lost: Set<IPAddress>, in claims: [StampedClaim]) {
         guard !GuestChanges.seenAddresses(of: claims).isEmpty else { return }
         guestChanges.endings.addresses.formUnion(lost)

@@ -1,0 +1,19 @@
+import AgentStatus
+import Inventory
+
+/// The routers that this host uses. A flood of advertisements fills the kernel's tables until a
+/// reading takes seconds, so the longer one takes, the longer its result is used.
+struct HostRouters {
+    /// The pause after a reading, as a multiple of the time that it took.
+    private static let pauseFactor = 50
+
+    private var last: (routers: [IPAddress], until: ContinuousClock.Instant)?
+
+    mutating func current() -> [IPAddress] {
+        let start = ContinuousClock.now
+        if let last, start < last.until { return last.routers }
+        let routers = KernelRoutes.routers()
+        last = (routers, start + (.now - start) * Self.pauseFactor)
+        return routers
+    }
+}
