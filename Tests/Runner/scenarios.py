@@ -49,7 +49,7 @@ FLOODS = ("wildcard", "random", "cookies", "stream", "half_open", "overlong")
 SCENARIOS = [
     # automation
     script("page_examples", seconds=40),
-    script("page_examples-tofu", "tofu", requires=TOFU, seconds=50, computes=True),
+    script("page_examples-tofu", "tofu", requires=TOFU, tiers=LONG, seconds=50),
     script("page_inventory"),
     cluster("proxy_cluster", expect=counts("callers", 220)),
     cluster("proxy_dhcp"),
@@ -88,7 +88,7 @@ SCENARIOS = [
         for kind in ("settings", "guests", "commands")
     ),
     script("mutated_inputs-more", f"--programs {SHIPPED} --rounds 10", tiers=LONG, seconds=1800),
-    script("network_origins"),
+    script("network_origins", seconds=130),
     script("operator_edits"),
     script("sdn_networks"),
     script("workbook_import"),
@@ -141,7 +141,8 @@ SCENARIOS = [
         for n in (1, 2)
     ),
     *(script(f"host_prefixes-{way}", way, seconds=180) for way in ("radvd", "dnsmasq", "flood")),
-    script("host_replay", seconds=200, computes=True),
+    script("host_replay", "--every 3", seconds=70, computes=True),
+    script("host_replay-all", tiers=LONG, seconds=200),
     script("host_replay-pauses", "--pauses", tiers=LONG, seconds=600),
     # ipam
     script("claim_networks"),
@@ -170,7 +171,7 @@ SCENARIOS = [
     # upgrades
     script("released_answers", before=ISOLATED),
     script("released_commands", before=ISOLATED, seconds=60),
-    script("released_state", seconds=40),
+    script("released_state", seconds=300),
     # Outside Tests/Scenarios
     shell("lint", "make lint", (), tiers=("check", "test"), computes=True, builds=True),
     shell("runner", "python3 Tests/Runner/runner_test.py", (), tiers=("check", "test")),

@@ -1,5 +1,6 @@
 """The Swift suites. A new folder below Tests is found by itself, and runs in `make test`."""
 
+import re
 from dataclasses import replace
 
 from parts import LONG, ROOT, Suite
@@ -36,6 +37,7 @@ SHARDS = {
     "TransferTests": 2,
 }
 LONG_SIMULATIONS = "SimulationTests.LongSimulationTests"
+SAMPLING = re.compile(r"\b(seeds|sampled)\(")
 FOLDERS = {folder.name: folder for folder in (ROOT / "Tests").rglob("*Tests")}
 TARGETS = sorted(FOLDERS)
 
@@ -72,6 +74,6 @@ SUITES = [
     *(
         replace(suite(target), name=f"{target}-seeds", tiers=LONG, seconds=400, all_seeds=True)
         for target in TARGETS
-        if any("seeds(" in file.read_text() for file in FOLDERS[target].rglob("*.swift"))
+        if any(SAMPLING.search(file.read_text()) for file in FOLDERS[target].rglob("*.swift"))
     ),
 ]

@@ -1,3 +1,4 @@
+import Glibc
 /// Rules about single files of Swift. Each gives one line per breach, with the place.
 enum CodeRules {
     static let maximumFileLines = 600
@@ -36,24 +37,25 @@ enum CodeRules {
         guard !file.isGenerated else { return [] }
         let isSource = file.path.hasPrefix("Sources/")
         let isProgram = file.path.hasPrefix("Sources/Programs/")
-        var banned: [(Regex<Substring>, String)] = [
-            (#/\btry!/#, "try!"), (#/\bas!/#, "as!"), (#/Dispatch(?:Queue)/#, "DispatchQueue"),
-            (#/\bcatch\s*\{\s*\}/#, "an empty catch"),
-            (#/^\s*Task(?:\.detached)?\s*(?:\([^)]*\))?\s*\{/#, "a Task without a handle"),
+        var banned: [(word: String, Regex<Substring>, String)] = [
+            ("try!", #/\btry!/#, "try!"), ("as!", #/\bas!/#, "as!"),
+            ("Dispatch", #/Dispatch(?:Queue)/#, "DispatchQueue"),
+            ("catch", #/\bcatch\s*\{\s*\}/#, "an empty catch"),
+            ("Task", #/^\s*Task(?:\.detached)?\s*(?:\([^)]*\))?\s*\{/#, "a Task without a handle"),
         ]
         if isSource {
-            banned.append((#/\bfatalError\(/#, "fatalError(, use preconditionFailure"))
             banned.append(
-                (
-                    #/^\s*(?:public|open)\s+(?:\w+\s+)*(?:func|var|let|class|struct|enum|init)\b/#,
-                    "public; package is enough"
-                ))
+                ("fatalError", #/\bfatalError\(/#, "fatalError(, use preconditionFailure"))
+            let exported =
+                #/^\s*(?:public|open)\s+(?:\w+\s+)*(?:func|var|let|class|struct|enum|init)\b/#
+            banned += ["public", "open"].map { ($0, exported, "public; package is enough") }
         }
         if isSource, !isProgram {
-            banned.append((#/(?:^|[^\w.])print\(/#, "print( outside a program"))
+            banned.append(("print(", #/(?:^|[^\w.])print\(/#, "print( outside a program"))
         }
-        return banned.flatMap { pattern, name in
-            breaches(file, file.code, name) { $0.contains(pattern) }
+        // Regular expressions are slow, and most lines cannot match.
+        return banned.flatMap { word, pattern, name in
+            breaches(file, file.code, name) { strstr($0, word) != nil && $0.contains(pattern) }
         }
     }
 

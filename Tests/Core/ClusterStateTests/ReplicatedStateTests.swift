@@ -171,7 +171,7 @@ import Zones
                 return true
             }
         }
-        for length in 0..<snapshot.count {
+        for length in sampled(0..<snapshot.count) {
             #expect(throws: ClusterStateError.self) {
                 try ReplicatedState(snapshot: Array(snapshot.prefix(length)))
             }

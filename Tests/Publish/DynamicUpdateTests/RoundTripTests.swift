@@ -92,7 +92,8 @@ import Testing
         #expect(try rig.server.records() == before)
     }
 
-    @Test(arguments: kinds) func thousandsGoInOnePlan(kind: UpdateServer.Kind) async throws {
+    @Test(arguments: sampled(kinds))
+    func thousandsGoInOnePlan(kind: UpdateServer.Kind) async throws {
         let rig = try await UpdateRig(kind)
         let before = try rig.server.records()
         let desired = try Sample.hosts(2_000)

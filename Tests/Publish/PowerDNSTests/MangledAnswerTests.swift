@@ -155,7 +155,7 @@ import Testing
     @Test func everyOctetMayBeAnother() throws {
         var numbers = Numbers(seed: 2)
         var zone = Array(try Self.zone().utf8)
-        for position in zone.indices {
+        for position in sampled(zone.indices) {
             let octet = zone[position]
             for _ in 0..<3 {
                 zone[position] = UInt8(truncatingIfNeeded: numbers.next())

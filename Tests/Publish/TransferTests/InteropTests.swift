@@ -93,7 +93,7 @@ import Zones
         }
     }()
 
-    @Test(arguments: Secondary.Kind.allCases) func aSecondaryThatWasAwayCatchesUp(
+    @Test(arguments: sampled(Secondary.Kind.allCases)) func aSecondaryThatWasAwayCatchesUp(
         _ kind: Secondary.Kind
     ) async throws {
         let exchange = Exchange(algorithm: .sha384)
@@ -116,7 +116,8 @@ import Zones
         }
     }
 
-    @Test(arguments: Secondary.Kind.allCases) func aSecondaryThatDiesInTheMiddleStartsAnew(
+    @Test(arguments: sampled(Secondary.Kind.allCases))
+    func aSecondaryThatDiesInTheMiddleStartsAnew(
         _ kind: Secondary.Kind
     ) async throws {
         let exchange = Exchange(algorithm: .sha512)

@@ -32,7 +32,7 @@ import Zones
     }
 
     @Test(
-        arguments: [Secondary.Kind.knot, .bind, .nsd], [SigningPolicy.Denial.nsec, .nsec3])
+        arguments: sampled([Secondary.Kind.knot, .bind, .nsd]), [SigningPolicy.Denial.nsec, .nsec3])
     func aSecondaryHasASignedZone(
         _ kind: Secondary.Kind, _ denial: SigningPolicy.Denial
     ) async throws {

@@ -1,3 +1,4 @@
+import TestSupport
 import Control
 import ControlServing
 import Foundation
@@ -8,7 +9,7 @@ import Testing
 /// answers must be those that the document promises.
 @Suite struct SchemathesisTests {
     /// For each operation and phase.
-    private static let examples = 25
+    private static let examples = seeds(1...25).count
 
     @Test func theServerKeepsWhatTheDocumentPromises() async throws {
         let root = Programs.root
