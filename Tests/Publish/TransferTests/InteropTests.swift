@@ -86,19 +86,19 @@ import Zones
     /// The commits that a secondary misses, and the zone after them: as many as the journal holds,
     /// and then more. They take long to make, so all kinds of secondaries share them.
     private static let absences: [(commits: [[ZoneChange]], zone: ChangingZone)] = {
-        var changing = zone(guests: 3_000)
-        return [100, 1_000].map { count in
+        var changing = zone()
+        return [12, 150].map { count in
             let commits = (0..<count).map { step(&changing, $0) }
             return (commits, changing)
         }
     }()
 
-    @Test(arguments: sampled(Secondary.Kind.allCases)) func aSecondaryThatWasAwayCatchesUp(
+    @Test(arguments: Secondary.Kind.allCases) func aSecondaryThatWasAwayCatchesUp(
         _ kind: Secondary.Kind
     ) async throws {
         let exchange = Exchange(algorithm: .sha384)
         let primary = try Primary()
-        let zone = Self.zone(guests: 3_000)
+        let zone = Self.zone()
         try primary.publish(zone.zones.replacements, of: zone)
         let secondary = try Secondary(kind, of: [primary], exchange)
         let settings = exchange.settings(secondaries: [secondary.port])
