@@ -235,7 +235,7 @@ let agent: [Target] = [
     part(
         "Agent/Provisioning", "ConfigurationFiles", "StateStorage", "AddressAllocation",
         "AgentStatus", "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState",
-        "SmartProxy", "HTTPServer", "OpenSSL", "Threads", "Sockets", log, lifecycle),
+        "Planning", "SmartProxy", "HTTPServer", "OpenSSL", "Threads", "Sockets", log, lifecycle),
     part(
         "Agent/Imports", "Inventory", "Records", "Zones", "ClusterState", "Nameserver", "Control",
         "InternationalNames", "TerminalText", "Documents", "Workbooks"),

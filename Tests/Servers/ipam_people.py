@@ -41,6 +41,10 @@ class SharedNetBox(NetBox):
     def add_address(self, address: str) -> None:
         self.ask("POST", "ipam/ip-addresses/", {"address": f"{address}/24"})
 
+    def describe(self, address: str) -> None:
+        path = f"ipam/ip-addresses/{self.addresses()[address]['id']}/"
+        self.ask("PATCH", path, {"description": "rule 17"})
+
     def addresses(self) -> dict[str, dict]:
         return {row["address"].split("/")[0]: row for row in self.rows("ipam/ip-addresses/")}
 
@@ -68,6 +72,10 @@ class SharedPHPIPAM:
     def add_address(self, address: str) -> None:
         """In the subnet that was added last."""
         self.ask("POST", "addresses/", {"ip": address, "subnetId": self.subnets[-1]})
+
+    def describe(self, address: str) -> None:
+        path = f"addresses/{self.addresses()[address]['id']}/"
+        self.ask("PATCH", path, {"description": "rule 17"})
 
     def addresses(self) -> dict[str, dict]:
         answers = (self.ask("GET", f"subnets/{one}/addresses/") for one in self.subnets)

@@ -345,7 +345,8 @@ class NetBox(canned.CannedServer):
         self.last[model] += 1
         row = dict(DEFAULTS.get(model, {}), id=self.last[model])
         row['custom_fields'] = {
-            field['name']: None for field in self.objects['extras.customfield'].values()
+            field['name']: field['default']
+            for field in self.objects['extras.customfield'].values()
             if model in field['object_types']}
         self.objects[model][row['id']] = row
         try:
@@ -357,6 +358,10 @@ class NetBox(canned.CannedServer):
             del self.objects[model][row['id']]
             self.last[model] -= 1
             raise
+        if model == 'extras.customfield' and row['default'] is not None:
+            for kind in row['object_types']:
+                for other in self.objects[kind].values():
+                    other['custom_fields'][row['name']] = row['default']
         if model in (VM, INTERFACE, IP):
             self.create('core.objectchange', {
                 'action': 'create', 'changed_object_type': model, 'changed_object_id': row['id'],

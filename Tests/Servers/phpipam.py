@@ -3,7 +3,8 @@
 It was compared with phpIPAM 1.8.2; `--version` makes it behave like older ones. Commands: `store`
 returns the numbers of writes and logins, `expire` ends all tokens, `fail` answers with nothing
 after some writes, `app` changes what the app may do, `password` the user's password, and `block`
-refuses all logins, as after many wrong ones from an address.
+refuses all logins, as after many wrong ones from an address. `column` adds a custom field with a
+default, and `memory` makes PHP die at long lists.
 """
 
 import argparse
@@ -42,6 +43,9 @@ class PHPIPAM(canned.CannedServer):
         self.field_type = options.field_type
         # A column that must not be empty, and has no default.
         self.required = None
+        # Further custom fields: how each is listed, and what the database fills in.
+        self.columns = {}
+        self.longest_list = float('inf')
         self.code = options.code
         self.user, self.password = 'pipam', 'secret'
         self.token, self.tokens, self.logins = None, 0, 0
@@ -126,6 +130,8 @@ class PHPIPAM(canned.CannedServer):
     def shown(self, row):
         row = {name: value for name, value in row.items()}
         custom = {self.field: row.pop(self.field, None)} if self.field else None
+        for name, (_, filled) in self.columns.items():
+            custom[name] = row.pop(name, filled)
         if self.is_nested:
             # Rows lack custom fields without a value.
             row['custom_fields'] = custom and {
@@ -140,6 +146,9 @@ class PHPIPAM(canned.CannedServer):
         return (200, {'data': rows}) if rows else self.nothing(message)
 
     def get_sections(self, parts, values):
+        if parts[1:] == ['subnets']:
+            found = [one for one in self.subnets.values() if int(one['sectionId']) == int(parts[0])]
+            return (200, {'data': found}) if found else self.nothing('No subnets found')
         return 200, {'data': list(self.sections.values())}
 
     def get_vrf(self, parts, values):
@@ -155,6 +164,8 @@ class PHPIPAM(canned.CannedServer):
         if not subnet:
             raise Refused(400, 'Invalid subnet Id ({0})'.format(parts[0]))
         rows = [row for row in self.addresses.values() if row['subnetId'] == subnet['id']]
+        if len(rows) > self.longest_list:
+            return None, {}
         return self.listed(rows, 'No addresses found')
 
     def get_addresses(self, parts, values):
@@ -166,6 +177,7 @@ class PHPIPAM(canned.CannedServer):
             if self.required:
                 fields[self.required] = {'name': self.required, 'type': 'varchar(20)', 'Null': 'NO',
                                          'Default': None}
+            fields.update({name: column for name, (column, _) in self.columns.items()})
             return 200, {'data': fields}
         if parts in ([], ['all']):
             return self.all_addresses(values)
@@ -190,6 +202,9 @@ class PHPIPAM(canned.CannedServer):
         if not self.addresses:
             raise Refused(500, 'Unable to read addresses')
         rows = list(self.addresses.values())
+        # The filter runs in PHP, after all rows were read.
+        if len(rows) > self.longest_list:
+            return None, {}
         if 'filter_by' in values:
             name, value = values['filter_by'], values['filter_value']
             if name not in rows[0]:
@@ -283,7 +298,7 @@ class PHPIPAM(canned.CannedServer):
             values.update(values.pop('custom_fields', {}))
         saved = dict(row)
         for name, value in values.items():
-            if name not in COLUMNS | {self.field}:
+            if name not in COLUMNS | {self.field, *self.columns}:
                 raise Refused(400, 'Invalid request key ' + name)
             if name == 'tag' and int(value) not in TAGS:
                 raise Refused(400, 'Tag does not exist')
@@ -325,6 +340,14 @@ class PHPIPAM(canned.CannedServer):
     def do_require(self, name=None):
         """From now on another field is required, or none."""
         self.required = name
+
+    def do_column(self, name, kind, default, filled, null='YES'):
+        """An administrator makes a custom field, which the database fills in every row."""
+        self.columns[name] = {'name': name, 'type': kind, 'Null': null, 'Default': default}, filled
+
+    def do_memory(self, rows):
+        """PHP's memory_limit is too low for a list of more addresses."""
+        self.longest_list = rows
 
     def do_expire(self):
         """Ends all tokens."""

@@ -211,7 +211,8 @@ enum ImportRules {
             [
                 "ConfigurationFiles", "StateStorage", "AddressAllocation", "AgentStatus",
                 "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState", "SmartProxy",
-                "HTTPServer", "OpenSSL", "Threads", "Sockets", "Logging", "ServiceLifecycle",
+                "Planning", "HTTPServer", "OpenSSL", "Threads", "Sockets", "Logging",
+                "ServiceLifecycle",
             ]),
         Target(
             .agent, "Imports",

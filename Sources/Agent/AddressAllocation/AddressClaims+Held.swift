@@ -1,6 +1,6 @@
 package import ClusterState
 package import Inventory
-import Planning
+package import Planning
 import StateStorage
 
 /// What others hold at IPAM servers.
@@ -31,6 +31,33 @@ extension AddressClaims {
             }
         }
         return nil
+    }
+
+    /// A warning if an IPAM server would keep the key's address after its release.
+    package func warning(beforeReleasing key: ClaimKey, in pool: ClaimPool) async -> String? {
+        let allocations = await stateStore.read { state in
+            state.claim(of: key, in: pool).map { state.allocations(of: $0.scopedAddress) } ?? []
+        }
+        for allocation in allocations {
+            let server = servers.current?.first { $0.server.name == allocation.server }?.server
+            if let reason = try? await server?.reasonToKeep(allocation.number) {
+                return allocation.stays(since: reason)
+            }
+        }
+        return nil
+    }
+
+    /// The subnets in which IPAM servers give out addresses.
+    package func subnetsAtServers() async throws(ClaimFailure) -> [ServerSubnet] {
+        var subnets: [ServerSubnet] = []
+        for entry in try entries() where !entry.networks.isEmpty {
+            do throws(ProviderError) {
+                subnets += try await entry.reader.subnets().filter { entry.gives(in: $0.pool) }
+            } catch {
+                throw .server(error)
+            }
+        }
+        return subnets
     }
 
     /// The outcome that a claim would have, without a probe. Changes nothing.

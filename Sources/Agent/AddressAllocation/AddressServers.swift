@@ -48,6 +48,7 @@ actor HeldAddressReader {
 
     private let server: any AddressServer
     private var reads: [ClaimPool: Reads] = [:]
+    private var lastSubnets: [ServerSubnet]?
 
     init(_ server: any AddressServer) {
         self.server = server
@@ -65,6 +66,19 @@ actor HeldAddressReader {
         let answer = await task.value
         if reads[pool]?.running == task, reads[pool]?.next == nil { reads[pool] = nil }
         return try answer.get()
+    }
+
+    /// The server's subnets. While it is down they are the last known ones, so that Foreman can
+    /// still delete hosts.
+    func subnets() async throws(ProviderError) -> [ServerSubnet] {
+        do {
+            let subnets = try await server.subnets()
+            lastSubnets = subnets
+            return subnets
+        } catch {
+            guard let lastSubnets else { throw error }
+            return lastSubnets
+        }
     }
 
     /// From now on, further callers need a new read.

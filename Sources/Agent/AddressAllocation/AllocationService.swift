@@ -79,7 +79,9 @@ package struct AllocationService: Service {
         var failure: ProviderError?
         for allocation in idle where ending.contains(allocation.number) {
             do throws(ProviderError) {
-                try await known[allocation.server]?.remove(allocation.number)
+                if let reason = try await known[allocation.server]?.remove(allocation.number) {
+                    logger.notice("\(allocation.stays(since: reason))")
+                }
                 gone.append(allocation.number)
             } catch {
                 failure = error
@@ -121,6 +123,14 @@ package struct AllocationService: Service {
                 if error.isTransient { return }
             }
         }
+    }
+}
+
+extension Allocation {
+    /// Says that the server keeps the address of a claim that has ended.
+    func stays(since reason: String) -> String {
+        "\(scopedAddress?.description ?? "an address of \(pool)") stays in use at \(server), "
+            + "since \(reason); delete it there to free it"
     }
 }
 

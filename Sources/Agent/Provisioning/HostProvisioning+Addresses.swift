@@ -1,6 +1,7 @@
 import AddressAllocation
 import ClusterState
 package import Inventory
+import Planning
 package import SmartProxy
 import StateStorage
 import Threads
@@ -29,6 +30,23 @@ extension HostProvisioning {
                 .filter { $0.pool == state.pool(meantBy: $0.prefix) }
                 .map { HostNetwork($0) }.sorted { $0.network < $1.network }
         }
+    }
+
+    package func networksAtServers() async throws(ProvisioningError) -> [HostNetwork] {
+        let subnets = try await withClaims { () throws(ClaimFailure) in
+            try await claims.subnetsAtServers()
+        }
+        let own = await networks()
+        return await stateStore.read { state in
+            subnets.filter { $0.pool == state.pool(meantBy: $0.pool.subnet) }.map { subnet in
+                var network =
+                    own.first { $0.pool == subnet.pool }
+                    ?? HostNetwork(state.networks.stated(subnet.pool).network)
+                network.group = subnet.group
+                if network.description.isEmpty { network.description = subnet.summary }
+                return network
+            }
+        }.sorted { $0.network < $1.network }
     }
 
     // MARK: Offers

@@ -50,8 +50,3 @@ extension ObjectEnd {
         }
     }
 }
-
-extension IPAMStep.Field {
-    /// The field of a plan step that shows why an object is released instead of deleted.
-    package static func releasing(since reason: String) -> Self { Self("kept:", to: reason) }
-}

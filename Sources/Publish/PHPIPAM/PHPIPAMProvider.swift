@@ -22,6 +22,8 @@ package actor PHPIPAMProvider: IPAMProvider {
     private let reader: PHPIPAMReader
     /// The subnets, sections and VRFs, as they were last read.
     private var networks: PHPIPAMNetworks?
+    /// Where each guest has or may have rows, for a server that cannot search by mark.
+    private var places: [GuestMark: Set<IPAddress>] = [:]
     private var hasSeenMark = false
 
     /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
@@ -68,15 +70,42 @@ package actor PHPIPAMProvider: IPAMProvider {
         _ request: IPAMPlanRequest
     ) async throws(ProviderError) -> (PHPIPAMNetworks, [PHPIPAMRow]) {
         if let only = request.only, only.count <= Self.fewGuests, let networks {
-            let addresses = only.compactMap { request.guests[$0] }.flatMap(\.interfaces)
-                .flatMap(\.addresses).map(\.scoped.address)
-            let rows = try await reader.part(
-                networks, cluster: settings.cluster, wanted: Set(addresses))
-            return (networks, rows)
+            return (networks, try await rows(of: only, in: request, networks))
         }
         let needsVRFs = request.guests.values.flatMap(\.interfaces).flatMap(\.addresses)
             .contains { $0.scoped.routingDomain != .global }
         let networks = try await reader.networks(needsVRFs: needsVRFs)
-        return (networks, try await reader.everything(networks))
+        let rows = try await reader.everything(networks)
+        places = [:]
+        notePlaces(of: request.guests.values)
+        for row in rows {
+            if let mark = row.guestMark(settings) { places[mark, default: []].insert(row.address) }
+        }
+        return (networks, rows)
     }
+
+    /// The rows that some guests have, and those of the addresses that they should have.
+    private func rows(
+        of ids: Set<GuestID>, in request: IPAMPlanRequest, _ networks: PHPIPAMNetworks
+    ) async throws(ProviderError) -> [PHPIPAMRow] {
+        let guests = ids.compactMap { request.guests[$0] }
+        notePlaces(of: guests)
+        guard let ours = try await reader.marked(by: settings.cluster, networks) else {
+            let known = ids.flatMap { places[GuestMark($0, of: settings.cluster)] ?? [] }
+            return try await reader.rows(of: Set(known), networks)
+        }
+        let missing = Set(guests.flatMap(\.ipAddresses)).subtracting(ours.map(\.address))
+        return ours + (try await reader.rows(of: missing, networks))
+    }
+
+    private func notePlaces(of guests: some Sequence<IPAMGuest>) {
+        for guest in guests {
+            places[GuestMark(guest.id, of: settings.cluster), default: []]
+                .formUnion(guest.ipAddresses)
+        }
+    }
+}
+
+extension IPAMGuest {
+    var ipAddresses: [IPAddress] { interfaces.flatMap(\.addresses).map(\.scoped.address) }
 }

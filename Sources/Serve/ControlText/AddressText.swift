@@ -53,6 +53,7 @@ extension AddressListAnswer: TabularAnswer {
 extension AddressReleaseAnswer {
     package var text: String {
         guard let address else { return "\(key) holds no address of \(place).".printable + "\n" }
+        if let warning { return "The claim is released, but \(warning).".printable + "\n" }
         return "\(address) of \(place) is free.".printable + "\n"
     }
 

@@ -20,6 +20,9 @@ package protocol ProvisioningService: Sendable {
     /// The networks in which hosts get addresses, IPv4 and IPv6, sorted.
     func networks() async -> [HostNetwork]
 
+    /// The subnets that IPAM servers have for External IPAM, with their groups there, sorted.
+    func networksAtServers() async throws(ProvisioningError) -> [HostNetwork]
+
     /// The reserved addresses of a network, sorted.
     func reservations(in network: HostNetwork) async throws(ProvisioningError) -> [HostReservation]
 

@@ -2,6 +2,7 @@
 struct ProxyCall: Sendable {
     /// The values of the names in the path's template.
     var path: [String: String] = [:]
+    let method: String
     /// The fields of the query, followed by those of the form.
     let fields: [(name: String, value: String)]
     /// The name in the client's certificate, or else the client's address.

@@ -92,7 +92,8 @@ struct ProxyResponder: Sendable {
         }
         let client = request.client
         return ProxyCall(
-            fields: fields, requester: client.commonName ?? client.address ?? "somebody",
+            method: request.method, fields: fields,
+            requester: client.commonName ?? client.address ?? "somebody",
             settings: settings, service: service)
     }
 

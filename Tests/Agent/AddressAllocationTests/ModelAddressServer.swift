@@ -61,8 +61,12 @@ actor ModelAddressServer: AddressServer {
         }
     }
 
-    func remove(_ number: UInt64) async throws(ProviderError) {
+    @discardableResult
+    func remove(_ number: UInt64) async throws(ProviderError) -> String? {
         if let failure { throw failure }
         entries.removeAll { $0.number == number }
+        return nil
     }
+
+    func reasonToKeep(_ number: UInt64) -> String? { nil }
 }

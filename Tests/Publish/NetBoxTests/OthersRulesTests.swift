@@ -39,6 +39,28 @@ import Testing
         }
     }
 
+    @Test func theDefaultOfALaterFieldIsNobodysEdit() async throws {
+        var rig = try await Rig()
+        for vmid in 101...102 { try rig.add(vmid) }
+        try await rig.run()
+        let name = "stage_\(rig.network)"
+        let models: [NetBoxModel] = [.machine, .interface, .address]
+        let field = try await rig.make(
+            NetBoxModel.customField.path,
+            [
+                "name": .string(name), "type": "text", "default": "production",
+                "object_types": .array(models.map { .string($0.rawValue) }),
+            ])
+        #expect(try await rig.row(.machine, "web101")["custom_fields"]?[name] == "production")
+        try await rig.call(
+            .patch, .machine, try await rig.number(.machine, "web102"),
+            #"{"custom_fields": {"\#(name)": "test"}}"#)
+        rig.guests = [:]
+        try await rig.run()
+        #expect(try await rig.rows(.machine).map { $0["name"]?.text } == ["web102"])
+        try await rig.call(.delete, .customField, field)
+    }
+
     @Test func aRequiredFieldWithoutDefaultIsNamed() async throws {
         var rig = try await Rig()
         let name = "cost_\(rig.network)"

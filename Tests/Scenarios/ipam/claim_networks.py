@@ -6,6 +6,7 @@ addresses. PIPAM_PROGRAMS names the folder of the programs, and PIPAM_NETBOX_TES
 """
 
 import itertools
+import json
 
 from children import free_port
 from edit_site import Site
@@ -14,7 +15,7 @@ from page_lab import Lab, check, container, is_listening, wait_for
 from proxy_client import Client
 
 SETTINGS = """\
-claim_networks = ["10.0.5.0/24"]
+claim_networks = ["10.0.5.0/24", "10.1.0.0/16"]
 [mapping."lab.example"]
 networks = ["10.0.5.0/24"]
 [network.lan]
@@ -71,12 +72,42 @@ def check_refused_write(phpipam, port):
     check("phpIPAM has the address then", host.address in phpipam.addresses(), True)
 
 
+def check_kept_address(site, server):
+    site.ask("address claim lan --key noted --address 10.0.5.240")
+    server.describe("10.0.5.240")
+    said = site.run("address release lan --key noted").stdout
+    assert "10.0.5.240 stays in use at" in said and "somebody set description" in said, said
+
+
+def check_sections(phpipam, port):
+    def ask(path, method="GET"):
+        status, text = Host(port, 0).client.ask(method, f"/ipam/{path}")[:2]
+        return status, text and json.loads(text)
+
+    for prefix in ("10.2.0.0/24", "10.1.0.0/24"):
+        phpipam.add_subnet(prefix)
+    phpipam.add_address("10.1.0.2")
+    subnets = [one["subnet"] for one in ask("groups/Customers/subnets")[1]]
+    check("a section is a group", ask("groups/Customers")[1]["name"], "Customers")
+    check("with its subnets in claim_networks", subnets, ["10.0.5.0", "10.1.0.0"])
+    check("and no others", ask("subnet/10.2.0.0/24?group=Customers")[0], 404)
+    offer = ask("subnet/10.1.0.0/24/next_ip?mac=52:54:00:00:01:01&group=Customers")
+    check("an undeclared subnet gives addresses", offer, (200, {"data": "10.1.0.3"}))
+    path = "subnet/10.1.0.0/24/10.1.0.3?group=Customers"
+    check("Foreman saves the host", (ask(path)[1], ask(path, "POST")[0]), (False, 201))
+    check("phpIPAM has its address", "10.1.0.3" in phpipam.addresses(), True)
+    check("Foreman deletes the host", ask(path, "DELETE")[0], 204)
+    wait_for(lambda: "10.1.0.3" not in phpipam.addresses(), "its address goes", 0.5)
+    status, answer = ask("subnet/10.1.0.0/24?group=Nobody")
+    check("an unknown group is explained", (status, "--group" in answer["error"]), (200, True))
+
+
 def check_nesting(site, phpipam, port):
     def claim(words):
         done = site.run(f"address claim lan --key {words}")
         return done.stdout + done.stderr
 
-    (parent,) = phpipam.subnets
+    parent = phpipam.subnets[0]
     first = site.ask("address claim lan --key old")["claim"]["address"]
     phpipam.add_subnet("10.0.5.0/26", parent)
     second = site.ask("address claim lan --key new")["claim"]["address"]
@@ -125,7 +156,9 @@ def run(server):
     with lab:
         wait_for(lambda: is_listening(port) and server.addresses(), "the guest's address", 0.5)
         check_orders(server, port)
+        check_kept_address(Site(lab), server)
         if isinstance(server, SharedPHPIPAM):
+            check_sections(server, port)
             check_refused_write(server, port)
             check_nesting(Site(lab), server, port)
         check_entries(Site(lab), server)

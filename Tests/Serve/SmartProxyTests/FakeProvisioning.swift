@@ -59,6 +59,8 @@ final class FakeProvisioning: ProvisioningService {
         guard former != nil else { throw .notFound("there is no record \(name)") }
     }
 
+    func networksAtServers() -> [HostNetwork] { [] }
+
     func networks() async -> [HostNetwork] {
         var four = HostNetwork(known(CIDR("192.168.50.0/24")))
         four.range = known(IPAddress("192.168.50.40"))...known(IPAddress("192.168.50.60"))

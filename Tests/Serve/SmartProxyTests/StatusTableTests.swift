@@ -151,6 +151,11 @@ import Testing
 
     // MARK: External IPAM
 
+    private static let unknownGroup = """
+        {"error":"Group not found in External IPAM. Name a section of phpIPAM that has a subnet in \
+        ipam.phpipam.claim_networks, or run: pipamctl network set NETWORK --group GROUP"}
+        """
+
     @Test func externalIPAM() async throws {
         let subnet = "/ipam/subnet/192.168.50.0/24"
         let found = #"{"subnet":"192.168.50.0","mask":"24","description":""}"#
@@ -159,9 +164,8 @@ import Testing
             Row(
                 .get, "/ipam/groups/Lab+%2F+one", nil, 200,
                 #"{"name":"Lab / one","description":null}"#),
-            Row(
-                .get, "/ipam/groups/other", nil, 500,
-                #"{"error":"Group not found in External IPAM"}"#),
+            Row(.get, "/ipam/groups/other", nil, 200, Self.unknownGroup),
+            Row(.post, "\(subnet)/192.168.50.9?group=other", nil, 500, Self.unknownGroup),
             Row(.get, "/ipam/groups/Lab+%2F+one/subnets", nil, 200, "[\(found)]"),
             Row(.get, "\(subnet)?group", nil, 200, found),
             Row(.get, "\(subnet)?group=Lab+%2F+one", nil, 200, found),

@@ -9,6 +9,9 @@ import StateStorage
 
 /// Gives out addresses, and confirms and releases their claims.
 struct ClaimOperations: Sendable {
+    /// How long a release waits to hear whether an IPAM server keeps the address.
+    private static let serverDeadline = Duration.seconds(2)
+
     let store: ControlStore
     let files: SettingsProposer?
     let addressClaims: AddressClaims
@@ -103,6 +106,9 @@ struct ClaimOperations: Sendable {
         _ request: AddressSettleRequest
     ) async throws(ControlError) -> AddressReleaseAnswer {
         let settlement = try await settlement(.release, request)
+        let warning = try? await withDeadline(Self.serverDeadline) { () throws(ControlError) in
+            await addressClaims.warning(beforeReleasing: settlement.key, in: settlement.pool)
+        }
         let receipt = try await store.submit(.settleClaim(settlement))
         let released: Claim?
         switch receipt.outcomes.first {
@@ -117,7 +123,7 @@ struct ClaimOperations: Sendable {
         return AddressReleaseAnswer(
             index: receipt.index, subnet: "\(settlement.pool.subnet)",
             routingDomain: "\(settlement.pool.routingDomain)", key: request.holder,
-            address: released?.address.description)
+            address: released?.address.description, warning: released == nil ? nil : warning)
     }
 
     // MARK: Commands

@@ -226,6 +226,10 @@ extension EventFeed {
             metadata: [
                 "provider": "\(provider)", "zone": "\(zone.zone)", "sets": "\(zone.written)",
             ])
+        for step in zone.objects?.done ?? [] {
+            guard let reason = step.reasonToKeep else { continue }
+            logger.notice("\(step.object) stays in use at \(provider), since \(reason)")
+        }
     }
 
     /// Logs each new conflict at a provider; the registry has only one problem for all of them.

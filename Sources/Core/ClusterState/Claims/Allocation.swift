@@ -66,7 +66,13 @@ extension ReplicatedState {
 
     /// Whether an IPAM server has the address because of a claim, and is not about to remove it.
     package func isAllocated(_ address: ScopedAddress) -> Bool {
-        allocationTable.numbers(of: address).contains { !(allocationTable[$0]?.isEnding ?? true) }
+        !allocations(of: address).isEmpty
+    }
+
+    /// What servers have made for a claim on the address, and are not about to remove.
+    package func allocations(of address: ScopedAddress) -> [Allocation] {
+        allocationTable.numbers(of: address).compactMap { allocationTable[$0] }
+            .filter { !$0.isEnding }
     }
 
     /// The allocations to be removed at their servers, since nobody claims the address: sorted by

@@ -27,8 +27,16 @@ package protocol AddressServer: Sendable {
     /// The address that was made under a number; `nil` if there is none, or a guest has it since.
     func find(_ number: UInt64) async throws(ProviderError) -> AllocatedAddress?
 
-    /// Removes the address that was made under a number, unless a guest has it since.
-    func remove(_ number: UInt64) async throws(ProviderError)
+    /// Removes the address that was made under a number, unless a guest has it since. Returns
+    /// the reason if it stays and only loses its mark.
+    @discardableResult
+    func remove(_ number: UInt64) async throws(ProviderError) -> String?
+
+    /// Why `remove` would leave the address, such as "somebody set note"; `nil` if it would not.
+    func reasonToKeep(_ number: UInt64) async throws(ProviderError) -> String?
+
+    /// The subnets that Foreman can use without their being declared in pipam.
+    func subnets() async throws(ProviderError) -> [ServerSubnet]
 }
 
 extension AddressServer {
@@ -39,6 +47,24 @@ extension AddressServer {
 
     /// Defaults to none: at most servers, an address shows in every prefix around it.
     package func nestedSubnets(in pool: ClaimPool) async throws(ProviderError) -> [CIDR] { [] }
+
+    /// Defaults to none, for a server without groups.
+    package func subnets() async throws(ProviderError) -> [ServerSubnet] { [] }
+}
+
+/// A subnet at an IPAM server.
+package struct ServerSubnet: Hashable, Sendable {
+    package let pool: ClaimPool
+    /// What Foreman calls its group: the section of phpIPAM.
+    package let group: String
+    /// Its description there.
+    package let summary: String
+
+    package init(_ pool: ClaimPool, group: String, summary: String) {
+        self.pool = pool
+        self.group = group
+        self.summary = summary
+    }
 }
 
 /// What the server stores with an address.

@@ -50,6 +50,9 @@ package struct IPAMStep: Hashable, Sendable {
             self.from = from
             self.to = to
         }
+
+        /// The field that shows why an object is released instead of deleted.
+        package static func releasing(since reason: String) -> Self { Self("kept:", to: reason) }
     }
 
     package let action: Action
@@ -74,6 +77,9 @@ package struct IPAMStep: Hashable, Sendable {
 
     /// The object is no longer ours afterwards.
     package var isEnd: Bool { action == .remove || action == .release }
+
+    /// Why the object is released instead of deleted; `nil` for other steps.
+    package var reasonToKeep: String? { fields.first { $0 == .releasing(since: $0.to) }?.to }
 }
 
 /// An object that cannot be made what it should be, or that is somebody else's.

@@ -220,14 +220,12 @@ package struct NetBoxAddresses: AddressServer {
     }
 
     /// Deletes a claim's address, or only unmarks it if somebody assigned it or added data to it.
-    package func remove(_ number: UInt64) async throws(ProviderError) {
+    @discardableResult
+    package func remove(_ number: UInt64) async throws(ProviderError) -> String? {
         let rows = try await rows(made: number)
-        let inspection = try await inspector.inspect(
-            Set(rows.map { NetBoxObject(.address, $0.id) }))
+        let reasons = try await reasons(toKeep: rows)
         for row in rows {
-            let isUsed =
-                row.fields[.interface] != ""
-                || inspection.additions[NetBoxObject(.address, row.id)] != nil
+            let isUsed = reasons[row.id] != nil
             let path = "\(NetBoxModel.address.path)\(row.id)/"
             let unmarked = JSONValue.object([
                 "custom_fields": .object([GuestMark.field: .null])
@@ -240,6 +238,24 @@ package struct NetBoxAddresses: AddressServer {
                     response, to: "\(isUsed ? "PATCH" : "DELETE") \(path)",
                     needing: NetBoxModel.address.permission(to: isUsed ? "change" : "delete"))
             }
+        }
+        return reasons.values.min()
+    }
+
+    /// What somebody added to a claim's address.
+    package func reasonToKeep(_ number: UInt64) async throws(ProviderError) -> String? {
+        try await reasons(toKeep: try await rows(made: number)).values.min()
+    }
+
+    /// By id.
+    private func reasons(toKeep rows: [NetBoxRow]) async throws(ProviderError) -> [Int: String] {
+        let inspection = try await inspector.inspect(
+            Set(rows.map { NetBoxObject(.address, $0.id) }))
+        return rows.reduce(into: [:]) { reasons, row in
+            reasons[row.id] =
+                row.fields[.interface] == ""
+                ? inspection.additions[NetBoxObject(.address, row.id)]
+                : "somebody assigned it to an interface"
         }
     }
 

@@ -137,7 +137,7 @@ struct NetBoxInspector: Sendable {
         for (model, asked) in Dictionary(grouping: objects, by: \.model) {
             let wholes = try await client.list(
                 model, fields: "", where: asked.map(\.id).sorted().map { ("id", "\($0)") }
-            ) { WholeObject($0, model, settings.defaults, given: details.newFields[model] ?? [:]) }
+            ) { WholeObject($0, model, settings.defaults, details) }
             for whole in wholes where objects.contains(NetBoxObject(model, whole.row.id)) {
                 found[NetBoxObject(model, whole.row.id)] = whole
             }

@@ -16,12 +16,10 @@ struct WholeObject: Sendable {
     /// What a person added; `nil` if nothing.
     let addition: String?
 
-    /// Parses an object of the API, and finds the fields that pipam did not fill.
-    ///
-    /// - `given`: the custom fields that pipam gives new objects.
+    /// Parses an object of the API, and finds the fields that pipam and NetBox did not fill.
     init?(
         _ value: JSONValue, _ model: NetBoxModel, _ defaults: NetBoxDefaults,
-        given: [String: JSONValue]
+        _ details: NetBoxDetails
     ) {
         let parsed =
             switch model {
@@ -37,8 +35,12 @@ struct WholeObject: Sendable {
                 && !defaults.gives(value, to: name, of: model)
         }
         let custom = (value["custom_fields"]?.members ?? [:]).filter { name, value in
-            ![GuestMark.field, GuestMark.writtenField].contains(name) && !value.isBlank
-                && value.plain != given[name]?.plain
+            let filled = [details.newFields[model]?[name], details.fieldDefaults[name]]
+                .compactMap(\.self)
+            // A 0 in place of a default is somebody's choice.
+            return ![GuestMark.field, GuestMark.writtenField].contains(name)
+                && (!value.isBlank || value.text == "0" && !filled.isEmpty)
+                && !filled.contains(where: value.shows)
         }
         let ours = row.written[TagMerge.name]?.split(separator: " ").map(String.init) ?? []
         let tags = (value["tags"]?.elements ?? []).compactMap { $0["slug"]?.text }
@@ -74,6 +76,12 @@ extension JSONValue {
     /// It says nothing: null, "", 0, or a list or table without anything.
     fileprivate var isBlank: Bool {
         self == .null || elements?.isEmpty ?? members?.isEmpty ?? ["", "0"].contains(text)
+    }
+
+    /// Whether this is how NetBox shows a custom field that was given a value.
+    fileprivate func shows(_ given: JSONValue) -> Bool {
+        let isDocument = (given.elements ?? [given]).contains { $0.members != nil }
+        return isDocument || given.plain.isEmpty ? self == given : plain == given.plain
     }
 
     /// The value as a text, without the label of a choice or the details of another object.

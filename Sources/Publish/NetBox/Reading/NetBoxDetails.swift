@@ -15,6 +15,8 @@ struct NetBoxDetails: Sendable {
     /// Custom fields that new objects get, by kind: required ones with NetBox's defaults, and those
     /// of the settings.
     private(set) var newFields: [NetBoxModel: [String: JSONValue]] = [:]
+    /// The defaults of custom fields, by name. NetBox also fills them into existing objects.
+    private(set) var fieldDefaults: [String: JSONValue] = [:]
     /// Required custom fields for which there is no value, by kind.
     private(set) var fieldsWithoutDefault: [NetBoxModel: [String]] = [:]
     private(set) var fullRanges: [FullRange] = []
@@ -27,6 +29,7 @@ struct NetBoxDetails: Sendable {
 
     mutating func add(customField value: JSONValue) {
         guard let name = value["name"]?.text else { return }
+        fieldDefaults[name] = value["default"]
         let ours = defaults.value(ofCustomField: name, type: value["type"]?["value"]?.text ?? "")
         guard ours != nil || value["required"]?.flag ?? false else { return }
         for model in (value["object_types"]?.elements ?? []).compactMap(\.text) {
@@ -89,19 +92,9 @@ extension NetBoxReader {
         return details
     }
 
-    /// Custom fields that NetBox requires of new objects, and those that the settings name.
+    /// What NetBox and the settings put into the custom fields of new objects.
     func newFields(_ defaults: NetBoxDefaults) async throws(ProviderError) -> NetBoxDetails {
-        let fields = "id,name,type,object_types,required,default"
-        var found = try await client.list(
-            .customField, fields: fields, where: [("required", "true")])
-        let names = defaults.customFields.filter { name in
-            !found.contains { $0["name"]?.text == name }
-        }
-        if !names.isEmpty {
-            found += try await client.list(
-                .customField, fields: fields, where: names.map { ("name", $0) }
-            ).filter { names.contains($0["name"]?.text ?? "") }
-        }
-        return found.reduce(into: NetBoxDetails(defaults)) { $0.add(customField: $1) }
+        try await client.list(.customField, fields: "id,name,type,object_types,required,default")
+            .reduce(into: NetBoxDetails(defaults)) { $0.add(customField: $1) }
     }
 }

@@ -7,6 +7,7 @@ import Synchronization
 /// Sends requests to one phpIPAM, logs in if needed, and turns refusals into errors.
 package final class PHPIPAMClient: Sendable {
     static let server = ProviderServer("phpIPAM", section: "ipam.phpipam")
+    private static let listingPause = Duration.seconds(3_600)
 
     private let client: HTTPClient
     /// The URL of the settings.
@@ -17,6 +18,8 @@ package final class PHPIPAMClient: Sendable {
     private let login: PHPIPAMLogin?
     private let code: Secret?
     private let sent = Atomic(0)
+    /// Before this time, nobody asks for a list of all addresses.
+    private let nextListing = Mutex(ContinuousClock.now)
 
     /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
     package init(_ settings: PHPIPAMSettings) throws(ProviderError) {
@@ -67,6 +70,17 @@ package final class PHPIPAMClient: Sendable {
             }
             rejected = token
         }
+    }
+
+    /// Asks for a list that phpIPAM makes from all its addresses, for which PHP may lack memory or
+    /// time. `nil` if that fails, or has failed within the hour: the caller reads smaller parts.
+    func listAll(_ path: String) async -> PHPIPAMAnswer? {
+        guard nextListing.withLock({ $0 <= .now }) else { return nil }
+        let answer = try? await send(.get, path)
+        if answer == nil, !Task.isCancelled {
+            nextListing.withLock { $0 = .now + Self.listingPause }
+        }
+        return answer
     }
 
     private func exchange(

@@ -24,7 +24,7 @@ package struct PHPIPAMAddresses: AddressServer {
         in place: ClaimPool
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
         let networks = try await networks(for: place)
-        let rows = try await reader.everything(networks)
+        let rows = try await reader.everything(networks, in: [place.subnet])
         let vrf = networks.vrf(of: place.routingDomain)
         let around = try? subnet(around: place, networks)
         let full = networks.subnets.values.filter { subnet in
@@ -95,8 +95,14 @@ package struct PHPIPAMAddresses: AddressServer {
         }
     }
 
+    /// What somebody added to a claim's address.
+    package func reasonToKeep(_ number: UInt64) async throws(ProviderError) -> String? {
+        try await rows(made: number).rows.compactMap(\.addition).first
+    }
+
     /// Deletes a claim's address, or only unmarks it if somebody added data to it.
-    package func remove(_ number: UInt64) async throws(ProviderError) {
+    @discardableResult
+    package func remove(_ number: UInt64) async throws(ProviderError) -> String? {
         let (networks, rows) = try await rows(made: number)
         for row in rows {
             let body: [String: JSONValue] = [
@@ -108,6 +114,21 @@ package struct PHPIPAMAddresses: AddressServer {
                 row.addition == nil ? .delete : .patch, "addresses/\(row.id)/",
                 body: row.addition == nil ? nil : body)
             guard answer.isSuccess || answer.isNothing else { throw ProviderError(refusal: answer) }
+        }
+        return rows.compactMap(\.addition).first
+    }
+
+    /// The subnets that a claim for their prefix would get, with their sections.
+    package func subnets() async throws(ProviderError) -> [ServerSubnet] {
+        let networks = try await reader.networks(needsVRFs: true)
+        return networks.subnets.values.compactMap { found in
+            let vrf = networks.vrfs.first { $0.value == found.vrf }?.key
+            let domain = vrf.flatMap { RoutingDomain(spelled: $0) } ?? .global
+            let pool = ClaimPool(found.network, in: domain)
+            guard let section = networks.sections[found.section],
+                (try? subnet(around: pool, networks))?.id == found.id
+            else { return nil }
+            return ServerSubnet(pool, group: section, summary: found.summary)
         }
     }
 
@@ -170,7 +191,11 @@ package struct PHPIPAMAddresses: AddressServer {
     ) async throws(ProviderError) -> (networks: PHPIPAMNetworks, rows: [PHPIPAMRow]) {
         let networks = try await reader.networks(needsVRFs: false)
         let mark = GuestMark(claim: number, of: settings.cluster)
-        let rows = try await reader.part(networks, cluster: settings.cluster, wanted: [])
-        return (networks, rows.filter { $0.mark?.guest == mark })
+        let isClaims = { (row: PHPIPAMRow) in row.mark?.guest == mark }
+        if let marked = try await reader.marked(by: settings.cluster, networks) {
+            return (networks, marked.filter(isClaims))
+        }
+        let prefixes = settings.claimNetworks.isEmpty ? nil : settings.claimNetworks
+        return (networks, try await reader.everything(networks, in: prefixes).filter(isClaims))
     }
 }

@@ -68,6 +68,22 @@ extension PHPIPAMComparison {
             isCounted: end == .gone && shown?.isKnownToLack(row.address) != true, [operation])
     }
 
+    /// Names the addresses that ended claims and former guests have left, since no claim gets them.
+    var noteOnReleased: String? {
+        guard request.only == nil else { return nil }
+        let used = request.guests.values.flatMap(\.ipAddresses)
+        let left = Set(rows.keys).subtracting(used).flatMap { rows[$0] ?? [] }
+            .filter { $0.mark == nil && ($0.wasClaimed || $0.releasedVMID != nil) }
+            .sorted { $0.address < $1.address }
+        guard !left.isEmpty else { return nil }
+        let names = left.map { row in
+            let fields = row.othersFields.joined(separator: ", ")
+            return "\(row.address)" + (fields.isEmpty ? "" : " (somebody set \(fields))")
+        }
+        return "former claims and guests have left addresses that stay in use until you delete "
+            + "them in phpIPAM: \(names.sample(20))"
+    }
+
     private func guest(of mark: GuestMark) -> GuestID? {
         request.guest(named: mark, in: settings.cluster)
     }

@@ -58,6 +58,7 @@ struct PHPIPAMComparison {
         if !keptFields.isEmpty {
             plan.notes.append("left as people set them: \(keptFields.sample(5))")
         }
+        if let note = noteOnReleased { plan.notes.append(note) }
         if networks.markField == nil {
             plan.notes.append(
                 "phpIPAM has no custom field pipam for addresses, so pipam marks its addresses in "
@@ -222,11 +223,7 @@ extension PHPIPAMComparison {
     /// The row is as we leave that of a former guest with this name: Offline, and with the owner
     /// that we wrote. Earlier versions left its MAC address too.
     private func wasReleased(_ row: PHPIPAMRow, by guest: IPAMGuest) -> Bool {
-        let owner = row.fields[.owner] ?? ""
-        guard row.fields[.tag] == Self.offline,
-            let vmid = owner.split(separator: "(").last.flatMap({ UInt32($0.dropLast()) })
-        else { return false }
-        return owner == Self.owner(guest.name, vmid)
+        row.releasedVMID.map { row.fields[.owner] == Self.owner(guest.name, $0) } ?? false
     }
 
     private mutating func create(
@@ -341,6 +338,14 @@ extension PHPIPAMOperation {
 }
 
 extension PHPIPAMRow {
+    /// The VMID in its owner, if the row is as we leave that of a former guest.
+    var releasedVMID: UInt32? {
+        guard fields[.tag] == PHPIPAMComparison.offline, let owner = fields[.owner],
+            owner.hasSuffix(")")
+        else { return nil }
+        return owner.split(separator: "(").last.flatMap { UInt32($0.dropLast()) }
+    }
+
     /// The row as messages show it.
     var label: String {
         [address.description, fields[.hostname] ?? "", fields[.mac] ?? "", fields[.owner] ?? ""]

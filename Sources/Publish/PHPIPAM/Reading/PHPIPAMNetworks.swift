@@ -19,6 +19,7 @@ package struct PHPIPAMSubnet: Hashable, Sendable {
     let parent: Int
     /// phpIPAM writes PTR records for it by itself.
     let writesPTRs: Bool
+    let summary: String
 
     /// Parses a subnet of the API; `nil` if it is a folder or malformed.
     init?(_ value: JSONValue) {
@@ -34,6 +35,7 @@ package struct PHPIPAMSubnet: Hashable, Sendable {
         isPool = value["isPool"]?.flag ?? false
         isFull = value["isFull"]?.flag ?? false
         parent = value["masterSubnetId"]?.integer ?? 0
+        summary = value["description"]?.text ?? ""
         writesPTRs = value["DNSrecursive"]?.flag ?? false
     }
 
@@ -56,6 +58,10 @@ package struct PHPIPAMNetworks: Sendable {
     package var markField: String?
     /// Custom fields that phpIPAM requires of new addresses, without a default.
     var requiredFields: [String] = []
+    /// What the database fills into custom fields, by their names.
+    var defaults: [String: PHPIPAMDefault] = [:]
+    /// The ids of folders, which can hold any address.
+    var folders: [Int] = []
     /// Names of sections by id.
     var sections: [Int: String] = [:]
     /// Ids of VRFs by name.

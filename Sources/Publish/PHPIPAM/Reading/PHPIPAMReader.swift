@@ -14,8 +14,9 @@ package struct PHPIPAMReader: Sendable {
         let answer = try await client.send(.get, "addresses/custom_fields/")
         let fields = try answer.object()?.members ?? [:]
         networks.markField = try Self.markField(among: fields)
+        networks.defaults = fields.compactMapValues(PHPIPAMDefault.init)
         networks.requiredFields =
-            fields.filter { $0.value["Null"]?.text == "NO" && $0.value["Default"] == nil }
+            fields.filter { $0.value["Null"]?.text == "NO" && networks.defaults[$0.key] == nil }
             .keys.sorted()
         for section in try await client.send(.get, "sections/").list() {
             guard let id = section["id"]?.integer else { continue }
@@ -27,12 +28,25 @@ package struct PHPIPAMReader: Sendable {
                 networks.vrfs[name] = (vrf["vrfId"] ?? vrf["id"])?.integer
             }
         }
-        let subnets = try await client.send(.get, "subnets/all/")
-        // If there is no subnet at all, phpIPAM answers with an error.
-        for value in subnets.status == 500 ? [] : try subnets.list() {
-            if let subnet = PHPIPAMSubnet(value) { networks.add(subnet) }
+        for value in try await subnets(of: networks.sections.keys.sorted()) {
+            if let subnet = PHPIPAMSubnet(value) {
+                networks.add(subnet)
+            } else if value["isFolder"]?.flag == true, let id = value["id"]?.integer {
+                networks.folders.append(id)
+            }
         }
         return networks
+    }
+
+    private func subnets(of sections: [Int]) async throws(ProviderError) -> [JSONValue] {
+        let all = try await client.send(.get, "subnets/all/")
+        guard all.status == 500 else { return try all.list() }
+        // This is a failure, or the answer of a server without any subnet.
+        var subnets: [JSONValue] = []
+        for id in sections {
+            subnets += try await client.send(.get, "sections/\(id)/subnets/").list()
+        }
+        return subnets
     }
 
     /// The custom field for marks; `nil` if there is none.
@@ -55,41 +69,59 @@ package struct PHPIPAMReader: Sendable {
         return name
     }
 
-    /// Every address.
+    /// Every address, or at least those in `prefixes`.
     func everything(
-        _ networks: PHPIPAMNetworks
+        _ networks: PHPIPAMNetworks, in prefixes: [CIDR]? = nil
     ) async throws(ProviderError) -> [PHPIPAMRow] {
-        let answer = try await client.send(.get, "addresses/all/")
-        if answer.isSuccess {
+        // Version 1.3 has no such list, and later ones fail at it where there is no address.
+        if let answer = await client.listAll("addresses/all/"), answer.isSuccess {
             return rows(try answer.list(), networks)
         }
-        // Version 1.3 has no such list, and later ones fail at it where there is no address.
-        var rows: [PHPIPAMRow] = []
-        for subnet in networks.subnets.keys.sorted() {
-            let answer = try await client.send(.get, "subnets/\(subnet)/addresses/")
-            rows += self.rows(try answer.list(), networks)
+        let subnets = networks.subnets.values.filter { subnet in
+            prefixes?.contains { $0.contains(subnet.network) || subnet.network.contains($0) }
+                ?? true
         }
-        return rows
+        var found: [PHPIPAMRow] = []
+        for id in (subnets.map(\.id) + networks.folders).sorted() {
+            found += try await rows(inSubnet: id, networks)
+        }
+        return found
     }
 
-    /// The addresses with a cluster's mark, and all rows of the wanted addresses.
-    func part(
-        _ networks: PHPIPAMNetworks, cluster: ClusterID, wanted: Set<IPAddress>
+    private func rows(
+        inSubnet id: Int, _ networks: PHPIPAMNetworks
     ) async throws(ProviderError) -> [PHPIPAMRow] {
+        do {
+            return rows(try await client.send(.get, "subnets/\(id)/addresses/").list(), networks)
+        } catch {
+            guard error.isTransient, let prefix = networks.subnets[id]?.network else { throw error }
+            throw ProviderError(
+                .transient, reason: "cannot read the addresses of \(prefix): \(error.reason)",
+                remedy: "if it has many thousands, raise PHP's memory_limit; else \(error.remedy)")
+        }
+    }
+
+    /// The addresses with a cluster's mark; `nil` if the server cannot search for them.
+    func marked(
+        by cluster: ClusterID, _ networks: PHPIPAMNetworks
+    ) async throws(ProviderError) -> [PHPIPAMRow]? {
         let field = networks.markField ?? PHPIPAMField.owner.rawValue
-        let answer = try await client.send(
-            .get,
+        let answer = await client.listAll(
             "addresses/?filter_by=\(field)&filter_value=\(cluster)&filter_match=partial")
-        guard answer.isSuccess || answer.status == 404 else {
-            return try await everything(networks)
-        }
-        let ours = rows(try answer.list(), networks).filter { $0.mark != nil }
-        var others: [PHPIPAMRow] = []
-        for address in wanted.subtracting(ours.map(\.address)).sorted() {
+        guard let answer, answer.isSuccess || answer.status == 404 else { return nil }
+        return rows(try answer.list(), networks).filter { $0.mark != nil }
+    }
+
+    /// All rows of some addresses.
+    func rows(
+        of addresses: Set<IPAddress>, _ networks: PHPIPAMNetworks
+    ) async throws(ProviderError) -> [PHPIPAMRow] {
+        var found: [PHPIPAMRow] = []
+        for address in addresses.sorted() {
             let answer = try await client.send(.get, "addresses/search/\(address)/")
-            others += rows(try answer.list(), networks).filter { $0.address == address }
+            found += rows(try answer.list(), networks).filter { $0.address == address }
         }
-        return ours + others
+        return found
     }
 
     /// One address as it stands now; `nil` if it is gone.
@@ -97,11 +129,11 @@ package struct PHPIPAMReader: Sendable {
         _ id: Int, _ networks: PHPIPAMNetworks
     ) async throws(ProviderError) -> PHPIPAMRow? {
         try await client.send(.get, "addresses/\(id)/").object().flatMap {
-            PHPIPAMRow($0, markField: networks.markField)
+            PHPIPAMRow($0, networks)
         }
     }
 
     private func rows(_ values: [JSONValue], _ networks: PHPIPAMNetworks) -> [PHPIPAMRow] {
-        values.compactMap { PHPIPAMRow($0, markField: networks.markField) }
+        values.compactMap { PHPIPAMRow($0, networks) }
     }
 }

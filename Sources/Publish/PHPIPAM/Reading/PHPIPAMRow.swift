@@ -17,8 +17,10 @@ package struct PHPIPAMRow: Hashable, Sendable {
     let fields: [PHPIPAMField: String]
     /// Whether the address is a gateway or belongs to a device, and so is not meant for a guest.
     let isForOther: Bool
-    /// The names of fields that pipam never writes and that have a value, sorted.
-    private let othersFields: [String]
+    /// The names of fields that pipam never writes and that a person has filled, sorted.
+    let othersFields: [String]
+    /// It has the description that pipam gives the address of a claim.
+    let wasClaimed: Bool
 
     /// What the description of a claim's address begins with.
     static let claimedFor = "claimed for "
@@ -31,16 +33,14 @@ package struct PHPIPAMRow: Hashable, Sendable {
             + PHPIPAMField.allCases.map(\.rawValue))
 
     /// Parses an address of the API; `nil` if `value` is not one.
-    ///
-    /// - `markField`: the custom field that holds marks; `nil` if there is none.
-    init?(_ value: JSONValue, markField: String?) {
+    init?(_ value: JSONValue, _ networks: PHPIPAMNetworks) {
         guard let id = value["id"]?.integer, let subnet = value["subnetId"]?.integer,
             let address = value["ip"]?.text.flatMap({ IPAddress($0) })
         else { return nil }
         self.id = id
         self.subnet = subnet
         self.address = address
-        let owner = value["owner"]?.text ?? ""
+        let (owner, markField) = (value["owner"]?.text ?? "", networks.markField)
         // An app may have custom fields in an object of their own.
         let custom = markField.flatMap { value[$0]?.text ?? value["custom_fields"]?[$0]?.text }
         let inOwner = AddressMark(owner)
@@ -57,9 +57,11 @@ package struct PHPIPAMRow: Hashable, Sendable {
         let all = (value.members ?? [:]).merging(value["custom_fields"]?.members ?? [:]) { $1 }
         othersFields = all.filter { name, value in
             let text = value.text ?? ""
-            return !Self.filled.contains(name) && name != markField && !["", "0"].contains(text)
+            return !Self.filled.contains(name) && name != markField && !text.isEmpty
+                && !(networks.defaults[name] ?? .value("0")).explains(text)
                 && !text.hasPrefix(Self.claimedFor)
         }.keys.sorted()
+        wasClaimed = value["description"]?.text?.hasPrefix(Self.claimedFor) ?? false
     }
 
     /// What people added to the row; `nil` if nothing.

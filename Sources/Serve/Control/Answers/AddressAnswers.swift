@@ -120,18 +120,21 @@ package struct AddressReleaseAnswer: Codable, Hashable, Sendable {
     package let routingDomain: String
     /// The key that held the address.
     package let key: String
-    /// The address that is free now; missing if the key held none.
+    /// The address that was released; missing if the key held none.
     package let address: String?
+    /// Why the address stays in use at an IPAM server.
+    package let warning: String?
 
     package init(
         index: UInt64, subnet: String, routingDomain: String = "global", key: String,
-        address: String? = nil
+        address: String? = nil, warning: String? = nil
     ) {
         self.index = index
         self.subnet = subnet
         self.routingDomain = routingDomain
         self.key = key
         self.address = address
+        self.warning = warning
     }
 }
 

@@ -14,12 +14,14 @@ extension ProxyRoute {
     ]
 
     private static let groups: Handler = { call throws(ProxyFailure) in
-        let names = Set(await call.service.networks().compactMap(\.group)).sorted()
+        let names = Set(try await call.ipamNetworks().compactMap(\.group)).sorted()
         return .json(.list(names.map(json(ofGroup:))))
     }
 
     private static let group: Handler = { call throws(ProxyFailure) in
-        try await call.checkGroup(call["group"])
+        if await !call.service.networks().contains(where: { $0.group == call["group"] }) {
+            _ = try await call.ipamNetworks(in: call["group"])
+        }
         return .json(json(ofGroup: call["group"]))
     }
 
@@ -28,9 +30,7 @@ extension ProxyRoute {
     }
 
     private static let networksOfGroup: Handler = { call throws(ProxyFailure) in
-        try await call.checkGroup(call["group"])
-        let found = await call.service.networks().filter { $0.group == call["group"] }
-        return .json(.list(found.map(\.ipamJSON)))
+        .json(.list(try await call.ipamNetworks(in: call["group"]).map(\.ipamJSON)))
     }
 
     private static let network: Handler = { call throws(ProxyFailure) in
@@ -95,6 +95,8 @@ extension ProxyRoute {
 }
 
 extension HostNetwork {
+    fileprivate func isIn(_ name: String) -> Bool { name.isEmpty || group == name }
+
     fileprivate var ipamJSON: ProxyJSON {
         .members([
             "subnet": .text("\(network.network)"), "mask": .text("\(network.prefixLength)"),
@@ -113,12 +115,31 @@ extension ProxyCall {
         return ProxyFailure(500, text)
     }
 
-    /// Throws if no network is in the group.
-    fileprivate func checkGroup(_ name: String) async throws(ProxyFailure) {
-        let groups = await service.networks().compactMap(\.group)
-        guard groups.contains(name) else {
-            throw ProxyFailure(500, "Group not found in External IPAM")
+    /// pipam's own networks, and then the subnets at IPAM servers. Throws if the group has none.
+    ///
+    /// - `group`: empty for all.
+    fileprivate func ipamNetworks(
+        in group: String = ""
+    ) async throws(ProxyFailure) -> [HostNetwork] {
+        let own = await service.networks()
+        let all: [HostNetwork]
+        do throws(ProvisioningError) {
+            let others = try await service.networksAtServers()
+            all =
+                own
+                + others.filter { other in
+                    !own.contains { $0.network == other.network && $0.group == other.group }
+                }
+        } catch {
+            throw failure(error, "Unable to connect to External IPAM server")
         }
+        let found = all.filter { $0.isIn(group) }
+        guard found.isEmpty, !group.isEmpty else { return found }
+        // Foreman shows the text only with the status 200. It reads before it writes.
+        throw ProxyFailure(
+            method == "GET" ? 200 : 500,
+            "Group not found in External IPAM. Name a section of phpIPAM that has a subnet in "
+                + "ipam.phpipam.claim_networks, or run: pipamctl network set NETWORK --group GROUP")
     }
 
     /// The network that the path names, in the group that the query names.
@@ -135,10 +156,9 @@ extension ProxyCall {
                 400, "Network address \(address) should be \(cidr.network) with prefix \(length)")
         }
         let group = field("group") ?? ""
-        if !group.isEmpty { try await checkGroup(group) }
-        let found = await service.networks().first { network in
-            network.network == cidr && (group.isEmpty || network.group == group)
-        }
+        // A network of pipam's own needs no request to a server.
+        var found = await service.networks().first { $0.network == cidr && $0.isIn(group) }
+        if found == nil { found = try await ipamNetworks(in: group).first { $0.network == cidr } }
         guard let found else { throw ProxyFailure(404, "Subnet not found in External IPAM") }
         return found
     }
