@@ -66,7 +66,10 @@ extension Agent {
             problemsChanged.send()
         }
         wakePublishing()
-        if applied.changesReservations { reservationsChanged.send() }
+        if applied.changesReservations {
+            reservationsChanged.forFiles.send()
+            reservationsChanged.forLeases.send()
+        }
     }
 
     private func wakePublishing() {

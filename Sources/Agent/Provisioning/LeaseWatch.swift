@@ -3,7 +3,7 @@ import Inventory
 import ServiceLifecycle
 import SmartProxy
 import StateStorage
-import Threads
+package import Threads
 
 /// Claims the addresses that this host's DHCP server has leased, so that no agent offers them to
 /// another host. dnsmasq reports leases only to a script of its own, so its files are read.
@@ -11,35 +11,48 @@ package struct LeaseWatch: Service {
     private static let interval = Duration.seconds(2)
     /// How many leases are claimed by one proposal.
     private static let portion = 100
+    /// How long after the end of a reservation its host's lease may still turn up in the files.
+    private static let lateLease = Duration.seconds(10)
 
     let provisioning: HostProvisioning
+    /// Sent when reservations may have changed, since one may last less than `interval`.
+    let changed: Signal
 
     /// Creates the service. No lease file is read before `run`.
-    package init(provisioning: HostProvisioning) {
+    package init(provisioning: HostProvisioning, changed: Signal) {
         self.provisioning = provisioning
+        self.changed = changed
     }
 
     package func run() async throws {
         await cancelWhenGracefulShutdown {
-            var reserved: Set<HostLease> = []
+            // The leases that reservations stand for, and when each was last reserved. They are not
+            // claimed: when the reservation ends, the host is gone, even if its lease lasts longer.
+            var reserved: [HostLease: ContinuousClock.Instant] = [:]
             while !Task.isCancelled {
-                await claimLeases(&reserved)
-                await Task.pause(for: Self.interval)
+                let leases = provisioning.leases.current()
+                let (current, now) = (Set(leases.map(\.withoutEnd)), ContinuousClock.now)
+                for lease in await reservedLeases() { reserved[lease] = now }
+                reserved = reserved.filter { current.contains($0) || now < $1 + Self.lateLease }
+                await claim(leases.filter { reserved[$0.withoutEnd] == nil })
+                await changed.wait(until: .now + Self.interval)
             }
         }
     }
 
-    /// - `reserved`: leases of addresses that were reserved for their hosts. They are not claimed:
-    ///   when such a reservation ends, the host is gone, even if its lease lasts longer.
-    private func claimLeases(_ reserved: inout Set<HostLease>) async {
-        let current = provisioning.leases.current().map(\.withoutEnd)
-        let networks = current.isEmpty ? [] : await provisioning.networks().map(\.network)
-        reserved = await provisioning.stateStore.read { [reserved] state in
-            Set(current.filter { reserved.contains($0) || Self.isReserved($0, networks, state) })
+    private func reservedLeases() async -> [HostLease] {
+        await provisioning.stateStore.read { state in
+            state.reservations.compactMap { reservation in
+                reservation.key.mac.map {
+                    HostLease(mac: $0, address: reservation.address, name: nil, endsSeconds: nil)
+                }
+            }
         }
-        let known = reserved
-        let leases = provisioning.leases.current().filter { !known.contains($0.withoutEnd) }
+    }
+
+    private func claim(_ leases: [HostLease]) async {
         guard !leases.isEmpty else { return }
+        let networks = await provisioning.networks().map(\.network)
         let now = WallClock.nowSeconds()
         let wanted = await provisioning.stateStore.read { state in
             leases.compactMap { lease in
@@ -51,16 +64,6 @@ package struct LeaseWatch: Service {
             let portion = wanted[start..<min(start + Self.portion, wanted.count)]
             _ = try? await provisioning.submit(portion.map { .claim($0) })
         }
-    }
-
-    private static func isReserved(
-        _ lease: HostLease, _ networks: [CIDR], _ state: borrowing ReplicatedState
-    ) -> Bool {
-        var scoped = ScopedAddress(lease.address)
-        if let network = networks.first(where: { $0.contains(lease.address) }) {
-            scoped = ScopedAddress(lease.address, in: state.pool(meantBy: network).routingDomain)
-        }
-        return state.reservations(of: scoped).contains { $0.key == .mac(lease.mac) }
     }
 
     /// `nil` if the address has a holder already, normally the guest or host itself.

@@ -186,9 +186,6 @@ def carry_out(cluster):
         # The host is set up again.
         proxy.expect(200, 'DELETE', '/dhcp/{0}/mac/52:54:00:00:00:02'.format(NETWORK))
         reserve(proxy, 'two', '52:54:00:00:00:02', '10.88.0.52')
-        # The agent reads the leases every two seconds. One that it has never seen beside its
-        # reservation is a stranger's, and keeps the address.
-        time.sleep(3)
         # The first host goes, and another one gets its address.
         server.ended = '52:54:00:00:00:01'
         proxy.expect(200, 'DELETE', '/dhcp/{0}/mac/52:54:00:00:00:01'.format(NETWORK))

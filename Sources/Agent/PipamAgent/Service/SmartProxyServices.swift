@@ -31,13 +31,15 @@ extension Agent {
         let settings = try SmartProxySettings(proxy)
         services += servers(provisioning, settings, certificates)
         if !proxy.leaseFiles.isEmpty {
-            services.append(LeaseWatch(provisioning: provisioning))
+            services.append(
+                LeaseWatch(provisioning: provisioning, changed: reservationsChanged.forLeases))
         }
         if let directory = proxy.hostsDirectory {
             services.append(
                 DHCPHostFiles(
                     hostsDirectory: directory, optionsDirectory: proxy.optionsDirectory,
-                    stateStore: stateStore, loading: cluster.loading, changed: reservationsChanged,
+                    stateStore: stateStore, loading: cluster.loading,
+                    changed: reservationsChanged.forFiles,
                     report: reporter(of: .dhcpFiles, "DHCP")))
         }
         return services
