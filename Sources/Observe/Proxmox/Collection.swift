@@ -94,6 +94,8 @@ package struct Collection: Sendable {
     /// The number of guests whose agent or interfaces are still being asked; their reports follow
     /// in a later collection.
     package var pendingGuests = 0
+    /// Some of these guests are new, or have changed.
+    package var awaitsGuests = false
     /// No call about a guest becomes due within `Collection.outlook`, unless a guest changes.
     package var isIdle = false
     /// How far `isIdle` looks ahead.

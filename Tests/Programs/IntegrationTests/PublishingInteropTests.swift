@@ -173,9 +173,7 @@ extension PublishingTests {
             try await lab.agent.start()
             try await lab.cluster.command(try SampleGuest(150).addition)
             #expect(try lab.agent.control("collect").status == 0)
-            try await eventually("the new guest has its name") {
-                try lab.agent.addresses("vm150.example.com") == ["10.0.0.150"]
-            }
+            #expect(try lab.agent.addresses("vm150.example.com") == ["10.0.0.150"])
             for words in [["reconcile"], ["reconcile", "--approve"]] {
                 let outcome = try lab.agent.outcome(words)
                 #expect(outcome.status == 2)

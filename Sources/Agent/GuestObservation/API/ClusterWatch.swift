@@ -12,6 +12,9 @@ import Threads
 
 /// Reads guests from the Proxmox API at regular times, and hands them to the proposer.
 package struct ClusterWatch: Sendable {
+    /// The pause between collections while somebody waits for the rest of one.
+    private static let waitersPause = Duration.milliseconds(100)
+
     private let source: ProxmoxSource
     private let stateStore: StateStore
     private let proposer: GuestProposer
@@ -32,8 +35,7 @@ package struct ClusterWatch: Sendable {
         var reported: ProblemReporter
         var findings: FindingReporter
         var memory = MemoryReclaimer()
-        /// Callers that wait for the present full collection.
-        var waiting: [CheckedContinuation<CollectionRequests.Outcome, Never>] = []
+        var waiters = CollectionWaiters()
         /// The token's privileges were checked once.
         var isTokenTested = false
     }
@@ -93,27 +95,35 @@ package struct ClusterWatch: Sendable {
             await source.expectChanges(of: host.drainPlugged())
             let depth = progress.schedule.next(
                 at: started, in: assignment.scope,
-                isAskedFor: requests.isAskedFor || level != former,
+                isAskedFor: requests.isAskedFor || level != former
+                    || progress.waiters.needsRepeat(in: assignment.scope),
                 isQuiet: host.isQuiet(in: assignment.scope, at: started)
             ) { !assignment.isLeader && requests.isListLeft(at: started) }
-            if depth == .full { progress.waiting += requests.drain() }
+            if depth == .full { progress.waiters.begin(for: requests, in: assignment.scope) }
             let failure = await collect(depth, assignment, &progress)
             if failure != nil { progress.schedule.fail() }
             progress.schedule.hasProblem = parts.current.problems.problems(of: .api)
                 .contains(where: \.isError)
-            if !progress.schedule.isCollectingInFull {
-                progress.waiting.forEach { $0.resume(returning: failure) }
-                progress.waiting = []
-            }
+            if !progress.schedule.isCollectingInFull { await answer(&progress.waiters, failure) }
             if !restored.isEmpty {
                 await progress.findings.report(on: stateStore, checking: restored)
                 restored = []
             }
             await pause(after: started, in: assignment.scope, progress.schedule)
         }
-        (progress.waiting + requests.drain()).forEach {
-            $0.resume(returning: "the agent is stopping or reloading")
+        progress.waiters.begin(for: requests, in: .cluster)
+        progress.waiters.answer("the agent is stopping or reloading")
+    }
+
+    private func answer(_ waiters: inout CollectionWaiters, _ failure: String?) async {
+        guard !waiters.isEmpty else { return }
+        let scope = await assignment().scope
+        guard failure != nil || waiters.isSatisfied(in: scope) else {
+            await Task.pause(for: Self.waitersPause)
+            return requests.wake()
         }
+        parts.updateSource { [count = waiters.changed.count] in $0.lastChanged = count }
+        waiters.answer(failure)
     }
 
     private func pause(
@@ -175,6 +185,7 @@ package struct ClusterWatch: Sendable {
             if assignment.isLeader { findings.sdn = sdn(in: collection) }
             let outcome = try await proposer.propose(findings, assignment: assignment)
             progress.reported.report(collection.problems + outcome.problems, isFull: isFull)
+            progress.waiters.record(collection, changed: outcome.changed)
             let touched = note(outcome)
             parts.set([], of: .guestReports)
             if !touched.isEmpty {
@@ -243,7 +254,6 @@ package struct ClusterWatch: Sendable {
     /// Logs what the cluster has committed, and returns the guests that it is about.
     private func note(_ changes: GuestProposer.Outcome) -> Set<GuestID> {
         parts.updateSource { source in
-            source.lastChanged = changes.changed.count
             source.problems = Set(source.problems).union(changes.problems).sorted()
         }
         if !changes.changed.isEmpty {

@@ -305,6 +305,7 @@ struct Collector {
         if isLate { cycle.problems.insert(lateProblem) }
         endSurvey(isLate: isLate, &collection)
         collection.pendingGuests = queue.guestCount
+        collection.awaitsGuests = queue.urgentCount > 0 || awaited.contains(where: queue.holdsCalls)
         if let soon = now?.advanced(by: Collection.outlook), queue.guestCount == 0 {
             collection.isIdle = !guests.values.contains { $0.isDue(now: soon) }
         }

@@ -1,0 +1,43 @@
+import Inventory
+import Proxmox
+
+/// The callers that wait for a full collection, and what it has changed so far.
+struct CollectionWaiters {
+    /// How long they wait for the addresses of new and changed guests, after all else was read.
+    private static let patience = Duration.seconds(5)
+
+    private var callers: [CheckedContinuation<CollectionRequests.Outcome, Never>] = []
+    private var scope: CollectionScope?
+    private var deadline: ContinuousClock.Instant?
+    private var awaitsGuests = false
+    private(set) var changed: Set<GuestID> = []
+
+    var isEmpty: Bool { callers.isEmpty }
+
+    /// Takes over the callers at the beginning of a full collection.
+    mutating func begin(for requests: CollectionRequests, in scope: CollectionScope) {
+        callers += requests.drain()
+        self.scope = scope
+    }
+
+    mutating func record(_ collection: Collection, changed: [GuestID]) {
+        guard !isEmpty else { return }
+        self.changed.formUnion(changed)
+        awaitsGuests = collection.awaitsGuests
+        if collection.endsFullCollection { deadline = deadline ?? .now + Self.patience }
+    }
+
+    /// Whether their collection has read other guests than this node has to read by now, as when
+    /// it began before the election that follows a start.
+    func needsRepeat(in present: CollectionScope) -> Bool { !isEmpty && scope != present }
+
+    /// Whether a full collection that has ended answers them.
+    func isSatisfied(in present: CollectionScope) -> Bool {
+        !needsRepeat(in: present) && (!awaitsGuests || deadline ?? .now <= .now)
+    }
+
+    mutating func answer(_ outcome: CollectionRequests.Outcome) {
+        for caller in callers { caller.resume(returning: outcome) }
+        self = Self()
+    }
+}

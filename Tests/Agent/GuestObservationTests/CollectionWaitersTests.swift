@@ -1,0 +1,26 @@
+import Testing
+
+@testable import GuestObservation
+@testable import Proxmox
+
+/// When `pipamctl collect` gets its answer.
+@Suite struct CollectionWaitersTests {
+    @Test func theAnswerWaitsForTheElectionAndForNewGuests() async {
+        let requests = CollectionRequests()
+        async let outcome = requests.collect()
+        while !requests.isAskedFor { await Task.yield() }
+        var (waiters, collection) = (CollectionWaiters(), Proxmox.Collection())
+        collection.endsFullCollection = true
+        waiters.begin(for: requests, in: .only(["pve1"]))
+        waiters.record(collection, changed: [])
+        #expect(waiters.needsRepeat(in: .cluster) && !waiters.isSatisfied(in: .cluster))
+        waiters.begin(for: requests, in: .cluster)
+        for awaitsGuests in [true, false] {
+            collection.awaitsGuests = awaitsGuests
+            waiters.record(collection, changed: [])
+            #expect(waiters.isSatisfied(in: .cluster) != awaitsGuests)
+        }
+        waiters.answer(nil)
+        #expect(await outcome == nil)
+    }
+}
