@@ -199,6 +199,15 @@ extension ReplicatedState {
             markPendingForIPAM([id])
         }
         guestAddresses.replace(former, with: entry, as: id)
+        if former?.guest.name != entry?.guest.name {
+            if let label = former?.guest.name.map(Guest.label) {
+                guestsByLabel[label]?.remove(id)
+                if guestsByLabel[label]?.isEmpty ?? false { guestsByLabel[label] = nil }
+            }
+            if let label = entry?.guest.name.map(Guest.label) {
+                guestsByLabel[label, default: []].insert(id)
+            }
+        }
         let isBack =
             rules.asksDevices && former?.goneAtSeconds != nil && entry?.goneAtSeconds == nil
         guard isBack || former?.guest.interfaces != entry?.guest.interfaces else { return }
@@ -220,6 +229,9 @@ extension ReplicatedState {
 }
 
 extension Guest {
+    /// The first label of a name, in lower case.
+    static func label(of name: String) -> String { name.prefix { $0 != "." }.lowercased() }
+
     /// The addresses that have ended, as the guest had them.
     var endedAddresses: Set<IPAddress> {
         Set(interfaces.flatMap(\.ended).map(\.found.address.address))

@@ -67,17 +67,17 @@ extension AddressTable {
         uses(of: address).first { if case .range(_, .dhcp) = $0.usedBy { true } else { false } }
     }
 
-    /// The guests of this name in a network, sorted by VMID. Takes time for each guest there.
+    /// The guests of this name in a network, sorted by VMID.
     package func residents(called name: String, in pool: ClaimPool) -> [Resident] {
-        let numbers = state.guestAddresses.living.numbers(in: pool.space)
-        var found: [GuestID: Resident] = [:]
-        for number in numbers.runs(in: pool.subnet.numbers).joined() {
-            let address = ScopedAddress(pool.space.address(number), in: pool.routingDomain)
-            for guest in guests(at: address) where guest.isCalled(name) {
-                found[guest.id] = Resident(guest, in: pool)
+        (state.guestsByLabel[Guest.label(of: name)] ?? []).sorted().compactMap { id in
+            guard let entry = state.guests[id], entry.guest.isCalled(name), !entry.guest.isTemplate
+            else { return nil }
+            let isThere = entry.usedAddresses.contains { address in
+                address.routingDomain == pool.routingDomain && pool.subnet.contains(address.address)
+                    && state.guestAddresses.living[address].contains(id)
             }
+            return isThere ? Resident(entry.guest, in: pool) : nil
         }
-        return found.values.sorted { $0.guest.id < $1.guest.id }
     }
 
     /// The guests that have an address, without templates. Those that are not back yet count.
