@@ -32,6 +32,7 @@ import Testing
         6|networks/set|{"network":"10.0.0.0/8","vlan":5}|this change of a network needs
         6|guests/101/set|{"link":"https:8443"}|such a link needs
         6|resolvers/watch|{"address":"10.0.0.53"}|watching resolvers needs
+        6|records/add|{"name":"a.example.com.","type":"CAA","data":["0 issue \\"\\""]}|this clus
         """.split(separator: "\n")
 
     @Test(arguments: requests) func aRequestWaitsForItsLevel(line: Substring) async throws {

@@ -287,6 +287,14 @@ def names_in_data_may_have_capitals(lab: Lab) -> None:
         expect((host.send(message), host.data('mixed', kind)), ('NOERROR', []))
 
 
+def a_caa_value_may_be_empty(lab: Lab) -> None:
+    """From a key and from the operator."""
+    expect(lab.key('caa', 'nsupdate').at[0].add('nocert', 'CAA', '0 issue ""'), 'NOERROR')
+    lab.control('record', 'add', 'nowild.' + ZONE, 'CAA', '0 issuewild ""')
+    lab.see('nocert', 'CAA', '0 issue ""')
+    lab.see('nowild', 'CAA', '0 issuewild ""')
+
+
 def rejection(host: Sender) -> str:
     """The response code, or the TSIG error, for an update that the host must not take."""
     message = host.message()
@@ -348,7 +356,7 @@ CHECKS = [
     imported_leases_go_to_a_key, a_secret_is_replaced,
     a_name_of_the_settings_is_refused, a_batch_is_written_and_transferred,
     a_long_text_is_read_back, names_in_data_may_have_capitals, proxmox_writes_only_challenges,
-    forgeries_never_reach_the_log]
+    a_caa_value_may_be_empty, forgeries_never_reach_the_log]
 
 if __name__ == '__main__':
     update_lab.main(__doc__, CHECKS, start)

@@ -1,4 +1,5 @@
 import Inventory
+import Records
 import Zones
 
 extension Command.Body {
@@ -10,7 +11,7 @@ extension Command.Body {
         case .found, .configure, .settleSettings, .reportGuests, .reportHosts, .reportGone,
             .advance, .recordWrites, .markPending, .reportSDN, .approve, .releaseBrake,
             .pausePublishing, .reportMember, .requestJoin, .allowReplacement, .raiseLevel,
-            .stageRecords, .removeZone, .signZone, .publishZone, .unsignZone, .keepSecret,
+            .removeZone, .signZone, .publishZone, .unsignZone, .keepSecret,
             .shareSecret:
             1
         case .reverseZone, .markGuestsPending, .recordGuests, .reportLinks, .hideGuest,
@@ -23,11 +24,20 @@ extension Command.Body {
         case .changeNetwork(let change): change.new?.level ?? 4
         case .claim(let request): request.level
         case .settleClaim(let settlement): settlement.key.level
-        case .editRecords(let edit): edit.keyed.isEmpty ? 1 : 5
-        case .importZone(let zoneImport): zoneImport.level
+        case .stageRecords(_, let sets): sets.level
+        case .editRecords(let edit):
+            max(edit.keyed.isEmpty ? 1 : 5, edit.changes.compactMap(\.set).level)
+        case .importZone(let zoneImport): max(zoneImport.level, zoneImport.sets.level)
         case .edit(let edit): edit.level
         case .keyed(let change): change.level
         }
+    }
+}
+
+extension [RecordSet] {
+    /// An earlier name server would stop at a CAA record without a value.
+    fileprivate var level: UInt32 {
+        contains { $0.data.contains(where: $0.key.type.isEmptyCAA) } ? 6 : 1
     }
 }
 
@@ -72,14 +82,16 @@ extension Edit {
 extension EntryEdit {
     fileprivate var level: UInt32 {
         let isPlain = changes.compactMap(\.new).allSatisfy { $0.link == nil && $0.aliases.isEmpty }
-        return isPlain && records.isEmpty ? 4 : 5
+        return isPlain && records.isEmpty ? 4 : max(5, records.level)
     }
 }
 
 extension KeyedChange {
     fileprivate var level: UInt32 {
         switch self {
-        case .add, .setRights, .remove, .reseal, .update: 4
+        case .add, .setRights, .remove, .reseal: 4
+        case .update(let update):
+            max(4, update.steps.filter { $0.kind == .add }.map(\.record).level)
         case .replaceSecret: 5
         }
     }

@@ -153,3 +153,10 @@ extension RecordForm {
         RecordForm(259, "DOA", nil),
     ]
 }
+
+extension RecordType {
+    /// Whether the data are those of a CAA record with a tag and an empty value.
+    package func isEmptyCAA(_ data: [UInt8]) -> Bool {
+        self == .caa && data.count > 2 && data.count == 2 + Int(data[1])
+    }
+}

@@ -82,6 +82,8 @@ extension LDNSRecord {
         guard !opaqueTypes.contains(type.rawValue) else { return data }
         // A CSYNC record may name no type (RFC 7477 section 2.1.1.2.1); ldns wants one.
         guard type != csync || data.count != csyncHeadOctets else { return data }
+        // The value of a CAA record may be empty (RFC 8659 section 4.1); ldns wants an octet.
+        guard !type.isEmptyCAA(data) else { return data }
         // Of a type without a name ldns wants one octet at least, and RFC 3597 none.
         guard !data.isEmpty || !type.description.hasPrefix("TYPE") else { return data }
         guard data.count <= RecordSet.dataLimitOctets else {
