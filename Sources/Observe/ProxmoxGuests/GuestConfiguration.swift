@@ -23,6 +23,8 @@ package struct GuestConfiguration: Hashable, Sendable {
     package let memoryBytes: UInt64
     /// The size of all disks and mount points; 0 if the configuration does not say.
     package let diskBytes: UInt64
+    /// It has a disk or mount point, of whatever size.
+    package let hasDisks: Bool
     /// The guest's NICs, sorted by key (`net0`), with the addresses that the configuration itself
     /// gives.
     package let interfaces: [GuestInterface]
@@ -48,7 +50,8 @@ package struct GuestConfiguration: Hashable, Sendable {
         comment = Self.comment(values["description"] ?? "")
         virtualCPUs = Self.virtualCPUs(values, kind: kind)
         memoryBytes = Self.memoryBytes(values["memory"] ?? "")
-        diskBytes = GuestDisks.bytes(in: values)
+        let disks = GuestDisks.sizes(in: values)
+        (diskBytes, hasDisks) = (disks.reduce(0, &+), !disks.isEmpty)
         interfaces = NetworkDevices.interfaces(in: values, kind: kind)
         leasedFamilies = kind == .lxc ? NetworkDevices.leasedFamilies(in: values) : nil
         isAgentEnabled = kind == .qemu && Self.isAgentEnabled(values["agent"] ?? "")

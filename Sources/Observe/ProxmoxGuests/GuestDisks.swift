@@ -11,12 +11,12 @@ enum GuestDisks {
             || buses.contains { key.hasPrefix($0) && UInt8(key.dropFirst($0.count)) != nil }
     }
 
-    /// The size of all together, without CD drives; 0 if the configuration gives none.
-    static func bytes(in values: [String: String]) -> UInt64 {
-        values.reduce(0) { sum, entry in
-            guard isKey(entry.key) else { return sum }
-            let disk = PropertyString(entry.value)
-            return disk["media"] == "cdrom" ? sum : sum &+ bytes(disk["size"] ?? "")
+    /// The sizes in bytes, without CD drives; 0 for one that the configuration does not give.
+    static func sizes(in values: [String: String]) -> [UInt64] {
+        values.compactMap { key, value in
+            guard isKey(key) else { return nil }
+            let disk = PropertyString(value)
+            return disk["media"] == "cdrom" ? nil : bytes(disk["size"] ?? "")
         }
     }
 

@@ -34,7 +34,9 @@ import Testing
 
     private static let vm = HostGuest(
         vmid: 100, kind: .qemu,
-        settings: ["name": "web", "agent": "1", "net0": "virtio=\(mac),bridge=vmbr0"],
+        settings: [
+            "name": "web", "agent": "1", "net0": "virtio=\(mac),bridge=vmbr0", "scsi0": "/dev/sdb",
+        ],
         isRunning: true)
 
     static func report(
@@ -107,6 +109,14 @@ import Testing
         let stopped = Self.report(Self.container(inside: nil, isRunning: false))
         #expect(stopped.addresses == .unknown(reason: "stopped"))
         #expect(stopped.guest.runState == .stopped)
+    }
+
+    @Test func aVMWithoutDisksLosesItsSize() {
+        var vm = Self.vm
+        vm.settings["scsi0"] = "none,media=cdrom"
+        #expect(Self.report(vm, beside: Self.reported(.running)).guest.diskBytes == 0)
+        vm.settings["lock"] = "create"
+        #expect(Self.report(vm, beside: Self.reported(.running)).guest.diskBytes == 7)
     }
 
     @Test func theAPIReportsOnVMsWhatTheHostCannot() {

@@ -9,6 +9,17 @@ import Testing
 
 /// pipam deletes only what it created and nobody has added to.
 @Suite(.serialized) struct ReleaseTests {
+    @Test func theSizeGoesWithTheLastDisk() async throws {
+        var rig = try await Rig()
+        try rig.add(101)
+        try await rig.run()
+        #expect(try await rig.row(.machine, "web101")["disk"]?.integer == 32_768)
+        rig.change(101) { guest, _ in guest.diskBytes = 0 }
+        try await rig.run()
+        #expect(try await rig.row(.machine, "web101")["disk"] == nil)
+        #expect(try await rig.isInStep())
+    }
+
     @Test func whatPipamAloneMadeIsDeleted() async throws {
         var rig = try await Rig.started()
         let vm = try await rig.addCreated(101)

@@ -46,8 +46,7 @@ struct HostReport {
             configuration.virtualCPUs > 0 ? configuration.virtualCPUs : before?.virtualCPUs ?? 0
         guest.memoryBytes =
             configuration.memoryBytes > 0 ? configuration.memoryBytes : before?.memoryBytes ?? 0
-        guest.diskBytes =
-            configuration.diskBytes > 0 ? configuration.diskBytes : before?.diskBytes ?? 0
+        guest.diskBytes = configuration.knownDiskBytes ?? before?.diskBytes ?? 0
         guest.pool = host.pool
         guest.tags = configuration.tags
         guest.comment = configuration.comment
@@ -177,5 +176,12 @@ extension GuestInterface {
         interface.guestName = guestName ?? other.guestName
         interface.add(seen: other.addresses.filter(\.origin.isObserved))
         return interface
+    }
+}
+
+extension GuestConfiguration {
+    /// `nil` for disks without a size, and while a restore may not have written them yet.
+    fileprivate var knownDiskBytes: UInt64? {
+        diskBytes == 0 && (hasDisks || lock != nil) ? nil : diskBytes
     }
 }

@@ -126,6 +126,12 @@ extension NetBoxComparison {
     /// The fields that a VM should have, without a primary address that somebody else has.
     func fields(of guest: IPAMGuest, in row: NetBoxRow) -> FieldValues {
         var fields = wanted.vm(guest, hasDisks: row.attachments > 0)
+        // A guest whose hardware is known has lost the disks whose size we wrote.
+        if guest.diskBytes == 0, guest.memoryBytes > 0, row.attachments == 0,
+            row.written[NetBoxField.disk.rawValue] != nil
+        {
+            fields.merge(wanted.chosen([.disk: ""])) { $1 }
+        }
         if let cluster { fields[.cluster] = "\(cluster.row.id)" }
         fields.merge(device(of: guest, in: row)) { $1 }
         if guest.isDestroyed || isNameHeld(fields[.name], against: row) { fields[.name] = nil }
