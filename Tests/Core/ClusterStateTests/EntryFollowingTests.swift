@@ -125,6 +125,20 @@ import Zones
         for _ in 1...4 { #expect(try see(at: 8, 9).isEmpty) }
     }
 
+    /// The repeater's own address is 8.
+    @Test(arguments: [[[8], [1, 8]], [[1, 8]], [[1], [1, 8], [1, 8], [1, 8]]])
+    func theOnlyClientOfARepeaterIsSwitchedOff(days: [[Int]]) throws {
+        var cluster = try cluster(devices: 1)
+        let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")), in: .global)
+        for day in days + Array(repeating: [8], count: 5) {
+            let seen = try day.map {
+                Device(try address($0).address, mac: try mac(1), isReply: false)
+            }
+            try cluster.apply(.reportDevices(DeviceReport(seen, in: pool)), after: 86_400)
+            #expect(MovedDevice.all(in: cluster.state).isEmpty)
+        }
+    }
+
     @Test func recordsAreStrandedWhileTheirNetworkIsLeft() throws {
         var cluster = try cluster(devices: 2)
         func see(in network: String) throws -> [String] {

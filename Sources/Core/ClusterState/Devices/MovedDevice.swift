@@ -46,7 +46,13 @@ package struct MovedDevice: Sendable {
                         && ($0.overlaps(latest) || own?.overlaps($0) == true)
                 }
         }
-        guard !isShared || successor != nil else { return nil }
+        // With one client, it goes on with its own address.
+        let isOwnAddress =
+            own.map { own in
+                latest.firstSeconds <= own.firstSeconds
+                    || latest.firstSeconds.adding(Self.silenceSeconds) <= own.lastSeconds
+            } ?? false
+        guard !isShared && !isOwnAddress || successor != nil else { return nil }
         (self.entry, seen, self.successor) = (entry, latest, successor?.mac)
     }
 
