@@ -69,6 +69,7 @@ def imported_leases_go_to_a_key(lab: Lab) -> None:
     for order in ([ZONE, REVERSE], [REVERSE, ZONE]):
         numbers = [load(zone, '--key', 'dhcpd')['edit']['undo'] for zone in order]
         expect(owners(), ['dhcpd'] * 2)
+        assert reverse.rstrip('.') in lab.control('search', 'pod')
         expect([load(zone)['outcome'] for zone in order], ['unchanged'] * 2)
         for number in reversed(numbers):
             lab.control('undo', str(number))

@@ -61,7 +61,7 @@ private struct Search {
         answer.order = SearchAnswer.Section.allCases
         guard !pattern.octets.isEmpty else { return answer }
         let (addresses, networks) = (addresses, networks(file))
-        let records = records.filter { $0.item.type != .ptr }
+        let records = records.filter { $0.item.type != .ptr || matchesTarget(of: $0.item) }
         answer.addresses = addresses.prefix(limit).map {
             AddressRow(state.addressTable.entry(of: $0.item), in: state)
         }
@@ -291,9 +291,13 @@ private struct Search {
     }
 
     private func matchesTarget(of key: RecordSetKey) -> Bool {
-        guard [.cname, .mx, .srv].contains(key.type),
-            let set = state.zones.statics.sets[key] ?? state.zones.set(key)
-        else { return false }
-        return set.data.compactMap(key.type.target).contains { pattern.match($0) != nil }
+        guard [.cname, .mx, .srv, .ptr].contains(key.type) else { return false }
+        let zones = state.zones
+        let keyed = zones.keyedSets(at: key.owner).map(\.set.records).filter { $0.key == key }
+        // Other PTR records are found as the addresses of their entries and hosts.
+        let others = key.type == .ptr ? nil : zones.statics.sets[key] ?? zones.set(key)
+        return (keyed.flatMap(\.data) + (others?.data ?? []))
+            .compactMap { key.type == .ptr ? DomainName(wire: $0) : key.type.target(of: $0) }
+            .contains { pattern.match($0) != nil }
     }
 }
