@@ -59,7 +59,7 @@ import Testing
     @Test func aSubnetThatCannotBeReadIsNotEmpty() async throws {
         var (rig, second) = try await crowdedRig()
         try await rig.makeAddress(204, in: second)
-        let error = await #expect(throws: ProviderError.self) { [rig] in try await rig.plan() }
+        let error = await #expect(throws: ProviderError.self) { _ = try await rig.plan() }
         #expect(error?.reason.contains("\(rig.address(128))/25") == true)
         #expect(error?.remedy.contains("memory_limit") == true)
         let pools = try [0, 128].map { ClaimPool(try #require(CIDR("\(rig.address($0))/25"))) }
@@ -68,7 +68,7 @@ import Testing
         await #expect(throws: ProviderError.self) { try await server.held(in: pools[1]) }
         #expect(try await server.held(in: pools[0]).isEmpty)
         let made = try await server.allocate(nil, in: pools[0], as: AddressLabel(7, for: "web"))
-        #expect(try await server.find(7) == #require(made))
+        #expect(try await server.find(7) == made && made != nil)
         try await server.remove(7)
         #expect(try await rig.row(1) == nil)
     }

@@ -71,12 +71,10 @@ extension PHPIPAMComparison {
     /// Names the addresses that ended claims and former guests have left, since no claim gets them.
     var noteOnReleased: String? {
         guard request.only == nil else { return nil }
-        let used = request.guests.values.flatMap(\.ipAddresses)
-        let left = Set(rows.keys).subtracting(used).flatMap { rows[$0] ?? [] }
-            .filter { $0.mark == nil && ($0.wasClaimed || $0.releasedVMID != nil) }
-            .sorted { $0.address < $1.address }
+        let used = Set(request.guests.values.flatMap(\.ipAddresses))
+        let left = rows.values.joined().filter { $0.isLeftOver && !used.contains($0.address) }
         guard !left.isEmpty else { return nil }
-        let names = left.map { row in
+        let names = left.sorted { $0.address < $1.address }.map { row in
             let fields = row.othersFields.joined(separator: ", ")
             return "\(row.address)" + (fields.isEmpty ? "" : " (somebody set \(fields))")
         }

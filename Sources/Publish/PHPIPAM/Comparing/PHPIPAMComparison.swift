@@ -346,6 +346,9 @@ extension PHPIPAMRow {
         return owner.split(separator: "(").last.flatMap { UInt32($0.dropLast()) }
     }
 
+    /// It has lost the mark of a former claim or guest.
+    var isLeftOver: Bool { mark == nil && (wasClaimed || releasedVMID != nil) }
+
     /// The row as messages show it.
     var label: String {
         [address.description, fields[.hostname] ?? "", fields[.mac] ?? "", fields[.owner] ?? ""]

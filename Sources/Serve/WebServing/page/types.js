@@ -13,8 +13,8 @@
  * @typedef {{index: number, time: number, claims: AddressClaim[],
  *   addresses?: AddressRow[]}} AddressListAnswer
  * @typedef {{first: string, last: string}} AddressRange
- * @typedef {{index: number, subnet: string, routing_domain: string, key: string,
- *   address?: string}} AddressReleaseAnswer
+ * @typedef {{index: number, subnet: string, routing_domain: string, key: string, address?: string,
+ *   warning?: string}} AddressReleaseAnswer
  * @typedef {{address: string, routing_domain: string, last?: string, count: number,
  *   holder?: AddressHolder, others: AddressHolder[], is_conflict: boolean}} AddressRow
  * @typedef {{version: number, names: number}} AppliedSettings
