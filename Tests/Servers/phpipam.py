@@ -285,7 +285,11 @@ class PHPIPAM(canned.CannedServer):
         if 'ip' in values or 'subnetId' in values:
             raise Refused(400, 'IP address cannot be changed')
         # A change that does not name the tag resets it.
-        self.assign(row, dict({'tag': 2}, **values))
+        values = dict({'tag': 2}, **values)
+        # All other fields are written again, and lose what looks like HTML.
+        for name, (_, filled) in self.columns.items():
+            values.setdefault(name, row.get(name, filled))
+        self.assign(row, values)
         return 200, {'message': 'Address updated'}
 
     def delete_addresses(self, parts, values):

@@ -23,6 +23,8 @@ import Testing
         try await rig.server?.command(#"{"do": "column", "name": "custom_x", \#(column.0)}"#)
         for vmid in 101...102 { try rig.add(vmid) }
         try await rig.run()
+        rig.change(101) { guest, _ in guest.runState = .stopped }
+        try await rig.run()
         if let edit = column.1 { try await rig.edit(102, ["custom_x": .string(edit)]) }
         rig.guests = [:]
         let reasons = try await rig.run().compactMap(\.reasonToKeep)
