@@ -130,12 +130,15 @@ import Zones
     func theOnlyClientOfARepeaterIsSwitchedOff(days: [[Int]]) throws {
         var cluster = try cluster(devices: 1)
         let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")), in: .global)
+        var isClientKnown = false
         for day in days + Array(repeating: [8], count: 5) {
             let seen = try day.map {
                 Device(try address($0).address, mac: try mac(1), isReply: false)
             }
             try cluster.apply(.reportDevices(DeviceReport(seen, in: pool)), after: 86_400)
-            #expect(MovedDevice.all(in: cluster.state).isEmpty)
+            // Until then, the repeater looks like a device whose entry has the wrong address.
+            if day.contains(1) { isClientKnown = true }
+            #expect(MovedDevice.all(in: cluster.state).isEmpty == isClientKnown)
         }
     }
 
