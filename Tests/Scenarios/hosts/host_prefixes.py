@@ -45,7 +45,7 @@ delay = 1
 OUTAGE_SECONDS = 70
 # Forged addresses run out both during the flood and after it.
 FLOOD_SECONDS, FORGED_SECONDS = 20, 15
-ADVERTISEMENTS, FLOOD_KILOBYTES = 50 * FLOOD_SECONDS, 30_000
+ADVERTISEMENTS, FLOOD_KILOBYTES = 100 * FLOOD_SECONDS, 30_000
 
 
 class Site:
@@ -194,10 +194,10 @@ def kilobytes(home: Home) -> int:
 def forge(port: guest_frames.Tap) -> None:
     """Deprecates the real prefixes, and advertises 1,000 others a second from 16 routers."""
     for number in range(ADVERTISEMENTS):
-        prefixes = {f"2001:db8:f{number:03x}:{n:x}": FORGED_SECONDS for n in range(1, 21)}
+        prefixes = {f"2001:db8:f{number:03x}:{n:x}": FORGED_SECONDS for n in range(1, 11)}
         sender = f"02:00:00:00:66:{number % 16:02x}"
         port.send(advertisement(sender, {FIRST: 0, ULA: 0, **prefixes}, valid=FORGED_SECONDS))
-        time.sleep(0.02)
+        time.sleep(0.01)
 
 
 def flood(home: Home) -> None:
