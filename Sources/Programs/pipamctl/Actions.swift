@@ -102,7 +102,8 @@ struct Adopt: AsyncParsableCommand {
 struct Collect: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Poll Proxmox for all guests now, and wait for the result.",
-        discussion: "Exits with 2 if something could not be read.")
+        discussion: "Other hosts with pipam poll their guests themselves: run it there too. "
+            + "Exits with 2 if something could not be read.")
 
     @OptionGroup var common: CommonOptions
 
