@@ -79,6 +79,16 @@ def check_kept_address(site, server):
     assert "10.0.5.240 stays in use at" in said and "somebody set description" in said, said
 
 
+def check_own_groups(site, phpipam, port):
+    """phpIPAM is down, and its sections were never read."""
+    site.ask("network set lan --group Own")
+    phpipam.server.do("app", enabled=False)
+    paths = ("groups", "groups/Own/subnets", "groups/Customers", "subnet/10.1.0.0/24?group=Own")
+    found = [Host(port, 0).client.ask("GET", f"/ipam/{path}")[0] for path in paths]
+    check("only pipam's own groups are answered", found, [200, 200, 500, 500])
+    phpipam.server.do("app")
+
+
 def check_sections(phpipam, port):
     def ask(path, method="GET"):
         status, text = Host(port, 0).client.ask(method, f"/ipam/{path}")[:2]
@@ -158,6 +168,7 @@ def run(server):
         check_orders(server, port)
         check_kept_address(Site(lab), server)
         if isinstance(server, SharedPHPIPAM):
+            check_own_groups(Site(lab), server, port)
             check_sections(server, port)
             check_refused_write(server, port)
             check_nesting(Site(lab), server, port)

@@ -14,7 +14,7 @@ extension ProxyRoute {
     ]
 
     private static let groups: Handler = { call throws(ProxyFailure) in
-        let names = Set(try await call.ipamNetworks().compactMap(\.group)).sorted()
+        let names = Set(try await call.groupedNetworks().compactMap(\.group)).sorted()
         return .json(.list(names.map(json(ofGroup:))))
     }
 
@@ -30,7 +30,7 @@ extension ProxyRoute {
     }
 
     private static let networksOfGroup: Handler = { call throws(ProxyFailure) in
-        .json(.list(try await call.ipamNetworks(in: call["group"]).map(\.ipamJSON)))
+        .json(.list(try await call.groupedNetworks(in: call["group"]).map(\.ipamJSON)))
     }
 
     private static let network: Handler = { call throws(ProxyFailure) in
@@ -113,6 +113,19 @@ extension ProxyCall {
             return ProxyFailure(500, "Unable to connect to External IPAM server")
         }
         return ProxyFailure(500, text)
+    }
+
+    /// The networks for a list. pipam's own groups are listed also while a server cannot be asked.
+    fileprivate func groupedNetworks(
+        in group: String = ""
+    ) async throws(ProxyFailure) -> [HostNetwork] {
+        do {
+            return try await ipamNetworks(in: group)
+        } catch {
+            let own = await service.networks().filter { $0.group != nil && $0.isIn(group) }
+            guard !own.isEmpty else { throw error }
+            return own
+        }
     }
 
     /// pipam's own networks, and then the subnets at IPAM servers. Throws if the group has none.
