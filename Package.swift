@@ -233,6 +233,10 @@ let agent: [Target] = [
         "Planning", "ClusterState", "Proxmox", "HostNetwork", "HTTPClient", "Threads",
         "CSystemCalls", log),
     part(
+        "Agent/AddressTags", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
+        "ProxmoxGuests", "GuardedFiles", "Inventory", "Planning", "ClusterState", "HostNetwork",
+        "Control", "OpenSSL", "TerminalText", "Threads", "CSystemCalls"),
+    part(
         "Agent/Provisioning", "ConfigurationFiles", "StateStorage", "AddressAllocation",
         "AgentStatus", "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState",
         "Planning", "SmartProxy", "HTTPServer", "OpenSSL", "Threads", "Sockets", log, lifecycle),
@@ -245,21 +249,21 @@ let agent: [Target] = [
         "Inventory", "Planning", "Records", "Zones", "ClusterState", "Consensus",
         "PeerConnections", "Nameserver", "Signing", "Webhook", "Control", "ControlServing",
         "InternationalNames", "OpenSSL", "TerminalText", "Threads", "DNSWire", "Imports",
-        "SmartProxy", "HTTPClient", "ResolverSetup", log),
+        "SmartProxy", "HTTPClient", "ResolverSetup", "AddressTags", "ProxmoxGuests", log),
     part(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
         "GuestObservation", "Provisioning", "Operations", "GuardedFiles", "Inventory", "Records",
         "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox", "PHPIPAM",
         "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire", "WebServing",
-        "OpenSSL", "TerminalText", "Threads", log, lifecycle, unixSignals),
+        "OpenSSL", "TerminalText", "Threads", "AddressTags", log, lifecycle, unixSignals),
 ]
 
 let programs: [Target] = [
     .executableTarget(
         name: "pipam",
         dependencies: [
-            "ConfigurationFiles", "NodeEnrolment", "GuestObservation", "Operations",
+            "ConfigurationFiles", "NodeEnrolment", "GuestObservation", "AddressTags", "Operations",
             "PipamAgent", "GuardedFiles", "Control", "ControlText", "TerminalText", argumentParser,
         ],
         path: "Sources/Programs/pipam",
@@ -268,7 +272,7 @@ let programs: [Target] = [
         name: "pipamctl",
         dependencies: [
             "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles", "Sockets",
-            "TerminalText", argumentParser,
+            "ProxmoxGuests", "TerminalText", argumentParser,
         ],
         path: "Sources/Programs/pipamctl", swiftSettings: small),
     // Runs as root beside the agent: as little as possible.

@@ -207,6 +207,13 @@ enum ImportRules {
                 "Logging",
             ]),
         Target(
+            .agent, "AddressTags",
+            [
+                "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus", "ProxmoxGuests",
+                "GuardedFiles", "Inventory", "Planning", "ClusterState", "HostNetwork", "Control",
+                "OpenSSL", "TerminalText", "Threads", "CSystemCalls",
+            ]),
+        Target(
             .agent, "Provisioning",
             [
                 "ConfigurationFiles", "StateStorage", "AddressAllocation", "AgentStatus",
@@ -223,6 +230,7 @@ enum ImportRules {
         Target(
             .agent, "Operations",
             [
+                "AddressTags", "ProxmoxGuests",
                 "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
                 "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
                 "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState",
@@ -239,21 +247,20 @@ enum ImportRules {
                 "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox",
                 "PHPIPAM", "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire",
                 "WebServing", "OpenSSL", "TerminalText", "Threads", "Logging", "ServiceLifecycle",
-                "UnixSignals",
+                "UnixSignals", "AddressTags",
             ]),
         Target(
             .programs, "pipam",
             [
                 "ConfigurationFiles", "NodeEnrolment", "GuestObservation", "Operations",
                 "PipamAgent", "GuardedFiles", "Control", "ControlText", "TerminalText",
-                "ArgumentParser",
+                "AddressTags", "ArgumentParser",
             ]),
         Target(
             .programs, "pipamctl",
             [
                 "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles", "Sockets",
-                "TerminalText",
-                "ArgumentParser",
+                "ProxmoxGuests", "TerminalText", "ArgumentParser",
             ]),
         Target(.programs, "pipam-observer", ["HostNetwork"]),
     ]

@@ -104,6 +104,8 @@ package final class PartStatus: Sendable {
         /// What `pipam-observer` reports on this host; `nil` where it is not expected.
         package var host: HostSource?
         package var guests: GuestSurvey?
+        /// The address tags of this host's guests, keyed by VMID.
+        package var addressTags: [UInt32: AddressTagsAnswer] = [:]
         /// The leader's last checks of the watched resolvers.
         package var resolvers: [ResolverStatus] = []
         package fileprivate(set) var problems = ProblemRegistry()

@@ -50,6 +50,10 @@ package struct Configuration: Equatable, Sendable {
     package var hearsAllVLANs = false
     /// Whether problems are sent as mail to root.
     package var sendsMail = false
+    /// Whether guests get address tags, or lose them; `nil`: such tags are not pipam's.
+    package var writesAddressTags: Bool?
+    /// Which guests get address tags.
+    package var addressTagFilter = GuestFilter()
     /// The declared networks, sorted.
     package var networks: [Network] = []
     /// Whether claimed addresses are probed, for the networks that say so.

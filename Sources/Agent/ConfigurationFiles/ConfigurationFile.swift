@@ -65,12 +65,7 @@ package enum ConfigurationFile {
             if let path { path } else {
                 try find(environment: environment, systemDirectory: systemDirectory)
             }
-        let file: FileContent
-        do {
-            file = try FileContent(path: path, maximumOctets: maximumOctets)
-        } catch {
-            throw .unreadable(path: path, reason: error.reason)
-        }
+        let file = try content(of: path)
         let source = Source(
             document: try read(file.octets, DocumentFormat(path: path), path: path),
             surroundings: .init(
@@ -81,6 +76,29 @@ package enum ConfigurationFile {
             let shared = SharedSettingsFile(in: source.document, proxmoxRoot: proxmoxRoot)
         else { return try source.decoded() }
         return try load(source, beside: shared, for: purpose)
+    }
+
+    /// Reads `address_tags.enabled` alone. Unlike `load`, it opens no file that the agent's user
+    /// can replace, so root may rely on it.
+    package static func writesAddressTags() throws(ConfigurationError) -> Bool? {
+        let path = try find(environment: [:])
+        var document = try read(content(of: path).octets, DocumentFormat(path: path), path: path)
+        let root = Configuration.Cluster.proxmoxRoot
+        if let file = SharedSettingsFile(in: document, proxmoxRoot: root), file.read() != .absent {
+            let path = file.path
+            let shared = try read(content(of: path).octets, DocumentFormat(path: path), path: path)
+            document = try SharedSettings.merged(document, with: shared, path: path)
+        }
+        return ConfigurationSection(document.asMeant(), path: []).section("address_tags")
+            .boolean("enabled")
+    }
+
+    private static func content(of path: String) throws(ConfigurationError) -> FileContent {
+        do {
+            return try FileContent(path: path, maximumOctets: maximumOctets)
+        } catch {
+            throw .unreadable(path: path, reason: error.reason)
+        }
     }
 
     /// The host's own file, parsed.

@@ -1,4 +1,3 @@
-import CSystemCalls
 import Glibc
 import GuardedFiles
 import Threads
@@ -26,7 +25,7 @@ package enum FileCopies {
     ) -> String? {
         guard let name = path.split(separator: "/").last else { return nil }
         let copy = "\(directory)/\(name)"
-        guard let original = Stamp(path), let copied = Stamp(copy) else { return nil }
+        guard let original = FileStamp(path), let copied = FileStamp(copy) else { return nil }
         let isNew = abs(nowSeconds - original.changedSeconds) < timeoutSeconds
         return original == copied || isNew ? copy : nil
     }
@@ -57,30 +56,14 @@ package enum FileCopies {
 
     private static func isBeingCopied(_ path: String) -> Bool {
         guard access(path, R_OK) != 0, errno == EACCES, FileContent.exists(directory),
-            let name = path.split(separator: "/").last, let original = Stamp(path)
+            let name = path.split(separator: "/").last, let original = FileStamp(path)
         else { return false }
         return abs(Int64(WallClock.nowSeconds()) - original.changedSeconds) < timeoutSeconds
-            && original != Stamp("\(directory)/\(name)")
+            && original != FileStamp("\(directory)/\(name)")
     }
 
     /// The error message, with remedy, for an unreadable file that has no up-to-date copy.
     package static let absence =
         "this user may not read it, and there is no up-to-date copy of it; check systemctl status "
         + "pipam-files"
-
-    /// Size and time of change, which everybody can see who may enter the directories above a file.
-    private struct Stamp: Equatable {
-        let octets: UInt64
-        let changedSeconds: Int64
-
-        /// `nil` if there is no regular file.
-        init?(_ path: String) {
-            var status = pipam_file_status()
-            guard pipam_status_of_path(path, &status) == 0, status.kind == pipam_file_regular else {
-                return nil
-            }
-            octets = status.octets
-            changedSeconds = status.changed_seconds
-        }
-    }
 }

@@ -12,7 +12,7 @@ enum SharedSettings {
         "mapping", "dns", "skip_cidrs", "only_tags", "only_pools", "skip_tags", "skip_pools",
         "ip_map", "stopped", "brake", "ipam", "full_reconcile_interval", "drift_check_interval",
         "name_source", "ipv6_inherit_ipv4_fqdn",
-        "hand_over_vote", "network", "listening", "notify",
+        "hand_over_vote", "network", "listening", "notify", "address_tags",
     ]
     /// Of `[nameserver]` it may have this table only: the keys that sign dynamic updates.
     private static let keyTable = (section: "nameserver", name: "keys")

@@ -65,7 +65,9 @@ package struct Subjects: Sendable {
             store: store, editor: editor, peers: peers, secrets: signing.keys.secrets, files: files,
             resolvers: resolvers)
     }
-    var guests: GuestOperations { .init(store: store, parts: parts, diagnosis: diagnosis) }
+    var guests: GuestOperations {
+        .init(store: store, peers: peers, parts: parts, files: files, diagnosis: diagnosis)
+    }
     var guestEdits: GuestEditOperations { .init(editor: editor) }
     var hosts: HostOperations { .init(store: store, memberList: memberList) }
     var entries: EntryOperations {

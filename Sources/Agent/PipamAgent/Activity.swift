@@ -15,6 +15,8 @@ struct Activity: LastingWork {
     let reviewGuests: @Sendable () async -> Void
     /// Reports the devices on this host's bridges, until the task is cancelled.
     let watchDevices: @Sendable () async -> Void
+    /// Keeps the address tags of this host's guests right, until the task is cancelled.
+    let watchTags: @Sendable () async -> Void
     let hosts: MemberHosts
     let publishing: [ReconcilerLoop]
     /// The IPAM servers, which know addresses that others hold.
@@ -34,6 +36,7 @@ struct Activity: LastingWork {
             group.addTask { await otherHosts?.run() }
             group.addTask { await reviewGuests() }
             group.addTask { await watchDevices() }
+            group.addTask { await watchTags() }
             group.addTask { await followSettings() }
             for loop in publishing {
                 group.addTask { await loop.run() }

@@ -66,6 +66,7 @@ extension Agent {
             problemsChanged.send()
         }
         wakePublishing()
+        stateChanged.send()
         if applied.changesReservations {
             reservationsChanged.forFiles.send()
             reservationsChanged.forLeases.send()

@@ -1,3 +1,4 @@
+import AddressTags
 import AddressAllocation
 import AgentStatus
 import ClusterMembership
@@ -60,11 +61,13 @@ extension Agent {
         let (markingCluster, interim) = await stateStore.read {
             ($0.markingCluster ?? id, $0.interimCluster)
         }
+        let tags = TagWatch(loaded.configuration, stateStore: stateStore, parts: parts)
         return Activity(
             proposer: proposer, watch: watch, hostWatch: hostWatch,
             otherHosts: otherHosts(loaded.configuration, proposer, at: hostWatch.expectedPath),
             reviewGuests: { [cluster] in await proposer.run { await cluster.watchAssignment() } },
             watchDevices: { await devices.run(listens: loaded.configuration.hearsDevices) },
+            watchTags: { await tags.run(changed: stateChanged) { host.picture } },
             hosts: MemberHosts(stateStore: stateStore, logger: logger),
             publishing: try publishingLoops(
                 loaded.configuration, cluster: markingCluster, interim: interim),

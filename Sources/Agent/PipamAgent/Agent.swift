@@ -45,6 +45,8 @@ package struct Agent: Sendable {
     let addressServers: AddressServers
     /// Sent when claims of addresses may have ended.
     let claimsEnded = Signal()
+    /// Sent when commands were applied, for the address tags.
+    let stateChanged = Signal()
     let files: SettingsProposer
     let mail: MailExchange
     /// The activities for configurations that were read again; only the latest counts.

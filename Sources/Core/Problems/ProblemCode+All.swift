@@ -30,6 +30,7 @@ extension ProblemCode {
         guestAliasTaken, guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts,
         recordsLeftBehind, accessListIgnored, apiCaution, providerLacksPermission,
         entryMoved, entrySplit, recordOutsideZones, recordTargetMissing,
+        addressTagRemoved, addressTagsFailing,
     ]
 }
 

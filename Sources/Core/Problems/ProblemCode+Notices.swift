@@ -152,3 +152,16 @@ extension ProblemCode {
         "An alias, or a CNAME, MX or SRV record of yours, leads nowhere in pipam's zones.",
         remedy: "change it with pipamctl record set, or remove it")
 }
+
+// MARK: - Address tags
+
+extension ProblemCode {
+    package static let addressTagRemoved = Self(
+        "address_tag_removed", .notice, .guests, title: "Address tag keeps being removed",
+        "Something removed a guest's address tag twice in a week, so pipam no longer writes it.",
+        remedy: "give Terraform ignore_changes = [tags], then add the tag once by hand")
+    package static let addressTagsFailing = Self(
+        "address_tags_failing", .notice, .host, title: "Address tags not written",
+        "This host cannot write the address tags of its guests.",
+        remedy: "see journalctl -u pipam-tags; pipam keeps trying")
+}

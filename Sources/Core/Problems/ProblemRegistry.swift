@@ -6,7 +6,7 @@ package struct ProblemRegistry: Sendable {
     package enum Owner: Hashable, Comparable, Sendable {
         case nameServer, certificateFiles, controlSocket, webSocket, metrics
         case smartProxy, smartProxyCertificates, dhcpFiles
-        case configuration, api, observer, listening, guestReports
+        case configuration, api, observer, listening, guestReports, addressTags
         /// Checks the cluster, the zones and the clock.
         case state
         /// Checks all guests.

@@ -109,13 +109,16 @@ package struct GuestConfiguration: Hashable, Sendable {
 
 /// Parses the `tags` value of a guest's configuration.
 package enum TagList {
-    /// Splits at `;`, `,`, white space and NUL, as Proxmox's own readers do (PVE::Tools,
-    /// split_list). Sorted, no duplicates.
+    /// The tags, sorted and without duplicates.
     package static func split(_ text: String) -> [String] {
-        let parts = text.cut(toOctets: Bounds.tags).utf8.split { octet in
-            octet <= 0x20 || octet == UInt8(ascii: ";") || octet == UInt8(ascii: ",")
-        }
-        return Set(parts.map { String(decoding: $0, as: UTF8.self) }).sorted()
+        Set(words(text.cut(toOctets: Bounds.tags))).sorted()
+    }
+
+    /// Splits at `;`, `,`, white space and NUL, as Proxmox's own readers do (PVE::Tools,
+    /// split_list).
+    static func words(_ text: String) -> [String] {
+        text.utf8.split { $0 <= 0x20 || $0 == UInt8(ascii: ";") || $0 == UInt8(ascii: ",") }
+            .map { String(decoding: $0, as: UTF8.self) }
     }
 }
 

@@ -1,4 +1,4 @@
-import Inventory
+package import Inventory
 
 /// A guest's configuration file below `/etc/pve/nodes/{node}` (qm.conf(5), pct.conf(5)).
 ///
@@ -7,6 +7,10 @@ import Inventory
 ///     [PENDING]              <- what follows waits for a restart, or is a snapshot's
 ///     [special:cloudinit]    <- what the cloud-init drive still has in place of the values above
 package enum GuestConfigurationFile {
+    /// The file's path below `/etc/pve`.
+    package static func name(of vmid: UInt32, _ kind: Guest.Kind, on node: String) -> String {
+        "nodes/\(node)/\(kind == .qemu ? "qemu-server" : "lxc")/\(vmid).conf"
+    }
 
     /// The values in force that `GuestConfiguration` reads, by key. Nothing else leaves this
     /// function, since the file has passwords too.
@@ -18,7 +22,7 @@ package enum GuestConfigurationFile {
             if line.first == UInt8(ascii: "#") {
                 notes.append(decoded(line.dropFirst()))
             } else if let (key, value) = pair(line), isWanted(key) {
-                values[key] = value
+                values[key] = key == "description" ? value : value.cut(toOctets: Bounds.tags)
             }
         }
         if !notes.isEmpty {
@@ -26,13 +30,26 @@ package enum GuestConfigurationFile {
         }
         let applied = lines.drop { !$0.starts(with: "[special:cloudinit]".utf8) }.dropFirst()
         for (key, value) in applied.prefix(while: { !isHeading($0) }).compactMap(pair) {
-            if isCloudInitValue(key) { values[key] = value }
+            if isCloudInitValue(key) { values[key] = value.cut(toOctets: Bounds.tags) }
             guard key == "added" else { continue }
             for added in value.split(separator: ",").map(\.trimmed) where isCloudInitValue(added) {
                 values[added] = nil
             }
         }
         return values
+    }
+
+    /// All values before the first section, in their full length.
+    static func wholeValues(in octets: [UInt8]) -> [String: String] {
+        let lines = octets.split(separator: UInt8(ascii: "\n")).prefix { !isHeading($0) }
+        return Dictionary(lines.compactMap(pair)) { _, last in last }
+    }
+
+    static func hasPendingChanges(_ octets: [UInt8]) -> Bool {
+        octets.split(separator: UInt8(ascii: "\n")).filter(isHeading).contains { line in
+            let heading = String(decoding: line, as: UTF8.self).trimmed.asciiLowercased
+            return heading == "[pending]" || heading == "[pve:pending]"
+        }
     }
 
     private static func isHeading(_ line: ArraySlice<UInt8>) -> Bool {
@@ -54,7 +71,7 @@ package enum GuestConfigurationFile {
         if key.elementsEqual("description".utf8) {
             return ("description", decoded(ArraySlice(value.utf8)))
         }
-        return (String(decoding: key, as: UTF8.self), value.cut(toOctets: Bounds.tags))
+        return (String(decoding: key, as: UTF8.self), value)
     }
 
     private static let wanted: Set<String> = [

@@ -97,8 +97,14 @@ package struct ChildProgram: Sendable {
         var words = ([path] + arguments).map { strdup($0) } + [nil]
         var variables = environment.map { strdup($0) } + [nil]
         defer { (words + variables).forEach { free($0) } }
+        // Swift's threads block signals, and Proxmox's programs time out by SIGALRM.
+        var (attributes, blocked) = (posix_spawnattr_t(), sigset_t())
+        posix_spawnattr_init(&attributes)
+        defer { posix_spawnattr_destroy(&attributes) }
+        posix_spawnattr_setsigmask(&attributes, &blocked)
+        posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK))
         var process: pid_t = 0
-        let failure = posix_spawn(&process, path, &actions, nil, &words, &variables)
+        let failure = posix_spawn(&process, path, &actions, &attributes, &words, &variables)
         guard failure == 0 else {
             throw Failure(
                 reason: "\(path) cannot be started: \(String(cString: strerror(failure)))",

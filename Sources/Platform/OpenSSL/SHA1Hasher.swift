@@ -1,7 +1,7 @@
 import COpenSSL
 
-/// SHA-1 (FIPS 180-4) for the hashed names of RFC 5155, whose security does not depend on SHA-1
-/// being free of collisions. It needs no heap memory.
+/// SHA-1 (FIPS 180-4) for the hashed names of RFC 5155 and for Proxmox's digests of files. Neither
+/// depends on SHA-1 being free of collisions. It needs no heap memory.
 package enum SHA1Hasher {
     /// The length of a digest in octets.
     package static let octets = 20
@@ -14,6 +14,14 @@ package enum SHA1Hasher {
         let place = digest.baseAddress?.assumingMemoryBound(to: UInt8.self)
         let status = pipam_sha1(octets.baseAddress, octets.count, place)
         precondition(status == 1, "no SHA-1: \(lastErrorText())")
+    }
+
+    /// The digest in hexadecimal digits.
+    package static func text(of octets: [UInt8]) -> String {
+        withUnsafeTemporaryAllocation(byteCount: Self.octets, alignment: 1) { buffer in
+            octets.withUnsafeBytes { hash($0, into: buffer) }
+            return buffer.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
+        }
     }
 
     /// The digest's 20 octets as three big-endian numbers, which sort as the octets do.

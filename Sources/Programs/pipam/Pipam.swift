@@ -1,3 +1,4 @@
+import AddressTags
 import ArgumentParser
 import ConfigurationFiles
 import Control
@@ -20,7 +21,7 @@ struct Pipam: AsyncParsableCommand {
         version: PipamVersion.text,
         subcommands: [
             Run.self, Output.self, Reconcile.self, Clean.self, Health.self, CheckConfig.self,
-            Enroll.self, Web.self, Setup.self, Version.self,
+            Enroll.self, Web.self, Setup.self, WriteTags.self, Version.self,
         ])
 
     /// First reports a command that is misspelt or belongs to `pipamctl`.
@@ -113,6 +114,18 @@ struct CheckConfig: AsyncParsableCommand {
                 path: common.config, environment: common.environment)
             warnings.forEach(StandardStreams.complain)
             try StandardStreams.emit("\(path): valid\n")
+        }
+    }
+}
+
+/// `pipam write-tags`
+struct WriteTags: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: "Write address tags for the agent; systemd starts this.")
+
+    func run() throws {
+        guard TagHelper.serve() else {
+            throw ValidationError("Only systemd starts this. Run pipamctl setup --address-tags.")
         }
     }
 }

@@ -8,14 +8,17 @@ package enum GuestAPI {
     /// - Example: {name: web1, network: 10.0.0.0/24, tag: web, pool: shop}
     package static let list = ControlOperation<GuestQuery, GuestListAnswer>(
         .get("/v1/guests", reading: .stale, remote: .readOnly), defaults: .init(),
-        fields: [Field("name", \.name, .text(255))] + GuestQuery.filterFields)
+        fields: [
+            Field("name", \.name, .text(255)), Field("address_tags", \.showsAddressTags, .flag),
+        ] + GuestQuery.filterFields)
 
     /// Get one guest with all its names and addresses.
     /// - ID: getGuest
     /// - `vmid`: The guest's number in Proxmox.
     /// - Example: {vmid: 101}
     package static let show = ControlOperation<UInt32, GuestAnswer>(
-        .get("/v1/guests/{vmid}", reading: .stale, remote: .readOnly), defaults: 0,
+        .get("/v1/guests/{vmid}", reading: .stale, remote: .readOnly, membersMayAsk: true),
+        defaults: 0,
         fields: [Field("vmid", \.self, .number).required()])
 
     /// Get the named guests as Ansible's inventory.
@@ -205,6 +208,8 @@ package struct ForgetRequest: ConditionalRequest, Hashable {
 package struct GuestQuery: FilteredQuery {
     /// Only guests with this name in Proxmox, and those that claim it in DNS.
     package var name: String?
+    /// Also list the address tags that each guest would get.
+    package var showsAddressTags = false
     package var filter = ListFilter()
 
     package init(name: String? = nil) { self.name = name }

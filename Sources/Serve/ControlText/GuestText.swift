@@ -45,7 +45,8 @@ extension GuestAnswer {
     package var text: String {
         let lead = head.printable + (note.map { "\nNote: \($0.printable)" } ?? "")
         let linkLine = link.map { "\nLink: \($0.printable)" } ?? ""
-        return lead + linkLine + "\n\n" + interfaceTable + "\n"
+        let tagLine = addressTags.map { "\nAddress tags: \($0.text.printable)" } ?? ""
+        return lead + linkLine + tagLine + "\n\n" + interfaceTable + "\n"
             + items("NAME", names, withInterface: false) + "\n"
             + items("ADDRESS", addresses, withInterface: true)
             + recordTable + section("Set with pipamctl guest set", overrides?.lines ?? [])
@@ -150,4 +151,12 @@ extension GuestAnswer {
 extension GuestListAnswer.GuestSummary {
     /// Whether it runs, or why it is not there.
     var state: String { isMissing == true ? "not back yet" : isGone ? "destroyed" : status }
+}
+
+extension AddressTagsAnswer {
+    fileprivate var text: String {
+        let list = tags.map { $0.isEmpty ? "none" : $0.joined(separator: " ") } ?? "unknown"
+        let verdict = tags?.isEmpty == false ? "; not updated" : ""
+        return list + (reason.map { "\(verdict), because \($0)" } ?? "")
+    }
 }

@@ -54,6 +54,9 @@ import Testing
         "hand_over_vote = true", "metrics.enabled = false", "metrics.listen = \"[::1]:9553\"",
         "listening.enabled = true", "listening.ask = true", "web.enabled = true",
         "listening.devices = true", "listening.all_vlans = true", "notify.enabled = true",
+        "address_tags.enabled = true", "address_tags.only_tags = [\"web\"]",
+        "address_tags.only_pools = [\"web\"]", "address_tags.skip_tags = [\"web\"]",
+        "address_tags.skip_pools = [\"web\"]",
     ]
 
     @Test(arguments: samples) func theKeyMakesADifference(line: String) throws {

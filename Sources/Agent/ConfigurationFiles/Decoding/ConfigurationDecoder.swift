@@ -90,6 +90,7 @@ struct ConfigurationDecoder {
         configuration.skippedNetworks = networks(root, "skip_cidrs") ?? []
         configuration.usesHostNames = root.text("name_source")?.asciiLowercased == "agent"
         configuration.guestFilter = guestFilter(root)
+        configuration.addressTagFilter = guestFilter(root.section("address_tags"))
         configuration.addressTranslations = translations(root)
     }
 

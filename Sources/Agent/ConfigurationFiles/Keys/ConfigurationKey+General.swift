@@ -61,6 +61,20 @@ extension ConfigurationKey {
             Setting(
                 "notify.enabled", \.sendsMail, .boolean,
                 "Send problems as mail to root, which Proxmox passes to its notification targets."),
+            Setting(
+                "address_tags.enabled", \.writesAddressTags, .boolean,
+                default: "(tags are left alone)",
+                "Show addresses as tags in Proxmox, such as ip-10.0.5.11; false removes them."),
+            Setting(
+                "address_tags.only_tags", .texts, default: "[]", "As only_tags, for address tags."),
+            Setting(
+                "address_tags.only_pools", .texts, default: "[]", "As only_pools, for address tags."
+            ),
+            Setting(
+                "address_tags.skip_tags", .texts, default: "[]", "As skip_tags, for address tags."),
+            Setting(
+                "address_tags.skip_pools", .texts, default: "[]", "As skip_pools, for address tags."
+            ),
             Setting("log.level", \.logLevel, .choice, "How much is logged."),
         ])
 

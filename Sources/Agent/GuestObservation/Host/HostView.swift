@@ -1,4 +1,4 @@
-import HostNetwork
+package import HostNetwork
 import Inventory
 import Proxmox
 import ProxmoxGuests
@@ -193,6 +193,11 @@ package final class HostView: Sendable {
             let isCurrent = picture.places.isCertain && picture.problem == nil
             return values.isAuthority(at: now) && isCurrent ? picture.sdn : SDNReport()
         }
+    }
+
+    /// What the observer sees; `nil` while that may be out of date.
+    package var picture: HostPicture? {
+        values.withLock { $0.isAuthority(at: .now) && $0.silence == nil ? $0.picture : nil }
     }
 
     /// The SDN zone of a vnet; `nil` for a plain bridge.

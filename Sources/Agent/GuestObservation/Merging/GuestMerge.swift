@@ -20,6 +20,7 @@ package struct GuestMerge: Sendable {
     let showsNotes: Bool?
     private var gracePeriods: GracePeriods?
     private let notes = GuestNotesReader()
+    private let ownsAddressTags: Bool
     private var courses: [UInt32: GuestCourse] = [:]
     /// Where Proxmox's files have the guests; `nil` while the host is silent.
     private var places: GuestPlaces?
@@ -37,6 +38,7 @@ package struct GuestMerge: Sendable {
         keepsNeighbours = isOnce || configuration.usesNeighbours
         keepsHeard = isOnce || configuration.listensToGuests == true
         asksGuests = configuration.asksGuests == true
+        ownsAddressTags = configuration.writesAddressTags != nil
         showsNotes = configuration.netBox.map { $0.fields?.contains("comments") ?? true }
         gracePeriods = isOnce ? nil : GracePeriods()
     }
@@ -142,6 +144,7 @@ package struct GuestMerge: Sendable {
             return nil
         }
         if phase == .restored, let known { report = known.restored(under: report.guest) }
+        if ownsAddressTags { report = report.withoutAddressTags }
         if phase == .backedUp {
             (report.guest.runState, report.addresses) = (.stopped, .unknown(reason: .stopped))
         }
@@ -235,6 +238,15 @@ extension Guest {
         guest.lock = stub.isInTransition ? stub.lock : "create"
         guest.node = stub.node
         return GuestReport(guest: guest, addresses: .unknown(reason: .locked))
+    }
+}
+
+extension GuestReport {
+    /// The report without pipam's own tags, which must not select, trust or change a guest.
+    package var withoutAddressTags: GuestReport {
+        var report = self
+        report.guest.tags.removeAll { AddressTag(tag: $0) != nil }
+        return report
     }
 }
 

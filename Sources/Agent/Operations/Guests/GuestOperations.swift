@@ -1,3 +1,7 @@
+import AddressTags
+import ClusterMembership
+import ConfigurationFiles
+import ProxmoxGuests
 import AgentStatus
 import ClusterState
 import Control
@@ -9,7 +13,9 @@ import Zones
 /// Lists and shows guests, also for Ansible and Prometheus.
 struct GuestOperations: Sendable {
     let store: ControlStore
+    let peers: Peers
     let parts: PartStatus
+    let files: SettingsProposer?
     let diagnosis: GuestDiagnosis
 
     var routes: [Route] {
@@ -29,11 +35,18 @@ struct GuestOperations: Sendable {
         )
         let ids = query.name.map { state.guests(named: $0) } ?? Array(state.guests.keys)
         var judge = HearingJudge(state)
+        let tagged = files?.loaded.configuration.addressTagFilter ?? GuestFilter()
         return GuestListAnswer(
             index: state.index,
             guests: ids.sorted().compactMap { id in
                 guard let entry = state.guests[id], selection.admits(entry) else { return nil }
-                return .init(entry, in: state, aliases: aliases, judge: &judge)
+                var summary = GuestListAnswer.GuestSummary(
+                    entry, in: state, aliases: aliases, judge: &judge)
+                if query.showsAddressTags {
+                    summary?.addressTags =
+                        TagChoice(for: id.vmid, in: state, filter: tagged).tags?.texts
+                }
+                return summary
             })
     }
 
@@ -53,7 +66,24 @@ struct GuestOperations: Sendable {
             nowSeconds: store.clock(), problem: diagnosis.problem(of: entry.guest, in: state))
         var answer = view.answer
         answer.isHidden = entry.hiding == nil ? nil : true
+        if entry.goneAtSeconds == nil {
+            answer.addressTags = await addressTags(of: entry.guest, among: state.memberList)
+        }
         return answer
+    }
+
+    /// Asks the guest's host, which alone knows its address tags.
+    private func addressTags(of guest: Guest, among members: [Member]) async -> AddressTagsAnswer? {
+        guard let isOn = files?.loaded.configuration.writesAddressTags else { return nil }
+        var answer = parts.current.addressTags[guest.id.vmid]
+        if guest.node != peers.nodeName, !ControlForwarding.isUnderWay,
+            let host = members.first(where: { $0.name == guest.node && $0.successor == nil })
+        {
+            let call = GuestAPI.show(guest.id.vmid)
+            answer = try? await peers.ask(host, call, within: .seconds(2))?.addressTags
+        }
+        guard isOn, answer == nil else { return answer }
+        return AddressTagsAnswer(tags: nil, reason: "pipam on \(guest.node) has not reported them")
     }
 
     func inventory(_ choice: GuestChoice) async -> AnsibleInventory {

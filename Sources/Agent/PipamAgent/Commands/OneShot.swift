@@ -29,7 +29,10 @@ package enum OneShot {
         let (test, collection) = try await source.readOnce()
         test.cautions.forEach { warn("\($0.message); \($0.remedy)") }
         let notes = GuestNotesReader()
-        let reports = collection.reports.map(notes.applied(to:))
+        var reports = collection.reports.map(notes.applied(to:))
+        if loaded.configuration.writesAddressTags != nil {
+            reports = reports.map(\.withoutAddressTags)
+        }
         let latecomers = await latecomers(loaded.configuration)
         for body: Command.Body in [
             .configure(

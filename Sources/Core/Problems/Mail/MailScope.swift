@@ -12,6 +12,7 @@ extension ProblemCode {
     /// Who sends problems of this code; `nil` if nobody does.
     package var mailScope: MailScope? {
         if self == .noQuorum { return .quorum }
+        if self == .addressTagRemoved || self == .addressTagsFailing { return .host }
         if isKnownToLeader || Self.ofCluster.contains(self) { return .cluster }
         return severity == .error && self != .leaderProblem ? .host : nil
     }

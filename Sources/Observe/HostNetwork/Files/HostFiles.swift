@@ -1,16 +1,17 @@
 import CSystemCalls
 import Glibc
-import Inventory
+package import Inventory
+import ProxmoxGuests
 
 /// Reads Proxmox's files on this host, and the kernel's in /proc and /sys.
-struct HostFiles: Sendable {
+package struct HostFiles: Sendable {
     /// The directory below which everything is read; empty except in tests.
     let root: String
 
     /// Longer files are not read.
     private static let maximumOctets = 16 << 20
 
-    init(root: String = "") { self.root = root }
+    package init(root: String = "") { self.root = root }
 
     /// Where pmxcfs is mounted.
     var clusterRoot: String { "\(root)/etc/pve" }
@@ -26,8 +27,7 @@ struct HostFiles: Sendable {
 
     /// The text of a guest's configuration; `nil` if it cannot be read now.
     func configuration(of vmid: UInt32, _ entry: GuestList.Entry) -> [UInt8]? {
-        let folder = entry.kind == .qemu ? "qemu-server" : "lxc"
-        return clusterFile("nodes/\(entry.node)/\(folder)/\(vmid).conf")
+        clusterFile(GuestConfigurationFile.name(of: vmid, entry.kind, on: entry.node))
     }
 
     /// The folders with the configurations of a host's guests.
@@ -47,7 +47,7 @@ struct HostFiles: Sendable {
 
     /// Whether the guest has processes: its control group is not empty (cgroups(7), cgroup.events),
     /// or the process in a VM's PID file is alive.
-    func hasProcesses(_ vmid: UInt32, _ kind: Guest.Kind) -> Bool {
+    package func hasProcesses(_ vmid: UInt32, _ kind: Guest.Kind) -> Bool {
         switch kind {
         case .lxc: isPopulated("lxc/\(vmid)")
         case .qemu: isPopulated("qemu.slice/\(vmid).scope") || runsByFile(vmid)

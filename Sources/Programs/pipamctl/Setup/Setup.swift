@@ -83,6 +83,11 @@ struct Setup: AsyncParsableCommand {
         help: "Send problems through Proxmox's notifications, as mail to root.")
     var notify: Bool?
 
+    @Flag(
+        inversion: .prefixedNo,
+        help: "Show each guest's IPv4 addresses in Proxmox, as tags such as ip-10.0.5.11.")
+    var addressTags: Bool?
+
     @Option(
         help: "On a host without Proxmox VE: the URL of the Proxmox API, such as https://pve1:8006."
     )
@@ -160,6 +165,9 @@ struct Setup: AsyncParsableCommand {
         let questions = SetupQuestions(
             given: try given(), isAsked: isAsked && !dryRun,
             commonLevel: cluster?.standing == .member ? cluster?.highestLevel : nil)
+        if addressTags != nil {
+            try AddressTagSetup.check(on: host, commonLevel: questions.commonLevel)
+        }
         let seen = await GuestNetwork.seen(by: client)
         let known = (try? await client.answer(to: NetworkAPI.list()).networks) ?? []
         if questions.isAsked {
@@ -169,8 +177,10 @@ struct Setup: AsyncParsableCommand {
         }
         let domain = try await DomainChoice(questions: questions, host: host, client: client)
             .run(try SetupSettings(host))
-        let (plan, answers) = try prepare(
+        var (plan, answers) = try prepare(
             host, program, questions, domain: domain, seen: seen, known: known)
+        let tags = addressTags.map { AddressTagSetup(isOn: $0, client: client) }
+        plan.tagPreview = await tags?.preview() ?? ""
         guard try isWanted(plan) else { throw ExitCode.failure }
         if dryRun { return try StandardStreams.emit(await FirewallAdvice.text(from: client)) }
         let approval = await SettingsApproval(client, plan.settings, on: host)
@@ -180,14 +190,8 @@ struct Setup: AsyncParsableCommand {
             let counts = try await approval.run(agrees: isAgreed)
             guard counts else { throw CommonOptions.attention }
         }
-        if plan.settings.servesPage == true {
-            try StandardStreams.emit(
-                """
-                \nThe web page is at \(plan.settings.pageURL(on: host).printable)
-                Log in to Proxmox under the same host name, or open a link from pipamctl web.\n
-                """
-            )
-        }
+        if addressTags == false { try await tags?.awaitRemoval() }
+        try StandardStreams.emit(plan.pageNote)
         try await conclude(answers, plan.settings.ownDomains, client) {
             try await mapNewNetworks(answers, on: host, client, service)
         }
@@ -280,6 +284,7 @@ struct Setup: AsyncParsableCommand {
             try settings.showProxmoxCertificate(shows)
         }
         if let proxmoxAccessList { try settings.followAccessList(proxmoxAccessList) }
+        if let addressTags { try settings.writeAddressTags(addressTags) }
         if let places = listen.places { try settings.answer(at: places) }
         var commands: [AccountCommand] = []
         var token: String?
@@ -327,7 +332,8 @@ struct Setup: AsyncParsableCommand {
     private func isWanted(_ plan: SetupPlan) throws -> Bool {
         guard !plan.isEmpty else {
             try StandardStreams.emit(
-                "\nEverything is set up already.\n" + plan.settings.ownDomains.text)
+                "\nEverything is set up already.\n" + plan.settings.ownDomains.text
+                    + plan.tagPreview)
             return true
         }
         try StandardStreams.emit(plan.text)

@@ -1,5 +1,6 @@
 import Control
 import Glibc
+import TerminalText
 
 /// All changes that setup will make, in this order. They are shown before they are made.
 struct SetupPlan {
@@ -11,6 +12,8 @@ struct SetupPlan {
     var token: String?
     /// The file to remove, so that the agent takes port 53.
     var portRecord: String?
+    /// What happens to the guests' address tags; empty if their switch is not given.
+    var tagPreview = ""
 
     var isEmpty: Bool {
         accounts.isEmpty && settings.changed.isEmpty && token == nil && portRecord == nil
@@ -18,7 +21,9 @@ struct SetupPlan {
 
     /// Whether every line that somebody wrote stays, and every program keeps its port, so that
     /// Enter may confirm the plan.
-    var isHarmless: Bool { portRecord == nil && settings.changed.allSatisfy(\.onlyAdds) }
+    var isHarmless: Bool {
+        portRecord == nil && tagPreview.isEmpty && settings.changed.allSatisfy(\.onlyAdds)
+    }
 
     /// The plan as it is shown before the question.
     var text: String {
@@ -41,7 +46,16 @@ struct SetupPlan {
                 "\nAnother program had port 53 first. pipam takes the port as soon as it is free, "
             text += "and that program\ncan then not start there.\n"
         }
-        return text + settings.ownDomains.text + (settings.domainChange?.text ?? "")
+        return text + settings.ownDomains.text + (settings.domainChange?.text ?? "") + tagPreview
+    }
+
+    /// Where the page is after the changes; empty if this host serves none.
+    var pageNote: String {
+        guard settings.servesPage == true else { return "" }
+        return """
+            \nThe web page is at \(settings.pageURL(on: host).printable)
+            Log in to Proxmox under the same host name, or open a link from pipamctl web.\n
+            """
     }
 
     /// Makes all changes. After an error the earlier ones stay, and a second run goes on.

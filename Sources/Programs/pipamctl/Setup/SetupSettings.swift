@@ -194,6 +194,11 @@ struct SetupSettings {
         if shared == nil { try changeOwn(text) } else { shared?.text = text }
     }
 
+    mutating func writeAddressTags(_ isWanted: Bool) throws(ControlError) {
+        guard isWanted != shared?.text.flag(["address_tags", "enabled"]) else { return }
+        try shared?.text.set("enabled", in: ["address_tags"], to: "\(isWanted)")
+    }
+
     /// `nil` if nobody has decided.
     var servesPage: Bool? { own.text.flag(["web", "enabled"]) }
 

@@ -26,6 +26,8 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package var link: String?
     /// Its name, if it has none because the operator has given that to something else.
     package var cededName: CededNameAnswer?
+    /// Its address tags in Proxmox; missing if pipam writes none.
+    package var addressTags: AddressTagsAnswer?
     /// For `seen` of an edit.
     package var fingerprint: Fingerprint?
     /// `true` if the operator hides it; otherwise missing.
@@ -236,5 +238,18 @@ extension GuestAnswer {
             self.ttl = ttl
             self.data = data
         }
+    }
+}
+
+/// The tags that show a guest's addresses in Proxmox.
+package struct AddressTagsAnswer: Codable, Hashable, Sendable {
+    /// The address tags that the guest has now; missing if its host cannot tell.
+    package let tags: [String]?
+    /// Why a tag is missing or may be old; missing if all is right.
+    package let reason: String?
+
+    package init(tags: [String]?, reason: String?) {
+        self.tags = tags
+        self.reason = reason
     }
 }

@@ -57,6 +57,8 @@ extension GuestListAnswer {
         package var isHidden: Bool?
         /// Its name, if it has none because the operator has given that to something else.
         package var cededName: CededNameAnswer?
+        /// With `address_tags`: those that it would get; missing if its tags would be left alone.
+        package var addressTags: [String]?
 
         package init(
             vmid: UInt32, type: String, node: String, status: String, name: String? = nil,

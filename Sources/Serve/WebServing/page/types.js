@@ -17,6 +17,7 @@
  *   warning?: string}} AddressReleaseAnswer
  * @typedef {{address: string, routing_domain: string, last?: string, count: number,
  *   holder?: AddressHolder, others: AddressHolder[], is_conflict: boolean}} AddressRow
+ * @typedef {{tags?: string[], reason?: string}} AddressTagsAnswer
  * @typedef {{version: number, names: number}} AppliedSettings
  * @typedef {{provider: string, zone: string, is_newly_approved: boolean, done: number,
  *   left: number, problem?: string, remedy?: string}} AppliedZone
@@ -51,10 +52,10 @@
  * @typedef {{index: number, vmid: number, type: string, node: string, status: string,
  *   name?: string, host_name?: string, is_template: boolean, is_gone: boolean,
  *   overrides?: GuestOverrides, note?: string, link?: string, ceded_name?: CededName,
- *   fingerprint?: number, is_hidden?: boolean, pool?: string, tags: string[], virtual_cpus: number,
- *   memory_bytes: number, disk_bytes: number, interfaces: GuestInterface[], names: GuestItem[],
- *   addresses: GuestItem[], duplicates?: TopologyDuplicate[],
- *   problem?: ReportedProblem}} GuestAnswer
+ *   address_tags?: AddressTagsAnswer, fingerprint?: number, is_hidden?: boolean, pool?: string,
+ *   tags: string[], virtual_cpus: number, memory_bytes: number, disk_bytes: number,
+ *   interfaces: GuestInterface[], names: GuestItem[], addresses: GuestItem[],
+ *   duplicates?: TopologyDuplicate[], problem?: ReportedProblem}} GuestAnswer
  * @typedef {{running: number, named: number, left_out: number}} GuestCount
  * @typedef {{index: number, vmid: number, is_hidden: boolean, names: string[],
  *   edit?: EditReport}} GuestHideAnswer
@@ -74,7 +75,8 @@
  *   is_gone: boolean, is_missing?: boolean, names: string[], addresses: string[],
  *   unpublished: number, reason?: string, code?: string, tags?: string[], pool?: string,
  *   link?: string, macs?: string[], aliases?: string[], unpublished_addresses?: string[],
- *   vlans?: number[], is_hidden?: boolean, ceded_name?: CededName}} GuestSummary
+ *   vlans?: number[], is_hidden?: boolean, ceded_name?: CededName,
+ *   address_tags?: string[]}} GuestSummary
  * @typedef {{is_healthy: boolean, checks: Check[], problems?: ReportedProblem[],
  *   notices?: ReportedProblem[]}} HealthAnswer
  * @typedef {{address: string, evidence: string, since: number, reason?: string,

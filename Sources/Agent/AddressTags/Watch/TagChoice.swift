@@ -1,0 +1,46 @@
+package import ClusterState
+package import Inventory
+import Planning
+package import ProxmoxGuests
+
+/// Which address tags a guest should have.
+package struct TagChoice: Sendable {
+    /// `nil` if its tags are left as they are.
+    package var tags: Set<AddressTag>?
+    /// Why it gets none, or why they are left.
+    var reason: String?
+}
+
+extension TagChoice {
+    /// Chooses among the addresses that an IPAM server would show, in the order of the NICs.
+    package init(for vmid: UInt32, in state: ReplicatedState, filter: GuestFilter) {
+        guard let entry = state.guest(numbered: vmid), entry.goneAtSeconds == nil else {
+            self.init(reason: "pipam has not read the guest yet")
+            return
+        }
+        let guest = entry.guest
+        guard guest.runState == .running, !guest.isInTransition else {
+            self.init(reason: guest.isTemplate ? "it is a template" : "it does not run")
+            return
+        }
+        let objection =
+            state.settings.naming.filter.objection(to: guest)?.description
+            ?? filter.objection(to: guest).map { "\($0) in [address_tags]" }
+        guard objection == nil, entry.hiding == nil, let shown = state.ipamGuest(guest.id) else {
+            let choice = entry.hiding == nil ? "its notes say ignore" : "you have hidden it"
+            self.init(tags: [], reason: objection ?? choice)
+            return
+        }
+        let tags = shown.interfaces.flatMap(\.addresses).compactMap { one -> AddressTag? in
+            if case .v4(let address) = one.scoped.address { AddressTag(address) } else { nil }
+        }
+        if !tags.isEmpty {
+            self.init(tags: Set(tags.prefix(AddressTag.limit)))
+        } else if guest.interfaces.contains(where: { !$0.isOtherNIC && !$0.sightings(32).isEmpty })
+        {
+            self.init(tags: [], reason: "your settings leave out its IPv4 addresses")
+        } else {
+            self.init(reason: "its IPv4 address is not known")
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package import AgentStatus
+import ClusterState
+package import ConfigurationFiles
+import Control
+import GuardedFiles
+package import HostNetwork
+import Inventory
+import Problems
+import ProxmoxGuests
+package import StateStorage
+package import Threads
+
+/// Compares the address tags of this host's guests with their addresses, and asks `TagHelper` to
+/// write those that differ.
+package actor TagWatch {
+    /// The last request for a guest. It is repeated if the file has changed, or has failed.
+    private struct Attempt {
+        let request: TagRequest
+        let file: FileStamp
+        var reply = TagReply.done
+        var failures = 0
+        var retry: ContinuousClock.Instant?
+    }
+
+    private static let longestRetrySeconds = 600
+
+    private let configuration: Configuration
+    private let stateStore: StateStore
+    private let parts: PartStatus
+    private var ledger = TagLedger()
+    private var attempts: [UInt32: Attempt] = [:]
+    private var choices: (index: UInt64, all: [UInt32: TagChoice]) = (0, [:])
+
+    package init(
+        _ configuration: Configuration, stateStore: StateStore, parts: PartStatus
+    ) {
+        (self.configuration, self.stateStore) = (configuration, stateStore)
+        self.parts = parts
+    }
+
+    private var isOn: Bool { configuration.writesAddressTags == true }
+
+    /// Runs until the task is cancelled.
+    ///
+    /// - `changed`: sent when the cluster's state has changed.
+    package func run(changed: Signal, picture: @Sendable () -> HostPicture?) async {
+        guard configuration.writesAddressTags != nil else { return show([:], problems: []) }
+        let folder = try? DataDirectory.open(configuration.dataDirectory)
+        var saved = folder.flatMap { try? TagLedger.read(TagLedger.fileName, in: $0, remedy: "") }
+        if isOn, let saved { ledger = saved }
+        while !Task.isCancelled {
+            var next: Attempt?
+            if let picture = picture() { next = await compare(picture) }
+            if let next { await send(next) }
+            if ledger != saved,
+                (try? folder?.replace(TagLedger.fileName, with: ledger.octets)) != nil
+            {
+                saved = ledger
+            }
+            guard next == nil else { continue }
+            await changed.wait(untilBeat: Beat.interval)
+            await Task.pause(for: .milliseconds(300))
+        }
+    }
+
+    /// Shows the state of every guest, and returns the most urgent write: that of a wrong tag.
+    private func compare(_ picture: HostPicture) async -> Attempt? {
+        await choose(for: Array(picture.guests.keys))
+        forgetDeparted(picture)
+        var answers: [UInt32: AddressTagsAnswer] = [:]
+        var problems: [Problem] = []
+        var next: Attempt?
+        for (vmid, guest) in picture.guests {
+            let present = AddressTag.all(in: guest.settings["tags"] ?? "")
+            let choice = choices.all[vmid] ?? TagChoice(tags: [])
+            var reason = choice.reason
+            if let wanted = choice.tags, wanted != present {
+                let plan = plan(TagRequest(vmid: vmid, tags: wanted), present, guest.kind, picture)
+                reason = plan.reason
+                if plan.write != nil, next == nil || !present.isEmpty { next = plan.write }
+                problems += self.problems(of: guest, wanted: wanted)
+            } else {
+                attempts[vmid] = nil
+                if choice.tags != nil { ledger[vmid].confirm(present.texts) }
+            }
+            guard isOn || !present.isEmpty else { continue }
+            answers[vmid] = AddressTagsAnswer(tags: present.texts, reason: reason)
+        }
+        let failing = problems.filter { $0.code == .addressTagsFailing }.sorted().prefix(1)
+        show(
+            answers, problems: problems.filter { $0.code != .addressTagsFailing }.sorted() + failing
+        )
+        return next
+    }
+
+    private func choose(for vmids: [UInt32]) async {
+        guard isOn else { return }
+        choices = await stateStore.read {
+            [choices, filter = configuration.addressTagFilter] state in
+            var all = state.index == choices.index ? choices.all : [:]
+            for vmid in vmids where all[vmid] == nil {
+                all[vmid] = TagChoice(for: vmid, in: state, filter: filter)
+            }
+            return (state.index, all)
+        }
+    }
+
+    /// Tags that go with a migration, a restore or a rollback do not count as removed.
+    private func forgetDeparted(_ picture: HostPicture) {
+        guard picture.places.isCertain, picture.problem == nil else { return }
+        attempts = attempts.filter { picture.guests[$0.key] != nil }
+        for vmid in ledger.guests.keys.compactMap(UInt32.init(exactly:)) {
+            let guest = picture.guests[vmid]
+            if picture.places.nodes[vmid] == nil {
+                ledger[vmid] = .init()
+            } else if guest == nil || ["create", "rollback"].contains(guest?.settings["lock"]) {
+                ledger[vmid].tags = []
+            }
+        }
+    }
+
+    /// Why a guest's tags are not right yet, and the write if it is due.
+    private func plan(
+        _ request: TagRequest, _ present: Set<AddressTag>, _ kind: Guest.Kind,
+        _ picture: HostPicture
+    ) -> (reason: String, write: Attempt?) {
+        let (vmid, now) = (request.vmid, Int64(WallClock.nowSeconds()))
+        guard picture.places.isCertain else { return ("the Proxmox cluster has no quorum", nil) }
+        let path = TaggedFile.path(of: vmid, kind, on: picture.node)
+        guard let file = FileStamp(path) else { return ("\(path) cannot be found", nil) }
+        // Once the file has rested, the observer has also seen pipam's own last write.
+        guard TaggedFile.hasRested(since: file.changedSeconds, at: now) else {
+            return (TagReply.restReason, nil)
+        }
+        var attempt = Attempt(request: request, file: file)
+        if let last = attempts[vmid], last.request == request {
+            if last.file == file, last.retry.map({ $0 > .now }) ?? true {
+                return (last.reply.reason, nil)
+            }
+            attempt.failures = last.failures
+        }
+        ledger[vmid].compare(with: present.texts, at: now)
+        guard !ledger[vmid].isStopped || request.tags.isEmpty else {
+            return ("something removed its tag twice in a week; \(Self.remedy(request.tags))", nil)
+        }
+        return ("pipam is about to write them", attempt)
+    }
+
+    private func send(_ planned: Attempt) async {
+        var attempt = planned
+        let request = attempt.request
+        attempt.reply = await request.send()
+        switch attempt.reply {
+        case .done: ledger[request.vmid].confirm(request.tags.texts)
+        case .refused: break
+        case .later, .failed:
+            // An interrupted write may have removed tags.
+            ledger[request.vmid].tags.removeAll { !request.tags.texts.contains($0) }
+            attempt.failures += 1
+            let seconds = min(2 << min(attempt.failures, 10), Self.longestRetrySeconds)
+            attempt.retry = .now + .seconds(seconds)
+        }
+        attempts[request.vmid] = attempt
+    }
+
+    private func problems(of guest: HostGuest, wanted: Set<AddressTag>) -> [Problem] {
+        let number = "\(guest.kind == .qemu ? "VM" : "CT") \(guest.vmid)"
+        let name =
+            (guest.settings["name"] ?? guest.settings["hostname"]).map { "\($0) (\(number))" }
+            ?? number
+        if ledger[guest.vmid].isStopped, !wanted.isEmpty {
+            let message =
+                "something removed the address tag of \(name) twice in a week, so pipam no "
+                + "longer writes it"
+            return [
+                Problem(
+                    .addressTagRemoved, .guest(guest.vmid), message, remedy: Self.remedy(wanted))
+            ]
+        }
+        guard let last = attempts[guest.vmid], last.failures > 1,
+            case .failed(let reason) = last.reply
+        else { return [] }
+        let remedy = last.reply == .unreachable ? "run systemctl restart pipam-tags.socket" : ""
+        let message = "the address tag of \(name) is not written: \(reason)"
+        return [Problem(.addressTagsFailing, .agent, message, remedy: remedy)]
+    }
+
+    private static func remedy(_ tags: Set<AddressTag>) -> String {
+        "if Terraform manages it, set ignore_changes = [tags]; then add "
+            + "\(tags.texts.joined(separator: " and ")) to its tags once, and pipam goes on"
+    }
+
+    private func show(_ answers: [UInt32: AddressTagsAnswer], problems: [Problem]) {
+        if answers != parts.current.addressTags { parts.update { $0.addressTags = answers } }
+        parts.set(problems, of: .addressTags)
+    }
+}

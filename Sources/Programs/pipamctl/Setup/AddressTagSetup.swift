@@ -1,0 +1,104 @@
+import Control
+import Inventory
+import ProxmoxGuests
+import TerminalText
+
+/// What `setup --address-tags` and `--no-address-tags` show. The agents do the writing.
+struct AddressTagSetup {
+    /// A guest whose tags differ from those that it should have.
+    private struct Change {
+        let guest: GuestListAnswer.GuestSummary
+        let file: TaggedFile
+        let wanted: Set<AddressTag>
+
+        func line(obstacle: String?) -> String {
+            let steps =
+                file.addressTags.subtracting(wanted).texts.map { "- \($0)" }
+                + wanted.subtracting(file.addressTags).texts.map { "+ \($0)" }
+            let note = obstacle.map { "  (not now: \($0))" } ?? ""
+            return "  \(guest.vmid) \(guest.name ?? ""):  \(steps.joined(separator: "  "))\(note)"
+                .printable + "\n"
+        }
+    }
+
+    let isOn: Bool
+    let client: ControlClient
+
+    /// Throws unless every host can follow the switch.
+    static func check(on host: SetupHost, commonLevel: UInt32?) throws(ControlError) {
+        guard host.isProxmox else {
+            throw .invalid(
+                "only pipam on a Proxmox VE host can write address tags",
+                remedy: "leave the option out, or install pipam on the host")
+        }
+        guard commonLevel ?? .max >= 6 else {
+            throw .conflict(
+                "address tags need version 0.6.0 on every host",
+                remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+        }
+    }
+
+    /// What will be added and removed.
+    func preview() async -> String {
+        let changes = await changes()
+        let lines =
+            changes?.map { $0.line(obstacle: $0.file.obstacle) }.joined()
+            ?? "  pipam cannot list them, since its agent does not answer.\n"
+        let list =
+            "\nTags to add (+) and remove (-) in Proxmox:\n"
+            + (lines.isEmpty ? "  none now\n" : lines)
+        guard isOn else { return list }
+        return list + """
+
+            Every tag of the form ip-10.0.5.11 is pipam's from now on. All others stay.
+            Proxmox shows tags as dots. To read them, open Datacenter > Options >
+            Tag Style Override, and set Tree Shape to Full.
+            If Terraform manages guests, first give each lifecycle { ignore_changes = [tags] }.
+            Otherwise it removes the tag, and may reboot the guest to do so.
+
+            """
+    }
+
+    /// Waits while the hosts remove the tags, and lists those that are left.
+    func awaitRemoval() async throws {
+        let patience = Duration.seconds(TaggedFile.restSeconds + 20)
+        try StandardStreams.emit(
+            "\nRemoving the tags. A guest that was just changed takes a minute ...\n")
+        var left = await changes()
+        var end = ContinuousClock.now + patience
+        while .now < end, let former = left, former.contains(where: { $0.file.obstacle == nil }) {
+            try await Task.sleep(for: .seconds(1))
+            left = former.compactMap { change(of: $0.guest) }
+            if left?.count != former.count { end = .now + patience }
+        }
+        guard let left else {
+            return try StandardStreams.emit("That waits until the agent runs.\n")
+        }
+        try StandardStreams.emit(
+            left.isEmpty
+                ? "No address tag is left.\n" : "These are left, until pipam may remove them:\n")
+        for change in left {
+            let shown = try? await client.answer(to: GuestAPI.show(change.guest.vmid))
+            let obstacle = change.file.obstacle ?? shown?.addressTags?.reason
+            try StandardStreams.emit(
+                change.line(obstacle: obstacle ?? "pipam on \(change.guest.node) does not answer"))
+        }
+    }
+
+    private func changes() async -> [Change]? {
+        var query = GuestQuery()
+        query.showsAddressTags = isOn
+        let guests = try? await client.answer(to: GuestAPI.list(query)).guests
+        return guests?.filter { !$0.isGone }.compactMap(change)
+    }
+
+    private func change(of guest: GuestListAnswer.GuestSummary) -> Change? {
+        guard let tags = isOn ? guest.addressTags : [],
+            let kind = Inventory.Guest.Kind(rawValue: guest.type),
+            let octets = try? SettingsFile.read(
+                TaggedFile.path(of: guest.vmid, kind, on: guest.node))
+        else { return nil }
+        let (file, wanted) = (TaggedFile(octets), Set(tags.compactMap(AddressTag.init(tag:))))
+        return file.addressTags == wanted ? nil : Change(guest: guest, file: file, wanted: wanted)
+    }
+}
