@@ -1,3 +1,4 @@
+import Foundation
 /// Every message to operators has an entry in docs/TROUBLESHOOTING.md.
 enum TroubleshootingRules {
     /// Messages that only pass on other words: those of a problem in the status, or of an error
@@ -81,7 +82,8 @@ enum TroubleshootingRules {
     static func metrics(in lines: [String]) -> Set<String> {
         Set(
             lines.filter { $0.contains("pipam_") }.flatMap { line in
-                line.matches(of: #/\bpipam_[a-z_]+/#).map { String($0.0) }
+                strstr(line, "pipam_") == nil
+                    ? [] : line.matches(of: #/\bpipam_[a-z_]+/#).map { String($0.0) }
             })
     }
 }
