@@ -45,6 +45,7 @@ VIEWS = {
     "plans": "plans",
     "topology": "topology",
 }
+README = {"devices": "page.png", "network": "map.png"}
 LOOKS = {"light": (1200, "light"), "dark": (1200, "dark"), "narrow": (390, "light")}
 
 
@@ -76,11 +77,11 @@ def save_pictures(link: str, folder: pathlib.Path) -> None:
                 page.reload()
                 page.wait_for_selector("main h1")
                 page.screenshot(path=folder / f"{name}-{look}.png", full_page=True)
-                if (name, look) == ("devices", "light"):
+                if look == "light" and name in README:
                     page.screenshot(
-                        path=folder / "page.png",
+                        path=folder / README[name],
                         full_page=True,
-                        clip={"x": 0, "y": 0, "width": width, "height": 872},
+                        clip={"x": 0, "y": 0, "width": width, "height": 640},
                     )
 
 

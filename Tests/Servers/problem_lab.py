@@ -2,6 +2,7 @@
 
 import dataclasses
 import json
+import os
 import re
 import time
 
@@ -153,6 +154,16 @@ def is_in_every_view(host, problem):
     return True
 
 
+def check_words(problem):
+    """Checks what terminal, page and mail say. With PRINT_PROBLEMS set, prints it for reading."""
+    assert problem.get('explanations') or problem['code'] == 'agent_stopped', problem
+    for one in problem.get('explanations', []):
+        text = '\n  '.join([one['summary'], *one['advice']])
+        if os.environ.get('PRINT_PROBLEMS'):
+            print(f'[{problem["code"]}] {text}\n  (all: {problem["remedy"]})', flush=True)
+        assert one['advice'] and 'VMID' not in text, text
+
+
 def visible(programs, place):
     """Shows a folder of programs where the package's users may run them."""
     place.mkdir()
@@ -253,8 +264,10 @@ class Lab:
             except AssertionError as error:
                 # The views are read one after the other. If they never agree, the case fails.
                 raise RuntimeError(f'the views differ: {error}') from error
-        return Shown(self, code, {host: wait(f'{host} shows {code}', lambda host=host: look(host))
-                                  for host in on or self.both})
+        problems = {host: wait(f'{host} shows {code}', lambda host=host: look(host))
+                    for host in on or self.both}
+        check_words(next(iter(problems.values())))
+        return Shown(self, code, problems)
 
     def manual(self, title, page='CLUSTER.md'):
         """A section of the manual."""

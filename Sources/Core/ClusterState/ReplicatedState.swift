@@ -138,7 +138,7 @@ package struct ReplicatedState: Sendable {
     var idsByNumber: [UInt32: GuestID] = [:]
     var guestsByMAC: [MACAddress: Set<GuestID>] = [:]
     /// By `Guest.label(of:)` their names in Proxmox.
-    var guestsByLabel: [String: Set<GuestID>] = [:]
+    package internal(set) var guestsByLabel: [String: Set<GuestID>] = [:]
     /// The guests whose past contains an address.
     var guestsByPast: [ScopedAddress: Set<GuestID>] = [:]
     /// When a guest has to be checked again though nothing is reported, in seconds since 1970.

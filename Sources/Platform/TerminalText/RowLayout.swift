@@ -17,7 +17,8 @@ struct RowLayout {
                 cell.count <= width
                 ? [cell]
                 : whole.contains(column)
-                    ? Self.wrapped(cell, to: width) : [cell.prefix(width - 1) + "…"]
+                    ? Prose.lines(of: cell.split(separator: " "), width: width)
+                    : [cell.prefix(width - 1) + "…"]
             cells.append((offset, parts))
             offset += width + ColumnFit.gap
         }
@@ -42,18 +43,5 @@ struct RowLayout {
         }
         while line.last == " " { line.removeLast() }
         return lines + [line]
-    }
-
-    /// Breaks a text at spaces. A word that is too long gets a line of its own.
-    private static func wrapped(_ text: String, to width: Int) -> [String] {
-        var lines: [String] = []
-        for word in text.split(separator: " ") {
-            if let last = lines.last, last.count + 1 + word.count <= width {
-                lines[lines.count - 1] += " " + word
-            } else {
-                lines.append(String(word))
-            }
-        }
-        return lines
     }
 }

@@ -6,23 +6,34 @@ package struct TableLayout: Hashable, Sendable {
     package let width: Int?
     /// Names of columns in the order in which they are shown; `nil` for all that fit.
     package let columns: [String]?
+    /// A person reads the output. Otherwise it keeps the tables and labels that scripts expect.
+    package let isTerminal: Bool
 
     /// The layout of all tables that are made within `withValue`. Answers format their own texts,
     /// some of several tables, and need not pass the layout on.
     @TaskLocal package static var current = TableLayout()
 
     /// Makes a layout; by default all columns are shown, at any width.
-    package init(width: Int? = nil, columns: [String]? = nil) {
+    package init(width: Int? = nil, columns: [String]? = nil, isTerminal: Bool = false) {
+        self.isTerminal = isTerminal
         self.width = width
         self.columns = columns
     }
 
-    /// The width of the terminal that standard output goes to, from the kernel or else from
-    /// $COLUMNS; `nil` if it is not a terminal, so that programs get whole lines.
-    package static var terminalWidth: Int? {
-        guard isatty(STDOUT_FILENO) == 1 else { return nil }
+    /// Makes a text in the layout that fits standard output.
+    package static func fitting(columns: [String]? = nil, _ text: () -> String) -> String {
+        let layout = TableLayout(
+            width: width(of: STDOUT_FILENO), columns: columns,
+            isTerminal: isatty(STDOUT_FILENO) == 1)
+        return $current.withValue(layout, operation: text)
+    }
+
+    /// The width of a terminal, from the kernel or else from $COLUMNS; `nil` if the file is not a
+    /// terminal, so that programs get whole lines.
+    static func width(of file: Int32) -> Int? {
+        guard isatty(file) == 1 else { return nil }
         var size = winsize()
-        if ioctl(STDOUT_FILENO, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0 {
+        if ioctl(file, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0 {
             return Int(size.ws_col)
         }
         return getenv("COLUMNS").flatMap { Int(String(cString: $0)) }.flatMap { $0 > 0 ? $0 : nil }

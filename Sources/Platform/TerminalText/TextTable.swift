@@ -7,6 +7,8 @@ package struct TextTable: Sendable {
     private let whole: [String]
     private let message: (column: String, about: String)?
     private var rows: [[String]] = []
+    /// Columns that a terminal shows only on request, like those without any value.
+    package var onRequest: [String] = []
 
     /// Makes an empty table.
     ///
@@ -61,11 +63,15 @@ package struct TextTable: Sendable {
         let all = ([head] + rows).map { row in shown.map { row[$0] } }
         let full = shown.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
         let kept = Set(shown.indices.filter { whole.contains(head[shown[$0]]) })
+        // A sentence that is cut off tells a person nothing.
+        let wraps = layout.isTerminal && layout.columns == nil ? Set(shown.indices) : kept
         var widths = full.map(Int?.some)
         let room = layout.width.map { $0 - indentation }
         if let room {
             let floors = shown.indices.map { column in
-                Self.floor(of: all.map { $0[column] }, isWhole: kept.contains(column))
+                let floor = Self.floor(of: all.map { $0[column] }, isWhole: wraps.contains(column))
+                guard wraps.contains(column), !kept.contains(column) else { return floor }
+                return max(floor, min(full[column], ColumnFit.steps[0]))
             }
             widths = ColumnFit(
                 widths: full, order: leastImportant(shown, isChosen: layout.columns != nil),
@@ -73,9 +79,13 @@ package struct TextTable: Sendable {
             )
             .fitted(to: room, keepsAll: layout.columns != nil)
         }
-        let rows = RowLayout(widths: widths, whole: kept, room: layout.columns == nil ? room : nil)
+        let rows = RowLayout(widths: widths, whole: wraps, room: layout.columns == nil ? room : nil)
         let margin = String(repeating: " ", count: indentation)
-        let lines = all.flatMap(rows.lines) + remarks(shown, widths)
+        let lines =
+            all.flatMap(rows.lines)
+            + remarks(
+                shown,
+                widths.indices.map { wraps.contains($0) && widths[$0] != nil ? .max : widths[$0] })
         return lines.map { margin + $0 + "\n" }.joined()
     }
 
@@ -102,7 +112,14 @@ package struct TextTable: Sendable {
 
     /// The indices of the columns to show: all, or those that were chosen and exist.
     private func places(_ chosen: [String]?) -> [Int] {
-        guard let chosen else { return Array(head.indices) }
+        guard let chosen else {
+            guard TableLayout.current.isTerminal, !isEmpty else { return Array(head.indices) }
+            return head.indices.filter { column in
+                let blank = head[column] == "ROUTING DOMAIN" ? ["global"] : ["", Wording.nothing]
+                return !onRequest.contains(head[column])
+                    && rows.contains { !blank.contains($0[column]) }
+            }
+        }
         return chosen.compactMap { name in
             head.firstIndex { TableLayout.columnName($0) == name }
         }

@@ -68,5 +68,5 @@ package enum Wording {
 /// A title with indented lines below it; empty if there are no lines.
 package func section(_ title: String, _ lines: [String]) -> String {
     guard !lines.isEmpty else { return "" }
-    return "\n\(title):\n" + lines.map { "  \($0.printable)\n" }.joined()
+    return "\n\(title):\n" + lines.map { Prose.paragraph($0, indentation: 2, hanging: 2) }.joined()
 }

@@ -1,3 +1,5 @@
+import Glibc
+import TerminalText
 import ArgumentParser
 import Control
 import ControlText
@@ -57,7 +59,9 @@ extension Address {
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The address, or a network's name or prefix to use its next free address.")
+        @Argument(
+            help: "The address, or a network's name or prefix to use its next free address.",
+            completion: AgentCompletion.networks)
         var address: String
 
         @OptionGroup var fields: EntryFields
@@ -75,7 +79,7 @@ extension Address {
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The entry's address or name.")
+        @Argument(help: "The entry's address or name.", completion: AgentCompletion.entries)
         var entry: String
 
         @Option(help: "Move the entry to this address, with its records.")
@@ -110,7 +114,7 @@ extension Address {
         @OptionGroup var common: CommonOptions
         @OptionGroup var dialog: EditDialog
 
-        @Argument(help: "The entry's address or name.")
+        @Argument(help: "The entry's address or name.", completion: AgentCompletion.entries)
         var entry: String
 
         @OptionGroup var scope: ScopeOption
@@ -157,13 +161,17 @@ extension Address {
     struct ExportEntries: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "export",
-            abstract: "Print the address entries as CSV, which address import reads."
+            abstract: "Print your entries as CSV, which address import reads.",
+            discussion: "For all addresses, also those of guests, use pipamctl address list --csv."
         )
 
         @OptionGroup var common: CommonOptions
 
         func run() async throws {
             try await common.show(EntryAPI.export(), text: \.self)
+            guard isatty(STDOUT_FILENO) == 1, !common.json else { return }
+            StandardStreams.complain(
+                "These are your entries. All addresses: pipamctl address list --csv")
         }
     }
 }

@@ -59,7 +59,7 @@ struct Address: AsyncParsableCommand {
             help: """
                 The network's name, or its prefix such as 10.0.0.0/24 (default: the only declared \
                 network).
-                """)
+                """, completion: AgentCompletion.networks)
         var subnet: String?
 
         @OptionGroup var holder: Holder
@@ -148,13 +148,15 @@ struct Address: AsyncParsableCommand {
         }
 
         private func onlyNetwork(of client: ControlClient) async throws -> NetworkSummary {
-            let declared = try await client.answer(to: NetworkAPI.list()).networks.filter {
+            let known = try await client.answer(to: NetworkAPI.list()).networks
+            let declared = known.filter {
                 $0.isDeclared && holder.scope.routingDomain ?? $0.routingDomain == $0.routingDomain
             }
             guard let first = declared.first else {
                 throw ControlError.invalid(
-                    "no network is declared",
-                    remedy: "give a prefix of pipamctl network list, or run pipamctl network add")
+                    "the claim needs a network, since none is declared as the default",
+                    remedy: "name one, as in pipamctl address claim "
+                        + (known.first?.prefix ?? "10.0.0.0/24") + " --name \(name ?? "NAME")")
             }
             guard declared.count == 1 else {
                 throw ControlError.invalid(
@@ -168,7 +170,9 @@ struct Address: AsyncParsableCommand {
 
     /// Options that name an address, and conditions for the change.
     struct Grant: ParsableArguments {
-        @Argument(help: "The network's name, or its prefix such as 10.0.0.0/24.")
+        @Argument(
+            help: "The network's name, or its prefix such as 10.0.0.0/24.",
+            completion: AgentCompletion.networks)
         var subnet: String
 
         @OptionGroup var holder: Holder

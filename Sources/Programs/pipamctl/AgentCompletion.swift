@@ -38,6 +38,30 @@ enum AgentCompletion {
         }
     }
 
+    /// Networks by name and by prefix.
+    static var networks: CompletionKind {
+        .custom { words, _, beginning in
+            await offer(words, beginning, NetworkAPI.list()) { answer in
+                answer.networks.flatMap { [$0.name, $0.prefix].compactMap(\.self) }
+            }
+        }
+    }
+
+    /// Entries by name, and by address if they have none or the word begins with a digit.
+    static var entries: CompletionKind {
+        .custom { words, _, beginning in
+            await offer(words, beginning, ClaimAPI.list(.init()).reading(stale: true)) { answer in
+                (answer.addresses ?? []).flatMap { row -> [String] in
+                    let uses = [row.holder].compactMap(\.self) + row.others
+                    guard let entry = uses.first(where: { $0.kind == .entry }) else { return [] }
+                    let name = entry.name.split(separator: ".").joined(separator: ".")
+                    return name.isEmpty || beginning.first?.isNumber == true
+                        ? [name, row.address] : [name]
+                }
+            }
+        }
+    }
+
     /// Members of the cluster by name.
     static var members: CompletionKind {
         .custom { words, _, beginning in
@@ -73,6 +97,6 @@ enum AgentCompletion {
     /// choose guests' names.
     private static func isHarmless(_ name: String) -> Bool {
         !name.isEmpty && !name.hasPrefix("-")
-            && name.utf8.allSatisfy { $0.isLetterOrDigit || "-._".utf8.contains($0) }
+            && name.utf8.allSatisfy { $0.isLetterOrDigit || "-._/:".utf8.contains($0) }
     }
 }

@@ -1,9 +1,44 @@
 import ArgumentParser
+import Inventory
+import TerminalText
 
-/// Suggests the right command for a misspelt one. ArgumentParser does that only for options.
+/// Suggests the right command for a misspelt or guessed one.
 struct CommandSuggestion {
     /// How many letters may be wrong, missing or too many.
     private static let tolerance = 2
+
+    /// What people guess, and the commands that do it. "_" stands for the next word that they have
+    /// typed; the rest is appended.
+    private static let guesses: [String: [String]] = [
+        "import": ["address import", "zone import"], "list": ["guest list", "address list"],
+        "rename": ["guest set _ --name _"], "guest rename": ["guest set _ --name _"],
+        "alias": ["guest set _ --alias _"], "guest alias": ["guest set _ --alias _"],
+        "address rename": ["address set _ --name _"], "address move": ["address set _ --address _"],
+        "address show": ["search"], "record show": ["search"], "find": ["search"],
+        "show": ["search"],
+        "who": ["search"], "reserve": reserving, "address reserve": reserving,
+        "dhcp": ["network set NETWORK --dhcp"], "tags on": ["setup --address-tags"],
+        "tags off": ["setup --no-address-tags"], "guest exclude": ["guest hide"],
+        "guest disable": ["guest hide"], "address next": ["address claim"],
+        "address free": ["address claim"],
+        "device": ["address"], "entry": ["address"], "ip": ["address"], "vm": ["guest"],
+        "dns": ["record"],
+        "device list": ["network show NETWORK", "address list"], "device scan": ["network scan"],
+        "tags": ["setup --address-tags"], "log": ["history"], "health": ["status"],
+    ]
+    private static let reserving = ["address add", "network set NETWORK --reserved"]
+    /// Options that people guess, after their command.
+    private static let guessedOptions = [
+        "setup --tags": "'--address-tags'", "setup --mail": "'--notify'",
+        "address export --csv": "'pipamctl address list --csv'",
+        "address list --kind": "'--sort kind'",
+    ]
+    /// Other words for the last word of a command.
+    private static let synonyms = [
+        "delete": "remove", "del": "remove", "rm": "remove", "ls": "list", "create": "add",
+        "new": "add", "edit": "set", "change": "set", "update": "set", "get": "show",
+        "info": "show",
+    ]
 
     /// The error message; `nil` if the words lead to a command, or to help.
     static func complaint(
@@ -17,9 +52,11 @@ struct CommandSuggestion {
             guard let next = commands.first(where: { $0._commandName == word }) else {
                 let names = commands.map { $0._commandName }
                 let place = path.joined(separator: " ")
+                let meant = meant(by: arguments, at: path.count - 1, among: commands)
+                    .map { "'\(path[0]) \($0)'" }.joined(separator: " or ")
                 let remedy =
-                    nearest(to: word, of: names).map { "Did you mean '\(place) \($0)'?" }
-                    ?? "There are \(names.joined(separator: ", "))."
+                    meant.isEmpty
+                    ? "There are \(names.joined(separator: ", "))." : "Did you mean \(meant)?"
                 return "Error: There is no command '\(place) \(word)'. \(remedy)\n"
                     + "  See '\(place) --help' for more information."
             }
@@ -27,6 +64,48 @@ struct CommandSuggestion {
             path.append(word)
         }
         return nil
+    }
+
+    /// The commands that may be meant, if the word at this place is none of `commands`.
+    private static func meant(
+        by arguments: [String], at place: Int, among commands: [any ParsableCommand.Type]
+    ) -> [String] {
+        let word = arguments[place].lowercased()
+        for count in [place + 2, place + 1] where count <= arguments.count {
+            let typed = arguments[..<count].joined(separator: " ").replacing(
+                "devices", with: "device")
+            if let found = guesses[typed] {
+                return found.map { filled($0, with: arguments[count...]) }
+            }
+        }
+        let names = commands.map { $0._commandName }
+        let below = commands.filter {
+            $0.configuration.subcommands.contains { $0._commandName == word }
+        }
+        let found =
+            if let other = synonyms[word], names.contains(other) { [other] } else if !below.isEmpty
+            { below.map { "\($0._commandName) \(word)" } } else {
+                [nearest(to: word, of: names)].compactMap(\.self)
+            }
+        return found.map { (arguments[..<place] + [$0]).joined(separator: " ") }
+    }
+
+    private static func filled(_ command: String, with typed: ArraySlice<String>) -> String {
+        var rest = typed.map(\.shellWord)[...]
+        let words = command.split(separator: " ").map {
+            $0 == "_" ? rest.popFirst() ?? "..." : String($0)
+        }
+        return (words + rest).joined(separator: " ")
+    }
+
+    /// The error message for an option that is often guessed; `nil` if there is none.
+    static func guessedOption(in arguments: [String]) -> String? {
+        let command = arguments.prefix { !$0.hasPrefix("-") }.joined(separator: " ")
+        return arguments.lazy.compactMap { option in
+            guessedOptions["\(command) \(option)"].map {
+                "Unknown option '\(option)'. Did you mean \($0)?"
+            }
+        }.first
     }
 
     /// The option to suggest for an unexpected argument, if it would be valid as a name or a zone.
@@ -39,6 +118,9 @@ struct CommandSuggestion {
         guard parts.count == 3, parts[0] == "Unexpected argument ",
             let place = arguments.firstIndex(of: String(parts[1]))
         else { return nil }
+        if IPAddress(parts[1]) != nil, arguments[..<place].dropLast() == ["address", "add"] {
+            return "'pipamctl address add \(parts[1]) --name \(arguments[place - 1].shellWord)'"
+        }
         let options = ["--name", "--zone"].filter { option in
             var corrected = arguments
             corrected.insert(option, at: place)

@@ -63,12 +63,11 @@ struct CommonOptions: ParsableArguments {
     ) async throws -> Answer {
         let octets = try await client.octets(of: call)
         let answer = try call.answer(from: octets)
-        let layout = TableLayout(
-            width: TableLayout.terminalWidth, columns: table?.columns?.names)
+        let columns = table?.columns?.names
         try StandardStreams.emit(
             json
                 ? octets
-                : TableLayout.$current.withValue(layout) { Array(answer[keyPath: text].utf8) })
+                : Array(TableLayout.fitting(columns: columns) { answer[keyPath: text] }.utf8))
         return answer
     }
 

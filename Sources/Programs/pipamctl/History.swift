@@ -10,8 +10,8 @@ struct History: AsyncParsableCommand {
         abstract: "Show who changed what, when, on which host and why, oldest first.",
         discussion: """
             Each change has its old and new value. The user who logged in is named even after \
-            sudo, though root can forge that. Any host answers for the whole cluster, and reports \
-            changes that no host has any more as missing. The history is kept for a year \
+            sudo, though root can forge that. Any host answers for the whole cluster, and says \
+            so if a part of the history is lost. The history is kept for a year \
             (history_days in pipam.toml(5)), or up to 256 MiB. The files in /var/lib/pipam/history \
             can be read without an agent: each line is a JSON object.
 
@@ -41,7 +41,7 @@ struct History: AsyncParsableCommand {
         help: ArgumentHelp(
             """
             Show about this many of the latest changes, up to 10000. Changes made together stay \
-            together; without --json, those beyond this number and 200 are only counted.
+            together. Of a very large one, only --json shows every row.
             """, valueName: "number"))
     var limit = HistoryQuery.defaultLimit
 
@@ -104,7 +104,8 @@ struct History: AsyncParsableCommand {
         switch entry {
         case .item(let item):
             try StandardStreams.emit(
-                common.json ? try JSONText.encode(item) : Array(item.line.utf8))
+                common.json
+                    ? try JSONText.encode(item) : Array(TableLayout.fitting { item.line }.utf8))
         case .gap(let gap) where common.json: StandardStreams.complain("pipamctl: \(gap.text)")
         case .gap(let gap): try StandardStreams.emit(gap.text + "\n")
         }

@@ -8,7 +8,7 @@ struct Keys: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "key",
         abstract: """
-            Manage TSIG keys, with which a router, a proxy or Kubernetes sends dynamic updates.
+            Manage update keys (TSIG), with which a router, a proxy or Kubernetes adds records.
             """,
         subcommands: [List.self, Add.self, Change.self, Remove.self], defaultSubcommand: List.self)
 

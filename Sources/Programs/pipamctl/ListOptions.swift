@@ -8,7 +8,7 @@ struct ListOptions: ParsableArguments {
     @Option(name: [.long, .customLong("node")], help: "Only this host and its guests.")
     var host: String?
 
-    @Option(help: "Only this network, by its name or prefix.")
+    @Option(help: "Only this network, by its name or prefix.", completion: AgentCompletion.networks)
     var network: String?
 
     @Option(help: "Only this VLAN.")
@@ -91,8 +91,7 @@ struct ListOptions: ParsableArguments {
     private func text(_ answer: some ListAnswer) -> String {
         guard !csv else { return answer.csv(table.columns?.names) }
         guard filter.isEmpty || !answer.values.isEmpty else { return "Nothing matches.\n" }
-        let layout = TableLayout(width: TableLayout.terminalWidth, columns: table.columns?.names)
-        return TableLayout.$current.withValue(layout) { answer.text }
+        return TableLayout.fitting(columns: table.columns?.names) { answer.text }
     }
 }
 

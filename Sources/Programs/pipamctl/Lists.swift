@@ -31,7 +31,8 @@ extension Address {
         @OptionGroup var reading: ReadingOptions
         @OptionGroup var list: ListOptions
 
-        @Argument(help: "List only addresses of this network.")
+        @Argument(
+            help: "List only addresses of this network.", completion: AgentCompletion.networks)
         var subnet: String?
 
         @Option(help: "List only addresses of this routing domain.")

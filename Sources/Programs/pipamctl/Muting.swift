@@ -26,7 +26,7 @@ struct Problem: AsyncParsableCommand {
     /// `pipamctl problem list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "List the problems with their codes and subjects, and what is muted.")
+            abstract: "List the problems with all their remedies, and how to mute each.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions
@@ -51,7 +51,7 @@ struct Problem: AsyncParsableCommand {
         @OptionGroup var choice: Choice
 
         func run() async throws {
-            try await common.show(ProblemAPI.mute(choice.request), text: \.text)
+            try await common.show(ProblemAPI.mute(choice.request), text: \.mutingText)
         }
     }
 
@@ -65,7 +65,7 @@ struct Problem: AsyncParsableCommand {
         @OptionGroup var choice: Choice
 
         func run() async throws {
-            try await common.show(ProblemAPI.unmute(choice.request), text: \.text)
+            try await common.show(ProblemAPI.unmute(choice.request), text: \.mutingText)
         }
     }
 }

@@ -147,7 +147,7 @@ extension Networks {
         @OptionGroup var common: CommonOptions
         @OptionGroup var properties: Properties
 
-        @Argument(help: "The network's name or prefix.")
+        @Argument(help: "The network's name or prefix.", completion: AgentCompletion.networks)
         var network: String
 
         @Option(help: "The network's new prefix, such as 10.0.4.0/23.")
@@ -175,7 +175,7 @@ extension Networks {
         @OptionGroup var common: CommonOptions
         @OptionGroup var trial: DryRunOption
 
-        @Argument(help: "The network's name or prefix.")
+        @Argument(help: "The network's name or prefix.", completion: AgentCompletion.networks)
         var network: String
 
         @OptionGroup var scope: ScopeOption

@@ -15,7 +15,9 @@ extension Networks {
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The network's name, or its prefix such as 10.0.0.0/24.")
+        @Argument(
+            help: "The network's name, or its prefix such as 10.0.0.0/24.",
+            completion: AgentCompletion.networks)
         var network: String
 
         func run() async throws {
@@ -30,7 +32,8 @@ extension Networks {
                 } while request.from != nil
                 guard let all else { return }
                 try StandardStreams.emit(
-                    common.json ? try JSONText.encode(all) : Array(all.text.utf8))
+                    common.json
+                        ? try JSONText.encode(all) : Array(TableLayout.fitting { all.text }.utf8))
             }
         }
     }

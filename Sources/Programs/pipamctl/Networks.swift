@@ -39,7 +39,9 @@ struct Networks: AsyncParsableCommand {
         @OptionGroup var reading: ReadingOptions
         @OptionGroup var table: TableOptions
 
-        @Argument(help: "The network's name, or its prefix such as 10.0.0.0/24.")
+        @Argument(
+            help: "The network's name, or its prefix such as 10.0.0.0/24.",
+            completion: AgentCompletion.networks)
         var network: String
 
         @OptionGroup var scope: ScopeOption

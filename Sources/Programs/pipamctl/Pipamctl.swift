@@ -1,3 +1,4 @@
+import Glibc
 import ArgumentParser
 import Control
 import ControlText
@@ -8,8 +9,13 @@ import TerminalText
 struct Pipamctl: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "pipamctl",
-        abstract: "Controls a running pipam agent.",
+        abstract: "Shows and changes the names and addresses of your Proxmox guests.",
         discussion: """
+            Examples:
+              pipamctl status
+              pipamctl guest show web1
+              pipamctl address add 192.168.1.30 --name printer
+
             It talks to the agent of this host over /run/pipam/control.sock; --socket or \
             $PIPAM_SOCKET name another path. This needs root or the group pipam.
 
@@ -19,20 +25,34 @@ struct Pipamctl: AsyncParsableCommand {
             time: it is safe to try again; 64 if the command line is wrong.
             """,
         version: PipamVersion.text,
-        subcommands: [
-            Setup.self, Status.self, Problem.self, Web.self, Search.self, Guest.self,
-            Networks.self, Topology.self,
-            Zone.self, Record.self, Plan.self,
-            Adopt.self,
-            Conflicts.self, Collect.self, Publish.self, Events.self, Cluster.self, Config.self,
-            Address.self, Provisioned.self, Keys.self, Resolver.self, History.self, Undo.self,
-            Backup.self, Restore.self, Notify.self,
+        groupedSubcommands: [
+            CommandGroup(
+                name: "Everyday",
+                subcommands: [
+                    Status.self, Search.self, Guest.self, Address.self, Networks.self, Record.self,
+                    Problem.self, History.self, Undo.self, Web.self,
+                ]),
+            CommandGroup(
+                name: "Setup",
+                subcommands: [
+                    Setup.self, Resolver.self, Notify.self, Zone.self, Keys.self, Backup.self,
+                    Restore.self,
+                ]),
+            CommandGroup(
+                name: "Provider",
+                subcommands: [
+                    Plan.self, Conflicts.self, Adopt.self, Publish.self, Provisioned.self,
+                ]),
+            CommandGroup(
+                name: "Advanced",
+                subcommands: [Cluster.self, Config.self, Topology.self, Collect.self, Events.self]),
         ])
 
     /// First reports a misspelt command, with a suggestion.
     static func main() async {
-        let arguments = EarlyOptions(["--socket": true, "--json": false])
+        var arguments = EarlyOptions(["--socket": true, "--json": false])
             .behindCommand(Array(CommandLine.arguments.dropFirst()))
+        if arguments.first == "version" { arguments[0] = "--version" }
         if let complaint = CommandSuggestion.complaint(about: arguments, to: Self.self) {
             StandardStreams.complain(complaint)
             // The first line without "Error: " at its beginning.
@@ -46,11 +66,12 @@ struct Pipamctl: AsyncParsableCommand {
         } catch {
             guard exitCode(for: error) == .validationFailure else { exit(withError: error) }
             let text = message(for: error)
-            guard let option = CommandSuggestion.option(in: arguments, text, of: Self.self) else {
+            let option = CommandSuggestion.option(in: arguments, text, of: Self.self)
+            let guess = CommandSuggestion.guessedOption(in: arguments)
+            guard let complaint = guess ?? option.map({ "\(text). Did you mean \($0)?" }) else {
                 emitMistake(text, arguments)
                 exit(withError: error)
             }
-            let complaint = "\(text). Did you mean \(option)?"
             StandardStreams.complain("Error: \(complaint)")
             emitMistake(complaint, arguments)
             exit(withError: ExitCode.validationFailure)
@@ -69,19 +90,26 @@ struct Pipamctl: AsyncParsableCommand {
 /// `pipamctl status`
 struct Status: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Show the agent's status and what needs attention.",
+        abstract: "Show what needs your attention.",
         discussion: """
-            It shows how many running guests have a name, where guests are read from, the name \
-            server, the providers, and all errors and notices.
+            It shows how many running guests have a name, and each problem with its best remedy. \
+            Output to a pipe is always that of --all.
             """)
 
     @OptionGroup var common: CommonOptions
     @OptionGroup var attention: AttentionOptions
     @OptionGroup var reading: ReadingOptions
 
+    @Flag(
+        name: [.long, .customLong("verbose")],
+        help:
+            "Also show the version, where guests are read from, the name server and the providers.")
+    var all = false
+
     func run() async throws {
-        try await common.show(reading.of(StatusAPI.status()), text: \.textWithPortHolders) {
-            status in
+        let text: KeyPath<StatusAnswer, String> =
+            all ? \.wholeTextWithPortHolders : \.textWithPortHolders
+        try await common.show(reading.of(StatusAPI.status()), text: text) { status in
             attention.exitCode && status.needsAttention
         }
     }
@@ -200,7 +228,11 @@ struct Record: AsyncParsableCommand {
 /// `pipamctl conflicts`
 struct Conflicts: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "List records at the providers that conflict with pipam's, and what to do.")
+        abstract: "List conflicts at providers, and addresses that are in conflict.",
+        discussion: """
+            Only conflicts at providers count for --json and --exit-code. In a pipe, the addresses \
+            go to standard error; pipamctl address list --state conflict has them for scripts.
+            """)
 
     @OptionGroup var common: CommonOptions
     @OptionGroup var attention: AttentionOptions
@@ -209,8 +241,25 @@ struct Conflicts: AsyncParsableCommand {
     func validate() throws { try table.check(ConflictListAnswer.self, common) }
 
     func run() async throws {
-        try await common.show(ProviderAPI.conflicts(), text: \.text, in: table) { answer in
+        let addresses = common.json ? "" : try await common.withClient(addressText)
+        let isTerminal = isatty(STDOUT_FILENO) == 1
+        defer {
+            if !isTerminal, !addresses.isEmpty {
+                StandardStreams.complain(String(addresses.dropLast()))
+            }
+        }
+        if isTerminal { try StandardStreams.emit(addresses) }
+        let text: KeyPath<ConflictListAnswer, String> =
+            isTerminal && !addresses.isEmpty ? \.tableText : \.text
+        try await common.show(ProviderAPI.conflicts(), text: text, in: table) { answer in
             attention.exitCode && answer.needsAttention
         }
+    }
+
+    private func addressText(_ client: ControlClient) async -> String {
+        var query = AddressQuery()
+        query.filter.state = .conflict
+        let list = try? await client.answer(to: ClaimAPI.list(query).reading(stale: true))
+        return TableLayout.fitting { list?.conflictText ?? "" }
     }
 }

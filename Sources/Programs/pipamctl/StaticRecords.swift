@@ -162,11 +162,11 @@ extension Record {
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "remove",
-            abstract: "Remove records of your own, or of a key.",
+            abstract: "Remove records that you added, or that a program added with an update key.",
             discussion: """
                 Without data, all records of the type are removed; without a type, all of the \
-                name. A key's name takes its PTR records along. On a terminal, a removal by age \
-                shows what would change and asks.
+                name. With --key, the name's PTR records are removed too. On a terminal, a removal \
+                by age shows what would change and asks.
 
                 pipamctl record remove tablet.example.com --key router
                 pipamctl record remove --key router --older-than 30d
@@ -189,7 +189,7 @@ extension Record {
             help: "The data of the one record to remove (default: all records of the type).")
         var data: [String] = []
 
-        @Option(help: "Remove records of this key, and none of yours.")
+        @Option(help: "Remove records of this update key, and none of yours.")
         var key: String?
 
         @Option(
@@ -230,9 +230,11 @@ extension Record {
 
         func run() async throws {
             let typed = typed
+            let words = typed?.data ?? []
             var request = RecordRemoveRequest(
                 name: typed?.name ?? name ?? "", type: typed?.type,
-                data: RecordAddRequest.textWords(typed?.data ?? [], type: typed?.type ?? ""),
+                data: words.isEmpty
+                    ? [] : RecordAddRequest.textWords(words, type: typed?.type ?? ""),
                 zone: place.zone, version: condition.version, dryRun: trial.dryRun)
             (request.key, request.olderThan) = (key, olderThan)
             if name == nil, question.isAsked(common, isDryRun: request.dryRun) {

@@ -7,9 +7,11 @@ import TerminalText
 extension StatusAnswer {
     /// The text, and below it the program that has an address of the name server. The kernel shows
     /// it to root, and not to an agent with a user of its own.
-    var textWithPortHolders: String {
-        text + (nameServer?.taken?.line.map { "\n\($0.printable)\n" } ?? "")
-    }
+    var textWithPortHolders: String { text + portHolder }
+
+    var wholeTextWithPortHolders: String { wholeText + portHolder }
+
+    private var portHolder: String { nameServer?.taken?.line.map { "\n\($0.printable)\n" } ?? "" }
 }
 
 extension StatusAnswer.TakenEndpoint {

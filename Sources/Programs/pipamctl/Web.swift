@@ -19,5 +19,8 @@ struct Web: AsyncParsableCommand {
 }
 
 extension LinkAnswer {
-    fileprivate var line: String { url.printable + "\n" }
+    fileprivate var line: String {
+        url.printable + "\n"
+            + (TableLayout.current.isTerminal ? "It works once, within ten minutes.\n" : "")
+    }
 }

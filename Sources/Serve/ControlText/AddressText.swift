@@ -12,7 +12,10 @@ extension AddressAnswer {
         if !guest.nameServers.isEmpty {
             lines.append("name servers: \(guest.nameServers.joined(separator: " "))")
         }
+        let isDue = TableLayout.current.isTerminal && claim.expiresAt != nil
+        let step = claim.followsGuest == true ? "a guest has the address" : "you confirm it"
         return claimed + section("For a new guest", lines)
+            + (isDue ? "\nThe claim expires unless \(step) by then.\n" : "")
     }
 }
 
@@ -24,6 +27,7 @@ extension AddressListAnswer: TabularAnswer {
         var table = TextTable(
             Self.headings, minor: AddressClaim.minor + ["STATE", "KEY"],
             whole: ["ADDRESS", "HOLDER"])
+        table.onRequest = ["FENCE", "SUBNET", "KEY"]
         let claimed = claimsByAddress
         for row in rows {
             let none = Wording.nothing
@@ -37,6 +41,12 @@ extension AddressListAnswer: TabularAnswer {
                     ])
         }
         return rows.isEmpty ? "No address is known to be in use.\n" : table.text
+    }
+
+    /// The addresses that are in conflict, a sentence each; empty if there are none.
+    package var conflictText: String {
+        let list = section("Addresses in conflict", rows.filter(\.isConflict).map(\.sentence))
+        return list.isEmpty ? "" : list.dropFirst() + "What to do: pipamctl problem list\n"
     }
 
     /// The addresses in use; those of the claims if the answer has no others.
@@ -71,6 +81,7 @@ extension AddressClaim {
 
     fileprivate static func table(_ claims: [AddressClaim], now: UInt64) -> String {
         var table = TextTable(headings, minor: minor, whole: ["ADDRESS", "KEY"])
+        table.onRequest = ["FENCE"]
         for claim in claims { table.append(claim.cells(now: now)) }
         return table.text
     }

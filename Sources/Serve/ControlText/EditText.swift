@@ -13,6 +13,17 @@ extension EditAnswer {
             + section("Warnings", warnings + (report.warnings ?? [])) + differingText
     }
 
+    /// The same for a problem that is muted or unmuted, whose code and subject only scripts need.
+    package var mutingText: String {
+        guard TableLayout.current.isTerminal, let edit, edit.outcome == .done else { return text }
+        let sentence =
+            changes.allSatisfy(\.to.isEmpty)
+            ? "Unmuted: pipam reports this problem again."
+            : "Muted: pipam no longer lists this problem as to do, and sends no mail about it."
+        return Prose.paragraph(sentence) + edit.undoText
+            + section("Warnings", warnings + (edit.warnings ?? []))
+    }
+
     /// Both answers for each name that differs from an imported list, and how to keep the list's.
     private var differingText: String {
         let (all, list) = (

@@ -11,6 +11,7 @@ extension GuestListAnswer: TabularAnswer {
         var table = TextTable(
             Self.headings, minor: ["TYPE", "NODE", "STATUS", "UNPUBLISHED"],
             whole: ["VMID", "NAME", "PUBLISHED NAME", "ADDRESS"])
+        if Set(guests.map(\.node)).count == 1 { table.onRequest = ["NODE"] }
         for guest in guests {
             let (names, addresses) = (guest.allNames, guest.knownAddresses)
             table.append(
@@ -43,11 +44,23 @@ extension GuestListAnswer.GuestSummary {
 extension GuestAnswer {
     /// The guest with the origin, age and state of each name and address.
     package var text: String {
-        let lead = head.printable + (note.map { "\nNote: \($0.printable)" } ?? "")
-        let linkLine = link.map { "\nLink: \($0.printable)" } ?? ""
-        let tagLine = addressTags.map { "\nAddress tags: \($0.text.printable)" } ?? ""
-        return lead + linkLine + tagLine + "\n\n" + interfaceTable + "\n"
-            + items("NAME", names, withInterface: false) + "\n"
+        let isTerminal = TableLayout.current.isTerminal
+        let lead = [
+            head, note.map { "Note: \($0)" }, link.map { "Link: \(isTerminal ? whole($0) : $0)" },
+            addressTags.map { "Address tags: \($0.text)" },
+        ]
+        let problems = [problem].compactMap(\.self) + (otherProblems ?? [])
+        // On a terminal, the problem says why the guest as a whole has no name.
+        let names = names.filter { !isTerminal || problem == nil || $0.value != "guest" }
+        let end =
+            isTerminal
+            ? section(
+                "Other remedies",
+                problems.flatMap(\.remedies).filter { !problems.advice.contains($0) })
+            : section("To do", problems.map { "\($0.message); \($0.remedy)" })
+        return lead.compactMap(\.self).map { Prose.paragraph($0, hanging: 2) }.joined()
+            + (isTerminal ? problems.paragraphs(pointsOn: false) : "") + "\n" + interfaceTable
+            + items("NAME", names, withInterface: false)
             + items("ADDRESS", addresses, withInterface: true)
             + recordTable + section("Set with pipamctl guest set", overrides?.lines ?? [])
             + driftSection(drifts) + section("Seen in its network traffic", heard)
@@ -60,11 +73,21 @@ extension GuestAnswer {
                 })
             + section(
                 "You gave its name away", cededName.map { [$0.sentence, $0.offer(to: vmid)] } ?? [])
-            + section("To do", problem.map { ["\($0.message); \($0.remedy)"] } ?? [])
+            + end
+    }
+
+    /// A link with the guest's name where it has only scheme and port.
+    private func whole(_ link: String) -> String {
+        link.replacing(
+            "://:", with: "://\(names.first(where: \.isPublished)?.value.dropLast() ?? ""):")
     }
 
     private var head: String {
         var parts = ["\(type) guest \(vmid)", name.map { "named \($0)" } ?? "without name"]
+        if TableLayout.current.isTerminal {
+            let number = "\(type == "lxc" ? "CT" : "VM") \(vmid)"
+            parts = [name.map { "\($0) (\(number))" } ?? number]
+        }
         if let hostName { parts.append("calls itself \(hostName)") }
         parts.append(isGone ? "destroyed" : "\(status) on \(node)")
         if isTemplate { parts.append("a template") }
@@ -113,7 +136,9 @@ extension GuestAnswer {
         let paths = interfaces.compactMap { interface in
             interface.path.map { path in
                 let tagged = interface.trunks.map { ", tagged \($0.joined(separator: " "))" }
-                let verb = interface.uplinks == nil ? "does not leave the host:" : "leaves by"
+                let way =
+                    TableLayout.current.isTerminal ? "reaches the network through" : "leaves by"
+                let verb = interface.uplinks == nil ? "does not leave the host:" : way
                 return "\(interface.key) \(verb) \(path.joined(separator: ", "))\(tagged ?? "")\n"
             }
         }
@@ -135,7 +160,7 @@ extension GuestAnswer {
                         Wording.states(item.providers),
                     ])
         }
-        return table.text
+        return table.isEmpty && TableLayout.current.isTerminal ? "" : "\n" + table.text
     }
 
     private var recordTable: String {

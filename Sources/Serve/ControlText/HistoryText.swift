@@ -13,8 +13,25 @@ extension HistoryItem {
 
     /// One line, with its end.
     package var line: String {
+        guard !TableLayout.current.isTerminal else {
+            return Prose.paragraph("\(heading): \(change)", hanging: 2)
+        }
         let change = "\(subject): \(Wording.list(from)) -> \(Wording.list(to))"
         return "\(Wording.time(time)) \(who) on \(host): \(change) (\(why))".printable + "\n"
+    }
+
+    /// When, who and why.
+    fileprivate var heading: String {
+        let time = Wording.time(time).dropLast().replacing("T", with: " ")
+        let place = host.isEmpty ? "" : " on \(host)"
+        return "\(time) UTC, \(user == nil ? "pipam" : who)\(place): \(why)"
+    }
+
+    fileprivate var change: String {
+        if subject == "level" { return "all hosts now have the features of level \(to.joined())" }
+        guard !from.isEmpty else { return "added \(subject): \(Wording.list(to))" }
+        guard !to.isEmpty else { return "removed \(subject): \(Wording.list(from))" }
+        return "changed \(subject) from \(Wording.list(from)) to \(Wording.list(to))"
     }
 }
 
@@ -52,9 +69,13 @@ extension HistoryAnswer: TabularAnswer {
     /// The headings of the table.
     package static let headings = ["TIME", "WHO", "HOST", "WHAT", "OLD", "NEW", "WHY"]
 
-    /// A table of the changes, or a sentence for each if the terminal is too narrow for the table;
-    /// and what is missing from it.
+    /// A table of the changes, on a terminal a paragraph for each command, and what is missing.
     package var text: String {
+        guard !items.isEmpty else { return "No changes are known.\n" + remarks(undo: []) }
+        let layout = TableLayout.current
+        guard !layout.isTerminal || layout.columns != nil else {
+            return paragraphs + remarks(undo: [])
+        }
         var table = TextTable(
             Self.headings, minor: ["WHY", "HOST"], whole: ["TIME", "WHAT", "OLD", "NEW"])
         for item in items {
@@ -63,15 +84,20 @@ extension HistoryAnswer: TabularAnswer {
                 Wording.list(item.from), Wording.list(item.to), item.why,
             ])
         }
-        let changes = isTooWide(table) ? items.map(\.line).joined() : table.text
-        return (items.isEmpty ? "No changes are known.\n" : changes) + remarks
+        return table.text + remarks(undo: undoLines)
     }
 
-    /// Names and values that are cut off say nothing. Chosen columns stay a table.
-    private func isTooWide(_ table: TextTable) -> Bool {
-        let layout = TableLayout.current
-        guard let width = layout.width, layout.columns == nil else { return false }
-        return table.wholeText.split(separator: "\n").contains { $0.count > width }
+    private var paragraphs: String {
+        items.indices.map { place in
+            let item = items[place]
+            let isFirst = place == 0 || items[place - 1].index != item.index
+            let isLast = place + 1 == items.count || items[place + 1].index != item.index
+            let undo =
+                undoable?.contains(item.index) == true
+                ? "  To undo this: pipamctl undo \(item.index)\n" : ""
+            return (isFirst ? Prose.paragraph(item.heading, hanging: 4) : "")
+                + Prose.paragraph(item.change, indentation: 2, hanging: 2) + (isLast ? undo : "")
+        }.joined()
     }
 
     /// The number of each change that can be undone, with the first thing that it changed.
@@ -84,16 +110,16 @@ extension HistoryAnswer: TabularAnswer {
         }
     }
 
-    private var remarks: String {
+    private func remarks(undo: [String]) -> String {
         var lines = (holders ?? []).map { "Now: \($0.sentence).".printable }
         lines += (unlisted ?? []).map {
             "Change \($0.index) has \(Wording.count($0.count, "more row")); --json shows all."
         }
-        lines += undoLines
+        lines += undo
         if isCut { lines.append("There are more changes; --limit shows them.") }
         if let begins { lines.append("The history begins at \(Wording.time(begins)).") }
         lines += gaps.map(\.text)
         if !hosts.isEmpty { lines.append("Also asked: \(hosts.joined(separator: ", ")).") }
-        return lines.map { $0 + "\n" }.joined()
+        return lines.map { Prose.paragraph($0, hanging: 2) }.joined()
     }
 }

@@ -78,12 +78,22 @@ extension NetworkAnswer: TabularAnswer {
         let gaps = (unheard ?? []).map { "pipam cannot hear devices \($0.printable)\n" }
         let sources = (origins ?? []).filter { $0.kind != .command }.map { origin in
             let fields = origin.fields.map { $0.split(separator: "_").joined(separator: " ") }
-            return "From \(origin.place): \(fields.joined(separator: ", "))".printable + "\n"
+            let isFound = origin.kind == .seen && TableLayout.current.isTerminal
+            return Prose.paragraph(
+                (isFound ? "Found automatically" : "From \(origin.place)")
+                    + ": \(Wording.list(fields))")
         }
         return network.head + network.details + (sources + gaps).joined()
             + section("Conflicts", conflicts.map(\.sentence)) + "\n"
             + AddressRow.table(rows, now: time)
-            + (next.map { "There are more rows; --from \($0) shows them.\n" } ?? "")
+            + (next.map { "There are more rows; --from \($0) shows them.\n" } ?? "") + scanHint
+    }
+
+    private var scanHint: String {
+        guard TableLayout.current.isTerminal, !network.prefix.contains(":"),
+            network.routingDomain == "global"
+        else { return "" }
+        return "To find silent devices: pipamctl network scan \(network.name ?? network.prefix)\n"
     }
 }
 

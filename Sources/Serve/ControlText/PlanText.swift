@@ -37,7 +37,9 @@ extension ZonePlan {
             Wording.count(steps.count, "step"), "\(heldSteps.count) held back",
             Wording.count(conflicts.count, "conflict"), "\(settled) in step",
         ]
-        var text = "\(provider) \(zone): \(counts.joined(separator: ", "))".printable + "\n"
+        let place =
+            zone == provider && TableLayout.current.isTerminal ? provider : "\(provider) \(zone)"
+        var text = "\(place): \(counts.joined(separator: ", "))".printable + "\n"
         text += note("problem", problem)
         for warning in warnings { text += note("warning", warning) }
         for line in notes ?? [] { text += note("note", line) }
@@ -59,7 +61,7 @@ extension ZonePlan {
     }
 
     private func note(_ word: String, _ message: String?) -> String {
-        message.map { "  \(word): \($0)".printable + "\n" } ?? ""
+        message.map { Prose.paragraph("\(word): \($0)", indentation: 2, hanging: 2) } ?? ""
     }
 
     private static func table(_ steps: [Step]) -> String {
@@ -79,8 +81,11 @@ extension ConflictListAnswer: TabularAnswer {
     package static var headings: [String] { Conflict.headings }
 
     package var text: String {
-        conflicts.isEmpty ? "No conflicts.\n" : Conflict.table(conflicts)
+        conflicts.isEmpty ? "No conflicts.\n" : tableText
     }
+
+    /// The conflicts; empty if there are none.
+    package var tableText: String { conflicts.isEmpty ? "" : Conflict.table(conflicts) }
 
     package var needsAttention: Bool { !conflicts.isEmpty }
 }

@@ -19,6 +19,6 @@ extension NetworkScanAnswer {
             "\($0) is left out: it answers for too many addresses, as with proxy ARP."
         }
         return (devices.isEmpty ? "" : table.text + "\n")
-            + ([summary] + left).map { $0.printable + "\n" }.joined()
+            + ([summary] + left).map { Prose.paragraph($0) }.joined()
     }
 }

@@ -2,10 +2,42 @@ package import Control
 import TerminalText
 
 extension StatusAnswer {
-    /// The whole state. How many guests have a name and the most urgent problem come first.
+    /// On a terminal, how many guests have a name and what needs a person; otherwise `wholeText`.
     package var text: String {
+        guard TableLayout.current.isTerminal else { return wholeText }
+        let open = problems.filter { $0.isMuted != true } + (notices ?? [])
+        let head = guests?.line(in: guests?.domain) ?? "pipam \(version) runs on \(host)."
+        let written = providers.map { provider in
+            let rest =
+                provider.owedEntries > 0
+                ? ", \(Wording.count(provider.owedEntries, "change")) to write" : ""
+            return Prose.paragraph(
+                "Provider \(provider.name): \(Wording.words(provider.state))\(rest)")
+        }
+        let accepted = (muted ?? []).map { problem in
+            (problem.explanations?.first?.summary ?? problem.message)
+                + (problem.severity == "error" ? " This still fails pipam health." : "")
+        }
+        let ends = [
+            open.isEmpty && nextStep.isEmpty ? "Nothing needs to be done." : nil,
+            accepted.isEmpty
+                ? nil
+                : "Muted: \(accepted[0])"
+                    + (accepted.count > 1 ? " (and \(accepted.count - 1) more)" : ""),
+            open.isEmpty && accepted.isEmpty
+                ? nil : "Other remedies, and muting: pipamctl problem list",
+            "Details: pipamctl status --all",
+        ]
+        return Prose.paragraph(head) + resolverLines + written.joined() + open.paragraphs()
+            + nextStep + "\n"
+            + ends.compactMap(\.self).map { Prose.paragraph($0) }.joined()
+    }
+
+    /// The whole state. How many guests have a name comes first, and in a pipe the first error.
+    package var wholeText: String {
         let errors = problems.filter { $0.isMuted != true }
-        let lines = [guests?.line, errors.first.map { "To do first: \($0.line)".printable }]
+        let urgent = TableLayout.current.isTerminal ? nil : errors.first
+        let lines = [guests?.line(in: nil), urgent.map { "To do first: \($0.line)".printable }]
         let head = lines.compactMap(\.self).map { $0 + "\n" }.joined()
         let first = head.isEmpty ? "" : head + "\n"
         let cluster = cluster.map { "cluster \($0)" } ?? "no cluster yet"
@@ -45,12 +77,16 @@ extension StatusAnswer {
                 let label = state == .answers ? "answers for" : "\(Wording.words(state)):"
                 return names.isEmpty ? nil : "\(label) \(names.joined(separator: ", "))"
             }
+            let lacks =
+                TableLayout.current.isTerminal && nextStep.isEmpty
+                && resolver.zones.contains { $0.state == .notForwarded }
             let result =
                 parts.isEmpty
                 ? "not checked yet"
                 : parts.joined(separator: "; ")
                     + " (\(Wording.past(resolver.checkedAt, now: time)))"
-            return "Resolver \(resolver.address): \(result)".printable + "\n"
+            return Prose.paragraph("Resolver \(resolver.address): \(result)", hanging: 2)
+                + (lacks ? "  To forward the rest, see pipamctl resolver\n" : "")
         }.joined()
     }
 
@@ -94,7 +130,8 @@ extension StatusAnswer {
     private var providerTables: String {
         guard !providers.isEmpty else { return "" }
         var table = TextTable(
-            "PROVIDER", "SERVER", "STATE", "OWED", "CONFLICTS", "LAST SUCCESS", "NEXT ATTEMPT",
+            "PROVIDER", "SERVER", "STATE", TableLayout.current.isTerminal ? "TO WRITE" : "OWED",
+            "CONFLICTS", "LAST SUCCESS", "NEXT ATTEMPT",
             minor: ["SERVER", "NEXT ATTEMPT", "LAST SUCCESS"])
         var zones = TextTable(
             "PROVIDER", "ZONE", "APPROVED", "ENTRIES", "HELD BACK", "PROBLEM", whole: ["ZONE"],
@@ -122,29 +159,6 @@ extension StatusAnswer {
     }
 }
 
-extension ProblemListAnswer {
-    /// Each problem with the command that mutes it, and then the mutes.
-    package var text: String {
-        let standing = problems.map { problem in
-            let command = Self.words(problem.code ?? "", problem.subjects ?? [])
-            let title = problem.title ?? problem.about
-            let isRepeated = problem.message.lowercased().contains(", \(title.lowercased()):")
-            return ((isRepeated ? "" : "\(title): ") + problem.message).printable + "\n    "
-                + (problem.isMuted == true ? "is muted: " : "pipamctl problem mute ")
-                + command.printable + "\n"
-        }
-        return (standing.isEmpty ? "No problem stands.\n" : standing.joined())
-            + section(
-                "Muted until pipamctl problem unmute",
-                mutes.map { Self.words($0.code, $0.subjects) })
-    }
-
-    /// A code and subjects as words for the shell.
-    private static func words(_ code: String, _ subjects: [String]) -> String {
-        ([code] + subjects.filter { !$0.isEmpty }).map(\.shellWord).joined(separator: " ")
-    }
-}
-
 extension HealthAnswer {
     package var text: String {
         var table = TextTable("CHECK", "HEALTHY", "STATE", whole: ["STATE"])
@@ -157,12 +171,13 @@ extension HealthAnswer {
 }
 
 extension StatusAnswer.GuestCount {
-    fileprivate var line: String {
+    fileprivate func line(in domain: String?) -> String {
         guard running > 0 else { return "No running guest is known." }
         let rest =
             leftOut > 0 ? "; \(leftOut) \(leftOut == 1 ? "is" : "are") left out on purpose" : ""
         let verb = running == 1 ? "has" : "have"
-        return "\(named) of \(Wording.count(running, "running guest")) \(verb) a name\(rest)."
+        return "\(named) of \(Wording.count(running, "running guest")) \(verb) a name"
+            + (domain.map { " in \($0)" } ?? "") + "\(rest)."
     }
 }
 

@@ -33,15 +33,9 @@ struct TextTree {
 
     private static func wrapped(_ text: String, to width: Int) -> [String] {
         guard text.count > width else { return [text] }
-        var lines: [String] = []
-        for word in text.split(separator: " ") {
-            let word = word.count > width ? word.prefix(width - 1) + "…" : word
-            if let last = lines.last, last.count + 1 + word.count <= width {
-                lines[lines.count - 1] = "\(last) \(word)"
-            } else {
-                lines.append(String(word))
-            }
+        let words: [Substring] = text.split(separator: " ").map {
+            $0.count > width ? $0.prefix(width - 1) + "…" : $0
         }
-        return lines
+        return Prose.lines(of: words, width: width)
     }
 }

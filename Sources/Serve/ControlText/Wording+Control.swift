@@ -1,4 +1,4 @@
-package import Control
+import Control
 import TerminalText
 
 extension Wording {
@@ -15,9 +15,4 @@ extension Wording {
             return "\(state.provider): \(words(state.state))\(reason)"
         }.joined(separator: ", ")
     }
-}
-
-extension ReportedProblem {
-    /// The problem with its remedy.
-    package var line: String { "\(about): \(message)" + (remedy.isEmpty ? "" : "; \(remedy)") }
 }

@@ -1,3 +1,4 @@
+import ClusterState
 import Foundation
 import Testing
 
@@ -12,9 +13,11 @@ import Testing
         let notice = Problem(
             .guestLocked, .guests, name + String(repeating: "\u{301}", count: 3000))
         let problems = Array(repeating: notice, count: 999) + [Problem(.noQuorum, .agent, name)]
-        let text = MailText(.init(new: problems.map { ($0, $0.keys) }), host: "pve1", page: nil)
+        let text = MailText(
+            .init(new: problems.map { ($0, $0.keys) }), host: "pve1", page: nil,
+            wording: ProblemWording(state: ReplicatedState()))
         #expect(text.subject == "pipam on pve1: Error: \(ProblemCode.noQuorum.title), and 999 more")
-        #expect(text.lines[1] == #"  cluster: küche\r\nBcc: x@example.com\r\n\r\n.\r\nQUIT\0"#)
+        #expect(text.lines[1] == #"  Küche\r\nBcc: x@example.com\r\n\r\n.\r\nQUIT\0."#)
         #expect(text.lines.contains("950 more are new."))
         #expect(text.lines.joined().utf8.count < 220_000)
     }

@@ -43,7 +43,7 @@ import Testing
         try await addSilent(101, "other")
         #expect(
             try await open("guest_no_agent").map(\.message)
-                == ["2 without a name, no guest agent: 101 (other), 106 (further)"])
+                == ["2 without a name, no guest agent: other (VM 101), further (VM 106)"])
         #expect(try await agent.control.status.status().text.contains("Muted: 4 subjects"))
     }
 

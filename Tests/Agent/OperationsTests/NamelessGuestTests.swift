@@ -41,13 +41,59 @@ import Testing
                 "guest_no_agent", "guest_agent_not_running", "guest_locked", "guest_no_address",
                 "guest_no_usable_name", "guest_name_taken",
             ])
-        #expect(notices[0].message == "2 without a name, no guest agent: 101 (g101), 102 (g102)")
+        #expect(
+            notices[0].message == "2 without a name, no guest agent: g101 (VM 101), g102 (VM 102)")
         #expect(notices.allSatisfy { $0.remedy.hasSuffix("pipamctl guest hide VMID") })
         #expect(
             try await agent.control.guests.show(104).text.hasSuffix("pipamctl guest hide 104\n"))
         #expect(try await agent.control.guests.show(104).text.contains("qm unlock 104"))
         #expect(
             try await agent.control.guests.list(GuestQuery()).text.contains("  no guest agent\n"))
+    }
+
+    @Test func aTerminalNamesEachGuestAndOneRemedy() async throws {
+        let copy = try agent.cluster.report(107, "web", ["10.0.0.7/24"])
+        try await agent.apply(
+            .edit(.resolver(.dismissStep(true))),
+            .reportGuests([silent(101, .agentNotRunning), silent(102, .agentNotRunning), copy]))
+        let status = try await agent.control.status.status()
+        let text = TableLayout.$current.withValue(TableLayout(width: 70, isTerminal: true)) {
+            status.text
+        }
+        #expect(
+            text == """
+                1 of 4 running guests have a name in example.com.
+
+                g101 (VM 101) has no name: no guest agent tells pipam its address.
+                g102 (VM 102) has no name: no guest agent tells pipam its address.
+                  Install and start qemu-guest-agent in it.
+                  More: pipamctl guest show g101
+
+                web (VM 107) has no name: web (VM 100) already has web.example.com.
+                  Rename it in Proxmox, or run pipamctl guest set 107 --name NEW-NAME
+                  More: pipamctl guest show 107
+
+                Other remedies, and muting: pipamctl problem list
+                Details: pipamctl status --all
+
+                """)
+    }
+
+    @Test func aDuplicateAddressIsShownWithBothGuestsAndHasNoButton() async throws {
+        var copy = try agent.cluster.report(101, "copy", ["10.0.0.1/24"])
+        copy.guest.runState = .stopped
+        try await agent.apply(.reportGuests([copy]))
+        _ = try await agent.control.status.status()
+        let shown = try await agent.control.guests.show(101)
+        let advice = [
+            "Give copy (VM 101) another address inside the VM, at its console in Proxmox."
+        ]
+        #expect(shown.problem?.explanations?.first?.advice == advice)
+        #expect(shown.problem?.action == nil && shown.otherProblems == nil)
+        #expect(
+            try await agent.control.guests.show(100).otherProblems?.map(\.code) == [
+                "address_contested"
+            ])
     }
 
     @Test func whatSomebodyChoseIsNoNotice() async throws {
@@ -75,8 +121,10 @@ import Testing
             let reports = try (start..<start + 2_000).map { try silent($0, reasons[Int($0 % 4)]) }
             try await agent.apply(.reportGuests(reports))
         }
-        let text = try await agent.control.status.status().text
-        #expect(text.hasPrefix("1 of 10001 running guests have a name."))
+        let status = try await agent.control.status.status()
+        let screen = TableLayout(width: 80, isTerminal: true)
+        let text = TableLayout.$current.withValue(screen) { status.text }
+        #expect(text.hasPrefix("1 of 10001 running guests have a name in example.com."))
         let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
         #expect(lines.map { 1 + $0.count / 80 }.reduce(0, +) <= 24, "\(text)")
     }

@@ -61,8 +61,8 @@ import Testing
             \.message)
         try #require(problems.count == 3)
         #expect(problems[0].contains("not applied on pve1"))
-        #expect(problems[1].contains("guest 100 net0") && problems[1].contains("and 1 more"))
-        #expect(problems[2].contains("guests 100 and 101 both have 10.0.0.5"))
+        #expect(problems[1].contains("VM 100") && problems[1].contains("and 1 more"))
+        #expect(problems[2].contains(#/VM 100.* and .*VM 101.* both have 10.0.0.5/#))
     }
 
     @Test func vmsThatOnlyTheirAgentsKnowNeedAToken() throws {

@@ -23,7 +23,7 @@ import Testing
         #expect(
             notices.map(\.message) == [
                 "1 without a name until every host is upgraded: 100",
-                "1 without a name, no usable name: 101 (web_1)",
+                "1 without a name, no usable name: web_1 (VM 101)",
             ])
         let shown = Problem(nameless: reports[0].guest, in: state, listening: .declined)
         #expect(shown?.remedy.hasPrefix("upgrade the other hosts") == true)

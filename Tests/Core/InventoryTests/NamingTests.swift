@@ -158,7 +158,7 @@ import Testing
         #expect(
             lines(publication(of: guest)) == [
                 "web1.example.com. host 10.0.5.10", "web1.example.com. host 2001:db8:7::10",
-                "fd00:9::10: inside no network of [mapping]",
+                "fd00:9::10: its network has no domain",
             ])
     }
 

@@ -63,6 +63,19 @@ def guest_list(visit: Visit, page: Page) -> None:
     )
 
 
+def on_a_phone(visit: Visit, page: Page) -> None:
+    size = page.viewport_size
+    page.set_viewport_size({"width": 375, "height": 667})
+    visit.go(page, "", "Needs you")
+    tabs = page.locator("#tabs a:visible")
+    expect(tabs).to_have_text(["Guests", "Networks", "Records", "Activity", "Status"])
+    expect(page.get_by_role("link", name="Open web")).to_be_visible()
+    top = page.locator("main table").bounding_box()["y"]
+    check("on a phone the list begins in the upper half", top < 667 / 2, True)
+    page.set_viewport_size(size)
+    expect(page.get_by_role("columnheader", name="Host")).to_be_hidden()
+
+
 def finding(visit: Visit, page: Page) -> None:
     visit.node.ctl("record", "add", "wifi.lab.example", "A", "10.0.5.7")
     box = page.get_by_role("searchbox")
@@ -335,7 +348,11 @@ def new_guest(visit: Visit, page: Page) -> None:
     expect_outcome(page, "home-assistant has", "a DHCP server may use", "gw=10.0.5.1")
     page.keyboard.press("Tab")
     expect(page.locator("#outcome :focus")).to_have_text("Undo")
-    name, net, *_ = page.locator("#outcome dd").all_inner_texts()
+    labels, values = (page.locator(f"#outcome {tag}").all_text_contents() for tag in ("dt", "dd"))
+    fields = dict(zip(labels, values, strict=True))
+    name, net = fields["Hostname or Name"], fields["A container\u2019s net0"]
+    typed = {f"ip={fields['IPv4/CIDR']}", f"gw={fields['Gateway (IPv4)']}"}
+    check("the fields of Proxmox's dialog say what net0 says", typed - set(net.split(",")), set())
     opening = page.get_by_role("link", name=f"Open {name}")
     expect(opening).to_have_attribute("href", "http://home-assistant.lab.example:8123/")
     press(page, "Add a device")
@@ -426,6 +443,7 @@ def main() -> None:
         wait_for(lambda: "10.0.5.71" in visit.records(), "the first name")
         ticket = visit.ticket("ann@pve", CHANGING)
         page = visit.open(ticket)
+        on_a_phone(visit, page)
         for job in (guest_list, finding, networks, reserved_ranges, records, staying_true):
             job(visit, page)
         for job in (guests, devices, importing, updates, muting, resolver, new_guest, two_tabs):

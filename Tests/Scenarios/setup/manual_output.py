@@ -38,6 +38,22 @@ def compare(host: Host, command: str, shown: str) -> bool:
     return True
 
 
+def try_everyday_commands(host: Host) -> None:
+    asked = re.findall(r"(?m)^(.*) \[.*\]:? ", host.type("pipamctl setup --proxmox-access-list"))
+    host_lab.check("one switch asks one question", asked, ["Do this?"])
+    host.run("pipamctl record add note.lab.example TXT hello")
+    host.run("pipamctl record remove note.lab.example TXT")
+    left = host.run("pipamctl record list")
+    host_lab.check("a TXT record is removed without its text", "hello" in left, False)
+    host.run("pipamctl address add 10.0.5.31 --name scanner")
+    for command, start, word in (
+        ("network show", "l", "lan"),
+        ("address remove", "s", "scanner.lab.example"),
+    ):
+        request = f"---completion {command} -- positional@0 3 1 pipamctl {command} {start}"
+        host_lab.check(f"{command} is completed", host.run(f"pipamctl {request}").split(), [word])
+
+
 def main(directory: pathlib.Path) -> None:
     lab = Lab(directory, visible(host_lab.PROGRAMS, directory / "programs"), None, 1)
     host = lab.leader
@@ -57,6 +73,7 @@ def main(directory: pathlib.Path) -> None:
             else:
                 check()
             print(f"ok {page}: {command}", flush=True)
+    try_everyday_commands(host)
 
 
 if __name__ == "__main__":

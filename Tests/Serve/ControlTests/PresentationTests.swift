@@ -110,13 +110,15 @@ import control_fixture
         #expect(SigningListAnswer(index: 1, time: 1).text == "No zone is signed.\n")
     }
 
-    @Test func aHistoryThatDoesNotFitIsReportedInWholeLines() async throws {
+    @Test func aTerminalHasTheHistoryInWords() async throws {
         let history = try await service.history(HistoryQuery())
-        let lines = history.items.map(\.line).joined()
         #expect(history.text.hasPrefix("TIME "))
-        let narrow = TableLayout.$current.withValue(TableLayout(width: 60)) { history.text }
-        #expect(narrow.hasPrefix(lines), "\(narrow)")
-        let chosen = TableLayout(width: 60, columns: ["what"])
+        let narrow = TableLayout.$current.withValue(TableLayout(width: 60, isTerminal: true)) {
+            history.text
+        }
+        #expect(!narrow.contains("->") && history.items.allSatisfy { narrow.contains($0.subject) })
+        #expect(narrow.split(separator: "\n").allSatisfy { $0.count <= 60 }, "\(narrow)")
+        let chosen = TableLayout(width: 60, columns: ["what"], isTerminal: true)
         #expect(TableLayout.$current.withValue(chosen) { history.text }.hasPrefix("WHAT\n"))
     }
 

@@ -22,6 +22,14 @@ import control_fixture
         ("status --exitcode", "'--exit-code'?"), ("zone list --jsn", "'--json'?"),
         ("record list example.com", "'--name example.com' or '--zone example.com'?"),
         ("record remove a.example.com b.example.com", "one name at a time"),
+        ("mute two_hosts", "'pipamctl problem mute'?"), ("scan", "'pipamctl network scan'?"),
+        ("import a.csv", "'pipamctl address import a.csv' or"),
+        ("device list", "'pipamctl network show NETWORK' or"),
+        ("record delete a", "'pipamctl record remove'?"),
+        ("guest rename a b", "'pipamctl guest set a --name b'?"),
+        ("address show 10.0.0.1", "'pipamctl search 10.0.0.1'?"),
+        ("setup --tags", "'--address-tags'?"),
+        ("address add nas 10.0.0.1", "'pipamctl address add 10.0.0.1 --name nas'?"),
         ("plan show example.com", "'--zone example.com'?"),
     ])
     func aMisspeltWordIsCorrected(words: String, correction: String) async throws {

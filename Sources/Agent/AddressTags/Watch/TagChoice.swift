@@ -9,6 +9,8 @@ package struct TagChoice: Sendable {
     package var tags: Set<AddressTag>?
     /// Why it gets none, or why they are left.
     var reason: String?
+    /// The guest in a message.
+    var label: String?
 }
 
 extension TagChoice {

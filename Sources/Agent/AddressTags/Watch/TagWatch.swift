@@ -100,6 +100,7 @@ package actor TagWatch {
             var all = state.index == choices.index ? choices.all : [:]
             for vmid in vmids where all[vmid] == nil {
                 all[vmid] = TagChoice(for: vmid, in: state, filter: filter)
+                all[vmid]?.label = state.guest(numbered: vmid)?.guest.label
             }
             return (state.index, all)
         }
@@ -164,10 +165,7 @@ package actor TagWatch {
     }
 
     private func problems(of guest: HostGuest, wanted: Set<AddressTag>) -> [Problem] {
-        let number = "\(guest.kind == .qemu ? "VM" : "CT") \(guest.vmid)"
-        let name =
-            (guest.settings["name"] ?? guest.settings["hostname"]).map { "\($0) (\(number))" }
-            ?? number
+        let name = choices.all[guest.vmid]?.label ?? "guest \(guest.vmid)"
         if ledger[guest.vmid].isStopped, !wanted.isEmpty {
             let message =
                 "something removed the address tag of \(name) twice in a week, so pipam no "

@@ -175,7 +175,7 @@ struct BackupOperations: Sendable {
             "Cluster": "\(state.cluster.map(\.description) ?? "")",
             "Members": state.memberList.map(\.name).joined(separator: ", "),
             "Made": "\(Wording.time(now)) on \(peers.nodeName)"
-                + " by pipam \(PipamVersion.text), entry \(state.index) of the log\(age)",
+                + " by pipam \(PipamVersion.text), up to change \(state.index)\(age)",
             "Holds": [
                 Wording.count(state.zones.zones.count, "zone"),
                 Wording.count(state.zones.statics.count, "own record set"),
@@ -183,7 +183,7 @@ struct BackupOperations: Sendable {
                 Wording.count(state.zones.signed.count, "signed zone"),
                 Wording.count(state.zones.provisioned.count, "record set") + " of Foreman's",
                 Wording.count(state.guests.count, "guest"), "the settings",
-            ].joined(separator: ", ") + keys + notes,
+            ].filter { !$0.hasPrefix("0 ") }.joined(separator: ", ") + keys + notes,
         ]
     }
 }

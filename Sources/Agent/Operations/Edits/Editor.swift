@@ -151,7 +151,9 @@ extension PlannedEdit {
         let (subject, pronoun) =
             free.count == 1
             ? ("address \(free[0]) is", "it") : ("addresses \(free.sample()) are", "them")
-        let order = state.rules.guardsEntryMoves ? "; claims take \(pronoun) last" : ""
+        let order =
+            state.rules.guardsEntryMoves
+            ? "; pipam gives \(pronoun) out only if no other is left" : ""
         return ["the old \(subject) free now\(order)"]
     }
 

@@ -60,11 +60,22 @@ struct GuestOperations: Sendable {
                 remedy: "pipamctl guest list shows the known guests; pipamctl collect reads them "
                     + "again")
         }
+        let wording = ProblemWording(state: state, listening: diagnosis.listening)
+        let own = diagnosis.problem(of: entry.guest, in: state)
         let view = GuestView(
             entry: entry, status: status, state: state,
             providers: RecordView(state, parts.current.providers),
-            nowSeconds: store.clock(), problem: diagnosis.problem(of: entry.guest, in: state))
+            nowSeconds: store.clock(), problem: own.map(wording.reported))
         var answer = view.answer
+        // A list of guests without a name may be older than `own`. No advice is given twice.
+        let others = parts.current.problems.all.filter { problem in
+            !problem.isMuted
+                && own?.remedy.prefix { $0 != ";" } != problem.remedy.prefix { $0 != ";" }
+                && problem.code != own?.code
+                && problem.vmids(in: problem.allItems).contains(vmid)
+                && !Namelessness.Cause.allCases.contains { $0.code == problem.code }
+        }
+        answer.otherProblems = others.isEmpty ? nil : others.map(wording.reported)
         answer.isHidden = entry.hiding == nil ? nil : true
         if entry.goneAtSeconds == nil {
             answer.addressTags = await addressTags(of: entry.guest, among: state.memberList)

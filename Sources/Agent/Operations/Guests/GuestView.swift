@@ -3,7 +3,6 @@ import ClusterState
 import Control
 import Inventory
 import Planning
-import Problems
 import Records
 import Zones
 
@@ -14,7 +13,7 @@ struct GuestView {
     let state: ReplicatedState
     let providers: RecordView
     let nowSeconds: UInt64
-    let problem: Problem?
+    let problem: ReportedProblem?
 
     private var guest: Guest { entry.guest }
 
@@ -28,7 +27,7 @@ struct GuestView {
             diskBytes: guest.diskBytes,
             interfaces: interfaces, names: names, addresses: addresses,
             duplicates: duplicates.isEmpty ? nil : duplicates,
-            problem: problem.map { ReportedProblem($0) })
+            problem: problem)
         let notes = state.ownEntries(of: guest.id).map(\.note).filter { !$0.isEmpty }
         answer.note = notes.isEmpty ? nil : notes.joined(separator: "; ")
         (answer.link, answer.fingerprint) = (state.webLink(of: guest), entry.fingerprint)

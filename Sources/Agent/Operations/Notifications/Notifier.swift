@@ -1,3 +1,4 @@
+import ClusterState
 import AgentStatus
 import ClusterMembership
 import ConfigurationFiles
@@ -64,7 +65,12 @@ package struct Notifier: Sendable {
         let action = await decide()
         if action.hasMessage {
             let host = survey.peers.nodeName
-            let text = MailText(action, host: host, page: page)
+            let listening = survey.diagnosis.listening
+            let text = await survey.store.read {
+                MailText(
+                    action, host: host, page: page,
+                    wording: ProblemWording(state: copy $0, listening: listening))
+            }
             do {
                 try await LocalMail(host: host, subject: text.subject, lines: text.lines).send()
                 logger.notice("mail sent to root", metadata: ["subject": "\(text.subject)"])

@@ -40,20 +40,24 @@ extension ReplicatedState {
         guard ids.count > 1 else {
             return Problem(
                 .addressInUseTwice, .guests,
-                "guest \(label(of: ids)) has \(conflict.address), the address of "
+                "\(label(of: ids)) has \(conflict.address), the address of "
                     + (conflict.other?.description ?? "a host"),
-                remedy: "give the guest another address")
+                remedy: renumbering(ids))
         }
         let rest = ids.count > 2 ? " (and \(ids.count - 2) more)" : ""
         let message =
-            "guests \(ids[0].vmid) and \(ids[1].vmid)\(rest) both have \(conflict.address)"
-        guard Set(conflict.answering.map(link)).count > 1 else {
-            return Problem(.addressInUseTwice, .guests, message)
-        }
+            "\(label(of: [ids[0]])) and \(label(of: [ids[1]]))\(rest) both have \(conflict.address)"
+        let apart =
+            "; if their bridges or VLANs are separate networks, say so in proxmox.routing_domains"
         return Problem(
             .addressInUseTwice, .guests, message,
-            remedy: "give one of them another address; pipamctl topology shows both. If their "
-                + "bridges or VLANs are separate networks, say so in proxmox.routing_domains")
+            remedy: renumbering(ids) + "; pipamctl topology shows both"
+                + (Set(conflict.answering.map(link)).count > 1 ? apart : ""))
+    }
+
+    /// Advises another address for one of the guests, preferably for one without a name.
+    private func renumbering(_ ids: [GuestID]) -> String {
+        (ids.last { !hasName($0) } ?? ids.last).flatMap { guests[$0]?.guest.renumbering } ?? ""
     }
 
     /// The guest's bridge and tag, as a key of `proxmox.routing_domains`.
@@ -71,10 +75,10 @@ extension ReplicatedState {
             let id = copy.guest
         else { return nil }
         let rest = conflict.guests.compactMap(\.guest).filter { $0 != id }
-        let other = rest.isEmpty ? conflict.other?.description : "guest \(label(of: rest))"
+        let other = rest.isEmpty ? conflict.other?.description : label(of: rest)
         return Problem(
             .addressContested, .guest(id.vmid),
-            "guest \(label(of: [id])) has \(conflict.address) on \(link(of: copy)), which has no "
+            "\(label(of: [id])) has \(conflict.address) on \(link(of: copy)), which has no "
                 + "uplink, and so has \(other ?? "a host") elsewhere",
             remedy: "to keep the two apart, add \"\(link(of: copy))\" = \"isolated\" to "
                 + "[proxmox.routing_domains] on every host")
@@ -84,23 +88,23 @@ extension ReplicatedState {
         if let notice = copyNotice(about: conflict) { return notice }
         let running = running(in: conflict)
         let first = conflict.answering.first?.guest ?? running[0]
-        let start = "guest \(label(of: [first])) has \(conflict.address)"
+        let start = "\(label(of: [first])) has \(conflict.address)"
         let address = conflict.address.address
         if let other = conflict.other {
             let release =
-                other.claim.map { ", or release the claim with \($0.releaseAdvice)" } ?? ""
+                other.claim.map { "; or release the claim with \($0.releaseAdvice)" } ?? ""
             let move =
                 other.entry == nil
-                ? "" : ", or move the entry with pipamctl address set \(address) --address ADDRESS"
+                ? "" : "; or move the entry with pipamctl address set \(address) --address ADDRESS"
             return Problem(
                 .addressContested, .guest(first.vmid), "\(start), and so has \(other)",
-                remedy: "give the guest another address\(release)\(move)")
+                remedy: renumbering([first]) + release + move)
         }
         let rest = conflict.guests.compactMap(\.guest).filter { $0 != first }
         let state = running.count > 1 ? "which does not use it now" : "which does not run"
         return Problem(
             .addressContested, .guest(first.vmid),
-            "\(start), and so has guest \(label(of: rest)), \(state)")
+            "\(start), and so has \(label(of: rest)), \(state)", remedy: renumbering(rest))
     }
 }
 

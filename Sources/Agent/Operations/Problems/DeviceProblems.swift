@@ -34,7 +34,7 @@ struct DeviceProblems {
         switch conflict.holder {
         case .host(let name): (subject, holder) = (.host(name), "host \(name)")
         case .guest(let id, _, _, _):
-            (subject, holder) = (.guest(id.vmid), "guest \(state.label(of: [id]))")
+            (subject, holder) = (.guest(id.vmid), state.label(of: [id]))
         case .claim: (subject, holder) = (.agent, "the holder of its claim")
         case nil: (subject, holder) = (.agent, "a device")
         }

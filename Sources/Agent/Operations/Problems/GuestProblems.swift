@@ -10,6 +10,7 @@ import Zones
 struct NamelessGuests: Sendable {
     /// As many as a notice names guests.
     private static let shownCommands = 3
+    private static let ownAddress = "give it another address, in Proxmox or inside the guest"
 
     private(set) var count = StatusAnswer.GuestCount()
     private(set) var notices: [Problem] = []
@@ -47,9 +48,21 @@ struct NamelessGuests: Sendable {
             }
         }
         if !waiting.isEmpty { notices.append(Problem(awaitingUpgrade: waiting.sorted())) }
+        let domains = Set(state.settings.naming.mappings.map(\.domain))
+        if domains.count == 1 { count.domain = domains.first.map { String("\($0)".dropLast()) } }
         count.leftOut = groups[.chosen]?.count ?? 0
         notices +=
             unmapped.notices(in: state, file: file) + ofNamed.sorted().limitedByCode(state.mutes)
+        addNotices(about: groups, displaced: displaced, untrusted: untrusted, state, listening)
+    }
+
+    /// - `displaced`: the guests whose address another guest has.
+    /// - `untrusted`: for each guest with a full name, the command that allows it.
+    private mutating func addNotices(
+        about groups: [Namelessness.Cause: [GuestID]], displaced: Set<GuestID>,
+        untrusted: [GuestID: String],
+        _ state: ReplicatedState, _ listening: ListeningChoice
+    ) {
         // `HearingProblems` has one notice for each guest that is refused or gets no lease.
         for cause in Namelessness.Cause.allCases where cause != .refused && cause != .noDHCPAnswer {
             guard let code = cause.code, let ids = groups[cause]?.sorted() else { continue }
@@ -59,18 +72,19 @@ struct NamelessGuests: Sendable {
                 let commands = ids.prefix(Self.shownCommands).compactMap { untrusted[$0] }
                 let (words, remedy) =
                     commands.isEmpty
-                    ? (cause.words, cause.remedy)
+                    ? (cause.words, displaced.contains(ids[0]) ? Self.ownAddress : cause.remedy)
                     : (
                         "a full name needs your consent",
                         "to give it that name, run " + commands.joined(separator: " && ")
                     )
-                return Problem(
+                var notice = Problem(
                     code, .guests,
                     "\(ids.count) without a name, \(words): \(state.label(of: ids))",
                     remedy: listening.advice(for: cause, count: ids.count) + remedy
                         + "; if it needs no name, run pipamctl guest hide VMID",
-                    action: displaced.contains(ids[0]) ? .setAddress : nil,
                     items: ids.map(\.description))
+                if displaced.contains(ids[0]) { notice.action = nil }
+                return notice
             }
         }
     }
@@ -135,14 +149,14 @@ extension Problem {
 enum ListeningChoice: Sendable {
     case chosen, declined, undecided
 
+    static let pingAdvice = "ping it, or wait for its next DHCP renewal"
+
     /// The beginning of the remedy for VMs without a name; empty if listening cannot help.
     fileprivate func advice(for cause: Namelessness.Cause, count: Int) -> String {
         guard [.noAgent, .agentNotRunning, .agentForbidden].contains(cause) else { return "" }
         switch self {
         case .declined: return ""
-        case .chosen:
-            return "no usable address was seen on its port: ping it from its network, and see "
-                + "pipamctl guest show VMID; or "
+        case .chosen: return "\(Self.pingAdvice); or "
         case .undecided:
             let vms = count == 1 ? "1 VM" : "\(count) VMs"
             return "listening on their ports would name \(vms): "
@@ -160,19 +174,22 @@ extension Namelessness {
             case .noAddress where guest.runState != .running: "start it"
             case .locked:
                 "if no task runs for it, run \(guest.kind == .lxc ? "pct" : "qm") unlock VMID"
+            case .taken where isDisplaced: guest.renumbering
             case .other: reason.remedy(for: guest.id)
             case .chosen, .unmapped, .refused, .noAgent, .agentNotRunning, .noAddress,
                 .agentForbidden, .noUsableName, .taken, .booting, .noDHCPAnswer:
                 cause.remedy
             }
-        return Problem(
+        var notice = Problem(
             code, .guest(guest.id.vmid), "\(reason)",
             remedy: listening.advice(for: cause, count: 1)
                 + "\(remedy); if it needs no name, run pipamctl guest hide VMID"
-                .replacing("VMID", with: "\(guest.id)"), action: isDisplaced ? .setAddress : nil)
+                .replacing("VMID", with: "\(guest.id)"))
+        if isDisplaced { notice.action = nil }
+        return notice
     }
 
-    /// Another guest has its address, so that a new name would not help.
+    /// Another guest has its address, so that nothing in pipam can help.
     fileprivate var isDisplaced: Bool {
         switch reason {
         case .addressHeld, .seenOnSeveralGuests: true
@@ -249,7 +266,7 @@ extension Namelessness.Cause {
         case .locked: "locked by Proxmox"
         case .noAddress: "no address known"
         case .noUsableName: "no usable name"
-        case .taken: "name or address held by another"
+        case .taken: "something else has the name or address"
         case .other: "withheld"
         }
     }

@@ -145,7 +145,7 @@ struct HearingProblems {
         if case .held(let use) = refused.objection, let other = use.guest {
             let isStopped = state.guests[other]?.guest.runState == .stopped
             reason =
-                "guest \(state.label(of: [other]))\(isStopped ? ", which is stopped," : "") has it"
+                "\(state.label(of: [other]))\(isStopped ? ", which is stopped," : "") has it"
         }
         let setting = commandToSet(refused, of: guest)
         var problem = Problem(
@@ -153,7 +153,8 @@ struct HearingProblems {
             "\(state.label(of: [guest.id])) \(verb) \(refused.heard.address) on "
                 + "\(refused.interface.key) and has no name for it: \(reason)",
             remedy: remedy(for: refused, of: guest, setting: setting))
-        if setting == nil { problem.action = nil }
+        // The page offers to set the address only where that is the remedy.
+        if setting.map(problem.remedy.contains) != true { problem.action = nil }
         return problem
     }
 
@@ -189,9 +190,9 @@ struct HearingProblems {
                     setting.map { "run \($0) --replace" }
                     ?? "restart it, so that its host hears the DHCP server's answer"
                 return state.guests[other]?.guest.runState == .stopped
-                    ? "if it takes the place of guest \(other), \(own); if not, give it "
-                        + "another address"
-                    : "give one of the two guests another address; if guest \(other) has given it "
+                    ? "if it takes the place of \(state.label(of: [other])), \(own); if not, "
+                        + guest.renumbering
+                    : "\(guest.renumbering); if guest \(other) has given it "
                         + "up, ping its new address"
             }
             return use.canBeReleased
@@ -215,8 +216,9 @@ struct HearingProblems {
                 + "give it the MAC address of \(key), or \(agent)"
         case .onlyReply:
             let fixed = setting.map { "; if the address is not from DHCP, run \($0)" } ?? ""
-            return "ping another device from the VM, or \(agent); a leased address also counts "
-                + "from its next renewal" + fixed
+            return "if you have just pinged it, wait ten seconds; otherwise ping another device "
+                + "from the VM, or \(agent); with DHCP, it gets its name at the next renewal"
+                + fixed
         case .announcedByOthers, .notFromMAC, .unmapped, .prefixEnded, .formerLink:
             return "if the address is its own, ping another device from the VM, or \(agent)"
         }
@@ -231,8 +233,8 @@ extension GuestInterface {
 }
 
 extension ReplicatedState {
-    /// How many guests a notice names, and how many characters of each name.
-    private static let labelled = (guests: 3, characters: 24)
+    /// How many guests a notice names.
+    private static let labelledGuests = 3
 
     /// Whether a guest has a name for an address of one of its NICs.
     func isPublished(_ address: IPAddress, on nic: GuestInterface, of guest: Guest) -> Bool {
@@ -240,12 +242,9 @@ extension ReplicatedState {
             != nil
     }
 
-    /// Lists guests for a message: "101 (web), 102 (db), 103 and 4 more".
+    /// Lists guests for a message: "web (CT 101), db (VM 102), VM 103 and 4 more".
     func label(of ids: [GuestID]) -> String {
-        let names = ids.prefix(Self.labelled.guests).map { id in
-            "\(id)"
-                + (guests[id]?.guest.name.map { " (\($0.prefix(Self.labelled.characters)))" } ?? "")
-        }
+        let names = ids.prefix(Self.labelledGuests).map { guests[$0]?.guest.label ?? "guest \($0)" }
         let more = ids.count > names.count ? " and \(ids.count - names.count) more" : ""
         return names.joined(separator: ", ") + more
     }

@@ -21,7 +21,7 @@ struct MuteOperations: Sendable {
         let registry = overview.parts.problems
         let mutes = Dictionary(grouping: registry.mutes.sorted, by: \.code)
         return ProblemListAnswer(
-            index: overview.state.index, problems: registry.all.map { ReportedProblem($0) },
+            index: overview.state.index, problems: await survey.explained(registry.all),
             mutes: mutes.sorted { $0.key < $1.key }.map { code, keys in
                 let title = ProblemCode(named: code)?.title ?? code
                 return .init(code: code, title: title, subjects: keys.map(\.subject))
@@ -40,9 +40,15 @@ struct MuteOperations: Sendable {
 
     private func plan(_ name: String, isMuting: Bool) async throws(ControlError) -> MutePlan {
         guard let code = ProblemCode(named: name) else {
+            let meant = try await list().problems.first { problem in
+                problem.explanations?.contains { $0.guest == name } == true
+            }?.code
             throw .invalid(
                 "no problem has the code \(name)",
-                remedy: "pipamctl problem list shows the codes of those that stand, and "
+                remedy: meant.map {
+                    "run pipamctl problem \(isMuting ? "" : "un")mute \($0) \(name)"
+                }
+                    ?? "pipamctl problem list shows the codes of the current problems, and "
                     + "/usr/share/doc/pipam/TROUBLESHOOTING.md has all")
         }
         try await editor.store.catchUp()

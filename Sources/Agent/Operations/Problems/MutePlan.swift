@@ -94,13 +94,13 @@ struct MutePlan: Sendable {
         }
         guard !choices.isEmpty else {
             return .notFound(
-                "\(code) does not stand on this host",
-                remedy: "pipamctl problem list shows what stands, and what is muted")
+                "this host has no problem \(code)",
+                remedy: "pipamctl problem list shows the current problems, and what is muted")
         }
         let list = choices.prefix(Self.proposed).map(\.subject).joined(separator: " ")
         return .notFound(
             subject.isEmpty
-                ? "\(code) does not stand on this host, so it needs a subject"
+                ? "this host has no problem \(code) now, so it needs a subject"
                 : "\(code) has no subject \(subject)",
             remedy: "give one of these: \(list)" + (choices.count > Self.proposed ? " ..." : ""))
     }

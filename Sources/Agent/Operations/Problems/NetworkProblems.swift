@@ -20,7 +20,7 @@ extension ReplicatedState {
         let drift = mutes.split(settled.map { ($0.0.guest.id, $0.1) }, .networkDrift) {
             ["\($0.0)"]
         }
-        .compactMap(Self.problem)
+        .compactMap(problem)
         let problems = [
             pendingProblems, drift, missingProblems, hasAPI ? [] : tokenAdvice, conflictProblems,
             contradictions, lostAliases, takenAliases,
@@ -40,7 +40,7 @@ extension ReplicatedState {
         return mutes.split(silent.map(\.guest.id).sorted(), .tokenMissing).map { ids in
             Problem(
                 .tokenMissing, .guests,
-                "no address is known for VM \(ids[0])\(Self.others(ids.count - 1)), since pipam "
+                "no address is known for \(label(of: ids)), since pipam "
                     + "has no Proxmox API token to query guest agents",
                 items: ids.map(\.description))
         }
@@ -56,14 +56,16 @@ extension ReplicatedState {
         }
     }
 
-    private static func problem(
+    private func problem(
         of drifts: [(GuestID, (interface: String, drift: NetworkDrift))]
     ) -> Problem? {
         guard let (id, first) = drifts.min(by: { ($0.0, $0.1.interface) < ($1.0, $1.1.interface) })
         else { return nil }
         return Problem(
             .networkDrift, .guest(id.vmid),
-            "guest \(id) \(first.interface): \(first.drift)\(Self.others(drifts.count - 1))",
+            "\(first.interface) of \(label(of: [id])): \(first.drift)"
+                + (drifts.count > 1 ? ", and \(drifts.count - 1) more" : ""),
+            remedy: "stop and start it in Proxmox; \(ProblemCode.networkDrift.remedy)",
             items: Set(drifts.map(\.0)).sorted().map(\.description))
     }
 
@@ -77,9 +79,5 @@ extension ReplicatedState {
                     + "\(label(of: ids)); names, addresses and claims are kept until "
                     + Wording.time(end), items: ids.map(\.description))
         }
-    }
-
-    private static func others(_ count: Int) -> String {
-        count > 0 ? ", and \(count) more" : ""
     }
 }

@@ -90,7 +90,7 @@ extension ReplicatedState {
                     !answered.map(\.text).contains($0)
                 }
                 guard !aliases.isEmpty else { return nil }
-                return lost(aliases, of: "guest \(id)", item: "\(id)", to: (heir, name))
+                return lost(aliases, of: label(of: [id]), item: "\(id)", to: (heir, name))
             }
             return nil
         }
@@ -117,8 +117,8 @@ extension ReplicatedState {
     ) -> Problem {
         Problem(
             .recordTargetMissing, .zone("\(zones.apex(of: heir.name) ?? .root)"),
-            "the aliases of \(owner) are not answered, since guest \(heir.guest) has its name "
-                + "\(heir.name)",
+            "the aliases of \(owner) are not answered, since \(label(of: [heir.guest])) has "
+                + "its name \(heir.name)",
             remedy: "to hand them over, run pipamctl guest set \(heir.guest) --replace"
                 + aliases.map { " --alias \($0.shellWord)" }.joined(),
             items: [item])

@@ -35,9 +35,6 @@ struct Overview: Sendable {
     var reportedNotices: [ReportedProblem] {
         parts.problems.all.filter { !$0.isError && !$0.isMuted }.map { ReportedProblem($0) }
     }
-    var reportedMuted: [ReportedProblem] {
-        parts.problems.all.filter(\.isMuted).map { ReportedProblem($0) }
-    }
 }
 
 /// Finds the problems that follow from the state and the time: for each status request, and

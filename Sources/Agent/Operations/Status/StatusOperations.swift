@@ -20,13 +20,16 @@ package struct StatusOperations: Sendable {
     func status() async throws(ControlError) -> StatusAnswer {
         let overview = await survey.overview()
         let (parts, view, now) = (overview.parts, overview.state, overview.nowSeconds)
+        let all = await survey.explained(parts.problems.all)
+        let error = ProblemCode.Severity.error.rawValue
         var answer = StatusAnswer(
             version: PipamVersion.text, host: peers.host, cluster: view.cluster,
             stateIndex: view.index, time: now, uptimeSeconds: now - min(now, parts.startedSeconds),
             isPublishingPaused: view.isPaused, sources: peers.isWitness ? [] : Self.sources(parts),
             nameServer: Self.nameServer(parts, zones: view.zones), providers: overview.providers,
-            problems: overview.reportedErrors, notices: overview.reportedNotices,
-            guests: parts.guests?.count, muted: overview.reportedMuted,
+            problems: all.filter { $0.severity == error },
+            notices: all.filter { $0.severity != error && $0.isMuted != true },
+            guests: parts.guests?.count, muted: all.filter { $0.isMuted == true },
             mutes: parts.problems.mutes.count)
         let resolvers = await survey.store.read(\.resolvers.all).map(\.server.shortText).map {
             address in

@@ -35,7 +35,7 @@ package enum BackupFile {
         let openText =
             holdsKeys
             ? "NONE. Whoever reads this file can sign your zones: keep it like a private key."
-            : "none. Anybody can read what it holds, which is no private key."
+            : "none. The file is not encrypted, and contains no private keys."
         let protectionText = reader.map {
             "\(encrypted). Only the private half of this key opens it: \(BackupKey.text($0))"
         }

@@ -16,12 +16,12 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .onlyReply: "seen only in ARP replies, which VMs also send for others"
+        case .onlyReply: "seen only in ARP replies, which do not prove that it is the VM's own"
         case .announcedByOthers: "only announced, and another guest announced it too"
         case .notFromMAC: "neither leased nor derived from the MAC address, so it may be temporary"
         case .otherMAC(let mac): "it comes from \(mac), which is not the NIC's MAC address"
         case .vlanNotCarried(let tag): "it has VLAN tag \(tag), which the port does not carry"
-        case .unmapped: "inside no network of [mapping]"
+        case .unmapped: Withholding.noMapping.description
         case .prefixEnded: EndedAddress.Cause.prefixEnded.description
         case .formerLink: EndedAddress.Cause.moved.description
         case .otherNetwork: "outside the networks of its bridge and VLAN"

@@ -80,6 +80,14 @@ package struct Guest: Hashable, Sendable {
         }
     }
 
+    /// The guest in a message: "haos (VM 202)".
+    package var label: String {
+        let number = "\(kind == .qemu ? "VM" : "CT") \(id.vmid)"
+        return name.map { "\($0.prefix(Self.labelCharacters)) (\(number))" } ?? number
+    }
+
+    private static let labelCharacters = 40
+
     /// Proxmox is creating, destroying or rolling back this guest: its records stay as they are.
     package var isInTransition: Bool {
         switch lock {

@@ -119,10 +119,10 @@ extension Withholding: CustomStringConvertible {
         case .reverseNameKept(let mac):
             "no reverse name, since the address is claimed for \(mac); give the guest another "
                 + "one, or free it with pipamctl address release"
-        case .noMapping: "inside no network of [mapping]"
+        case .noMapping: "its network has no domain"
         case .heardInVain(let address): "\(address) was heard on its port, and does not count"
         case .otherNICUnmapped:
-            "on an interface that is not a Proxmox NIC (netN), and inside no network of [mapping]"
+            "on an interface that is not a Proxmox NIC (netN), and its network has no domain"
         case .otherNICBesideOwn(let network):
             "on an interface that is not a Proxmox NIC (netN), while such a NIC has an address in "
                 + "\(network)"

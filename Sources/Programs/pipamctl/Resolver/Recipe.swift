@@ -25,11 +25,11 @@ struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
     @OptionGroup var common: CommonOptions
 
     @Option(
-        parsing: .singleValue,
+        name: [.long, .customLong("reverse")], parsing: .singleValue,
         help: ArgumentHelp(
             """
-            Also forward the reverse zone of this network, which must hold only guests. Can be \
-            repeated; all means every network.
+            Also forward the reverse names of this network. Those that only your router knows \
+            then stop resolving. Can be repeated; all means every network.
             """, valueName: "network"))
     var guestsOnly: [GuestsOnly] = []
 

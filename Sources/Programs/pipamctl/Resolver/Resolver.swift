@@ -93,13 +93,10 @@ struct Resolver: AsyncParsableCommand {
                     forwarding.watched?.contains("\($0)") == false && !$0.address.contains("%")
                         && !agents.contains("\($0)")
                 }
-                let layout = TableLayout(width: TableLayout.terminalWidth)
                 try StandardStreams.emit(
                     common.json
                         ? try JSONText.encode(answer)
-                        : TableLayout.$current.withValue(layout) {
-                            Array(answer.text(unwatched: unwatched).utf8)
-                        })
+                        : Array(TableLayout.fitting { answer.text(unwatched: unwatched) }.utf8))
                 return answer.needsAttention
             }
             if isAttentionNeeded { throw CommonOptions.attention }

@@ -3,7 +3,6 @@ import Control
 import Glibc
 import GuardedFiles
 import Inventory
-import ResolverSetup
 import TerminalText
 
 /// `pipamctl setup`
@@ -15,7 +14,8 @@ struct Setup: AsyncParsableCommand {
             networks, the address for DNS and a few choices, shows all changes, and makes them \
             once you confirm. Then it tests a guest's name, and prints the commands for any port \
             that Proxmox's firewall blocks. If another program has port 53, it proposes \
-            another port. Run it again to change something. Without a terminal \
+            another port. Run it again to change something; with an option, it asks only about \
+            that. Without a terminal \
             it uses the options and what it finds, and changes nothing without --yes.
 
             On Proxmox VE it creates the user pipam@pve, the role Pipam and the read-only token \
@@ -75,7 +75,7 @@ struct Setup: AsyncParsableCommand {
 
     @Flag(
         inversion: .prefixedNo,
-        help: "Bar those addresses from the web page that /etc/default/pveproxy bars.")
+        help: "Apply the allow and deny lists of /etc/default/pveproxy to the web page.")
     var proxmoxAccessList: Bool?
 
     @Flag(
@@ -164,13 +164,14 @@ struct Setup: AsyncParsableCommand {
         let cluster = try? await client.answer(to: ClusterAPI.status())
         let questions = SetupQuestions(
             given: try given(), isAsked: isAsked && !dryRun,
-            commonLevel: cluster?.standing == .member ? cluster?.highestLevel : nil)
+            commonLevel: cluster?.standing == .member ? cluster?.highestLevel : nil,
+            isFocused: try (changesNames || hasSwitch) && !SetupSettings(host).domains.isEmpty)
         if addressTags != nil {
             try AddressTagSetup.check(on: host, commonLevel: questions.commonLevel)
         }
         let seen = await GuestNetwork.seen(by: client)
         let known = (try? await client.answer(to: NetworkAPI.list()).networks) ?? []
-        if questions.isAsked {
+        if questions.asksAll {
             try StandardStreams.emit(
                 "pipam on \(host.name). Press Enter to accept the value in brackets.\n\n"
                     .printableLines)
@@ -191,14 +192,38 @@ struct Setup: AsyncParsableCommand {
             guard counts else { throw CommonOptions.attention }
         }
         if addressTags == false { try await tags?.awaitRemoval() }
-        try StandardStreams.emit(plan.pageNote)
+        let isBrief = isBrief(questions)
+        if !isBrief || web == true || plan.settings.isPageChanged {
+            try StandardStreams.emit(plan.pageNote)
+        }
+        if isBrief {
+            return try StandardStreams.emit(
+                await FirewallAdvice.text(from: client) + (plan.isEmpty ? "" : "Done.\n"))
+        }
         try await conclude(answers, plan.settings.ownDomains, client) {
             try await mapNewNetworks(answers, on: host, client, service)
         }
     }
 
+    /// Whether an option decides which names there are, or where they are answered.
+    private var changesNames: Bool {
+        [domain, resolver, url].contains { $0 != nil } || !(networks + listen).isEmpty || newToken
+    }
+
+    /// A person only turns switches, so nothing is said about names.
+    private func isBrief(_ questions: SetupQuestions) -> Bool {
+        questions.isAsked && questions.isFocused && !changesNames
+    }
+
+    private var hasSwitch: Bool {
+        [
+            guestAgents, listenToGuests, web, proxmoxCertificate, proxmoxAccessList, notify,
+            addressTags,
+        ].contains { $0 != nil }
+    }
+
     /// Whether questions can be asked.
-    private var isAsked: Bool {
+    var isAsked: Bool {
         !yes && isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1
     }
 
@@ -278,7 +303,7 @@ struct Setup: AsyncParsableCommand {
         let servesPage = try questions.servesPage(settings)
         if let listens { try settings.listenToGuests(listens) }
         if let more { try settings.extendListening(more) }
-        try settings.map(networks, to: domain, known: known)
+        if !isBrief(questions) { try settings.map(networks, to: domain, known: known) }
         if let servesPage { try settings.servePage(servesPage) }
         if let shows = try questions.showsProxmoxCertificate(settings, host) {
             try settings.showProxmoxCertificate(shows)
@@ -329,7 +354,7 @@ struct Setup: AsyncParsableCommand {
     }
 
     /// Shows the plan, and asks for confirmation if that is possible.
-    private func isWanted(_ plan: SetupPlan) throws -> Bool {
+    func isWanted(_ plan: SetupPlan) throws -> Bool {
         guard !plan.isEmpty else {
             try StandardStreams.emit(
                 "\nEverything is set up already.\n" + plan.settings.ownDomains.text
@@ -349,110 +374,5 @@ struct Setup: AsyncParsableCommand {
             return false
         }
         return true
-    }
-
-    // MARK: After the changes
-
-    /// Shows the text, and asks for confirmation. Without a terminal, the answer is that of --yes.
-    private func isAgreed(_ text: String) throws -> Bool {
-        try StandardStreams.emit(text)
-        guard isAsked else { return yes }
-        return try SetupQuestions(given: .init(), isAsked: true).agrees(isSure: false)
-    }
-
-    /// Makes the agent use the new settings; if they are wrong, restores the files.
-    private func applySettings(_ plan: SetupPlan, _ service: AgentService) throws(ControlError) {
-        // On other hosts, the agent founds its own cluster or joins one.
-        if plan.host.isProxmox { try service.enroll() }
-        do {
-            try service.checkSettings(plan.settings.path)
-        } catch {
-            try plan.restoreSettings()
-            throw .conflict(
-                "\(error)", remedy: "the files were not changed; correct that and run this again")
-        }
-        try service.applySettings(isOwnFileChanged: plan.settings.own.isChanged)
-        if plan.settings.isPageChanged { try service.restartPage() }
-    }
-
-    /// Proposes the networks that show only now that the token lets the agent ask guest agents.
-    /// Returns whether it mapped some.
-    private func mapNewNetworks(
-        _ answers: SetupQuestions.Answers, on host: SetupHost, _ client: ControlClient,
-        _ service: AgentService
-    ) async throws -> Bool {
-        guard let decided = answers.decided else { return false }
-        let seen = await GuestNetwork.seen(by: client, guesses: false)
-        let new = seen.filter { one in !decided.contains { $0.contains(one.network.network) } }
-        guard !new.isEmpty else { return false }
-        let list = new.map { "  \($0.network)  (\($0.place))\n" }.joined()
-        try StandardStreams.emit("\nGuests are in more networks, and can get names there:\n\(list)")
-        var settings = try SetupSettings(host)
-        let mapped = settings.networks(of: answers.domain) + new.map(\.network)
-        try settings.map(mapped, to: answers.domain)
-        let plan = SetupPlan(host: host, accounts: [], settings: settings)
-        guard try isWanted(plan) else { return false }
-        let approval = await SettingsApproval(client, settings, on: host)
-        try plan.carryOut(with: nil)
-        try applySettings(plan, service)
-        guard try await approval.run(agrees: isAgreed) else { throw CommonOptions.attention }
-        return true
-    }
-
-    /// Tests the first name, and prints how to use the names on other machines.
-    ///
-    /// - `mapsMore`: called once guests have been read; says whether it mapped more networks.
-    private func conclude(
-        _ answers: SetupQuestions.Answers, _ own: OwnDomains, _ client: ControlClient,
-        mapsMore: () async throws -> Bool
-    ) async throws {
-        try StandardStreams.emit("\nTesting the first name ...\n")
-        let check = NameCheck(
-            client: client, domains: [answers.domain] + own.overriding,
-            timeout: .seconds(Int64(wait.seconds)))
-        var outcome = await check.run()
-        if try await mapsMore() { outcome = await check.run() }
-        let firewall = await FirewallAdvice.text(from: client)
-        switch outcome {
-        case .resolved(let name, let address, let server):
-            let whom = firewall.isEmpty ? "" : " on this host"
-            try StandardStreams.emit(
-                "The name server at \(server) answers\(whom): \(name) is \(address).\n"
-                    .printableLines)
-        case .noGuests:
-            try StandardStreams.emit(
-                "There are no guests yet. New guests get names under \(answers.domain).\n")
-        case .obstructed(let lines):
-            StandardStreams.complain(
-                "pipam is set up, but no name is answered yet:\n"
-                    + lines.map { "  \($0)\n" }.joined()
-                    + "To change the domain or its networks, run pipamctl setup again.")
-        }
-        try StandardStreams.emit(firewall)
-        if answers.resolver == nil {
-            try StandardStreams.emit(
-                """
-                To use the names on other computers, configure their resolver: pipamctl resolver
-                If you have none that can forward a domain: pipamctl resolver none\n
-                """)
-        }
-        if let resolver = answers.resolver.flatMap(ResolverKind.init(rawValue:)) {
-            try await showRecipe(for: resolver, guestsOnly: answers.guestsOnly, client)
-        }
-        if case .obstructed = outcome { throw CommonOptions.attention }
-    }
-
-    private func showRecipe(for resolver: ResolverKind, guestsOnly: [CIDR], _ client: ControlClient)
-        async throws
-    {
-        try StandardStreams.emit("\n")
-        do {
-            let forwarding = try await client.answer(to: ZoneAPI.forwarding())
-            let plan = try ForwardingPlan(forwarding, guestsOnly: guestsOnly)
-            try StandardStreams.emit(resolver.recipe(plan))
-        } catch {
-            StandardStreams.complain("pipamctl: \(error)")
-            throw CommonOptions.attention
-        }
     }
 }

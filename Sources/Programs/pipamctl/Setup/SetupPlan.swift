@@ -52,9 +52,12 @@ struct SetupPlan {
     /// Where the page is after the changes; empty if this host serves none.
     var pageNote: String {
         guard settings.servesPage == true else { return "" }
+        let login =
+            host.isProxmox
+            ? "Log in to Proxmox under the same host name, or open" : "To log in, open"
         return """
             \nThe web page is at \(settings.pageURL(on: host).printable)
-            Log in to Proxmox under the same host name, or open a link from pipamctl web.\n
+            \(login) a link from pipamctl web.\n
             """
     }
 

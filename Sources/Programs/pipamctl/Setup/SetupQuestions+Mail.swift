@@ -11,7 +11,7 @@ extension SetupQuestions {
                 "--notify needs version 0.5.0 on every host, since older ones refuse the setting",
                 remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
         }
-        guard given.sendsMail == nil, settings.sendsMail == nil, isShared, isAsked else {
+        guard given.sendsMail == nil, settings.sendsMail == nil, isShared, asksAll else {
             return given.sendsMail
         }
         try StandardStreams.emit(

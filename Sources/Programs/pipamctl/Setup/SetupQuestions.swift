@@ -49,13 +49,18 @@ struct SetupQuestions {
     /// The highest level that every member supports; `nil` if no agent answers. Older members
     /// refuse the shared settings if these have a key that they do not know.
     var commonLevel: UInt32?
+    /// The host is set up, and the command line says what to change. The rest stays as it is.
+    var isFocused = false
+
+    /// Whether a person is asked about what the command line does not mention.
+    var asksAll: Bool { isAsked && !isFocused }
 
     private static let attempts = 5
 
     // MARK: The questions
 
     func domain(proposing known: String) throws -> String {
-        guard given.domain == nil, isAsked else { return given.domain ?? known }
+        guard given.domain == nil, asksAll else { return given.domain ?? known }
         return try ask("Domain of the guests' names", known, Self.domain)
     }
 
@@ -72,7 +77,7 @@ struct SetupQuestions {
             choices.append(candidate)
         }
         let standard = known.isEmpty ? choices.map(\.network) : known
-        guard isAsked else { return try Self.some(standard) }
+        guard asksAll else { return try Self.some(standard) }
         try StandardStreams.emit("\nNetworks whose guests get names there:\n")
         for (number, choice) in choices.enumerated() {
             try StandardStreams.emit("  \(number + 1)  \(choice.network)  (\(choice.place))\n")
@@ -94,14 +99,15 @@ struct SetupQuestions {
             settings.listen.isEmpty
             ? host.namedAddresses.map { Endpoint(address: $0, port: 53) } : settings.listen
         var places = given.listen.isEmpty ? present : given.listen
-        let conflict = PortConflict(at: places, on: host)
+        let conflict =
+            isAsked && isFocused && given.listen.isEmpty ? nil : PortConflict(at: places, on: host)
         if let conflict {
             try StandardStreams.emit("\n" + conflict.text.printableLines)
             if given.listen.isEmpty, settings.canChangeOwn, !settings.ownsPort {
                 places = conflict.proposal
             }
         }
-        if given.listen.isEmpty, isAsked {
+        if given.listen.isEmpty, asksAll {
             let gateways = host.sdnGateways
             let addresses = interfaces.addresses.filter { !gateways.contains($0) }
                 .map(\.description).joined(separator: ", ")
@@ -117,7 +123,7 @@ struct SetupQuestions {
             || contested.contains { places.contains($0) && !PortConflict.isOurs($0) }
         return ListenChoice(
             places: places == present && given.listen.isEmpty ? nil : places,
-            takesPort: hasUsualPort && staysThere && (isAsked || !given.listen.isEmpty),
+            takesPort: hasUsualPort && staysThere && (asksAll || !given.listen.isEmpty),
             resolver: hasUsualPort ? nil : conflict?.recipe)
     }
 
@@ -127,7 +133,9 @@ struct SetupQuestions {
     func readsAgents(_ accounts: ProxmoxAccounts, listens: Bool) throws -> Bool {
         guard accounts.needsMonitor else { return true }
         if let answer = given.readsAgents { return answer }
-        guard isAsked else { return accounts.readsAgents ?? true }
+        guard asksAll || isAsked && accounts.readsAgents == nil else {
+            return accounts.readsAgents ?? true
+        }
         let otherwise =
             listens
             ? """
@@ -154,14 +162,14 @@ struct SetupQuestions {
     func listensToGuests(_ settings: SetupSettings) throws -> Bool? {
         if let answer = given.listensToGuests { return answer }
         guard settings.listensToGuests == nil, commonLevel ?? .max >= 3 else { return nil }
-        guard isAsked else { return settings.domains.isEmpty ? true : nil }
+        guard asksAll else { return settings.domains.isEmpty ? true : nil }
         try StandardStreams.emit(
             """
 
             VMs without a guest agent can get their names from the DHCP and ARP messages that
-            they send. The hosts then listen on their ports. A probe on a VM's own port, by ARP
-            or IPv6, finds out whether it still has an address. The hosts also listen for
-            ARP on their bridges, so that printers and other devices are in the address table.
+            they send. Each host then watches its VMs' network interfaces, and asks a VM whether
+            it still has an address. It also notices printers and other devices, so that their
+            addresses are not given out.
 
             """)
         return try ask("Listen to them", "yes", Self.isYes)
@@ -176,7 +184,7 @@ struct SetupQuestions {
             listens ?? settings.listensToGuests ?? false, commonLevel ?? .max >= 4
         else { return nil }
         guard listens == nil else { return true }
-        guard isAsked else { return nil }
+        guard asksAll else { return nil }
         if settings.hearsDevices == nil {
             try StandardStreams.emit(
                 """
@@ -203,15 +211,15 @@ struct SetupQuestions {
 
     /// Whether this host serves the page; `nil` to leave it as it is. It is asked once.
     func servesPage(_ settings: SetupSettings) throws -> Bool? {
-        guard given.servesPage == nil, settings.servesPage == nil, settings.canChangeOwn, isAsked
+        guard given.servesPage == nil, settings.servesPage == nil, settings.canChangeOwn, asksAll
         else {
             return given.servesPage
         }
         try StandardStreams.emit(
             """
 
-            A page at port 8053 shows guests, networks and addresses to whoever is logged in to
-            Proxmox on this host. Terraform and Ansible can get addresses there.
+            A page at port 8053 shows guests, networks and addresses after a login.
+            Terraform and Ansible can get addresses there.
 
             """)
         return try ask("Serve it", "yes", Self.isYes)
@@ -219,14 +227,14 @@ struct SetupQuestions {
 
     /// Whether the page shows Proxmox's certificate; `nil` to leave it as it is.
     func showsProxmoxCertificate(_ settings: SetupSettings, _ host: SetupHost) throws -> Bool? {
-        guard given.showsProxmoxCertificate == nil, isAsked, host.isProxmox,
+        guard given.showsProxmoxCertificate == nil, asksAll, host.isProxmox,
             settings.servesPage == true, !settings.hasPageCertificate
         else { return given.showsProxmoxCertificate }
         try StandardStreams.emit(
             """
 
             The page can show the certificate that Proxmox shows, which your browser knows already.
-            Programs that trust /var/lib/pipam-web/ca.crt then have to trust that one.
+            If you use Terraform or Ansible with pipam, they must then trust that certificate too.
 
             """)
         let present = settings.showsProxmoxCertificate ? "yes" : "no"
@@ -239,10 +247,11 @@ struct SetupQuestions {
     func resolver(found: String?) throws -> String? {
         let recipes = ResolverRecipes()
         if let name = given.resolver { return try recipes.name(name) }
-        guard isAsked else { return found }
-        try StandardStreams.emit(
-            "\nResolvers that pipam can configure: \(recipes.names.joined(separator: ", "))\n"
-        )
+        guard asksAll else { return found }
+        let list =
+            "Which DNS server do your computers ask? With only your provider's router, answer none. "
+            + "pipam can print the configuration for: " + recipes.names.joined(separator: ", ")
+        try StandardStreams.emit("\n" + Prose.paragraph(list, width: 80))
         return try ask("Your resolver", found ?? "none") { answer throws(ControlError) in
             answer == "none" ? nil : try recipes.name(answer)
         }
@@ -250,12 +259,13 @@ struct SetupQuestions {
 
     /// Those of the networks in which nobody but guests has a name, as far as a person says so.
     func guestsOnly(among networks: [CIDR]) throws -> [CIDR] {
-        guard isAsked else { return [] }
+        guard asksAll || isAsked && given.resolver != nil else { return [] }
         try StandardStreams.emit(
             """
 
-            The resolver can ask pipam for the names of a network's addresses too. Phones and
-            laptops in that network then lose theirs, since only the router knows them.
+            The resolver can also send a network's reverse lookups (address to name) to pipam.
+            That suits a network that has only guests. In any other, phones and laptops would
+            lose their reverse names, which only the router knows.
 
             """)
         return try networks.filter { network in

@@ -28,6 +28,8 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package var cededName: CededNameAnswer?
     /// Its address tags in Proxmox; missing if pipam writes none.
     package var addressTags: AddressTagsAnswer?
+    /// The other problems in the status that concern it; missing if there are none.
+    package var otherProblems: [ReportedProblem]?
     /// For `seen` of an edit.
     package var fingerprint: Fingerprint?
     /// `true` if the operator hides it; otherwise missing.

@@ -44,6 +44,21 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
         }
     }
 
+    /// A problem in plain words, with its best remedy alone.
+    /// - Name: ProblemExplanation
+    package struct Explanation: Codable, Hashable, Sendable {
+        /// What is wrong, as a sentence.
+        package let summary: String
+        /// What to do, a sentence each.
+        package let advice: [String]
+        /// The name or VMID of the guest that it is about.
+        package let guest: String?
+
+        package init(summary: String, advice: [String], guest: String?) {
+            (self.summary, self.advice, self.guest) = (summary, advice, guest)
+        }
+    }
+
     /// The part or object with the problem, such as "cluster", "powerdns example.com." or "zone
     /// example.com.".
     package let about: String
@@ -69,6 +84,8 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
     package var subjects: [String]?
     /// `true` if the operator accepts it; otherwise missing.
     package var isMuted: Bool?
+    /// The problem for people; for a list of guests, one for each of the first.
+    package var explanations: [Explanation]?
 
     package init(
         about: String, message: String, remedy: String, code: String? = nil,

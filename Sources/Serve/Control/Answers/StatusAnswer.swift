@@ -70,6 +70,8 @@ extension StatusAnswer {
         package var named = 0
         /// How many running guests were deliberately left without a name.
         package var leftOut = 0
+        /// The domain of their names, if there is only one.
+        package var domain: String?
 
         package init() {}
     }

@@ -13,10 +13,12 @@ extension ControlClient {
         } else {
             guests = mayExist ? try await answer(to: GuestAPI.list(.init(name: name))).guests : []
         }
-        let numbers = guests.filter { guest in
+        let found = guests.filter { guest in
             guest.name?.lowercased() == name || guest.names.contains(published)
                 || guest.addresses.contains(name)
-        }.map(\.vmid)
+        }
+        // A destroyed guest gives way to its successor.
+        let numbers = (found.allSatisfy(\.isGone) ? found : found.filter { !$0.isGone }).map(\.vmid)
         guard let number = numbers.first else {
             throw .notFound(
                 "there is no guest \(text)",

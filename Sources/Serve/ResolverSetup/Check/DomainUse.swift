@@ -66,7 +66,7 @@ package struct DomainUse: Sendable {
         case .namesBelow:
             "\(domain) seems to have names already, such as those of your router's leases. They "
                 + "can stop working once your resolver forwards it to pipam"
-        case .parentWildcard: "\(domain) is below a wildcard, which answers for all its names now"
+        case .parentWildcard: "a wildcard of yours now also answers for the names in \(domain)"
         }
     }
 
@@ -78,7 +78,7 @@ package struct DomainUse: Sendable {
 
     private var advice: String {
         proposal.map { "a subdomain, such as \($0), keeps them as they are" }
-            ?? "the configuration from pipamctl resolver goes past the wildcard, and keeps it for "
-            + "your other names"
+            ?? "your wildcard keeps working for all other names, if you configure your resolver as "
+            + "pipamctl resolver says"
     }
 }

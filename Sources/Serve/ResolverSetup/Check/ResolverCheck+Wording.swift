@@ -50,7 +50,10 @@ extension ResolverCheckAnswer {
             "ASKED", "AT", "FOR", "STATE", whole: ["ASKED", "AT", "FOR", "STATE"])
         for step in steps + zones {
             let name = step.role == .agent ? "agent \(step.name)" : "resolver \(step.name)"
-            table.append(name, step.server, step.question, Wording.words(step.state))
+            let isOptional = step.state == .leftToOthers && TableLayout.current.isTerminal
+            table.append(
+                name, step.server, step.question,
+                isOptional ? "not forwarded (optional)" : Wording.words(step.state))
         }
         let lines = Self.advice(steps)
         // What ends the guest's failure at a resolver mostly ends that of the other zones too.

@@ -105,11 +105,10 @@ struct ResolverDiagnosis {
         let opnSense =
             "a forward-zone for \(zone) goes first, such as OPNsense's Query Forwarding of its own "
             + "domain: use pipamctl setup --domain \(OtherDomain.below(zone))"
-        let adGuard =
-            "AdGuard Home with DHCP forwards nothing below its own domain: use pipamctl setup "
-            + "--domain \(OtherDomain.apart(from: zone))"
         return switch kind {
-        case nil: "\(opnSense); \(adGuard)"
+        case nil:
+            "it may keep \(zone) to itself, as OPNsense and AdGuard Home do with their own domain: "
+                + "use pipamctl setup --domain \(OtherDomain.apart(from: zone))"
         case .unbound: opnSense
         case .piHole:
             "take \(zone) out of conditional forwarding; Pi-hole's own domain needs "

@@ -54,7 +54,7 @@ extension ForwardingPlan {
             endpoints.map { "server=/\(zone.name)/\($0.text(separator: "#"))" }
         }
         lines += Self.remarked(
-            "# Private addresses are right in these zones (rebinding protection).",
+            "# Allow private addresses in these zones (rebinding protection).",
             zonesWithoutSlash.filter { !$0.isReverse }.map { "rebind-domain-ok=/\($0.name)/" })
         lines += Self.remarked(
             "# Without this, names are missing for a minute when a host dies.",

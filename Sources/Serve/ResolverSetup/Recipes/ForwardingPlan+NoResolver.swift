@@ -16,7 +16,7 @@ extension ForwardingPlan {
 
             3. Run dnsmasq on this host, for every device in your network.
                While the Proxmox host is down, no name resolves at all, not even the internet's.
-               Choose a free address outside the DHCP range as NEW. ROUTER is the router's.
+               Replace NEW with a free address outside the DHCP range, and ROUTER with the router's.
                  ip address replace NEW/32 dev vmbr0
                  mkdir -p /etc/dnsmasq.d
                  pipamctl resolver dnsmasq > /etc/dnsmasq.d/pipam.conf
@@ -31,7 +31,7 @@ extension ForwardingPlan {
         let port = "Windows and Tailscale ask port 53 only, and pipam has another port here."
         let warning = "Never enter pipam as a second DNS server: names would fail at random."
         return Recipe(
-            lines: [choices], shortNames: "each of these commands says how to set a search domain.",
+            lines: [choices], shortNames: "each pipamctl resolver command above says how.",
             notes: (usualAddresses.isEmpty ? [port] : []) + [warning])
     }
 }

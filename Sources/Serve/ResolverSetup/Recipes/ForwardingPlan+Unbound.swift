@@ -27,7 +27,7 @@ extension ForwardingPlan {
     /// Of two `local-zone` lines for one name the last counts, so ours may end an owner's wildcard.
     private func unboundRecipe(_ place: String...) -> Recipe {
         let warning = Self.remarked(
-            "# If Unbound has exactly this wildcard, these lines disable it. To keep it, run:",
+            "# If Unbound has a wildcard for the domain, this disables it. To keep it, run:",
             forwardZones.filter { !$0.hasWildcard }.map {
                 "#   pipamctl record add '*.\($0.name)' A PROXY-ADDRESS"
             })
@@ -37,7 +37,7 @@ extension ForwardingPlan {
     private var unboundClauses: [String] {
         var lines = ["server:"]
         lines += Self.remarked(
-            "    # Private addresses are right in these zones (rebinding protection).",
+            "    # Allow private addresses in these zones (rebinding protection).",
             forwardZones.map { "    private-domain: \"\($0.name)\"" })
         lines += Self.remarked(
             "    # Do not validate these zones: they have no DS record (DNSSEC).",
@@ -50,7 +50,7 @@ extension ForwardingPlan {
             lines += endpoints.map { "    stub-addr: \($0.text(separator: "@"))" }
             guard !zone.isSecure else { continue }
             lines += [
-                "    # Without this, a cached denial of the parent domain hides the zone.",
+                "    # Do not cache: Unbound may remember that the parent does not exist.",
                 "    stub-no-cache: yes",
             ]
         }

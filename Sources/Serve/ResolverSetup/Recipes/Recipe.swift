@@ -57,10 +57,11 @@ extension ForwardingPlan {
     fileprivate func omissions(for kind: ResolverKind) -> [String] {
         var notes: [String] = []
         if !sharedZones.isEmpty, kind != .wireGuard {
-            let leases = kind.isDnsmasq ? ", or if this is your DHCP server" : ""
+            let leases = kind.isDnsmasq ? ", or if this resolver is its DHCP server" : ""
             notes.append(
-                "Reverse names stay with whoever answers them now, usually the router. For a "
-                    + "network that has only guests\(leases), use instead:\n"
+                "Other reverse names stay where they are now, usually the router. The command "
+                    + "below sends a network's reverse lookups to pipam instead. Use it if the "
+                    + "network has only guests\(leases):\n"
                     + "  pipamctl resolver \(kind.rawValue) --guests-only NETWORK")
         }
         let silent = servers.filter { !$0.isAnswering }.map(\.node)

@@ -6,6 +6,7 @@ import { byId, element } from './dom.js';
 import { followEvents } from './events.js';
 import { listenToKeys } from './keys.js';
 import { clearOutcome, report } from './outcome.js';
+import { askWhichTabs } from './parts/tabs.js';
 import { patch } from './patch.js';
 import { currentPlace, linkTo } from './place.js';
 import { keepingPosition } from './position.js';
@@ -138,6 +139,7 @@ async function show() {
     if (own !== turn) return;
     byId('connection').textContent = '';
     put(parts);
+    if (!isFollowing && place.path) askWhichTabs();
     if (!isFollowing) followEvents(refreshSoon);
     isFollowing = true;
   } catch (error) {

@@ -52,11 +52,11 @@
  * @typedef {{index: number, vmid: number, type: string, node: string, status: string,
  *   name?: string, host_name?: string, is_template: boolean, is_gone: boolean,
  *   overrides?: GuestOverrides, note?: string, link?: string, ceded_name?: CededName,
- *   address_tags?: AddressTagsAnswer, fingerprint?: number, is_hidden?: boolean, pool?: string,
- *   tags: string[], virtual_cpus: number, memory_bytes: number, disk_bytes: number,
- *   interfaces: GuestInterface[], names: GuestItem[], addresses: GuestItem[],
+ *   address_tags?: AddressTagsAnswer, other_problems?: ReportedProblem[], fingerprint?: number,
+ *   is_hidden?: boolean, pool?: string, tags: string[], virtual_cpus: number, memory_bytes: number,
+ *   disk_bytes: number, interfaces: GuestInterface[], names: GuestItem[], addresses: GuestItem[],
  *   duplicates?: TopologyDuplicate[], problem?: ReportedProblem}} GuestAnswer
- * @typedef {{running: number, named: number, left_out: number}} GuestCount
+ * @typedef {{running: number, named: number, left_out: number, domain?: string}} GuestCount
  * @typedef {{index: number, vmid: number, is_hidden: boolean, names: string[],
  *   edit?: EditReport}} GuestHideAnswer
  * @typedef {{key: string, name?: string, mac?: string, bridge?: string, vlan?: number,
@@ -129,6 +129,7 @@
  * @typedef {{plans: ZonePlan[], settings?: HeldSettings, fingerprint?: number}} PlanAnswer
  * @typedef {{kind: string, network?: string, prefix?: string, routing_domain?: string,
  *   domain?: string, address?: string, new_address?: string}} ProblemAction
+ * @typedef {{summary: string, advice: string[], guest?: string}} ProblemExplanation
  * @typedef {{index: number, problems: ReportedProblem[], mutes: MutedCode[]}} ProblemListAnswer
  * @typedef {{guest?: number, host?: string, zone?: string, provider?: string, secondary?: string,
  *   file?: string}} ProblemSubject
@@ -159,7 +160,7 @@
  * @typedef {{severity: string, line?: number, message: string}} RecordRemark
  * @typedef {{about: string, message: string, remedy: string, code?: string, severity?: string,
  *   subject?: ProblemSubject, since?: number, action?: ProblemAction, title?: string,
- *   subjects?: string[], is_muted?: boolean}} ReportedProblem
+ *   subjects?: string[], is_muted?: boolean, explanations?: ProblemExplanation[]}} ReportedProblem
  * @typedef {{name: string, title: string, text: string}} ResolverRecipe
  * @typedef {{address: string, checked_at?: number, zones: ResolverZone[]}} ResolverStatus
  * @typedef {{name: string, state: string, message?: string}} ResolverZone

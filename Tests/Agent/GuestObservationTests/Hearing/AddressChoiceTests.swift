@@ -22,8 +22,8 @@ import Testing
         #expect(hosts.answer(100) == [] && hosts.answer(101) == ["10.0.0.6"])
         #expect(
             hosts.notices.map(\.message) == [
-                "100 (g100) was leased 10.0.0.6 on net0 and has no name for it: "
-                    + "guest 101 (g101) has it"
+                "g100 (VM 100) was leased 10.0.0.6 on net0 and has no name for it: "
+                    + "g101 (VM 101) has it"
             ])
         try lease("10.0.0.5", 101)
         #expect(
@@ -189,7 +189,7 @@ import Testing
         try wait(2)
         let message = try #require(hosts.notices.first).message
         #expect(
-            message.hasPrefix("100 (g100) is published with 10.0.0.5")
+            message.hasPrefix("g100 (VM 100) is published with 10.0.0.5")
                 && message.contains("10.0.0.6"))
         try wait(238)
         #expect(hosts.answer(100) == ["10.0.0.5"])

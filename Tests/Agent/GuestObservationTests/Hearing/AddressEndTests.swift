@@ -34,7 +34,7 @@ import Testing
 
     @Test func theManualHasTheSameEndsInTheSameOrder() throws {
         let manual = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-            .appendingPathComponent("../../../../docs/HOST.md")
+            .appendingPathComponent("../../../../docs/NAME_RULES.md")
         let rows = try String(contentsOf: manual, encoding: .utf8).components(separatedBy: "\n")
             .drop { !$0.hasPrefix("| end |") }.dropFirst(2).prefix { !$0.isEmpty }
         #expect(

@@ -63,8 +63,8 @@ def a_vm_is_heard_with_its_published_address_again(lab):
 def a_vm_leaves_the_address_of_a_container(lab):
     machine = Machine(lab, 252)
     wait('it is heard', lambda: machine.is_heard('10.0.5.1'))
-    problem = lab.see('guest_address_refused', words='101 (web1)')
-    problem.says('give one of the two guests another address')
+    problem = lab.see('guest_address_refused', words='web1 (CT 101)')
+    problem.says('give vm252 (VM 252) another address')
     machine.speak('10.0.5.252')
     problem.ends()
     wait('it has a name', lambda: machine.answer() == ['10.0.5.252'])

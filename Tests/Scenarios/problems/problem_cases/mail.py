@@ -109,7 +109,7 @@ def a_mail_server_that_is_absent_or_hangs_holds_up_nothing(lab):
         wait('an attempt hangs', lambda: mail.skip(6) or host.run('ss -Ht dport = 25'))
         lab.change(host, 'meanwhile')
         assert 'Timeout' in host.attempt('pipamctl notify test').stderr
-    mail.expect('Remedy: run pipamctl publish resume', 'küche', f'https://{host.address}:8053/')
+    mail.expect('Run pipamctl publish resume', 'küche', f'https://{host.address}:8053/')
     host.run(f'{SETUP} --no-notify')
     said = host.run('pipamctl notify test')
     assert 'system-mail' in said and 'are off' in said, said

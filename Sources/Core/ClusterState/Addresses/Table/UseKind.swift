@@ -2,7 +2,7 @@
 /// of the earliest kind holds it.
 ///
 /// A new kind needs a row here, its uses in `AddressTable+Uses.swift`, its numbers in
-/// `TakenNumbers.swift`, and a line in docs/NETWORKS.md.
+/// `TakenNumbers.swift`, and a line in docs/ADDRESS_RULES.md.
 enum UseKind: CaseIterable, Sendable {
     case host, guest, reservation, claim, entry, gateway, sdnEntry, record, nameServer
     case missingGuest, keyRecord, device, heardAddress, destroyedGuest, range, endedClaim
@@ -48,12 +48,13 @@ enum UseKind: CaseIterable, Sendable {
         case .claim: Row("a claim", .own, .own, .own, .own, .own)
         case .entry: Row("an entry of yours", .own, .own, .own, .yes, .own)
         case .gateway: Row("a gateway", .own, .own, .no, .own, .own)
-        case .sdnEntry: Row("an entry in the IPAM of Proxmox's SDN", .own, .own, .own, .own, .own)
+        case .sdnEntry: Row("an address in Proxmox's IPAM", .own, .own, .own, .own, .own)
         case .record: Row("a record", .own, .own, .own, .yes, .own)
         case .nameServer: Row("a name server", .own, .own, .no, .yes, .own)
         case .missingGuest:
             Row("a guest that is not back after a restore", .own, .own, .own, .yes, .own)
-        case .keyRecord: Row("a record that a key has written", .own, .own, .own, .yes, .yes)
+        case .keyRecord:
+            Row("a record that an update key has written", .own, .own, .own, .yes, .yes)
         case .device: Row("a device that was seen", .last, .yes, .yes, .yes, .yes)
         case .heardAddress:
             Row("a further address behind a VM's NIC", .last, .yes, .yes, .yes, .yes)
@@ -72,7 +73,7 @@ enum UseKind: CaseIterable, Sendable {
 }
 
 extension AddressTable {
-    /// The rows of the matrix, as docs/NETWORKS.md prints them.
+    /// The rows of the matrix, as docs/ADDRESS_RULES.md prints them.
     package static var printedRows: [String] {
         UseKind.allCases.map(\.row).map { row in
             let verdicts = [row.chosen, row.byNumber, row.foreman, row.heard, row.entry].map(

@@ -95,18 +95,29 @@ async function offerMove({ address, routing_domain }, { name, aliases, ...given 
  * @param {import('../types.js').GuestNetworkSettings} settings
  * @param {string} [name]
  */
-function proxmoxSettings({ net, ipconfig, bridge, vlan }, name) {
+function proxmoxSettings(settings, name) {
+  const { net, ipconfig, bridge, vlan, address, prefix_length: length, gateway } = settings;
+  const family = address.includes(':') ? 'IPv6' : 'IPv4';
   const mac = /hwaddr=([^,]+)/.exec(net)?.[1];
   const model = mac ? `virtio=${mac}` : 'virtio';
   const nic = [model, bridge && `bridge=${bridge}`, vlan && `tag=${vlan}`];
+  const forCommands = facts([
+    ['A container’s net0', copyable(net)],
+    ['A VM’s net0', copyable(nic.filter(Boolean).join(','))],
+    ['A VM’s ipconfig0', copyable(ipconfig)],
+  ]);
   return [
-    element('p', {}, 'If it is to be a guest, paste this into Proxmox:'),
+    element('p', {}, 'If it is to be a guest, fill in these fields in Proxmox:'),
     facts([
-      ['Name', name && copyable(name)],
-      ['A container’s net0', copyable(net)],
-      ['A VM’s net0', copyable(nic.filter(Boolean).join(','))],
-      ['A VM’s ipconfig0', copyable(ipconfig)],
+      ['Hostname or Name', name && copyable(name)],
+      ['Bridge', bridge && copyable(bridge)],
+      ['VLAN Tag', vlan && copyable(`${vlan}`)],
+      ['MAC address', mac && copyable(mac)],
+      [`${family}/CIDR`, copyable(`${address}/${length}`)],
+      [`Gateway (${family})`, gateway && copyable(gateway)],
     ]),
+    element('p', { class: 'muted' }, 'A VM has address and gateway under Cloud-Init, IP Config.'),
+    element('details', {}, element('summary', {}, 'For pct and qm'), forCommands),
   ];
 }
 

@@ -34,9 +34,10 @@ export const asShown = (request, preview) => ({ ...request, seen: preview.edit?.
  */
 export function consequences(answer, between = []) {
   if ('changes' in answer) {
-    const { changes, further_changes: further } = answer;
+    // The heading says which problem was muted.
+    const changes = answer.changes.filter(({ subject }) => !subject.startsWith('problem '));
     const warnings = [...answer.warnings, ...(answer.edit?.warnings ?? [])];
-    const table = changes.length > 0 && changeTable(changes, further);
+    const table = changes.length > 0 && changeTable(changes, answer.further_changes);
     return [...warningNotes(warnings), ...between, table];
   }
   // What goes with the records, such as an entry and its reverse name.
@@ -134,7 +135,9 @@ async function askToUndo(index) {
   const act = async () => report('It is undone.', consequences(await send('/v1/undo', request)));
   return ask(
     'Undo this change?',
-    [element('p', {}, 'Undoing it does this:'), scrolled(preview)],
+    preview.changes[0]?.subject.startsWith('problem ')
+      ? element('p', {}, `The problem is ${preview.changes[0].to.length ? '' : 'un'}muted again.`)
+      : [element('p', {}, 'Undoing it does this:'), scrolled(preview)],
     [{ text: 'Undo', act }],
   );
 }

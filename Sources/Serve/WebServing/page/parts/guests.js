@@ -125,8 +125,9 @@ const further = (all, shown) =>
  * @param {GuestSummary[]} guests
  * @param {Session} session
  * @param {(text: string) => boolean} [isSought] Names and addresses to show before others.
+ * @param {boolean} [showsHost]
  */
-export function guestTable(guests, session, isSought = () => false) {
+export function guestTable(guests, session, isSought = () => false, showsHost = true) {
   /** @param {string[]} all */
   const soughtFirst = (all) => [...new Set([...all.filter(isSought), ...all])];
   const rows = guests.map((guest) => {
@@ -150,9 +151,14 @@ export function guestTable(guests, session, isSought = () => false) {
     ];
   });
   const first = guests.every(({ vmid }) => vmid) ? 'Guest' : 'Name';
+  /** @param {boolean} isNeeded */
+  const extra = (isNeeded) => (isNeeded ? 'extra' : 'is-idle');
   const columns = [
-    ...[first, 'ID|whole minor', 'Name in DNS|minor', 'Address|address', 'VLAN|extra'],
-    ...['Host|whole extra', 'Tags|whole extra', 'State', '|whole end minor'],
+    ...[first, 'ID|whole minor', 'Name in DNS|minor', 'Address|address'],
+    `VLAN|${extra(guests.some(({ vlans }) => vlans?.length))}`,
+    `Host|whole ${extra(showsHost)}`,
+    `Tags|whole ${extra(guests.some(({ tags }) => tags?.length))}`,
+    ...['State|signal', '|whole end'],
   ];
   const keys = guests.map((guest) => guest.vmid || `${guest.addresses} ${guest.names}`);
   const made = table(columns, rows, keys);

@@ -85,7 +85,9 @@ const filterBoxes = ({ items, isPart, filters }, query) =>
       ...[...new Set(items.flatMap(of))].sort(naturally).map((value) => [value, text(value)]),
       ...(isPart ? [[ANY, 'Load all choices…']] : []),
     ];
-    return filter(label, name, [['', all], ...(options || found())], query);
+    const choices = options || found();
+    const canNarrow = choices.length > (options ? 1 : 0) || query.has(name);
+    return canNarrow && filter(label, name, [['', all], ...choices], query);
   });
 
 /**

@@ -4,7 +4,7 @@ import { get } from '../api.js';
 import { ask } from '../dialog.js';
 import { andMore, button, buttons, element, link, muted, note, section, table } from '../dom.js';
 import { askToMoveEntry } from '../forms/address.js';
-import { askToConfirm, change } from '../forms/change.js';
+import { change } from '../forms/change.js';
 import { askToForgetMissing, askToHide, askToRename, askToSetAddress } from '../forms/guest.js';
 import { askToNameNetwork } from '../forms/network.js';
 import { askToApprove } from '../forms/plan.js';
@@ -20,7 +20,8 @@ const LISTED_GUESTS = 100;
 const ABSENCES = ['proxmox_host_offline', 'voter_dead', 'member_silent'];
 
 /** @param {Problem} problem */
-const listsGuests = ({ code = '', action }) => code.startsWith('guest_') && Boolean(action);
+const listsGuests = ({ code = '', action }) =>
+  code === 'guest_name_taken' || (code.startsWith('guest_') && Boolean(action));
 
 /** @param {Problem} problem */
 const titleOf = ({ title, about }) => title || sentence(about);
@@ -29,6 +30,13 @@ const titleOf = ({ title, about }) => title || sentence(about);
 export const openProblems = ({ problems, notices = [] }) =>
   [...problems, ...notices].filter((problem) => !problem.is_muted);
 
+/** @type {(request: object, question: string, text: string, done: string) => void} */
+function askToMute(request, question, text, done) {
+  const act = () => change('/v1/problems/mute', request, done);
+  const parts = [text, 'You can unmute it under Status.'].map((one) => element('p', {}, one));
+  ask(question, parts, [{ text: 'Mute', act }]);
+}
+
 /**
  * @param {Problem} problem
  * @param {Guest} [guest] The one of its list to mute it for.
@@ -36,8 +44,8 @@ export const openProblems = ({ problems, notices = [] }) =>
 function muteButton(problem, guest) {
   const request = { code: problem.code, subjects: guest ? [`${guest.vmid}`] : problem.subjects };
   const what = titleOf(problem) + (guest ? `: ${guestName(guest)}` : '');
-  const words = { question: `Mute "${what}"?`, verb: 'Mute', done: `"${what}" is muted.` };
-  const act = () => askToConfirm('/v1/problems/mute', request, words);
+  const text = 'pipam then no longer lists it under “Needs you”, and sends no mail about it.';
+  const act = () => askToMute(request, `Mute "${what}"?`, text, `"${what}" is muted.`);
   return button('Mute', act, 'small', `Mute: ${what}`);
 }
 
@@ -80,6 +88,9 @@ const mendButtons = (problem, guest) =>
     button(text, act, 'small', guest && `${text}: ${guestName(guest)}`),
   );
 
+/** @param {Problem} problem Its explanation has the guest's name, or else the VMID. */
+const nameIn = ({ explanations }) => explanations?.[0].guest?.replace(/^\d+$/, '');
+
 /**
  * @param {Problem} problem
  * @param {GuestSummary[]} all
@@ -87,19 +98,15 @@ const mendButtons = (problem, guest) =>
  */
 function guestsOf(problem, all) {
   const vmid = problem.subject?.guest;
-  if (vmid) return [all.find((guest) => guest.vmid === vmid) || { vmid }];
+  if (vmid) return [all.find((guest) => guest.vmid === vmid) || { vmid, name: nameIn(problem) }];
   if (!listsGuests(problem)) return [];
   const listed = problem.subjects && new Set(problem.subjects.map(Number));
   return all.filter((guest) => (listed ? listed.has(guest.vmid) : guest.code === problem.code));
 }
 
 /** @param {Problem} problem */
-function messageOf({ about, message, subject = {} }) {
-  const part = subject.provider || subject.zone || subject.secondary;
-  return part || !['guests', 'network', 'cluster'].includes(about)
-    ? `${sentence(about.replace(/\b(api|dns)\b/, (word) => word.toUpperCase()))}: ${message}`
-    : sentence(message);
-}
+const summaryOf = ({ explanations, message }) =>
+  explanations?.map(({ summary }) => summary).join(' ') ?? sentence(message);
 
 /**
  * @param {Problem} problem
@@ -107,17 +114,20 @@ function messageOf({ about, message, subject = {} }) {
  * @param {Guest} [guest]
  */
 export function problemNote(problem, mayChange, guest) {
-  const { action, remedy, severity } = problem;
-  const advice = withoutCommands(remedy);
-  const command = element('p', { class: 'mono' }, remedy);
+  const { action, remedy, severity, explanations = [] } = problem;
+  const best = [...new Set(explanations.flatMap(({ advice }) => advice))];
+  // A button takes the place of a command.
+  const shown = action ? best.map((one) => withoutCommands(one.split(/, or run /)[0])) : best;
+  const hasMore = remedy.split('; ').length > (explanations[0]?.advice.length ?? 0);
   return note(
-    messageOf(problem),
-    advice,
+    summaryOf(problem),
+    '',
     severity === 'error',
+    shown.filter(Boolean).map((one) => element('p', { class: 'muted' }, one)),
     mayChange && buttons(mendButtons(problem, guest), !guest && muteButton(problem)),
-    !action &&
-      advice !== remedy &&
-      element('details', {}, element('summary', {}, 'What to do on a host'), command),
+    hasMore &&
+      !action &&
+      element('details', {}, element('summary', {}, 'All remedies'), element('p', {}, remedy)),
   );
 }
 
@@ -130,7 +140,7 @@ export function problemWithGuests(problem, all, mayChange) {
   const guests = guestsOf(problem, all);
   const shown = guests.slice(0, LISTED_GUESTS);
   const rows = shown.map((guest) => [
-    [link(`#/guests/${guest.vmid}`, guestName(guest)), muted(` ${guest.vmid}`)],
+    [link(`#/guests/${guest.vmid}`, guestName(guest)), guest.name && muted(` ${guest.vmid}`)],
     mayChange &&
       buttons(mendButtons(problem, guest), guests.length > 1 && muteButton(problem, guest)),
   ]);
@@ -207,7 +217,7 @@ export function problemStrip(problems, guests, mayChange) {
   return element(
     'section',
     { class: 'strip', 'aria-label': 'Needs you', 'data-key': 'strip' },
-    element('h2', {}, 'Needs you'),
+    element('h2', { 'data-count': items.length }, 'Needs you'),
     element('ul', {}, items),
   );
 }
@@ -237,9 +247,9 @@ export function mutedSection(status, mutes, mayChange) {
   const keys = shown.map(({ code, subject }) => `${code} ${subject}`);
   return section(
     'Muted',
-    table(['Problem', 'Subject', '|end'], rows, keys),
+    table(['Problem', 'For', '|end'], rows, keys),
     andMore(status.mutes - rows.length),
-    (status.muted || []).map((problem) => note(messageOf(problem), 'Muted', false)),
+    (status.muted || []).map((problem) => note(summaryOf(problem), 'Muted', false)),
   );
 }
 
@@ -254,7 +264,7 @@ export function absenceButton(host, mutes) {
     return muted('May be off');
   }
   const request = { code: ABSENCES[0], subjects: [host] };
-  const words = { question: `May ${host} be off?`, verb: 'Mute', done: `${host} may be off.` };
-  const act = () => askToConfirm('/v1/problems/mute', request, words);
+  const text = `pipam then reports no problem that follows from ${host} being off.`;
+  const act = () => askToMute(request, `May ${host} be off?`, text, `${host} may be off.`);
   return button('Mute when off', act, 'small', `Mute when off: ${host}`);
 }

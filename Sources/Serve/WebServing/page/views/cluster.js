@@ -1,4 +1,4 @@
-// The parts of the cluster: hosts, zones, providers and resolvers, and all their problems.
+// The Status view: hosts, zones, providers and resolvers, and all their problems.
 
 import { get } from '../api.js';
 import {
@@ -22,6 +22,7 @@ import {
   problemWithGuests,
 } from '../parts/problems.js';
 import { resolverSection } from '../parts/resolvers.js';
+import { fitTabs } from '../parts/tabs.js';
 import { linkTo } from '../place.js';
 import { amount, sentence, undotted } from '../words.js';
 
@@ -66,6 +67,7 @@ export async function clusterView({ session }) {
     get('/v1/zones'),
   ]);
   const [problems, mutes] = [openProblems(status), await mutesOf(status)];
+  fitTabs(status, hosts);
   const hostRows = hosts.map((host) => [
     [
       link(linkTo('guests', { host: host.name }), host.name),
@@ -84,9 +86,10 @@ export async function clusterView({ session }) {
   const isDone = !problems.length && !status.needs_resolver;
   return [
     title(
-      'Cluster',
+      'Status',
       `pipam ${status.version} on ${status.host}.${isDone ? ' Nothing needs you.' : ''}`,
     ),
+    problems.length > 0 && section('Needs you', notes),
     element(
       'div',
       { class: 'columns' },
@@ -100,7 +103,6 @@ export async function clusterView({ session }) {
     ),
     providerRows.length > 0 &&
       section('Providers', table(['Provider', 'Server|minor', 'State'], providerRows)),
-    problems.length > 0 && section('Needs you', notes),
     resolverSection(status, session.may_change),
     mutedSection(status, mutes, session.may_change),
   ];

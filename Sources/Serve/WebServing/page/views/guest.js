@@ -57,9 +57,10 @@ export async function guestView({ name, session }) {
   );
   const addresses = guest.addresses.filter((item) => !item.value.startsWith('fe80:'));
   const conflicts = await conflictsOf([...names, ...addresses]);
+  const problems = [...(guest.problem ? [guest.problem] : []), ...(guest.other_problems || [])];
   const notes = [
     ...conflicts.map(conflictNote),
-    ...(guest.problem ? [problemNote(guest.problem, session.may_change, guest)] : []),
+    ...problems.map((problem) => problemNote(problem, session.may_change, guest)),
     ...(guest.ceded_name ? [cededNote(guest, guest.ceded_name, session)] : []),
     ...(guest.duplicates || []).map((duplicate) => duplicateNote(duplicate, guest)),
     ...warningNotes(findings.map((item) => item.reason || '')),
@@ -81,6 +82,7 @@ export async function guestView({ name, session }) {
       ['Size', sizeText(guest)],
       ['Calls itself', guest.host_name],
       ['Tags', guest.tags.length > 0 && guest.tags.map(tagLink)],
+      ['Address tags', guest.address_tags && addressTagText(guest.address_tags)],
     ]),
     notes.length > 0 && element('section', { class: 'close' }, notes),
     section('Names', itemTable('Name', names, conflicts) || nothing('It has no name in DNS.')),
@@ -174,6 +176,10 @@ function cededNote(guest, { name, leads_to: targets }, session) {
   const offer = button('Give it a second name', () => askToRename(guest), 'small');
   return note(text, '', false, session.may_change && buttons(offer));
 }
+
+/** @param {NonNullable<Guest['address_tags']>} answer */
+const addressTagText = ({ tags = [], reason }) =>
+  (tags.join(', ') || 'None') + (reason ? ` (${reason})` : '');
 
 /** @param {Guest} guest Its configuration may not say: then a figure is 0. */
 function sizeText({ virtual_cpus: cpus, memory_bytes: memory, disk_bytes: disk }) {

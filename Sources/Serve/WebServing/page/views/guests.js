@@ -9,6 +9,7 @@ import { hostState } from '../parts/hosts.js';
 import { FETCHED_AT_ONCE, listing, needsAll } from '../parts/listing.js';
 import { openProblems, problemStrip } from '../parts/problems.js';
 import { resolverStep } from '../parts/resolvers.js';
+import { fitTabs } from '../parts/tabs.js';
 import { limitOf, linkTo } from '../place.js';
 import { amount, guestName, sentence } from '../words.js';
 
@@ -141,6 +142,7 @@ export async function guestListView(place) {
     /** @type {Promise<import('../types.js').HostListAnswer>} */ (get('/v1/hosts')),
     /** @type {Promise<import('../types.js').NetworkListAnswer>} */ (get('/v1/networks')),
   ]);
+  fitTabs(status, hosts);
   const isPart = guests.length < count;
   const isCut = isPart && hasGuests;
   const problems = openProblems(status);
@@ -153,7 +155,7 @@ export async function guestListView(place) {
     ...{ orders: ORDERS, order: isCut ? 'vmid' : 'name' },
     lead: filter('Kind', 'kind', KINDS, query),
     filters: filtersOf(hosts, networks, query.get('network') || ''),
-    table: (rows) => guestTable(rows, session),
+    table: (rows) => guestTable(rows, session, undefined, hosts.length > 1),
     actions: (rows) =>
       button('Export CSV', async () => exportGuests(isCut ? await allGuests() : rows), 'small'),
   };
@@ -162,6 +164,6 @@ export async function guestListView(place) {
     problems.length > 0 && problemStrip(problems, isPart ? [] : guests, session.may_change),
     status.needs_resolver && resolverStep(session.may_change),
     element('section', { class: 'close', 'data-key': 'guests' }, listing(list, query)),
-    hostList(hosts, status),
+    hosts.length > 1 && hostList(hosts, status),
   ];
 }

@@ -1,7 +1,7 @@
 // How full the networks are.
 
 import { get } from '../api.js';
-import { button, buttons, element, nothing, title } from '../dom.js';
+import { button, buttons, element, link, nothing, title } from '../dom.js';
 import { askToImport } from '../forms/import.js';
 import { askToDeclareNetwork } from '../forms/network.js';
 import { networkTable } from '../parts/networks.js';
@@ -30,6 +30,7 @@ export async function networkListView({ session }) {
       'section',
       {},
       networks.length ? networkTable(networks) : nothing('No network is known yet.'),
+      element('p', { class: 'more' }, link('#/topology', 'Bridges and VLANs', '')),
     ),
   ];
 }

@@ -58,7 +58,7 @@ extension Home {
         // The router answers for its own records.
         let own = names.filter { !answers.routers.contains("\($0) A") }
         // Until it is seen to move, a shared address cannot be told from a VM's second one.
-        // HOST.md: what a guest agent has reported stays through its silence.
+        // NAME_RULES.md: what a guest agent has reported stays through its silence.
         let mayHaveShared = world.guests[vmid].map { $0.hasShared || $0.isAgentDead } ?? false
         return Set(own.flatMap { answers[$0, "A"] })
             .subtracting(mayHaveShared ? ["\(World.shared)"] : [])

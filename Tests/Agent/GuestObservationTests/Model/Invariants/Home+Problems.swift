@@ -124,6 +124,9 @@ extension Home {
             ) {
                 try await $0.entries.set(request)
             }
+        case nil where problem.code == .guestNameTaken:
+            // Another guest has its address. In pipam, the remedy offers only to hide it.
+            return try await act(onGuestOf: problem)
         case nil:
             guard let command = problem.remedy.firstMatch(of: #/record remove ([^,;&]+)/#) else {
                 return false
@@ -143,7 +146,7 @@ extension Home {
         else { return false }
         switch problem.action {
         case .rename: try await perform(.renamesGuest(vmid, to: "new\(vmid)"))
-        case .hide: try await perform(.hidesGuest(vmid))
+        case .hide, nil: try await perform(.hidesGuest(vmid))
         // Nobody would set an address that is not the guest's alone. The page offers to hide it.
         case _ where isAddressContested(guest, vmid) || world.hasLostAddresses(guest):
             try await perform(.hidesGuest(vmid))

@@ -21,7 +21,8 @@ extension Home {
             guard isOfEntry || !notebook.lines.contains(line), let address = IPAddress(line.value),
                 !address.isInRack || books.rack != nil
             else { continue }
-            // NETWORKS.md: nor does a guest at an address that was claimed for another MAC address.
+            // ADDRESS_RULES.md: nor does a guest at an address that was claimed for another MAC
+            // address.
             if books.rack?.placed[.reservation]?.map(IPAddress.rack) == [address] { continue }
             try require(
                 !answers["\(DomainName(reverseOf: address))", "PTR"].isEmpty

@@ -1,0 +1,111 @@
+import ArgumentParser
+import Control
+import Inventory
+import ResolverSetup
+import TerminalText
+
+/// What setup does after it has written the settings.
+extension Setup {
+    /// Shows the text, and asks for confirmation. Without a terminal, the answer is that of --yes.
+    func isAgreed(_ text: String) throws -> Bool {
+        try StandardStreams.emit(text)
+        guard isAsked else { return yes }
+        return try SetupQuestions(given: .init(), isAsked: true).agrees(isSure: false)
+    }
+
+    /// Makes the agent use the new settings; if they are wrong, restores the files.
+    func applySettings(_ plan: SetupPlan, _ service: AgentService) throws(ControlError) {
+        // On other hosts, the agent founds its own cluster or joins one.
+        if plan.host.isProxmox { try service.enroll() }
+        do {
+            try service.checkSettings(plan.settings.path)
+        } catch {
+            try plan.restoreSettings()
+            throw .conflict(
+                "\(error)", remedy: "the files were not changed; correct that and run this again")
+        }
+        try service.applySettings(isOwnFileChanged: plan.settings.own.isChanged)
+        if plan.settings.isPageChanged { try service.restartPage() }
+    }
+
+    /// Proposes the networks that show only now that the token lets the agent ask guest agents.
+    /// Returns whether it mapped some.
+    func mapNewNetworks(
+        _ answers: SetupQuestions.Answers, on host: SetupHost, _ client: ControlClient,
+        _ service: AgentService
+    ) async throws -> Bool {
+        guard let decided = answers.decided else { return false }
+        let seen = await GuestNetwork.seen(by: client, guesses: false)
+        let new = seen.filter { one in !decided.contains { $0.contains(one.network.network) } }
+        guard !new.isEmpty else { return false }
+        let list = new.map { "  \($0.network)  (\($0.place))\n" }.joined()
+        try StandardStreams.emit("\nGuests are in more networks, and can get names there:\n\(list)")
+        var settings = try SetupSettings(host)
+        let mapped = settings.networks(of: answers.domain) + new.map(\.network)
+        try settings.map(mapped, to: answers.domain)
+        let plan = SetupPlan(host: host, accounts: [], settings: settings)
+        guard try isWanted(plan) else { return false }
+        let approval = await SettingsApproval(client, settings, on: host)
+        try plan.carryOut(with: nil)
+        try applySettings(plan, service)
+        guard try await approval.run(agrees: isAgreed) else { throw CommonOptions.attention }
+        return true
+    }
+
+    /// Tests the first name, and prints how to use the names on other machines.
+    ///
+    /// - `mapsMore`: called once guests have been read; says whether it mapped more networks.
+    func conclude(
+        _ answers: SetupQuestions.Answers, _ own: OwnDomains, _ client: ControlClient,
+        mapsMore: () async throws -> Bool
+    ) async throws {
+        try StandardStreams.emit("\nTesting the first name ...\n")
+        let check = NameCheck(
+            client: client, domains: [answers.domain] + own.overriding,
+            timeout: .seconds(Int64(wait.seconds)))
+        var outcome = await check.run()
+        if try await mapsMore() { outcome = await check.run() }
+        let firewall = await FirewallAdvice.text(from: client)
+        switch outcome {
+        case .resolved(let name, let address, let server):
+            let whom = firewall.isEmpty ? "" : " on this host"
+            try StandardStreams.emit(
+                "The name server at \(server) answers\(whom): \(name) is \(address).\n"
+                    .printableLines)
+        case .noGuests:
+            try StandardStreams.emit(
+                "There are no guests yet. New guests get names under \(answers.domain).\n")
+        case .obstructed(let lines):
+            StandardStreams.complain(
+                "pipam is set up, but no name is answered yet:\n"
+                    + lines.map { "  \($0)\n" }.joined()
+                    + "To change the domain or its networks, run pipamctl setup again.")
+        }
+        try StandardStreams.emit(firewall)
+        if answers.resolver == nil {
+            try StandardStreams.emit(
+                """
+                To use the names on other computers, configure their resolver: pipamctl resolver
+                If you have none that can forward a domain: pipamctl resolver none\n
+                """)
+        }
+        if let resolver = answers.resolver.flatMap(ResolverKind.init(rawValue:)) {
+            try await showRecipe(for: resolver, guestsOnly: answers.guestsOnly, client)
+        }
+        if case .obstructed = outcome { throw CommonOptions.attention }
+    }
+
+    private func showRecipe(for resolver: ResolverKind, guestsOnly: [CIDR], _ client: ControlClient)
+        async throws
+    {
+        try StandardStreams.emit("\n")
+        do {
+            let forwarding = try await client.answer(to: ZoneAPI.forwarding())
+            let plan = try ForwardingPlan(forwarding, guestsOnly: guestsOnly)
+            try StandardStreams.emit(resolver.recipe(plan))
+        } catch {
+            StandardStreams.complain("pipamctl: \(error)")
+            throw CommonOptions.attention
+        }
+    }
+}
