@@ -113,7 +113,7 @@ demo: ## Show the main job on a made-up cluster (DEMO=keep stays up, PACKAGE=fil
 .PHONY: pictures
 pictures: servers build ## Save pictures of the demo's page in .build/pictures, and the README's in docs/
 	@DEMO=pictures .build/servers/bin/python Tests/Demo/demo.py > /dev/null
-	cp .build/pictures/page.png docs/page.png
+	cp .build/pictures/{page,map}.png docs
 
 include Tests/rules.mk
 
