@@ -171,7 +171,7 @@ extension HostProvisioning {
             else { return [] }
             let claim = state.zones.hostClaims(of: id).first { $0.address == address }
             let name =
-                claim.map { String("\($0.name)".dropLast()) } ?? state.guests[id]?.guest.name
+                claim?.name.undotted ?? state.guests[id]?.guest.name
                 ?? "\(id)"
             return [
                 HostReservation(

@@ -98,7 +98,7 @@ extension ProviderView {
 extension NamingPolicy.Mapping {
     fileprivate func add(to lines: inout [String: String]) {
         let domainText = routingDomain == .global ? "" : "@\(routingDomain)"
-        let key = "mapping.\(domain.description.dropLast())\(domainText)"
+        let key = "mapping.\(domain.undotted)\(domainText)"
         lines["\(key).networks"] = ClusterSettings.list(
             networks.map { network in
                 "\(network)"

@@ -78,7 +78,7 @@ extension ConfigurationDecoder {
             {
                 domains.insert(domain)
             } else {
-                let known = configuration.mappings.map { "\($0.domain.description.dropLast())" }
+                let known = configuration.mappings.map(\.domain.undotted)
                 report(
                     section, "mappings", line: line,
                     "\"\(text)\" is not the domain of a mapping; use one of: "

@@ -147,7 +147,7 @@ extension ConfigurationDecoder {
                     section, entry.key, line: entry.line,
                     "gets a name only in \(apexes[0]), the first zone in alphabetical order; write "
                         + "the whole name, such as "
-                        + "\"\(label).\(apexes[0].description.dropLast())\"")
+                        + "\"\(label).\(apexes[0].undotted)\"")
             }
             servers.append(.init(name: name, addresses: Set(addresses).sorted()))
         }

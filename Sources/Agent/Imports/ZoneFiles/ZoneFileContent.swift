@@ -132,7 +132,7 @@ package struct ZoneFileContent: Sendable {
                     likely = nil
                 }
             }
-            let name = likely.map { String($0.description.dropLast()) }
+            let name = likely.map(\.undotted)
             throw .invalid(
                 "the file does not name its zone",
                 remedy: "add --zone \(name ?? "NAME")" + (name == nil ? "" : ", if that is it"))

@@ -109,7 +109,7 @@ package struct AddressAdvice: Sendable {
         guest.gateway = gateway?.description
         guest.nameServers = network.nameServers.map(\.description)
         let named = naming.mapping(for: ScopedAddress(address, in: pool.routingDomain))?.domain
-        guest.domain = network.domain ?? known.domain ?? named.map { String("\($0)".dropLast()) }
+        guest.domain = network.domain ?? known.domain ?? named.map(\.undotted)
         guest.bridge = place.bridge
         guest.vlan = place.tag.map { Int($0.number) }
         let six = address.bitWidth == 128 ? "6" : ""

@@ -24,7 +24,7 @@ extension ClusterSettings {
                 }
                 return
                     "\(provider) \(effect) names of network \(network.name), since \(key) leaves "
-                    + "out \(domain.description.dropLast()); add it there"
+                    + "out \(domain.undotted); add it there"
             }
         }
     }

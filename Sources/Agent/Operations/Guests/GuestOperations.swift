@@ -124,7 +124,7 @@ struct GuestOperations: Sendable {
             }
             var shown = NamedGuest(
                 vmid: guest.id.vmid,
-                name: name.map { String("\($0)".dropLast()) } ?? label
+                name: name.map(\.undotted) ?? label
                     ?? "guest_\(guest.id.vmid)", address: "\(address)")
             (shown.type, shown.node, shown.status) = (
                 guest.kind.rawValue, guest.node, guest.runState.rawValue

@@ -36,7 +36,7 @@ extension AddedNetwork {
             network.zone = text.isEmpty ? nil : text
         }
         if let text = request.searchDomain {
-            network.domain = text.isEmpty ? nil : String("\(try Self.domain(text))".dropLast())
+            network.domain = text.isEmpty ? nil : try Self.domain(text).undotted
         }
     }
 

@@ -17,7 +17,7 @@ extension KnownNetwork {
     ///
     /// - `path`: the settings file.
     func place(of origin: Origin, path: String) -> String {
-        let mapped = namesOrigin == .mapping ? domain : mapping?.domainText
+        let mapped = namesOrigin == .mapping ? domain : mapping?.domain.undotted
         return switch origin {
         case .section: "\(values(from: [.section]).sectionTitle) in \(path)"
         case .command: "a command"
@@ -48,11 +48,6 @@ extension NetworkField {
 
 extension Network {
     var sectionTitle: String { "[network.\(name ?? "\"\(prefix)\"")]" }
-}
-
-extension NamingPolicy.Mapping {
-    /// The domain as the file has it.
-    var domainText: String { String("\(domain)".dropLast()) }
 }
 
 extension NetworkOrigin.Kind {

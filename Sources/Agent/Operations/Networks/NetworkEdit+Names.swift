@@ -58,7 +58,7 @@ extension NetworkEdit {
             written != domain
         {
             throw .conflict(
-                "domain of network \(known.handle) is set to \("\(written)".dropLast()) in "
+                "domain of network \(known.handle) is set to \(written.undotted) in "
                     + known.place(of: .section, path: path),
                 remedy: "give that domain, or change domain there first")
         }
@@ -83,9 +83,9 @@ extension NetworkEdit {
         let rules = (mapping.ruleKeys + section).joined(separator: " and ")
         let isEditable = rules.isEmpty && state.rules.amendsNetworks
         return .conflict(
-            "\(known.network.prefix) is mapped to \(mapping.domainText) in \(path)"
+            "\(known.network.prefix) is mapped to \(mapping.domain.undotted) in \(path)"
                 + (rules.isEmpty ? "" : ", with \(rules)"),
-            remedy: "change networks in [mapping.\"\(mapping.domainText)\"] there"
+            remedy: "change networks in [mapping.\"\(mapping.domain.undotted)\"] there"
                 + (isEditable ? ", or run \(known.setCommand) with --domain or --no-names" : ""))
     }
 }

@@ -49,7 +49,7 @@ struct NamelessGuests: Sendable {
         }
         if !waiting.isEmpty { notices.append(Problem(awaitingUpgrade: waiting.sorted())) }
         let domains = Set(state.settings.naming.mappings.map(\.domain))
-        if domains.count == 1 { count.domain = domains.first.map { String("\($0)".dropLast()) } }
+        if domains.count == 1 { count.domain = domains.first.map(\.undotted) }
         count.leftOut = groups[.chosen]?.count ?? 0
         notices +=
             unmapped.notices(in: state, file: file) + ofNamed.sorted().limitedByCode(state.mutes)

@@ -68,7 +68,7 @@ struct NamingAdvice {
                 ($0.isDeclared || $0.command != nil) && $0.network.prefix.contains(found.prefix)
             }.narrowest
         let prefix = (known?.network ?? found).prefix
-        let proposed = (known?.writtenDomain ?? state.mainDomain).map { String("\($0)".dropLast()) }
+        let proposed = (known?.writtenDomain ?? state.mainDomain).map(\.undotted)
         let domain = proposed ?? "DOMAIN"
         let canAmend = state.rules.amendsNetworks && known?.command?.network.isAmendment != false
         guard state.rules.addsNetworks, known == nil || known?.source == .command || canAmend else {

@@ -53,7 +53,7 @@ struct RecordName {
 
     /// The remedy for a name in no zone. People may write "printer" for printer.example.com.
     private static func remedy(for name: DomainName, _ state: ReplicatedState) -> String {
-        if let address = IPAddress(String("\(name)".dropLast())) {
+        if let address = IPAddress(name.undotted) {
             return "put the name first, as in printer.example.com A \(address)"
         }
         let zones = state.zones.zones.keys.filter { !$0.isReverse }

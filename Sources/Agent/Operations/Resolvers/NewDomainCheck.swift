@@ -39,8 +39,8 @@ struct NewDomainCheck: Sendable {
 
     /// The names of some guests in a network, with their addresses.
     private static func guests(in network: String, _ state: ReplicatedState) -> [String: [String]] {
-        let named = state.networks.stated().map(\.network).first { $0.name == network }
-        guard let prefix = CIDR(network) ?? named?.prefix else { return [:] }
+        let named = state.networks.pool(named: network)
+        guard let prefix = CIDR(network) ?? named?.subnet else { return [:] }
         var guests: [String: [String]] = [:]
         for entry in state.guests.values where guests.count < DomainUse.guestLimit {
             let addresses = entry.usedAddresses.map(\.address).filter { prefix.contains($0) }

@@ -56,7 +56,7 @@ struct ResolverCourse: Sendable {
     func problems(of resolver: WatchedResolver, mutes: Mutes) -> [Problem] {
         let address = resolver.server.shortText
         let alarms = resolver.zones.sorted().compactMap { zone in
-            windows[zone]?.alarm.map { (zone: "\(zone)".dropLast(), step: $0) }
+            windows[zone]?.alarm.map { (zone: zone.undotted, step: $0) }
         }
         let causes = Dictionary(grouping: alarms, by: \.step.state).values.flatMap { alike in
             mutes.split(alike, .resolverFailing) { ["\(address) \($0.zone)"] }

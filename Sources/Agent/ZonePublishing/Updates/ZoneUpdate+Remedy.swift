@@ -28,7 +28,7 @@ extension ZoneUpdate {
             return "correct the client; no further zone, network or type would let this update pass"
         }
         let options =
-            wider.subtrees.dropFirst(key.subtrees.count).map { " --zone \("\($0)".dropLast())" }
+            wider.subtrees.dropFirst(key.subtrees.count).map { " --zone \($0.undotted)" }
             + wider.networks.dropFirst(key.networks.count).map { " --network \($0)" }
             + wider.types.dropFirst(key.types.count).map { " --type \($0)" }
         return "correct the client, or allow this with: pipamctl key set \(key.name) --add"

@@ -59,7 +59,7 @@ package struct OwnEntry: Hashable, Sendable {
     /// Whether the entry fits the guest, by MAC address or else by name. A note fits any guest.
     func isOf(_ guest: Guest) -> Bool {
         if let mac { return guest.interfaces.contains { $0.mac == mac } }
-        return name.map { guest.isCalled(String("\($0)".dropLast())) } ?? true
+        return name.map { guest.isCalled($0.undotted) } ?? true
     }
 
     /// The key of its A or AAAA record.

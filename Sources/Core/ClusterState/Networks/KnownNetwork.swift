@@ -58,7 +58,7 @@ package struct KnownNetwork: Hashable, Sendable {
 
     /// The domain of its guests' names, without the final dot.
     package var domain: String? {
-        if case .inDomain(let domain) = names { String("\(domain)".dropLast()) } else { nil }
+        if case .inDomain(let domain) = names { domain.undotted } else { nil }
     }
 
     /// Whether the operator has said how long its prefix is. That of a mapping may be any.

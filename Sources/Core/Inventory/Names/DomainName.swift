@@ -113,6 +113,9 @@ package struct DomainName: Hashable, Sendable {
 extension DomainName: CustomStringConvertible {
     /// Presentation form with the dot at the end.
     package var description: String { DomainNameText.presentation(of: self) }
+
+    /// The name without the dot at the end.
+    package var undotted: String { String(description.dropLast()) }
 }
 
 extension DomainName: Comparable {

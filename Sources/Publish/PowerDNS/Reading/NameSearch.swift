@@ -27,7 +27,7 @@ struct NameSearch {
 
     /// The path of the request, below that of the server.
     var path: String {
-        let text = String("\(name)".dropLast()).percentEncoded(keeping: "=")
+        let text = name.undotted.percentEncoded(keeping: "=")
         return "/search-data?object_type=all&max=\(Self.maximumResults)&q=\(text)"
     }
 

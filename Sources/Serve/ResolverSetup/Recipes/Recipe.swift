@@ -34,12 +34,7 @@ struct Recipe {
 
     private static func wrapped(_ line: Substring) -> [String] {
         guard !line.hasPrefix(" ") else { return [String(line)] }
-        return line.split(separator: " ").reduce(into: []) { lines, word in
-            guard let last = lines.last, last.count + word.count < width else {
-                return lines.append(String(word))
-            }
-            lines[lines.count - 1] += " \(word)"
-        }
+        return Prose.lines(of: line.split(separator: " "), width: width)
     }
 }
 

@@ -128,7 +128,7 @@ extension AddressTable {
         guard let mac else { return false }
         return state.guests[guest]?.guest.interfaces.contains { interface in
             interface.mac == mac && interface.routingDomain == address.routingDomain
-                && interface.addresses.contains { $0.address.address == address.address }
+                && interface.has(address.address)
         } ?? false
     }
 
