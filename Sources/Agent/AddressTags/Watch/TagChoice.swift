@@ -37,7 +37,8 @@ extension TagChoice {
             if case .v4(let address) = one.scoped.address { AddressTag(address) } else { nil }
         }
         if !tags.isEmpty {
-            self.init(tags: Set(tags.prefix(AddressTag.limit)))
+            self.init(
+                tags: tags.reduce(into: Set()) { if $0.count < AddressTag.limit { $0.insert($1) } })
         } else if guest.interfaces.contains(where: { !$0.isOtherNIC && !$0.sightings(32).isEmpty })
         {
             self.init(tags: [], reason: "your settings leave out its IPv4 addresses")

@@ -7,8 +7,8 @@ import TerminalText
 struct AddressTagSetup {
     /// A guest whose tags differ from those that it should have.
     private struct Change {
-        let guest: GuestListAnswer.GuestSummary
-        let file: TaggedFile
+        var guest: GuestListAnswer.GuestSummary
+        var file: TaggedFile
         let wanted: Set<AddressTag>
 
         func line(obstacle: String?) -> String {
@@ -68,7 +68,7 @@ struct AddressTagSetup {
         var end = ContinuousClock.now + patience
         while .now < end, let former = left, former.contains(where: { $0.file.obstacle == nil }) {
             try await Task.sleep(for: .seconds(1))
-            left = former.compactMap { change(of: $0.guest) }
+            left = await remaining(of: former)
             if left?.count != former.count { end = .now + patience }
         }
         guard let left else {
@@ -85,6 +85,24 @@ struct AddressTagSetup {
         }
     }
 
+    /// A guest whose file cannot be read still has its tags: it may have moved to another host.
+    private func remaining(of changes: [Change]) async -> [Change] {
+        var left: [Change] = []
+        for var change in changes {
+            if file(of: change.guest) == nil,
+                let list = try? await client.answer(
+                    to: GuestAPI.list(.init(name: change.guest.name)))
+            {
+                let present = list.guests.first { $0.vmid == change.guest.vmid && !$0.isGone }
+                guard let present else { continue }
+                change.guest = present
+            }
+            change.file = file(of: change.guest) ?? change.file
+            if !change.file.addressTags.isEmpty { left.append(change) }
+        }
+        return left
+    }
+
     private func changes() async -> [Change]? {
         var query = GuestQuery()
         query.showsAddressTags = isOn
@@ -93,12 +111,16 @@ struct AddressTagSetup {
     }
 
     private func change(of guest: GuestListAnswer.GuestSummary) -> Change? {
-        guard let tags = isOn ? guest.addressTags : [],
-            let kind = Inventory.Guest.Kind(rawValue: guest.type),
-            let octets = try? SettingsFile.read(
-                TaggedFile.path(of: guest.vmid, kind, on: guest.node))
-        else { return nil }
-        let (file, wanted) = (TaggedFile(octets), Set(tags.compactMap(AddressTag.init(tag:))))
+        guard let tags = isOn ? guest.addressTags : [], let file = file(of: guest) else {
+            return nil
+        }
+        let wanted = Set(tags.compactMap(AddressTag.init(tag:)))
         return file.addressTags == wanted ? nil : Change(guest: guest, file: file, wanted: wanted)
+    }
+
+    private func file(of guest: GuestListAnswer.GuestSummary) -> TaggedFile? {
+        let path = TaggedFile.path(
+            of: guest.vmid, guest.type == "lxc" ? .lxc : .qemu, on: guest.node)
+        return (try? SettingsFile.read(path)).map(TaggedFile.init)
     }
 }
