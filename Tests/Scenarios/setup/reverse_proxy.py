@@ -91,7 +91,7 @@ def moving_in(services: Services) -> None:
         "a free domain", "subdomain" in services.warning(f"setup {PLACE} --domain a.example"), False
     )
     text = home.host.type(f"pipamctl setup {PLACE}", {".internal]": "home.example"})
-    has("Enter takes the subdomain", text, "[vm.home.example]", "is below a wildcard")
+    has("Enter takes the subdomain", text, "[vm.home.example]", "a wildcard of yours")
     has("as the manual does", home.type(printed("pipamctl setup") + " --yes"), "set up already")
     services.start_resolver(*own, home.host.run("pipamctl resolver dnsmasq"))
     home.type("pipamctl resolver check")

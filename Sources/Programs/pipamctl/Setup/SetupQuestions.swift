@@ -249,7 +249,7 @@ struct SetupQuestions {
         if let name = given.resolver { return try recipes.name(name) }
         guard asksAll else { return found }
         let list =
-            "Which DNS server do your computers ask? With only your provider's router, answer none. "
+            "Which DNS server do your computers ask? With only an ISP's router, answer none. "
             + "pipam can print the configuration for: " + recipes.names.joined(separator: ", ")
         try StandardStreams.emit("\n" + Prose.paragraph(list, width: 80))
         return try ask("Your resolver", found ?? "none") { answer throws(ControlError) in

@@ -96,7 +96,7 @@ async function offerMove({ address, routing_domain }, { name, aliases, ...given 
  * @param {string} [name]
  */
 function proxmoxSettings(settings, name) {
-  const { net, ipconfig, bridge, vlan, address, prefix_length: length, gateway } = settings;
+  const { net, ipconfig, bridge, vlan, address, gateway } = settings;
   const family = address.includes(':') ? 'IPv6' : 'IPv4';
   const mac = /hwaddr=([^,]+)/.exec(net)?.[1];
   const model = mac ? `virtio=${mac}` : 'virtio';
@@ -113,7 +113,7 @@ function proxmoxSettings(settings, name) {
       ['Bridge', bridge && copyable(bridge)],
       ['VLAN Tag', vlan && copyable(`${vlan}`)],
       ['MAC address', mac && copyable(mac)],
-      [`${family}/CIDR`, copyable(`${address}/${length}`)],
+      [`${family}/CIDR`, copyable(address)],
       [`Gateway (${family})`, gateway && copyable(gateway)],
     ]),
     element('p', { class: 'muted' }, 'A VM has address and gateway under Cloud-Init, IP Config.'),
