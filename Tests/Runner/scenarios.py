@@ -65,7 +65,9 @@ SCENARIOS = [
     script("cluster_checks_test", needs=("servers",)),
     cluster("cluster_clock"),
     cluster("cluster_faults-3", "--nodes 3 --rounds 6 --seed 1", expect=clients_were_served),
-    cluster("cluster_faults-5", "--nodes 5 --rounds 4 --seed 1", expect=clients_were_served),
+    cluster(
+        "cluster_faults-5", "--nodes 5 --rounds 4 --seed 1", expect=clients_were_served, tiers=LONG
+    ),
     cluster("cluster_history"),
     cluster("cluster_looking", seconds=70),
     cluster("cluster_night", seconds=110),
@@ -82,6 +84,7 @@ SCENARIOS = [
             f"mutated_inputs-{kind}",
             f"--programs {SHIPPED} --only {kind}",
             expect=taken_and_refused(kind),
+            tiers=("test",) if kind == "guests" else LONG,
             seconds=60,
             computes=True,
         )
