@@ -45,7 +45,8 @@ VIEWS = {
     "plans": "plans",
     "topology": "topology",
 }
-README = {"devices": "page.png", "network": "map.png"}
+# The README's pictures: the file, and the top and height of the part that it shows.
+README = {"devices": ("page.png", 0, 644), "network": ("map.png", 296, 550)}
 LOOKS = {"light": (1200, "light"), "dark": (1200, "dark"), "narrow": (390, "light")}
 
 
@@ -78,10 +79,11 @@ def save_pictures(link: str, folder: pathlib.Path) -> None:
                 page.wait_for_selector("main h1")
                 page.screenshot(path=folder / f"{name}-{look}.png", full_page=True)
                 if look == "light" and name in README:
+                    file, top, height = README[name]
                     page.screenshot(
-                        path=folder / README[name],
+                        path=folder / file,
                         full_page=True,
-                        clip={"x": 0, "y": 0, "width": width, "height": 640},
+                        clip={"x": 0, "y": top, "width": width, "height": height},
                     )
 
 
