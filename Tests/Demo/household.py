@@ -46,7 +46,7 @@ VIEWS = {
     "topology": "topology",
 }
 # The README's pictures: the file, and the top and height of the part that it shows.
-README = {"devices": ("page.png", 0, 644), "network": ("map.png", 296, 550)}
+README = {"devices": ("page.png", 0, 644), "network": ("map.png", 296, 532)}
 LOOKS = {"light": (1200, "light"), "dark": (1200, "dark"), "narrow": (390, "light")}
 
 

@@ -217,7 +217,7 @@ export function problemStrip(problems, guests, mayChange) {
   return element(
     'section',
     { class: 'strip', 'aria-label': 'Needs you', 'data-key': 'strip' },
-    element('h2', { 'data-count': items.length }, 'Needs you'),
+    element('h2', { 'data-count': `${items.length}` }, 'Needs you'),
     element('ul', {}, items),
   );
 }
