@@ -80,7 +80,6 @@ enum CodeRules {
         // Written apart, since this file is searched as well.
         let marks = ["TO" + "DO", "FIX" + "ME", "XX" + "X"]
         return breaches(file, file.lines, "a task without name and condition") { line in
-            guard marks.contains(where: { strstr(line, $0) != nil }) else { return false }
             let words = line.split { !$0.isLetter }
             return words.contains { marks.contains(String($0)) }
                 && !line.contains(#/\bTO{1}DO\([^,)]+, [^)]+\):/#)
@@ -94,9 +93,6 @@ enum CodeRules {
         guard file.path.hasPrefix("Sources/"), !file.isGenerated else { return [] }
         return file.code.indices.compactMap { index in
             let line = file.code[index]
-            guard strstr(line, "package") != nil || strstr(line, "public") != nil else {
-                return nil
-            }
             let words = line.split(separator: " ", maxSplits: 2)
             guard words.count > 1, words[0] == "package" || words[0] == "public",
                 words[1] != "import", !isWitness(line), !isProperty(line),
@@ -120,12 +116,7 @@ enum CodeRules {
         var counts: [String: Int] = [:]
         var breaches: [String] = []
         for file in files where file.path.hasPrefix("Sources/") && !file.isGenerated {
-            let places = file.code.indices.filter { index in
-                ["@unchecked", "(unsafe)"].contains { (word: String) in
-                    strstr(file.code[index], word) != nil
-                }
-                    && file.code[index].contains(pattern)
-            }
+            let places = file.code.indices.filter { file.code[$0].contains(pattern) }
             let name = ImportRules.target(of: file.path)?.name ?? file.path
             counts[name, default: 0] += places.count
             breaches += places.filter { $0 == 0 || !file.lines[$0 - 1].contains("//") }.map {
@@ -147,11 +138,6 @@ enum CodeRules {
 
     /// Compares words, which is many times faster than one regular expression.
     private static func isFunction(_ line: String) -> Bool {
-        guard
-            ["func", "init", "var", "subscript"].contains(where: { (word: String) in
-                strstr(line, word) != nil
-            })
-        else { return false }
         let starts = ["init(", "init?(", "init<", "subscript(", "subscript<"]
         for word in line.split(separator: " ") {
             if word == "func" || word == "deinit" { return true }

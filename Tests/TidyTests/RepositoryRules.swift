@@ -26,7 +26,7 @@ enum RepositoryRules {
         // Written apart, since this file is searched as well.
         let words = ["/wo" + "rk/", "/wo" + "rk\"", "sha" + "red/"]
         return file.lines.indices.flatMap { index in
-            words.filter { strstr(file.lines[index], $0) != nil }.map {
+            words.filter { file.lines[index].contains($0) }.map {
                 "\(file.path):\(index + 1): \($0)"
             }
         }

@@ -1,4 +1,3 @@
-import Foundation
 /// Every message to operators has an entry in docs/TROUBLESHOOTING.md.
 enum TroubleshootingRules {
     /// Messages that only pass on other words: those of a problem in the status, or of an error
@@ -82,8 +81,7 @@ enum TroubleshootingRules {
     static func metrics(in lines: [String]) -> Set<String> {
         Set(
             lines.filter { $0.contains("pipam_") }.flatMap { line in
-                strstr(line, "pipam_") == nil
-                    ? [] : line.matches(of: #/\bpipam_[a-z_]+/#).map { String($0.0) }
+                line.matches(of: #/\bpipam_[a-z_]+/#).map { String($0.0) }
             })
     }
 }
