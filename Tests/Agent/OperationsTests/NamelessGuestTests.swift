@@ -126,7 +126,7 @@ import Testing
         let text = TableLayout.$current.withValue(screen) { status.text }
         #expect(text.hasPrefix("1 of 10001 running guests have a name in example.com."))
         let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
-        #expect(lines.map { 1 + $0.count / 80 }.reduce(0, +) <= 24, "\(text)")
+        #expect(lines.map { max(1, ($0.count + 79) / 80) }.reduce(0, +) <= 24, "\(text)")
     }
 
     @Test func aNarrowListCutsNoNameAndNoAddress() async throws {

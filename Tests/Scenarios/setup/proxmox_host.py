@@ -234,11 +234,10 @@ class Checks:
         path.write_text('# Ours.\n' + path.read_text() + 'trust = "all"  # for now\n')
         before = path.read_text()
         words = self.setup + ['--network', '10.0.5.0/24', '--network', '10.0.6.0/24']
-        prompts = [('internal]: ', ''), ('[10.0.5.2]: ', ''), ('certificate [no]: ', '')]
-        status, text = on_terminal(words, prompts + [('Do this? [y/N] ', '')])
+        status, text = on_terminal(words, [('Do this? [y/N] ', '')])
         assert status == 1 and 'nothing was changed' in text and path.read_text() == before, text
         assert '- networks = ["10.0.5.0/24"]\n' in text, text
-        status, text = on_terminal(words, prompts + [('Do this? [y/N] ', 'y')])
+        status, text = on_terminal(words, [('Do this? [y/N] ', 'y')])
         assert status == 0, text
         assert path.read_text() == before.replace('.0/24"]', '.0/24", "10.0.6.0/24"]'), text
 
@@ -250,7 +249,7 @@ class Checks:
 
     def what_stands_in_the_way_is_said(self):
         status, text = self.in_script('--network', '10.9.0.0/24', '--yes', '--wait', '20')
-        assert status == 2 and 'web1: 10.0.5.11: inside no network' in text, text
+        assert status == 2 and 'web1: 10.0.5.11: its network has no domain' in text, text
         assert 'networks, run pipamctl setup again.' in text, text
 
     def former_names_go_on_after_a_change_of_domain(self):
@@ -270,7 +269,7 @@ class Checks:
 
     def names_go_only_where_somebody_agrees(self):
         words = self.setup + ['--domain', 'lab-1.internal', '--network', '10.0.5.0/24']
-        prompts = [('[10.0.5.2]: ', ''), ('certificate [no]: ', ''), ('Do this? [y/N] ', 'y')]
+        prompts = [('Do this? [y/N] ', 'y')]
         status, text = on_terminal(words, prompts + [('Do this? [y/N] ', 'n')])
         assert status == 2 and 'and others, 42 in all' in text, text
         assert run('dig', '+short', '@10.0.5.2', 'db1.lab-1.internal') == '10.0.6.12\n'
