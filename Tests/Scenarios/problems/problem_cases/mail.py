@@ -180,11 +180,11 @@ def one_host_reports_that_there_is_no_leader(lab):
     lab.leader.run(f'{SETUP} --notify')
     lab.each('systemctl crash pipam', dead)
     lab.see('no_quorum', on=left)
-    sender = mail.expect('no quorum: ')
+    sender = mail.expect('No quorum: ')
     wait('it is recorded', lambda: 'no_quorum' in (sender.state / 'mail.json').read_text())
     sender.run('systemctl restart pipam')
     for _ in range(3):
         mail.skip(16)
     lab.each('systemctl start pipam', dead)
     mail.expect('Ended: ', '(no_quorum)')
-    assert mail.count('no quorum: ') == 1
+    assert mail.count('No quorum: ') == 1
