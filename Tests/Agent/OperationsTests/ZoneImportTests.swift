@@ -31,7 +31,7 @@ import Zones
         let answer = try await importFile(file, into: control)
         #expect(answer.outcome == .done && answer.guests.isEmpty && answer.added == 4)
         let left = answer.findings.filter { $0.line != nil }
-        let message = "web1.example.com. A: left to guest 101, which has it already"
+        let message = "web1.example.com. A: not imported, since web1 (VM 101) has it already"
         #expect(left == [RecordRemark(.warning, line: 7, message)])
         let records = try await control.zones.records(.init(name: "web1.example.com.")).records
         #expect(records.map(\.type) == ["A", "SSHFP"])

@@ -37,7 +37,7 @@ extension HostList {
         }
         for host in hosts {
             for text in host.phrases.map(ListReport.quoted) {
-                report.add("\(text) is only kept in the note, since it is no name", line: host.line)
+                report.keepInNote(text, line: host.line, since: "it is not a host name")
             }
         }
         adoptRecords()

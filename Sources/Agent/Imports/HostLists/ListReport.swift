@@ -32,6 +32,11 @@ package struct ListReport: Sendable {
             Remark(line: line, text: "\(address) is left out, since \(reason)", reason: reason))
     }
 
+    /// Records that a text which was meant as a name only goes into its entry's note.
+    package mutating func keepInNote(_ text: String, line: Int, since reason: String) {
+        add("\(text) is not added to DNS, since \(reason); it is only kept in the note", line: line)
+    }
+
     /// Adds the same remark about several lines; for many, it stands once with their number.
     mutating func add(_ text: String, lines: [Int]) {
         guard lines.count >= Self.runLength, let first = lines.first, let last = lines.last else {

@@ -144,7 +144,8 @@ struct EntryImport {
         let reason =
             mac == nil ? "it is not a valid MAC address" : "an entry has only one MAC address"
         report.add(
-            "\(ListReport.quoted(host.mac)) is only kept in the note, since \(reason)",
+            "\(ListReport.quoted(host.mac)) does not become the entry's MAC address, since "
+                + "\(reason); it is only kept in the note",
             line: host.line)
     }
 
@@ -198,7 +199,9 @@ extension EntryImport {
             let isPresent = name.name.map { present.contains($0) || seen.contains($0) } == true
             if !isPresent, let holder = draft.holder, isOwn(name, of: holder) {
                 let text = ListReport.quoted(name.text)
-                report.add("\(text) is left to \(holder), which has it already", line: name.line)
+                let owner = holder.guest.map { state.label(of: [$0]) } ?? "\(holder)"
+                report.add(
+                    "\(text) is not imported, since \(owner) has it already", line: name.line)
                 continue
             }
             let isMain = needsName && !isPresent && canBeMain(name)
@@ -225,7 +228,7 @@ extension EntryImport {
             return report.leaveOut(text, line: name.line, since: reason)
         }
         drafts[place].keptNames.append((name.line, name.text))
-        report.add("\(text) is only kept in the note, since \(reason)", line: name.line)
+        report.keepInNote(text, line: name.line, since: reason)
     }
 
     /// Whether the guest or host that has the address has this name too.

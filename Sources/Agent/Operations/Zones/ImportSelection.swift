@@ -90,7 +90,7 @@ struct ImportSelection {
                 .keyName
         }
         skipWithWarning(keys.keys.flatMap { leases.byName[$0] ?? [] }.map(\.key), file) {
-            "\($0): left to key \(keys[$0.owner] ?? ""), which has this lease already"
+            "\($0): not imported, since the update key \(keys[$0.owner] ?? "") has this lease"
         }
         warn(
             of: leases.byName.keys.filter { keys[$0] == nil }.sorted(),
@@ -227,12 +227,12 @@ struct ImportSelection {
     /// Leaves out what guests publish already. A new zone has no guests yet.
     private mutating func leaveOutGuests(_ file: ZoneFileContent, _ state: ReplicatedState) {
         guard state.zones.zones[file.apex] != nil else { return }
-        var guests: [RecordSetKey: UInt32] = [:]
+        var guests: [RecordSetKey: String] = [:]
         for (key, set) in sets where state.zones.place(of: key, in: file.apex).outer == nil {
-            guests[key] = state.zones.guest(saying: set)?.vmid
+            guests[key] = state.zones.guest(saying: set).map { state.label(of: [$0]) }
         }
         skipWithWarning(Array(guests.keys), file) { key in
-            "\(key): left to guest \(guests[key] ?? 0), which has it already"
+            "\(key): not imported, since \(guests[key] ?? "") has it already"
         }
     }
 
@@ -244,7 +244,7 @@ struct ImportSelection {
             let rest = state.zones.remainder(of: set)
             if rest == nil { whole.append(key) } else { sets[key] = rest }
         }
-        skipWithWarning(whole, file) { "\($0): left to the hosts, which have it already" }
+        skipWithWarning(whole, file) { "\($0): not imported, since the hosts have it already" }
     }
 
     private mutating func skipWithWarning(

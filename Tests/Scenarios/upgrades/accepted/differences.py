@@ -205,6 +205,13 @@ EXCHANGES: list[tuple[str, str, str, str]] = [
         "dnsmasq then needs no-negcache",
     ),
     (
+        'POST addresses/import?dry_run=true "IP;Hostname',
+        "is only kept in the note, since web.lab.example. is a name of guest 102",
+        "is not added to DNS, since web.lab.example. is a name of guest 102; it is only kept in "
+        "the note",
+        "the warning did not say that the name is missing in DNS",
+    ),
+    (
         'POST networks/add {"network":"held","prefix":"10.0.9.0/24"',
         "",
         '200 {"name":"held","named_guests":0,"outcome":"added","prefix":"10.0.9.0/24"}',

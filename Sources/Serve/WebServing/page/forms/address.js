@@ -175,7 +175,7 @@ export function askToUseAddress(network, chosen) {
       const isRefused = error instanceof Failure && error.status === 400 && !error.proposal;
       if (!isRefused || domain || values.aliases || !/^[^.]+$/.test(values.name)) throw error;
       const note = [values.name, values.note].filter(Boolean).join('; ');
-      const warning = `${prefix} has no domain, so the name is only kept in the note`;
+      const warning = `${prefix} has no domain, so the name is not added to DNS, but to the note`;
       return addEntry(place, { ...values, name: '', note }, seen, [warning]);
     }
   };
