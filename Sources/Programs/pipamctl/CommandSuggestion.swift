@@ -23,7 +23,7 @@ struct CommandSuggestion {
         "address free": ["address claim"],
         "device": ["address"], "entry": ["address"], "ip": ["address"], "vm": ["guest"],
         "dns": ["record"],
-        "device list": ["network show NETWORK", "address list"], "device scan": ["network scan"],
+        "device list": ["address list --kind device"], "device scan": ["network scan"],
         "tags": ["setup --address-tags"], "log": ["history"], "health": ["status"],
     ]
     private static let reserving = ["address add", "network set NETWORK --reserved"]
@@ -31,7 +31,6 @@ struct CommandSuggestion {
     private static let guessedOptions = [
         "setup --tags": "'--address-tags'", "setup --mail": "'--notify'",
         "address export --csv": "'pipamctl address list --csv'",
-        "address list --kind": "'--sort kind'",
     ]
     /// Other words for the last word of a command.
     private static let synonyms = [

@@ -75,8 +75,11 @@ struct ListOptions: ParsableArguments {
     }
 
     /// Sends a request, and prints the answer as the options ask.
-    func show<Answer: ListAnswer>(_ call: ControlCall<Answer>, _ common: CommonOptions) async throws
-    {
+    ///
+    /// - `isFiltered`: an option of the command itself narrows the list.
+    func show<Answer: ListAnswer>(
+        _ call: ControlCall<Answer>, _ common: CommonOptions, isFiltered: Bool = false
+    ) async throws {
         try await common.withClient { client in
             let octets = try await client.octets(of: call)
             let fields = sortFields(of: Answer.self)
@@ -84,13 +87,15 @@ struct ListOptions: ParsableArguments {
             guard isSorted || !common.json else { return try StandardStreams.emit(octets) }
             let answer = try call.answer(from: octets).sorted(by: fields, isReversed: reverse)
             try StandardStreams.emit(
-                common.json ? JSONText.encode(answer) : Array(text(answer).utf8))
+                common.json
+                    ? JSONText.encode(answer)
+                    : Array(text(answer, isFiltered: isFiltered || !filter.isEmpty).utf8))
         }
     }
 
-    private func text(_ answer: some ListAnswer) -> String {
+    private func text(_ answer: some ListAnswer, isFiltered: Bool) -> String {
         guard !csv else { return answer.csv(table.columns?.names) }
-        guard filter.isEmpty || !answer.values.isEmpty else { return "Nothing matches.\n" }
+        guard !isFiltered || !answer.values.isEmpty else { return "Nothing matches.\n" }
         return TableLayout.fitting(columns: table.columns?.names) { answer.text }
     }
 }

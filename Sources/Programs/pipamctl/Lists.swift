@@ -38,15 +38,20 @@ extension Address {
         @Option(help: "List only addresses of this routing domain.")
         var routingDomain: String?
 
+        @Option(help: "List only addresses that something of this kind uses.")
+        var kind: AddressHolder.Kind?
+
         func validate() throws { try list.check(AddressListAnswer.self, common) }
 
         func run() async throws {
             var query = AddressQuery(subnet: subnet, routingDomain: routingDomain)
-            query.filter = list.filter
-            try await list.show(reading.of(ClaimAPI.list(query)), common)
+            (query.kind, query.filter) = (kind, list.filter)
+            try await list.show(reading.of(ClaimAPI.list(query)), common, isFiltered: kind != nil)
         }
     }
 }
+
+extension AddressHolder.Kind: ExpressibleByArgument {}
 
 extension Record {
     /// `pipamctl record list`

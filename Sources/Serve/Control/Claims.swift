@@ -13,6 +13,7 @@ package enum ClaimAPI {
         fields: [
             Field("subnet", \.subnet, .network),
             Field("routing_domain", \.routingDomain, .routingDomain),
+            Field("kind", \.kind, .word),
         ] + AddressQuery.filterFields)
 
     /// Claim an address.
@@ -94,6 +95,8 @@ package struct AddressQuery: FilteredQuery {
     package var subnet: String?
     /// Only addresses of this routing domain.
     package var routingDomain: String?
+    /// Only addresses with a use of this kind.
+    package var kind: AddressHolder.Kind?
     package var filter = ListFilter()
 
     package init(subnet: String? = nil, routingDomain: String? = nil) {

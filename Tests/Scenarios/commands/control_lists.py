@@ -123,6 +123,7 @@ def records_are_replaced_and_merged(node):
 
 def lists_are_filtered_and_sorted(node):
     node.ctl("address", "claim", "k8s", "--key", "next", "--address", "10.0.6.50")
+    node.ctl("address", "add", "10.0.5.201", "--name", "nas")
     for words, name, wanted in [
         ("guest list --tag WEB --sort name", "name", "web2 web10"),
         ("guest list --tag web --sort address --reverse", "address", "10.0.5.71 10.0.5.9"),
@@ -133,6 +134,11 @@ def lists_are_filtered_and_sorted(node):
         ("guest list --tag db", "aliases", "blog.lab.example. www.lab.example."),
         ("address list --vlan 6", "address", "10.0.6.11 10.0.6.12 10.0.6.50"),
         ("address list --state held", "key", "next"),
+        ("address list --kind claim", "key", "next"),
+        ("address list --kind guest --vlan 6", "address", "10.0.6.11 10.0.6.12"),
+        ("address list --kind device", "address", ""),
+        ("address list --kind entry --network 10.0.5.200/29", "dns-name", "nas.lab.example."),
+        ("address list --network 10.0.5.7/32", "dns-name", "wifi.lab.example."),
         ("address list --tag web --sort holder", "holder", "web2 web10"),
         ("record list --tag db --sort type,name", "type", "A CNAME CNAME PTR"),
         ("record list --state stopped --type A", "data", "10.0.6.12 10.0.6.12"),

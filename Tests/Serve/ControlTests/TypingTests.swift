@@ -24,7 +24,7 @@ import control_fixture
         ("record remove a.example.com b.example.com", "one name at a time"),
         ("mute two_hosts", "'pipamctl problem mute'?"), ("scan", "'pipamctl network scan'?"),
         ("import a.csv", "'pipamctl address import a.csv' or"),
-        ("device list", "'pipamctl network show NETWORK' or"),
+        ("device list", "'pipamctl address list --kind device'"),
         ("record delete a", "'pipamctl record remove'?"),
         ("guest rename a b", "'pipamctl guest set a --name b'?"),
         ("address show 10.0.0.1", "'pipamctl search 10.0.0.1'?"),

@@ -35,7 +35,9 @@ struct AddressListOperations: Sendable {
                     && address.routingDomain == domain ?? address.routingDomain
             }.map { AddressRow(state.addressTable.entry(of: $0), in: state) }
         }
-        return select(from: answer, by: query.filter, pool: filterPool, in: state)
+        return select(
+            from: query.kind.map(answer.only) ?? answer, by: query.filter, pool: filterPool,
+            in: state)
     }
 
     /// The part of a list of addresses that a filter selects. A list of claims alone is for a
@@ -60,6 +62,23 @@ struct AddressListOperations: Sendable {
             index: list.index, time: list.time,
             claims: list.claims.filter { admits($0.address, in: $0.routingDomain) })
         selected.addresses = list.addresses?.filter { admits($0.address, in: $0.routingDomain) }
+        return selected
+    }
+}
+
+extension AddressListAnswer {
+    /// The list with the addresses that have a use of this kind, and their claims.
+    fileprivate func only(_ kind: AddressHolder.Kind) -> Self {
+        let rows = addresses?.filter { row in
+            row.holder?.kind == kind || row.others.contains { $0.kind == kind }
+        }
+        let listed = Set((rows ?? []).map { [$0.routingDomain, $0.address] })
+        var selected = Self(
+            index: index, time: time,
+            claims: claims.filter {
+                kind == .claim || listed.contains([$0.routingDomain, $0.address])
+            })
+        selected.addresses = rows
         return selected
     }
 }
