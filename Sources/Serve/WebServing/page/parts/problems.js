@@ -20,8 +20,9 @@ const LISTED_GUESTS = 100;
 const ABSENCES = ['proxmox_host_offline', 'voter_dead', 'member_silent'];
 
 /** @param {Problem} problem */
-const listsGuests = ({ code = '', action }) =>
-  code === 'guest_name_taken' || (code.startsWith('guest_') && Boolean(action));
+const listsNameless = ({ code = '', action }) =>
+  ['guest_name_taken', 'guest_locked'].includes(code) ||
+  (code.startsWith('guest_') && Boolean(action));
 
 /** @param {Problem} problem */
 const titleOf = ({ title, about }) => title || sentence(about);
@@ -99,8 +100,11 @@ const nameIn = ({ explanations }) => explanations?.[0].guest?.replace(/^\d+$/, '
 function guestsOf(problem, all) {
   const vmid = problem.subject?.guest;
   if (vmid) return [all.find((guest) => guest.vmid === vmid) || { vmid, name: nameIn(problem) }];
-  if (!listsGuests(problem)) return [];
-  const listed = problem.subjects && new Set(problem.subjects.map(Number));
+  // The button of any other problem is for all of its guests at once.
+  const isOfEach = listsNameless(problem) || (!problem.action && problem.explanations?.[0].guest);
+  if (!isOfEach) return [];
+  // Each subject begins with a VMID.
+  const listed = problem.subjects && new Set(problem.subjects.map((one) => parseInt(one, 10)));
   return all.filter((guest) => (listed ? listed.has(guest.vmid) : guest.code === problem.code));
 }
 
@@ -109,24 +113,40 @@ const summaryOf = ({ explanations, message }) =>
   explanations?.map(({ summary }) => summary).join(' ') ?? sentence(message);
 
 /**
+ * The sentences of the best remedy. A button takes the place of a command that does the same, which
+ * Hide never does. A sentence that begins with "If not" needs the one before it.
+ *
+ * @param {Problem} problem
+ * @param {boolean} hasButton
+ */
+function adviceOf({ action, explanations = [] }, hasButton) {
+  const best = [...new Set(explanations.flatMap(({ advice }) => advice))];
+  if (!hasButton || action?.kind === 'hide') return best;
+  const rest = best.map((one) => withoutCommands(one.replace(/, or run .*/, '.'))).filter(Boolean);
+  return rest[0]?.startsWith('If not') ? best : rest;
+}
+
+/**
  * @param {Problem} problem
  * @param {boolean} mayChange
- * @param {Guest} [guest]
+ * @param {Guest} [guest] The one whose page this is.
+ * @param {{isTitled?: boolean, listed?: Guest}} [around] Whether the problem's title is above the
+ *   note, and the first guest that has buttons below it.
  */
-export function problemNote(problem, mayChange, guest) {
-  const { action, remedy, severity, explanations = [] } = problem;
-  const best = [...new Set(explanations.flatMap(({ advice }) => advice))];
-  // A button takes the place of a command.
-  const shown = action ? best.map((one) => withoutCommands(one.split(/, or run /)[0])) : best;
+export function problemNote(problem, mayChange, guest, around = {}) {
+  const { isTitled, listed } = around;
+  const { remedy, severity, explanations = [] } = problem;
+  const hasButton = mayChange && mendsOf(problem, guest ?? listed).length > 0;
   const hasMore = remedy.split('; ').length > (explanations[0]?.advice.length ?? 0);
+  const [summary, lead] = [summaryOf(problem), `${titleOf(problem)}: `];
   return note(
-    summaryOf(problem),
+    isTitled && summary.startsWith(lead) ? sentence(summary.slice(lead.length)) : summary,
     '',
     severity === 'error',
-    shown.filter(Boolean).map((one) => element('p', { class: 'muted' }, one)),
+    adviceOf(problem, hasButton).map((one) => element('p', { class: 'muted' }, one)),
     mayChange && buttons(mendButtons(problem, guest), !guest && muteButton(problem)),
     hasMore &&
-      !action &&
+      !problem.action &&
       element('details', {}, element('summary', {}, 'All remedies'), element('p', {}, remedy)),
   );
 }
@@ -135,20 +155,21 @@ export function problemNote(problem, mayChange, guest) {
  * @param {Problem} problem
  * @param {GuestSummary[]} all
  * @param {boolean} mayChange
+ * @param {boolean} [isTitled] Whether the problem's title is above it.
  */
-export function problemWithGuests(problem, all, mayChange) {
+export function problemWithGuests(problem, all, mayChange, isTitled) {
   const guests = guestsOf(problem, all);
   const shown = guests.slice(0, LISTED_GUESTS);
+  const mutesEach = guests.length > 1 && listsNameless(problem);
   const rows = shown.map((guest) => [
     [link(`#/guests/${guest.vmid}`, guestName(guest)), guest.name && muted(` ${guest.vmid}`)],
-    mayChange &&
-      buttons(mendButtons(problem, guest), guests.length > 1 && muteButton(problem, guest)),
+    mayChange && buttons(mendButtons(problem, guest), mutesEach && muteButton(problem, guest)),
   ]);
   const keys = shown.map(({ vmid }) => vmid);
   return [
-    problemNote(problem, mayChange),
+    problemNote(problem, mayChange, undefined, { isTitled, listed: guests[0] }),
     !guests.length &&
-      listsGuests(problem) &&
+      listsNameless(problem) &&
       element('p', { class: 'more' }, link('#/guests?state=unnamed', 'Guests without a name', '')),
     rows.length > 0 && table(['Guest', '|end'], rows, keys),
     andMore(guests.length - shown.length),
@@ -184,7 +205,7 @@ function stripItem(group, all, mayChange) {
   const guests = [...new Set(group.flatMap((problem) => guestsOf(problem, all)))];
   const heading = headingOf(group, guests);
   const explain = () => {
-    const parts = group.map((problem) => problemWithGuests(problem, all, mayChange));
+    const parts = group.map((problem) => problemWithGuests(problem, all, mayChange, true));
     ask(titleOf(first), parts, []);
   };
   const [mend] = mayChange ? mendsOf(first, guests[0]) : [];
