@@ -155,11 +155,11 @@ def is_in_every_view(host, problem):
 
 
 def check_words(problem):
-    """Checks what terminal, page and mail say. With PRINT_PROBLEMS set, prints it for reading."""
+    """Checks what terminal, page and mail say. With PIPAM_PRINT_PROBLEMS set, prints it too."""
     assert problem.get('explanations') or problem['code'] == 'agent_stopped', problem
     for one in problem.get('explanations', []):
         text = '\n  '.join([one['summary'], *one['advice']])
-        if os.environ.get('PRINT_PROBLEMS'):
+        if os.environ.get('PIPAM_PRINT_PROBLEMS'):
             print(f'[{problem["code"]}] {text}\n  (all: {problem["remedy"]})', flush=True)
         assert one['advice'] and 'VMID' not in text, text
 

@@ -51,10 +51,9 @@ extension ProviderStatus {
         let conflicts = entries(.conflict)
         guard let first = conflicts.first else { return nil }
         let others = conflicts.count > 1 ? " (and \(conflicts.count - 1) more)" : ""
-        return Problem(
-            .providerConflict, .provider(name),
-            "\(first.description)\(others) cannot be written: \(first.open.reason)",
-            items: conflicts.map { "\(name) \($0.description)" })
+        let error = "\(first.description)\(others) cannot be written: \(first.open.reason)"
+        return Problem(.providerConflict, .provider(name), relaying: error)
+            .listing(conflicts.map { "\(name) \($0.description)" })
     }
 
     private var driftProblem: Problem? {

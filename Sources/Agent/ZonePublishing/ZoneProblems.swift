@@ -75,10 +75,11 @@ extension ComparisonResults.ZoneResult {
                     + "what is right",
                 remedy: ProblemCode.zoneDisputed.remedy.replacing("ZONE", with: "\(apex)"))
         }
+        let hosts = divergentNodes.joined(separator: ", ")
         let elsewhere = Problem(
             .zoneDiffersElsewhere, zone,
-            "differs on \(divergentNodes.joined(separator: ", ")) from what most voters have, so "
-                + "secondaries get it from the others")
+            "differs on \(hosts) from what most voters have, so secondaries get it from the others",
+            remedy: "run pipamctl status on \(hosts)")
         return [withheld, disputed, divergentNodes.isEmpty ? nil : elsewhere].compactMap(\.self)
     }
 }

@@ -56,6 +56,15 @@ package struct Problem: Hashable, Sendable {
         self.absentHosts = absentHosts
     }
 
+    /// Makes a problem from the text of an error, which may give remedies after semicolons. They
+    /// leave the message, and come before those that the code declares.
+    package init(_ code: ProblemCode, _ subject: Subject, relaying error: String) {
+        let clauses = error.split(separator: "; ").map(String.init)
+        self.init(
+            code, subject, clauses.first ?? error,
+            remedy: (clauses.dropFirst() + [code.remedy]).joined(separator: "; "))
+    }
+
     /// The problem with these `items`.
     package func listing(_ items: [String]) -> Problem {
         var problem = self

@@ -111,14 +111,14 @@ extension ProblemCode {
     package static let statesDiffer = Self(
         "states_differ", .error, .cluster, title: "Members' data differs",
         "Members have different data at the same log index.",
-        remedy:
-            "pipamctl cluster status shows which hosts; report this bug with the logs of all hosts",
+        remedy: "report this bug, with the logs of all hosts; pipamctl cluster status shows which "
+            + "hosts differ",
         see: "A zone is withheld")
     package static let sharedSettingsUnusable = Self(
         "shared_settings_unusable", .error, .settings, title: "Shared settings unusable",
         "The shared settings are unreadable or invalid.",
-        remedy:
-            "run pipam check-config; if /etc/pve is not mounted, see systemctl status pve-cluster",
+        remedy: "correct the file, and test it with pipam check-config; if /etc/pve is not "
+            + "mounted, see systemctl status pve-cluster",
         see: "The shared settings cannot be seen")
     package static let providersDiffer = Self(
         "providers_differ", .error, .settings, title: "Provider settings differ",
@@ -133,8 +133,8 @@ extension ProblemCode {
     package static let settingsWaiting = Self(
         "settings_waiting", .error, .cluster, title: "Settings wait for approval",
         "New settings would remove names, and wait for approval.",
-        remedy: "see pipamctl plan show, then run pipamctl plan apply --provider settings or "
-            + "pipamctl config withdraw",
+        remedy: "see pipamctl plan show; if it is right, run pipamctl plan apply --provider "
+            + "settings; if not, run pipamctl config withdraw",
         see: "Settings wait")
     package static let joinWaiting = Self(
         "join_waiting", .error, .cluster, title: "Host waits to join",
@@ -217,7 +217,7 @@ extension ProblemCode {
     package static let pageUnusable = Self(
         "page_unusable", .error, .agent, title: "Web page unusable",
         "The page's certificate or access list is missing or unusable.",
-        remedy: "correct that, then run systemctl restart pipam pipam-web")
+        remedy: "after correcting it, run systemctl restart pipam pipam-web")
     package static let unitDown = Self(
         "unit_down", .error, .agent, title: "Service stopped",
         "One of pipam's systemd units has stopped or failed.",
@@ -307,7 +307,7 @@ extension ProblemCode {
     package static let providerConflict = Self(
         "provider_conflict", .error, .provider, title: "Conflict at a provider",
         "Somebody else's entry conflicts with pipam's.",
-        remedy: "pipamctl conflicts lists them", see: "Conflicts")
+        remedy: "pipamctl conflicts lists every conflict", see: "Conflicts")
     package static let providerDrift = Self(
         "provider_drift", .error, .provider, title: "Entries changed at a provider",
         "Somebody else changed pipam's entries.",
@@ -391,6 +391,6 @@ extension ProblemCode {
     package static let guestsNotRecorded = Self(
         "guests_not_recorded", .error, .state, title: "Guests not recorded",
         "The cluster did not accept this host's report of guests.",
-        remedy: "pipamctl cluster status shows whether a majority of the hosts is up",
+        remedy: "start the hosts that are down; pipamctl cluster status shows them",
         see: "No majority")
 }

@@ -77,7 +77,8 @@ extension ProblemCode {
     package static let guestNoAddress = Self(
         "guest_no_address", .notice, .guests, title: "No address known",
         "A running guest has no name or no A record, since its address is unknown.",
-        remedy: "wait if it is starting; else check its network", see: "A name is not answered")
+        remedy: "wait if it is starting; otherwise check its network settings",
+        see: "A name is not answered")
     package static let guestNoUsableName = Self(
         "guest_no_usable_name", .notice, .guests, title: "No usable name",
         "A running guest's name cannot be used in DNS.",

@@ -10,6 +10,19 @@ package enum Prose {
     /// "pipam" begins a command only before one of these.
     private static let verbs: Set<Substring> = ["enroll", "clean", "reconcile", "check-config"]
 
+    /// With one of these the sentence goes on after a command, unless it is an option's value.
+    private static let resumptions: Set<Substring> = [
+        "and", "or", "so", "as", "on", "for", "here", "there", "lists", "shows", "says", "corrects",
+    ]
+
+    /// Makes sentences of a clause of a remedy. Firewall rules are too long for one line, so each
+    /// gets its own.
+    package static func sentences(_ clause: String) -> [String] {
+        let commands = clause.dropFirst("run ".count).split(separator: " && ").map(String.init)
+        guard clause.hasPrefix("run pvesh "), commands.count > 1 else { return [sentence(clause)] }
+        return ["Run these commands:"] + commands
+    }
+
     /// Makes a sentence of a phrase. A name or a command at its beginning stays in lower case.
     package static func sentence(_ phrase: String) -> String {
         let words = phrase.split(separator: " ")
@@ -23,6 +36,19 @@ package enum Prose {
             || pieces(of: phrase).last?.contains(" ") == true
         return (isName ? phrase : phrase.prefix(1).uppercased() + phrase.dropFirst())
             + (isClosed ? "" : ".")
+    }
+
+    /// The phrase without the final dots of domain names, which read as ends of sentences. From the
+    /// first command on it stays as it is.
+    package static func undottingNames(in phrase: String) -> String {
+        let words = phrase.split(separator: " ", omittingEmptySubsequences: false)
+        let prose = words.prefix { !programs.contains($0) }
+        let undotted = prose.map { word in
+            let name = word.prefix { !",:;".contains($0) }
+            guard name.hasSuffix("."), name.dropLast().last?.isLetter == true else { return word }
+            return name.dropLast() + word[name.endIndex...]
+        }
+        return (undotted + words[prose.count...]).joined(separator: " ")
     }
 
     /// A paragraph with its line end. Without a width it is one line.
@@ -65,9 +91,10 @@ package enum Prose {
                 if word.hasPrefix("'") { isQuoted = true }
                 if word.dropFirst().suffix(2).contains("'") { isQuoted = false }
                 let isCited = pieces.last?.hasPrefix("'") == true
-                isCommand =
-                    isQuoted
-                    || !(isCited || word.hasSuffix(",") || word.hasSuffix(";") || word == "&&")
+                let isLast =
+                    word.hasSuffix(",") || word.hasSuffix(";") || word == "&&"
+                    || resumptions.contains(next) && !word.hasPrefix("--")
+                isCommand = isQuoted || !(isCited || isLast)
             } else {
                 isQuoted = word == "'pipamctl"
                 isCommand =

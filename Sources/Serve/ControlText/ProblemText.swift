@@ -86,6 +86,6 @@ extension ReportedProblem {
     var remedies: [String] {
         let vmid = subjects?.count == 1 ? subjects?.first.flatMap { UInt32($0) } : subject?.guest
         let text = vmid.map { remedy.replacing("VMID", with: "\($0)") } ?? remedy
-        return text.split(separator: "; ").map { Prose.sentence(String($0)) }
+        return text.split(separator: "; ").flatMap { Prose.sentences(String($0)) }
     }
 }

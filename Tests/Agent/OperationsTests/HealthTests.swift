@@ -188,7 +188,8 @@ import Testing
         try report { $0.plan = plan }
         let problem = try await onlyError(failing: "powerdns")
         #expect(problem.message.hasPrefix("a.example.com. A (and 2 more) cannot be written"))
-        #expect(problem.remedy == "pipamctl conflicts lists them")
+        #expect(problem.remedy.hasPrefix("take it over with pipamctl adopt"))
+        #expect(problem.remedy.hasSuffix("; pipamctl conflicts lists every conflict"))
     }
 
     @Test func aDHCPServersRecordIsNotCalledMadeByHand() async throws {

@@ -96,6 +96,17 @@ import Testing
             ])
     }
 
+    @Test(arguments: [
+        (AddressSilence.notAskedYet, "pipam has not asked for its address yet"),
+        (.locked, "Proxmox has locked it"),
+        ("got timeout", "pipam does not know its address (got timeout)"),
+    ])
+    func anUnknownAddressIsOneSentence(silence: AddressSilence, words: String) async throws {
+        try await agent.apply(.reportGuests([silent(101, silence)]))
+        let explanations = try await agent.control.status.status().notices?.first?.explanations
+        #expect(explanations?.map(\.summary) == ["g101 (VM 101) has no name: \(words)."])
+    }
+
     @Test func whatSomebodyChoseIsNoNotice() async throws {
         var (ignored, stopped) = (try silent(101, .agentDisabled), try silent(102, .stopped))
         ignored.guest.settings.isIgnored = true

@@ -6,6 +6,8 @@ import Testing
         ("start it", "Start it."), ("haos (VM 202) runs", "haos (VM 202) runs."),
         ("run pipamctl undo 3", "Run pipamctl undo 3"), ("pipam waits", "pipam waits."),
         ("run qm start 1, and wait", "Run qm start 1, and wait."),
+        ("run systemctl start pipam there", "Run systemctl start pipam there."),
+        ("run pipamctl guest set 1 --name shows", "Run pipamctl guest set 1 --name shows"),
     ])
     func aSentenceChangesNoNameOrCommand(phrase: String, sentence: String) {
         #expect(Prose.sentence(phrase) == sentence)
@@ -19,6 +21,21 @@ import Testing
         #expect(
             Prose.paragraph(lines.split(separator: "\n").joined(separator: " "), width: 10) == lines
         )
+    }
+
+    @Test func namesLoseTheirFinalDotOutsideCommands() {
+        #expect(
+            Prose.undottingNames(in: "a.lab. is b.lab., 1...9; pipamctl search b.lab. shows it")
+                == "a.lab is b.lab, 1...9; pipamctl search b.lab. shows it")
+    }
+
+    @Test func onlyFirewallRulesAreTakenApart() {
+        #expect(
+            Prose.sentences("run pvesh create a && pvesh create b")
+                == ["Run these commands:", "pvesh create a", "pvesh create b"])
+        #expect(
+            Prose.sentences("run systemctl stop pipam && rm a")
+                == ["Run systemctl stop pipam && rm a"])
     }
 
     @Test func onlyATerminalLeavesOutIdleColumns() {

@@ -45,10 +45,11 @@ package struct CertificateDates: Equatable, Sendable {
         }
         guard left < notice else { return nil }
         let end = UTCText.minute(notAfterSeconds)
+        let rest = left < 86_400 ? "less than a day" : Wording.count(Int(left / 86_400), "day")
         return Problem(
             .tlsCertificateDates, .agent,
             left < 0
                 ? "\(name) expired on \(end), so clients refuse it"
-                : "\(name) expires on \(end), in \(Wording.count(Int(left / 86_400), "day"))")
+                : "\(name) expires on \(end), in \(rest)")
     }
 }

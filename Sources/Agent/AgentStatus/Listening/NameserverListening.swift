@@ -44,9 +44,8 @@ package struct NameserverListening {
             .nameServerDown, .agent,
             "\(endpoint) " + (holder.map { "is taken by \($0)" } ?? "was taken by another program")
                 + ", which had it first, so pipam leaves it alone even while it is free",
-            remedy: "while that program runs, pipamctl setup proposes another port for "
-                + "nameserver.listen; if pipam should have this one, stop that program for good "
-                + "and run rm \(record)")
+            remedy: "while that program runs, choose another port with pipamctl setup; if pipam "
+                + "should have this one, stop that program for good and run rm \(record)")
     }
 
     /// Explains that no interface of this host has the listen address.

@@ -20,6 +20,16 @@ package enum CertificateIssuer: Equatable, Sendable {
         self = FileContent.exists(own) ? .agent : .otherMember
     }
 
+    /// What to do on a host that belongs to no cluster.
+    package var joiningRemedy: String {
+        switch self {
+        case .root, .agent: "run pipam enroll as root"
+        case .otherMember:
+            "run pipamctl cluster token on a member; then run pipamctl cluster join - here, and "
+                + "paste the token"
+        }
+    }
+
     /// What to do about a certificate that was not renewed in time.
     package func remedy(hasEnded: Bool) -> String {
         switch self {

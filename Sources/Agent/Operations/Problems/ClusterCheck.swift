@@ -27,8 +27,8 @@ struct ClusterCheck: Sendable {
         let settings = files.flatMap { files in
             files.problem.map {
                 Problem(
-                    .sharedSettingsUnusable, .file(files.loaded.shared?.file.path ?? files.path), $0
-                )
+                    .sharedSettingsUnusable, .file(files.loaded.shared?.file.path ?? files.path),
+                    relaying: $0)
             }
         }
         let own = [await obstacle(facts), certificateProblem(nowSeconds), settings].compactMap(
@@ -68,7 +68,9 @@ struct ClusterCheck: Sendable {
         }
         guard let cluster else { return nil }
         guard cluster.current != nil else {
-            return Problem(.noCluster, .agent, "this host belongs to no cluster yet")
+            return Problem(
+                .noCluster, .agent, "this host belongs to no cluster yet",
+                remedy: CertificateIssuer(cluster.configuration).joiningRemedy)
         }
         if cluster.wasRemoved {
             if facts.list.isEmpty, let reply = cluster.joinReply, reply.state == .refused {
@@ -87,7 +89,7 @@ struct ClusterCheck: Sendable {
         if let reason = cluster.diskProblem {
             return Problem(
                 .logNotWritable, .file(cluster.configuration.dataDirectory),
-                "changes are not possible, DNS still answers: \(reason)")
+                relaying: "changes are not possible, DNS still answers: \(reason)")
         }
         if let problem = cluster.listeningProblem.withLock({ $0 }) { return problem }
         guard await store.lead.leader == nil else { return nil }

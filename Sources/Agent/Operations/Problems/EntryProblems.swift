@@ -84,9 +84,9 @@ struct EntryProblems {
             else { continue }
             notices[ScopedAddress(address)] = Problem(
                 .entrySplit, .agent,
-                "your PTR record calls \(address) \(name), but that name does not lead there",
-                remedy: "run pipamctl record remove \(key.owner) PTR \(name), or give the name "
-                    + "that address")
+                "your PTR record for \(address) is \(name), but that name does not lead there",
+                remedy: "give the name that address, or run pipamctl record remove \(key.owner) "
+                    + "PTR \(name)")
         }
         for entry in state.entriesWithoutRecord {
             if let notice = notice(leftBehind: entry) { notices[entry.address] = notice }

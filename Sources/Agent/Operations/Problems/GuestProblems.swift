@@ -83,7 +83,7 @@ struct NamelessGuests: Sendable {
                     remedy: listening.advice(for: cause, count: ids.count) + remedy
                         + "; if it needs no name, run pipamctl guest hide VMID",
                     items: ids.map(\.description))
-                if displaced.contains(ids[0]) { notice.action = nil }
+                if state.namelessness(of: ids[0])?.needsProxmox == true { notice.action = nil }
                 return notice
             }
         }
@@ -185,11 +185,16 @@ extension Namelessness {
             remedy: listening.advice(for: cause, count: 1)
                 + "\(remedy); if it needs no name, run pipamctl guest hide VMID"
                 .replacing("VMID", with: "\(guest.id)"))
-        if isDisplaced { notice.action = nil }
+        if needsProxmox { notice.action = nil }
         return notice
     }
 
-    /// Another guest has its address, so that nothing in pipam can help.
+    /// Nothing that is set in pipam would give it a name.
+    fileprivate var needsProxmox: Bool {
+        if case .inTransition = reason { true } else { isDisplaced }
+    }
+
+    /// Another guest has its address.
     fileprivate var isDisplaced: Bool {
         switch reason {
         case .addressHeld, .seenOnSeveralGuests: true

@@ -48,8 +48,8 @@ struct LeaseProblems {
             : "to keep yours, correct the client, and run \(remove) \(key.type) \(option)"
         return Problem(
             .updateCovered, .zone("\(state.zones.apex(of: key.owner) ?? .root)"),
-            "key \(keyed.keyName) wrote \(key) \(written ?? ""), but DNS answers only with "
-                + "your record, \(answered.first ?? "")",
+            "the update key \(keyed.keyName) wrote \(key) \(written ?? ""), but DNS answers only "
+                + "with your record, \(answered.first ?? "")",
             remedy: "to publish the key's address, run \(commands.joined(separator: " && ")); "
                 + other)
     }

@@ -75,9 +75,9 @@ extension ReplicatedState {
         return mutes.split(missing.map(\.guest.id).sorted(), .guestsNotBack).map { ids in
             Problem(
                 .guestsNotBack, .guests,
-                "\(Wording.count(ids.count, "guest")) of the restored backup not back yet: "
+                "Proxmox lacks \(Wording.count(ids.count, "guest")) of the restored backup: "
                     + "\(label(of: ids)); names, addresses and claims are kept until "
-                    + Wording.time(end), items: ids.map(\.description))
+                    + UTCText.minute(end), items: ids.map(\.description))
         }
     }
 }

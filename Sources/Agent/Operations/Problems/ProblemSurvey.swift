@@ -260,7 +260,7 @@ package struct ProblemSurvey: Sendable {
             let silence = Problem(
                 .leaderSilent, .host(leader.name),
                 "the leader \(leader.name) did not answer in time, so its problems may be missing",
-                absentHosts: [leader.name])
+                remedy: "run pipamctl status on \(leader.name)", absentHosts: [leader.name])
             parts.set(known.filter { $0.code != .leaderSilent } + [silence], of: .relayed)
             return []
         }

@@ -15,14 +15,18 @@ struct ProblemWording {
     /// A remedy has its best advice first, and others after semicolons. A clause that begins with
     /// one of these belongs to the advice before it.
     private static let continuations = [
-        "then", "if not", "otherwise", "if it is right", "on the one", "else",
+        "then", "if not", "otherwise", "if it is right", "on the one",
         "if the address has changed",
     ]
+    /// A clause that begins with this belongs to the best advice, wherever it stands.
+    private static let lastStep = "after correcting"
     /// A clause that begins with one of these is no advice by itself.
     private static let preliminaries = ["see ", "pipam tries again", "pipam-observer needs"]
 
     let state: ReplicatedState
     var listening = ListeningChoice.declined
+    /// Whether the problem's title is shown above the explanations, so that they need not have it.
+    var isBelowTitle = false
 
     /// The problem as the API shows it, with its explanations.
     func reported(_ problem: Problem) -> ReportedProblem {
@@ -42,9 +46,8 @@ struct ProblemWording {
             let guest = guests.first { problem.subject == .guest($0.id.vmid) } ?? guests.first
             // The brake's remedy first tells its cause.
             let isWhole = problem.code == .zoneBrake
-            return [
-                explanation(summary(of: problem), remedy: problem.remedy, guest, isWhole: isWhole)
-            ]
+            let summary = ProblemSummary(problem, in: state).text(isBelowTitle: isBelowTitle)
+            return [explanation(summary, remedy: problem.remedy, guest, isWhole: isWhole)]
         }
         guard items.count > Self.listedGuests else { return nameless }
         let rest = Wording.count(items.count - 1, "more guest")
@@ -62,45 +65,11 @@ struct ProblemWording {
             isWhole || Self.preliminaries.contains(where: former.hasPrefix)
                 || Self.continuations.contains(where: clause.hasPrefix)
         }
+        let last = clauses.dropFirst(further.count + 1).filter { $0.hasPrefix(Self.lastStep) }
         return Explanation(
-            summary: Prose.sentence(summary),
-            advice: clauses.prefix(further.count + 1).map(Prose.sentence),
+            summary: Prose.sentence(Prose.undottingNames(in: summary)),
+            advice: (clauses.prefix(further.count + 1) + last).flatMap(Prose.sentences),
             guest: guest.map(handle))
-    }
-
-    /// The message, after its subject unless it names that itself.
-    private func summary(of problem: Problem) -> String {
-        let message = Self.withoutRequests(problem.message)
-        let undotted = { (zone: String) in zone.hasSuffix(".") ? String(zone.dropLast()) : zone }
-        switch problem.subject {
-        case .guest(let vmid):
-            let label = state.guest(numbered: vmid)?.guest.label ?? "guest \(vmid)"
-            let others = problem.others > 0 ? " and \(problem.others) more" : ""
-            return message.contains(label) ? message : "\(label)\(others): \(message)"
-        case .host(let name):
-            return message.hasPrefix(name)
-                ? "host \(message)"
-                : message.contains(" \(name)") ? message : "host \(name): \(message)"
-        case .zone(let name):
-            return message.contains(undotted(name)) ? message : "zone \(undotted(name)): \(message)"
-        case .provider(let name, let zone):
-            let part = ["", name].contains(zone) ? "" : ", zone \(undotted(zone))"
-            return "provider \(name)\(part): \(message)"
-        case .secondary: return "\(problem.subject): \(message)"
-        case .agent, .api, .guests, .file:
-            let isPlain = [.guests, .network, .cluster, .agent].contains(problem.code.part)
-            let isRepeated = problem.code.title.split(separator: " ").suffix(2).contains {
-                $0.count > 2 && message.lowercased().contains($0.lowercased())
-            }
-            return isPlain || isRepeated ? message : "\(problem.code.title): \(message)"
-        }
-    }
-
-    /// The message with the first reason why a request failed, in place of all URLs and reasons.
-    private static func withoutRequests(_ message: String) -> String {
-        guard let request = message.firstRange(of: ": GET http") else { return message }
-        let reason = message[request.upperBound...].drop { $0 != " " }.prefix { $0 != ";" }
-        return "\(message[..<request.lowerBound]):\(reason)"
     }
 
     /// `nil` unless the code says why the guest has no name, and its message does so for a list.
@@ -131,9 +100,22 @@ struct ProblemWording {
             case .staticName(let name): ("an entry or record of yours already has \(name)", rename)
             case .notTrusted: ("a name with dots needs your consent", notice.remedy)
             case .inTransition(let lock): ("Proxmox has locked it (\(lock))", notice.remedy)
+            case .noAddress(let silence): (Self.words(for: silence), notice.remedy)
+            case .noName: ("it has none in Proxmox either", "give it one in Proxmox")
             default: (notice.message, notice.remedy)
             }
         return explanation("\(guest.label) has no name: \(reason)", remedy: remedy, guest)
+    }
+
+    private static func words(for silence: AddressSilence?) -> String {
+        switch silence {
+        case nil: "pipam does not know its address"
+        case .notAskedYet?: "pipam has not asked for its address yet"
+        case .locked?: "Proxmox has locked it"
+        case .stopped?: "it is stopped, and its configuration has no fixed address"
+        case .starting?: "\(AddressSilence.starting)"
+        case let other?: "pipam does not know its address (\(other))"
+        }
     }
 
     /// What to type for a guest: its name, unless that is odd or another guest has it too.

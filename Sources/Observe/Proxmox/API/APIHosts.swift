@@ -20,13 +20,22 @@ struct APIHosts {
         var remedies: [String] = []
         for (index, error) in failures {
             let remedy =
-                knownRemedy ?? portHint(for: index) ?? multicastHint(for: index) ?? error.remedy
+                knownRemedy ?? portHint(for: index) ?? multicastHint(for: index)
+                ?? remedy(for: error)
             if !remedy.isEmpty, !remedies.contains(remedy) { remedies.append(remedy) }
         }
         let reason = failures.map(\.value.problem).joined(separator: "; ")
         return remedies.isEmpty
             ? .unreachable(reason: reason)
             : .unreachable(reason: reason, remedy: remedies.joined(separator: "; "))
+    }
+
+    /// Where nothing listens at Proxmox's own port, its service has stopped.
+    private func remedy(for error: HTTPError) -> String {
+        guard error.problem.contains("nothing listens at port \(Self.port) ") else {
+            return error.remedy
+        }
+        return "run systemctl restart pveproxy on the Proxmox host; \(error.remedy)"
     }
 
     /// The error if something other than Proxmox's API answered.

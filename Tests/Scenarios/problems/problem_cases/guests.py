@@ -68,6 +68,7 @@ def a_vm_gives_up_addresses(lab):
 def a_guest_is_unlocked(lab):
     lab.proxmox.add_container(lab.follower, 220, 'restored', '10.0.5.220', lock='create')
     problem = lab.see('guest_locked')
+    assert not any('action' in one for one in problem.problems.values()), 'no button ends a lock'
     problem.type('pct unlock VMID', lab.follower, VMID=220)
     problem.ends()
     is_named(lab, 'restored', '10.0.5.220')

@@ -52,6 +52,7 @@ def hosts_outside_proxmox_are_set_up_and_joined(lab):
     problem.ends()
     give_up_own_cluster(lab.manual('Add a host'), second)
     problem = lab.see('no_cluster', on=[second])
+    assert 'enroll' not in problem.text, problem.text
     problem.type('pipamctl cluster join -', second, paste=token(first))
     problem.ends()
     wait('a guest has its name', lambda: second.resolve(f'web1.{DOMAIN}') == ['10.0.5.1'])

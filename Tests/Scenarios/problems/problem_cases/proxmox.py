@@ -24,10 +24,8 @@ def pveproxy_is_started(lab):
     lab.each('systemctl stop pveproxy')
     collect(lab)
     problem = lab.see('api_failing')
-    problem.says('that the server runs')
-    entry = lab.manual('Guests are not read', 'TROUBLESHOOTING.md')
     for host in lab.both:
-        entry.type('systemctl restart pveproxy', host)
+        problem.type('systemctl restart pveproxy', host)
     problem.ends()
 
 
