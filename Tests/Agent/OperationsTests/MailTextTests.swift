@@ -22,6 +22,33 @@ import Testing
         #expect(text.lines.joined().utf8.count < 220_000)
     }
 
+    @Test func whatHasEndedIsListedOnceForEachHost() {
+        let ports = ["pve1 53/udp", "pve1 8053/tcp"].map { ProblemKey(.firewallBlocks, $0) }
+        let text = MailText(
+            .init(ended: ports + [ProblemKey(.voterDead, "pve2")]), host: "pve1", page: nil,
+            wording: ProblemWording(state: ReplicatedState()))
+        #expect(text.subject == "pipam on pve1: Ended: Firewall blocks a port, and 1 more")
+        #expect(
+            text.lines.prefix(3) == [
+                "Ended: Firewall blocks a port (firewall_blocks pve1)", "  For: 53/udp, 8053/tcp",
+                "Ended: Voter does not answer (voter_dead pve2)",
+            ])
+    }
+
+    @Test func aListIsRepeatedOnlyIfPartOfItIsNew() {
+        let problem = Problem(
+            .providerLacksPermission, .provider("netbox"), "the token lacks a.view, b.view",
+            items: ["netbox a.view", "netbox b.view"])
+        let listed = { (keys: [ProblemKey]) in
+            MailText(
+                .init(new: [(problem, keys)]), host: "pve1", page: nil,
+                wording: ProblemWording(state: ReplicatedState())
+            ).lines.filter { $0.contains("New in this mail") }
+        }
+        #expect(listed(problem.keys) == [])
+        #expect(listed([problem.keys[1]]) == ["  New in this mail: netbox b.view"])
+    }
+
     @Test func noTextAddsAHeaderOrEndsTheMessage() {
         let body = String(repeating: name, count: 50)
         let lines = LocalMail(host: name, subject: body, lines: [body]).text

@@ -15,23 +15,25 @@ struct MailText {
     let lines: [String]
 
     init(_ action: MailPolicy.Action, host: String, page: String?, wording: ProblemWording) {
+        var wording = wording
+        wording.isBelowTitle = true
         let new = action.new.filter(\.problem.isError) + action.new.filter { !$0.problem.isError }
-        let title = { (key: ProblemKey) in ProblemCode(named: key.code)?.title ?? key.code }
+        let ended = Dictionary(grouping: action.ended) {
+            ProblemKey(code: $0.code, subject: $0.head)
+        }
+        .sorted { $0.key < $1.key }
         let headings =
             new.isEmpty
-            ? action.ended.map { "Ended: \(title($0))" } : new.map { Self.heading($0.problem) }
+            ? ended.map { Self.heading(ofEnded: $0.key) } : new.map { Self.heading($0.problem) }
         subject = "pipam on \(host): " + Self.list(headings, limit: 1)
 
         var lines = new.prefix(Self.listed).flatMap { Self.paragraph($0, keys: $1, wording) }
         if new.count > Self.listed { lines += ["\(new.count - Self.listed) more are new.", ""] }
-        lines += action.ended.prefix(Self.listed).map { key in
-            let guest = UInt32(key.head).flatMap { wording.state.guest(numbered: $0)?.guest.label }
-            return "Ended: \(title(key))\(guest.map { ", \($0)" } ?? "") (\(key))"
+        lines += ended.prefix(Self.listed).flatMap { Self.paragraph(ended: $0, keys: $1, wording) }
+        if ended.count > Self.listed {
+            lines.append("\(ended.count - Self.listed) more have ended.")
         }
-        if action.ended.count > Self.listed {
-            lines.append("\(action.ended.count - Self.listed) more have ended.")
-        }
-        if !action.ended.isEmpty { lines.append("") }
+        if !ended.isEmpty { lines.append("") }
         lines += Self.footer(host: host, page: page)
         if !new.isEmpty {
             lines.append(
@@ -49,20 +51,47 @@ struct MailText {
         "\(problem.isError ? "Error" : "Notice"): \(problem.code.title)"
     }
 
+    private static func heading(ofEnded key: ProblemKey) -> String {
+        "Ended: \(ProblemCode(named: key.code)?.title ?? key.code)"
+    }
+
     private static func paragraph(_ problem: Problem, keys: [ProblemKey], _ wording: ProblemWording)
         -> [String]
     {
-        let subjects = keys.map(\.subject)
-        let explanations = wording.explanations(of: problem, items: subjects)
-        // One sentence names only the first of a list.
-        let isCut = problem.items.count > 1 && (keys.count < problem.items.count || keys.count > 2)
+        let explanations = wording.explanations(of: problem, items: keys.map(\.subject))
+        // A sentence names only the first of a list, and may name some that were sent before.
+        let (said, new) = (explanations.map(\.summary).joined(), Set(keys))
+        let isSaid = problem.keys.allSatisfy {
+            new.contains($0) == said.contains(wording.words(of: $0).last ?? "")
+        }
+        let named = list(keys.map { wording.words(of: $0).joined(separator: " ") }, limit: listed)
         return ["\(heading(problem)) (\(problem.code))"]
             + explanations.flatMap { ["  \($0.summary)"] + $0.advice.map { "    \($0)" } }
-            + (isCut ? ["  New: \(list(subjects, limit: listed))"] : []) + [""]
+            + (problem.items.count < 2 || isSaid ? [] : ["  New in this mail: \(named)"]) + [""]
+    }
+
+    /// - `group`: the code, and the guest, host or zone that all `keys` begin with.
+    private static func paragraph(
+        ended group: ProblemKey, keys: [ProblemKey], _ wording: ProblemWording
+    ) -> [String] {
+        let guest = wording.words(of: group).first.flatMap { $0 == group.head ? nil : ", \($0)" }
+        let details = keys.map { wording.words(of: $0).dropFirst().joined(separator: " ") }
+            .filter { !$0.isEmpty }
+        return ["\(heading(ofEnded: group))\(guest ?? "") (\(group))"]
+            + (details.isEmpty ? [] : ["  For: \(list(details, limit: listed))"])
     }
 
     private static func list(_ items: [String], limit: Int) -> String {
         items.prefix(limit).joined(separator: ", ")
             + (items.count > limit ? ", and \(items.count - limit) more" : "")
+    }
+}
+
+extension ProblemWording {
+    /// The parts of a key's subject, with a guest's name in place of its VMID.
+    fileprivate func words(of key: ProblemKey) -> [String] {
+        let words = key.subject.split(separator: ",").map(String.init)
+        let guest = UInt32(key.head).flatMap { state.guest(numbered: $0)?.guest.label }
+        return guest.map { [$0] + words.dropFirst() } ?? words
     }
 }
