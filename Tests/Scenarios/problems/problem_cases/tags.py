@@ -57,8 +57,15 @@ class Guest:
         return tags_in(self.path.read_text())
 
     def gets(self, *tags):
-        wait(f"{self.vmid} gets {tags}", lambda: backdate(self.path) or self.tags() == set(tags))
+        wait(f"{self.vmid} gets {tags}", lambda: self.tags() == set(tags) or backdate(self.path))
+        # A real minute of rest would let the agent see its own write first.
+        written = {tag for tag in tags if tag.startswith("ip-")}
+        wait(f"{self.vmid} is seen with {tags}", lambda: self.seen_tags() == written)
         backdate(self.path)
+
+    def seen_tags(self):
+        answer = self.lab.leader.ask(f"/v1/guests/{self.vmid}")
+        return set(answer.get("address_tags", {}).get("tags", []))
 
     def says(self, words):
         command = f"pipamctl guest show {self.vmid}"
