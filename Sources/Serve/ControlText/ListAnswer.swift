@@ -79,7 +79,7 @@ extension AddressListAnswer: ListAnswer {
                 row.address, claim?.subnet, row.routingDomain, claim?.key, claim?.state.rawValue,
                 claim?.fence.description, claim?.expiresAt.map(Wording.time),
                 use?.kind.rawValue ?? "claim", use?.name, use?.vmid?.description, use?.status,
-                use?.mac, use?.dnsName ?? row.ownName, Wording.yesOrNo(row.isConflict),
+                use?.mac, use?.dnsName, Wording.yesOrNo(row.isConflict),
                 use?.note ?? row.others.lazy.compactMap(\.note).first,
             ]
             return texts.map { $0 ?? "" }
@@ -94,14 +94,6 @@ extension AddressListAnswer: ListAnswer {
         var picked = self
         picked.addresses = places.map { addresses[$0] }
         return picked
-    }
-}
-
-extension AddressRow {
-    /// The name that an entry or a record gives the address.
-    fileprivate var ownName: String? {
-        ([holder].compactMap(\.self) + others)
-            .first { [.entry, .record].contains($0.kind) && !$0.name.isEmpty }?.name
     }
 }
 
