@@ -48,12 +48,13 @@ import Zones
     }
 
     /// No zone loses or changes more within an hour than the brake allows, and none loses its last
-    /// set. From level 2 on, a guest with a new address does not count: its name stays.
+    /// set. From level 2 on, a guest with a new address does not count: its name stays. From level
+    /// 6 on, a guest that has its name back no longer counts.
     @Test(arguments: seeds(1...20), DerivationRules.knownLevels)
     func noHourTakesMoreThanTheBrakeAllows(seed: UInt64, level: UInt32) throws {
         var random = RandomInventory(seed: seed)
         var test = try StateUnderTest(level: level)
-        var steps: [DomainName: [(atSeconds: UInt64, count: Int)]] = [:]
+        var steps: [DomainName: [(atSeconds: UInt64, key: RecordSetKey)]] = [:]
         var peaks: [DomainName: Int] = [:]
         for _ in 0..<60 {
             let before = test.state.zones
@@ -79,11 +80,12 @@ import Zones
                     zone.set(key) != nil && !key.type.isAuthority
                         && (level == 1 || key.type == .a && after?.set(key) == nil)
                 }
-                steps[apex, default: []].append((test.time, lost.count))
+                if level >= 6 { steps[apex]?.removeAll { after?.set($0.key) != nil } }
+                steps[apex, default: []] += lost.map { (test.time, $0) }
                 peaks[apex] = max(peaks[apex] ?? 0, zone.count)
-                let hour = steps[apex, default: []].filter {
+                let hour = steps[apex, default: []].count {
                     test.time - $0.atSeconds < Brake.windowSeconds
-                }.reduce(0) { $0 + $1.count }
+                }
                 #expect(hour <= max(Brake.free, (peaks[apex, default: 0] + hour) / 10))
                 // One of the sets is the NS set. From level 3 on, one guest may be the last to go.
                 let count = test.state.zones.zones[apex]?.count ?? 0
