@@ -38,6 +38,8 @@ def an_entry_follows_its_device(lab):
     lab.leader.run(f'pipamctl address add 10.77.0.60 --name plotter.example.com --mac {mac}')
     send_until(lab, 'entry_moved', [guest_frames.arp(mac, '10.77.0.61', cluster_network.HUB)])
     problem = lab.see('entry_moved', words=mac)
+    listed = lab.leader.run('pipamctl address list --kind device')
+    assert '10.77.0.61' in listed and 'web1' not in listed, listed
     problem.type('pipamctl address set 10.77.0.60 --address 10.77.0.61', lab.follower)
     problem.ends()
 
