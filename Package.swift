@@ -440,7 +440,8 @@ let tests: [Target] = [
     suite("Serve/ResolverSetupTests", "Control", "Inventory", "ResolverSetup"),
     suite(
         "Serve/ControlTests", "Control", "ControlText", "ControlServing", "HTTPClient",
-        "HTTPServer", "TerminalText", "CSystemCalls", "TestServers", "control-fixture", log),
+        "HTTPServer", "TerminalText", "CSystemCalls", "TestServers", "TestSupport",
+        "control-fixture", log),
     // Foreman's requests, with a made-up cluster behind them.
     suite(
         "Serve/SmartProxyTests", "SmartProxy", "Inventory", "HTTPServer", "HTTPClient", "OpenSSL",
