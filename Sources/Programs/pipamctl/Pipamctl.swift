@@ -60,9 +60,22 @@ struct Pipamctl: AsyncParsableCommand {
             emitMistake(String(text), arguments)
             exit(withError: ExitCode.validationFailure)
         }
+        var command = await parsedCommand(arguments)
         do {
-            // Skipped for the shell's requests for completions, since parsing twice takes time.
-            if arguments.first?.hasPrefix("---") != true { _ = try parseAsRoot(arguments) }
+            if var asynchronous = command as? any AsyncParsableCommand {
+                try await asynchronous.run()
+            } else {
+                try command.run()
+            }
+        } catch {
+            exit(withError: error)
+        }
+    }
+
+    /// Parses the command line. A mistake in it ends the program, with a suggestion if one fits.
+    private static func parsedCommand(_ arguments: [String]) async -> any ParsableCommand {
+        do {
+            return try await asyncParseAsRoot(arguments)
         } catch {
             guard exitCode(for: error) == .validationFailure else { exit(withError: error) }
             let text = message(for: error)
@@ -76,7 +89,6 @@ struct Pipamctl: AsyncParsableCommand {
             emitMistake(complaint, arguments)
             exit(withError: ExitCode.validationFailure)
         }
-        await main(arguments)
     }
 
     /// With --json, mistakes in the command line are printed as JSON too.
