@@ -15,6 +15,8 @@ import sys
 import threading
 import time
 
+from control_socket import read_json
+
 PORT = 5300
 DEADLINE = int(os.environ.get('DEADLINE', '180'))
 PROGRAMS = pathlib.Path(os.environ.get(
@@ -274,6 +276,13 @@ class Host:
     def start_agent(self):
         self.agent = self.start('pipam', 'run', '--config', self.configuration)
 
+    def enroll(self):
+        subprocess.run([PROGRAMS / 'pipam', 'enroll', '--config', self.configuration],
+                       check=True, capture_output=True, timeout=DEADLINE)
+
+    def get(self, path):
+        return read_json(self.directory / 'control', path)
+
     def ctl(self, *words):
         """What pipamctl prints of the agent."""
         return subprocess.run(
@@ -282,7 +291,7 @@ class Host:
 
     def guest(self, vmid):
         """A guest as the cluster knows it; empty if the agent does not answer."""
-        return json.loads(self.ctl('guest', 'show', str(vmid), '--json') or '{}')
+        return self.get('/v1/guests/{0}'.format(vmid))
 
     def log(self):
         return (self.directory / 'pipam.log').read_text()

@@ -17,6 +17,7 @@ import urllib.request
 from collections.abc import Callable, Iterator
 
 from children import die_with_parent, free_port, stop
+from control_socket import read_json
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -53,11 +54,13 @@ def page_folder(programs: pathlib.Path) -> pathlib.Path:
 
 
 def wait_for(condition: Callable[[], object], what: str, pause: float = 0.1):
-    end = time.monotonic() + DEADLINE
+    """The pauses grow to half a second, since a condition may start a program."""
+    begun = time.monotonic()
     while not (found := condition()):
-        if time.monotonic() > end:
+        waited = time.monotonic() - begun
+        if waited > DEADLINE:
             sys.exit(f"{what}: nothing within {DEADLINE} s")
-        time.sleep(pause)
+        time.sleep(max(pause, min(0.5, waited / 4)))
     return found
 
 
@@ -173,6 +176,9 @@ class Node:
         """The JSON of pipamctl; empty while the agent does not answer."""
         return json.loads(self.ctl(*words, "--json") or "{}")
 
+    def get(self, path: str) -> dict:
+        return read_json(self.directory / "control", path)
+
     def call(self, path: str, headers: dict[str, str], body: object = None) -> tuple[int, dict]:
         """The status and the JSON that the page's server answers with."""
         data = None if body is None else json.dumps(body).encode()
@@ -217,7 +223,7 @@ class Lab:
         return self
 
     def voters(self) -> int:
-        members = self.nodes[0].ask("cluster", "members").get("members", [])
+        members = self.nodes[0].get("/v1/cluster/members").get("members", [])
         return sum(member["is_voter"] for member in members)
 
     def __exit__(self, kind, *_) -> None:

@@ -90,12 +90,12 @@ def networks(node) -> dict[str, dict]:
     counts = ("used", "available", "fingerprint")
     return {
         one["prefix"]: {key: value for key, value in one.items() if key not in counts}
-        for one in node.ask("network", "list").get("networks", [])
+        for one in node.get("/v1/networks").get("networks", [])
     }
 
 
 def names(node) -> set[str]:
-    return {name for guest in node.ask("guest", "list")["guests"] for name in guest["names"]}
+    return {name for guest in node.get("/v1/guests")["guests"] for name in guest["names"]}
 
 
 def ready(lab):
@@ -104,7 +104,7 @@ def ready(lab):
     lab.proxmox.do("sdn", answers=json.loads(answers))
     node.ctl("collect")
     wait_for(lambda: "sdn_zone" in networks(node).get("10.60.0.0/24", {}), "the subnet")
-    wait_for(lambda: len(node.ask("guest", "list")["guests"]) == len(GUESTS), "the guests")
+    wait_for(lambda: len(node.get("/v1/guests")["guests"]) == len(GUESTS), "the guests")
     return node
 
 

@@ -17,11 +17,13 @@ package func eventually(
     _ awaited: @autoclosure () -> String = "a condition", every pause: Duration = .milliseconds(50),
     file: String = #fileID, line: Int = #line, _ condition: () async throws -> Bool
 ) async throws {
-    let deadline = ContinuousClock.now + .seconds(60)
+    let start = ContinuousClock.now
     while try await !condition() {
-        guard ContinuousClock.now < deadline else {
+        let waited = ContinuousClock.now - start
+        guard waited < .seconds(60) else {
             throw WaitTimedOut("\(file):\(line): \(awaited())")
         }
-        try await Task.sleep(for: pause)
+        // The pauses grow, since many conditions start a program.
+        try await Task.sleep(for: max(pause, min(.milliseconds(500), waited / 3)))
     }
 }
