@@ -12,6 +12,7 @@ import time
 import tomllib
 
 from children import stop
+from control_socket import read_json, read_text
 from fake_clock import FAKETIME
 from page_lab import DEADLINE, PROGRAMS, wait_for
 
@@ -20,6 +21,7 @@ class ReleasedAgent:
     """Runs on one data directory of the archive, or on a new one, at the archive's own ports.
 
     Its clock shows the hour after the archive was made, so that the same has expired in every run.
+    A state that has a `time` of its own in expected.json gets that.
     """
 
     def __init__(self, archive: pathlib.Path, state: str | None, configuration: str):
@@ -28,7 +30,8 @@ class ReleasedAgent:
             files.extractall(self.folder)
             made = max(file.mtime for file in files)
         self.expected = json.loads((self.folder / "expected.json").read_text())
-        self.offset = int(made + 3600 - time.time())
+        own = self.expected.get(configuration.removesuffix(".toml"), {})
+        self.offset = int(own.get("time", made + 3600) - time.time())
         self.configuration = self.folder / configuration
         text = self.configuration.read_text()
         former = os.path.dirname(tomllib.loads(text)["data_dir"])
@@ -65,9 +68,9 @@ class ReleasedAgent:
 
     def is_upgraded(self) -> bool:
         assert self.process.poll() is None, (self.folder / "log").read_text()
-        level = self.ask("cluster", "status").get("level")
-        members = self.ask("cluster", "members").get("members", [])
-        version = self.ask("status").get("version")
+        level = self.get("cluster").get("level")
+        members = self.get("cluster/members").get("members", [])
+        version = self.get("status").get("version")
         return [(member["version"], member["level"]) for member in members] == [(version, level)]
 
     def restart(self) -> None:
@@ -92,6 +95,12 @@ class ReleasedAgent:
 
     def ask(self, *words: object) -> dict:
         return json.loads(self.run(*words, "--json").stdout or "{}")
+
+    def get(self, path: str) -> dict:
+        return read_json(self.folder / "control.sock", f"/v1/{path}")
+
+    def zone_file(self, zone: str) -> str:
+        return read_text(self.folder / "control.sock", f"/v1/zones/{zone}/file")
 
     def dig(self, *words: str) -> list[str]:
         command = ["dig", "@127.0.0.1", "-p", str(self.dns_port), "+short", *words]

@@ -6,7 +6,7 @@
 /// new command needs no rule: it declares its level in `Command.Body.level`.
 package struct DerivationRules: Hashable, Sendable {
     /// The levels that this program knows. A new cluster begins at that of its founder.
-    package static let knownLevels: ClosedRange<UInt32> = 1...6
+    package static let knownLevels: ClosedRange<UInt32> = 1...7
     /// The rules of the highest level that this program knows.
     package static let latest = DerivationRules(level: knownLevels.upperBound)
     /// The last rules without `derivesNames` and `believesEvidence`.

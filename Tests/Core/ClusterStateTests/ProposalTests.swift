@@ -106,7 +106,7 @@ import Testing
 
     @Test func aRefusedCommandLeavesTheOthersAlone() throws {
         var cluster = try ClusterUnderTest()
-        let bodies = [try claim("a"), .raiseLevel(7), try claim("b")]
+        let bodies = [try claim("a"), .raiseLevel(.max), try claim("b")]
         let applied = try cluster.apply(cluster.propose(bodies, by: 2, term: 1))
         #expect(applied.outcomes.count == 3)
         #expect(applied.outcomes[1].refusal?.reason == .levelUnsupported)

@@ -1,12 +1,16 @@
 #!/usr/bin/env python3
 """What each release stored opens whole, also after a restart, and its backups are restored.
 
+    released_state.py [COMMIT ...]
+
 The truth is what the release itself showed: expected.json in each archive of Tests/Released. A
 later level may add to that, but nothing of it may be missing.
 """
 
+import functools
 import json
 import re
+import sys
 import time
 import urllib.request
 from collections.abc import Iterable
@@ -26,7 +30,12 @@ STORED = {
     "161026e1": ["state", "plain.backup", "restored", "heard"],
     "74d62cd2": ["state", "plain.backup", "restored", "heard", "heard.backup"],
     "e49599fb": ["state", "plain.backup", "restored", "heard", "heard.backup", "aged"],
+    "5a5fcb31": [
+        *("state", "plain.backup", "restored", "heard", "heard.backup", "aged"),
+        *("daily", "daily.backup", "sixes", "sixes.backup"),
+    ],
 }
+OWN_SETTINGS = ("heard", "aged", "daily", "sixes")
 # A table of expected.json: the command that lists it, the list's key, and the table's columns, of
 # which earlier releases have only the first.
 TABLES = {
@@ -47,6 +56,17 @@ TABLES = {
         "network list",
         "networks",
         "prefix routing_domain name description bridges vlan domain gateway name_servers ranges",
+    ),
+    "edited_networks": (
+        "network list",
+        "networks",
+        "name prefix is_declared description group probe reserved dhcp ranges gateway "
+        "search_domain guest_domain has_own_domain sdn_zone",
+    ),
+    "moved_entries": (
+        "address list",
+        "addresses",
+        "address routing_domain name mac note aliases link",
     ),
     "history": ("history --limit 1000", "items", "index time subject from to cause user"),
 }
@@ -92,13 +112,14 @@ def cell(item: dict, column: str) -> object:
 
 
 def check_tables(agent: ReleasedAgent, expected: dict, names: set[str]) -> None:
+    ask = functools.cache(agent.ask)
     for name in sorted(names & expected.keys()):
         command, key, columns = TABLES[name]
         # A key's records end with whether they are covered, which the zones show.
         columns = columns.split()[: len(expected[name][0]) - (name == "keyed")]
         found = [
             [cell(item | use, column) for column in columns]
-            for item in agent.ask(*command.split())[key]
+            for item in ask(*command.split())[key]
             for use in (item.get("holder", {}), *item.get("others", []))
         ]
         expect_all(name, (row[: len(columns)] for row in expected[name]), found)
@@ -106,7 +127,7 @@ def check_tables(agent: ReleasedAgent, expected: dict, names: set[str]) -> None:
 
 def check_zones(agent: ReleasedAgent, expected: dict) -> None:
     for zone, lines in expected["zones"].items():
-        expect_all(zone, lines, records(agent.run("zone", "show", zone, "--zonefile").stdout))
+        expect_all(zone, lines, records(agent.zone_file(zone)))
     for zone, keys in expected["dnskey"].items():
         assert wait_for(lambda zone=zone: agent.dig(zone, "DNSKEY"), zone) == sorted(keys), zone
     for zone, serial in expected["serials"].items():
@@ -134,7 +155,7 @@ def check_edits(agent: ReleasedAgent, expected: dict) -> None:
     hidden = [str(guest["vmid"]) for guest in guests if guest.get("is_hidden")]
     expect_all("hidden guests", expected.get("hidden", {}), hidden)
     for vmid, *wanted in expected.get("set", []):
-        found = agent.ask("guest", "show", vmid)["overrides"]
+        found = agent.get(f"guests/{vmid}")["overrides"]
         values = [found.get(key) for key in ("name", "aliases", "addresses", "link")]
         assert values[: len(wanted)] == wanted, found
     mutes = agent.ask("problem", "list")["mutes"]
@@ -165,12 +186,12 @@ def check_past(agent: ReleasedAgent, expected: dict) -> None:
 
 def check_heard(agent: ReleasedAgent, expected: dict, is_restored: bool) -> None:
     for vmid, (evidence, addresses) in expected["heard"].items():
-        (interface,) = agent.ask("guest", "show", vmid)["interfaces"]
+        (interface,) = agent.get(f"guests/{vmid}")["interfaces"]
         found = [[heard["address"], heard["evidence"]] for heard in interface["heard"]]
         expect_all(f"what was heard of {vmid}", evidence, found)
         assert agent.dig(f"g{vmid}.heard.example") == addresses, vmid
     for vmid, (published, known, notices) in expected.get("endings", {}).items():
-        guest = agent.ask("guest", "show", vmid)
+        guest = agent.get(f"guests/{vmid}")
         expect_all(f"the addresses of {vmid}", known, [one["value"] for one in guest["addresses"]])
         name = f"g{vmid}.heard.example"
         assert agent.dig(name) + agent.dig(name, "AAAA") == published, vmid
@@ -186,6 +207,38 @@ def check_aged(agent: ReleasedAgent, expected: dict) -> None:
     assert "settings_waiting" in agent.run("status", "--json").stdout
 
 
+def check_daily(agent: ReleasedAgent, expected: dict, is_restored: bool) -> None:
+    shown = expected["shown"]
+    tables = {
+        "edited_networks": shown["networks"],
+        "moved_entries": shown["entries"],
+        "own": shown["own"],
+    }
+    check_tables(agent, tables, set(tables))
+    status = agent.ask("status")
+    assert [one["address"] for one in status["resolvers"]] == shown["resolvers"], status
+    for name, targets in shown["ceded"]:
+        assert agent.dig(name, "CNAME") == targets, name
+    guests = agent.ask("guest", "list")["guests"]
+    assert [guest["link"] for guest in guests if "link" in guest] == shown["links"]
+    expect_all("offered aliases", shown["offered"], re.findall(r"\w+", json.dumps(status)))
+    if not is_restored:
+        undoable = agent.ask("history", "--limit", 1000)["undoable"]
+        # 0.6.0 itself does not list the first dismissal.
+        steps = [index for step, index in expected["steps"].items() if step != "dismiss1"]
+        expect_all("changes to undo", steps, undoable)
+        stopped = agent.run("undo", "--dry-run")
+        assert stopped.returncode == 1 and f"pipamctl undo {steps[-1]}" in stopped.stderr, stopped
+
+
+def check_sixes(agent: ReleasedAgent, expected: dict) -> None:
+    for vmid, (published, known) in expected["shown"].items():
+        guest = agent.get(f"guests/{vmid}")
+        expect_all(f"the addresses of {vmid}", known, [one["value"] for one in guest["addresses"]])
+        name = f"{guest['name']}.six.example"
+        assert agent.dig(name) + agent.dig(name, "AAAA") == published, vmid
+
+
 def check(agent: ReleasedAgent, stored: str, label: str) -> None:
     expected = agent.expected if "level" in agent.expected else in_later_form(agent.expected)
     if stored.startswith("heard"):
@@ -193,6 +246,12 @@ def check(agent: ReleasedAgent, stored: str, label: str) -> None:
         return
     if stored == "aged":
         check_aged(agent, expected["aged"])
+        return
+    if stored.startswith("daily"):
+        check_daily(agent, expected["daily"], stored.endswith(".backup"))
+        return
+    if stored.startswith("sixes"):
+        check_sixes(agent, expected["sixes"])
         return
     if stored == "restored" and "awaited" in expected:
         expected = after_restore(expected)
@@ -209,12 +268,14 @@ def check(agent: ReleasedAgent, stored: str, label: str) -> None:
 def main() -> None:
     host_lab.enter()
     for commit, all_stored in STORED.items():
+        if sys.argv[1:] and commit not in sys.argv[1:]:
+            continue
         archive = ROOT / f"Tests/Released/state-{commit}.tar.gz"
         for stored in all_stored:
             print(f"{archive.name}: {stored}", flush=True)
             is_backup = stored.endswith(".backup")
             stem = stored.partition(".")[0]
-            configuration = f"{stem}.toml" if stem in ("heard", "aged") else "config.toml"
+            configuration = f"{stem}.toml" if stem in OWN_SETTINGS else "config.toml"
             with ReleasedAgent(archive, None if is_backup else stored, configuration) as agent:
                 if is_backup:
                     agent.restore(stored)
