@@ -114,6 +114,12 @@ def wait_until(what, look):
     sys.exit('demo: {0}: not within {1:.0f} s'.format(what, ANSWER_DEADLINE))
 
 
+def not_started(name, output):
+    """Names a server that has ended at its start, with the last lines of its output."""
+    lines = output.decode(errors='replace').strip().splitlines()[-5:]
+    return '\n    '.join(['demo: {0} did not start:'.format(name), *lines])
+
+
 def aside():
     """Within this, what is printed goes to the log."""
     return contextlib.redirect_stdout(sys.stderr)
@@ -128,8 +134,8 @@ def chapter(title):
 
 def dig(port, *words):
     """The answer section, which is empty if there is no answer."""
-    command = ['dig', '@127.0.0.1', '-p', str(port), '+noall', '+answer', '+time=1', '+tries=1',
-               *words]
+    command = ['dig', '-r', '@127.0.0.1', '-p', str(port), '+noall', '+answer', '+time=1',
+               '+tries=1', *words]
     answer = subprocess.run(command, capture_output=True, text=True, timeout=30).stdout
     return '' if answer.startswith(';') else answer
 
@@ -206,15 +212,20 @@ class Processes:
         self.running.append(process)
         return process
 
-    def start_server(self, script, *words):
+    def start_server(self, name, script, *words):
         """Starts one of Tests/Servers; returns the JSON that it prints about itself."""
+        logged = LOG.stat().st_size
         server = self.start(PYTHON, ROOT / 'Tests/Servers' / script, *words,
                             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        ready = server.stdout.readline()
+        if not ready:
+            server.wait()
+            sys.exit(not_started(name, LOG.read_bytes()[logged:]))
 
         def tell(**command):
             print(json.dumps(command), file=server.stdin, flush=True)
             server.stdout.readline()
-        return dict(json.loads(server.stdout.readline()), tell=tell)
+        return dict(json.loads(ready), tell=tell)
 
     def stop(self):
         for process in reversed(self.running):
@@ -259,6 +270,10 @@ class Node:
         with open(self.log, 'a', encoding='utf-8') as log:
             self.agent = self.processes.start(
                 PIPAM, 'run', '--config', self.configuration, stderr=log)
+        wait_until('the agent of ' + self.name,
+                   lambda: self.agent.poll() is not None or is_listening(self.port))
+        if self.agent.poll() is not None:
+            sys.exit(not_started('the agent of ' + self.name, self.log.read_bytes()))
 
     def serve_page(self):
         """Starts the page's server; returns a link to it."""
@@ -459,9 +474,9 @@ def fill_the_house(node, cluster):
 
 
 def run(directory, processes):
-    cluster = processes.start_server('fakepve_cluster.py', HERE / 'guests.json', '--nodes',
-                                     len(NODES))
-    powerdns = PowerDNS(processes.start_server('powerdns.py'))
+    cluster = processes.start_server('the simulated Proxmox', 'fakepve_cluster.py',
+                                     HERE / 'guests.json', '--nodes', len(NODES))
+    powerdns = PowerDNS(processes.start_server('PowerDNS', 'powerdns.py'))
     powerdns.prepare()
     for name, secret in (('token', cluster['secret']), ('powerdns-key', powerdns.key)):
         (directory / name).touch(0o600)
@@ -513,7 +528,11 @@ def main():
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     LOG.parent.mkdir(parents=True, exist_ok=True)
-    with (tempfile.TemporaryDirectory(prefix='pipam-demo-') as name,
+    # The user's settings must not matter: a proxy cannot reach loopback, pipam refuses files that
+    # a group may write, and a long TMPDIR leaves no room in the path of a socket.
+    os.environ['no_proxy'] = '*'
+    os.umask(0o022)
+    with (tempfile.TemporaryDirectory(prefix='pipam-demo-', dir='/tmp') as name,
           open(LOG, 'w', buffering=1, encoding='utf-8') as file, contextlib.redirect_stderr(file)):
         directory = pathlib.Path(name)
         # The servers' own temporary files go with it, however they end.

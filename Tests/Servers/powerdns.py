@@ -31,6 +31,8 @@ from children import die_with_parent, free_port, stop
 
 KEY = 'test-key'
 SCHEMA = '/usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql'
+# Only root has /usr/sbin in its PATH.
+PATH = os.environ.get('PATH', os.defpath) + ':/usr/sbin'
 START_SECONDS = 20
 STOP_SECONDS = 5
 ATTEMPTS = 5
@@ -60,6 +62,7 @@ class PowerDNS:
             'socket-dir': self.directory, 'api': 'yes', 'api-key': KEY, 'webserver': 'yes',
             'webserver-address': '127.0.0.1', 'webserver-port': self.api_port,
             'webserver-allow-from': '127.0.0.1', 'primary': 'yes', 'loglevel': 3,
+            'security-poll-suffix': '',
         }
         if self.backend == 'gsqlite3':
             lines.update({'gsqlite3-database': self.directory / 'pdns.sqlite3',
@@ -76,7 +79,8 @@ class PowerDNS:
         self.process = subprocess.Popen(
             self.command + ['--config-dir={0}'.format(self.directory), '--guardian=no',
                             '--daemon=no', '--write-pid=no'],
-            stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=die_with_parent)
+            stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=die_with_parent,
+            env=dict(os.environ, PATH=PATH))
         end = time.monotonic() + START_SECONDS
         while time.monotonic() < end and self.process.poll() is None:
             version = self.version()
@@ -138,6 +142,8 @@ async def main(arguments, directory):
         serving.say(url='http://127.0.0.1:{0}'.format(port), direct=server.url,
                     dns_port=server.dns_port, key=KEY, version=version)
         await serving.obey(obey)
+    except FileNotFoundError as error:
+        raise SystemExit('{0}; run Tests/Servers/install'.format(error))
     finally:
         server.stop()
 

@@ -53,9 +53,7 @@ class Site:
 
     def __init__(self, home: Home):
         self.home = home
-        self.provider = powerdns.PowerDNS(
-            home.host.directory, "gsqlite3", ["security-poll-suffix="]
-        )
+        self.provider = powerdns.PowerDNS(home.host.directory, "gsqlite3", [])
         becomes("PowerDNS runs", lambda: bool(self.provider.start()))
         self.call("", {"name": DOMAIN + ".", "kind": "Native"})
         self.settings = LISTENING + PROVIDER.format(self.provider.url, powerdns.KEY, DOMAIN)
