@@ -1,3 +1,5 @@
+import Glibc
+
 /// Which target may import which: the table of docs/development/ARCHITECTURE.md as data.
 enum ImportRules {
     /// The rows of Sources, inner ones first.
@@ -286,6 +288,25 @@ enum ImportRules {
         }
     }
 
+    /// Imports that a debug build accepts, and that the link of an optimised program refuses.
+    static func refusedImports(in file: SourceFile, unlinked: Set<String>) -> [String] {
+        let optimised = [
+            "Sources/", "Dependencies/", "Benchmarks/", "Tests/Simulation/Simulation/",
+            "Tests/Simulation/simulate/", "Tests/Support/RecordFiles/",
+            "Tests/Support/TestSupport/", "Tests/Support/zone-server/",
+        ]
+        guard optimised.contains(where: file.path.hasPrefix) else { return [] }
+        // Generated code has this fallback for other platforms.
+        let fallback = [
+            "#if canImport(FoundationEssentials)", "import FoundationEssentials", "#else",
+        ]
+        return imports(in: file).filter { module, line in
+            unlinked.contains(module)
+                && !file.code[..<(line - 1)].suffix(fallback.count).elementsEqual(fallback)
+        }
+        .map { "\(file.path):\($0.line): the optimised link refuses \($0.module)" }
+    }
+
     /// C modules that are imported by none or by several targets. `CSystemCalls` is for everybody.
     static func sharedSystemModules(in files: [SourceFile]) -> [String] {
         var importers: [String: Set<String>] = [:]
@@ -304,7 +325,7 @@ enum ImportRules {
     /// Modules that a file imports and the lines.
     static func imports(in file: SourceFile) -> [(module: String, line: Int)] {
         file.code.enumerated().compactMap { index, line in
-            guard line.contains("import") else { return nil }
+            guard strstr(line, "import") != nil else { return nil }
             var words = line.split(whereSeparator: { $0 == " " || $0 == "." })[...]
             while let first = words.first,
                 first.hasPrefix("@")

@@ -7,17 +7,13 @@ enum RepositoryRules {
         ".gitignore", ".swift-format", "CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "Makefile",
         "Package.swift", "README.md", "SECURITY.md", "Sources", "Tests", "docs", "man",
     ]
-    /// Further entries that may be there.
-    static let optional: Set<String> = [
-        ".ci", ".devcontainer", ".github", "Benchmarks", "Dependencies", "Plugins", "demo",
-        "packaging", "systemd",
-        "tools",
-    ]
+    /// All entries that may be there.
+    private static let allowed = SourceTree.read("tools/root-entries")?.lines ?? []
 
     /// Entries that are missing or do not belong there.
     static func strayEntries(_ entries: [String]) -> [String] {
         let missing = required.subtracting(entries).sorted().map { "\($0) is missing" }
-        let stray = Set(entries).subtracting(required).subtracting(optional).sorted()
+        let stray = Set(entries).subtracting(allowed).sorted()
         return missing + stray.map { "\($0) does not belong at the root" }
     }
 
@@ -26,7 +22,7 @@ enum RepositoryRules {
         // Written apart, since this file is searched as well.
         let words = ["/wo" + "rk/", "/wo" + "rk\"", "sha" + "red/"]
         return file.lines.indices.flatMap { index in
-            words.filter { file.lines[index].contains($0) }.map {
+            words.filter { strstr(file.lines[index], $0) != nil }.map {
                 "\(file.path):\(index + 1): \($0)"
             }
         }

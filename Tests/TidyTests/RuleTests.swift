@@ -64,6 +64,15 @@ import Testing
             ).isEmpty)
     }
 
+    @Test(arguments: [
+        ("Sources/Core/Zones/A.pb.swift", 1), ("Benchmarks/dns/A.swift", 1),
+        ("Tests/Support/TestSupport/A.swift", 1), ("Tests/Core/ZonesTests/A.swift", 0),
+    ])
+    func importsThatTheLinkRefusesAreFound(path: String, count: Int) {
+        let file = source("import FoundationEssentials\nimport struct Foundation.URL", at: path)
+        #expect(ImportRules.refusedImports(in: file, unlinked: ["Foundation"]).count == count)
+    }
+
     @Test func aSystemModuleWithTwoOwnersIsFound() {
         let one = [
             source("import CLDNS", at: "Sources/Publish/Nameserver/A.swift"),

@@ -33,26 +33,32 @@ enum SourceTree {
         return "/" + parts.map { $0 + "/" }.joined()
     }()
 
-    /// Entries that builds and runs make, as .gitignore lists them.
-    static let ignored: Set<String> = [
-        ".git", ".build", ".demo", ".swiftpm", ".vscode", "debian", "Package.resolved",
-    ]
+    /// The project's own files, without what a user or a build has left in the checkout.
+    private static let paths: Result<[String], any Error> = Result {
+        let process = Process()
+        let output = Pipe()
+        process.executableURL = URL(filePath: root + "tools/project-files")
+        process.standardOutput = output
+        try process.run()
+        let listing = output.fileHandleForReading.readDataToEndOfFile()
+        process.waitUntilExit()
+        guard process.terminationStatus == 0 else { throw ListingFailed() }
+        return String(decoding: listing, as: UTF8.self).split(separator: "\n").map(String.init)
+    }
+
+    private struct ListingFailed: Error {}
 
     /// Every text file of the repository, in order of their paths; read once.
-    static let files: Result<[SourceFile], any Error> = Result {
-        try topLevelEntries().flatMap { try paths(below: $0).sorted().compactMap(read) }
-    }
+    static let files = paths.map { $0.compactMap(read) }
 
     /// The Swift files.
     static func swiftFiles() throws -> [SourceFile] {
         try files.get().filter { $0.path.hasSuffix(".swift") }
     }
 
-    /// The entries at the root, except those that builds make.
+    /// The project's files and folders at the root.
     static func topLevelEntries() throws -> [String] {
-        try FileManager.default.contentsOfDirectory(atPath: root).sorted().filter {
-            !ignored.contains($0) && !$0.hasSuffix(".o")
-        }
+        Set(try paths.get().map { String($0.prefix { $0 != "/" }) }).sorted()
     }
 
     /// The text of one file; `nil` if it is not there or is not text.
@@ -66,14 +72,5 @@ enum SourceTree {
     /// Whether there is a file or directory at this path.
     static func exists(_ path: String) -> Bool {
         FileManager.default.fileExists(atPath: root + path)
-    }
-
-    private static func paths(below top: String) throws -> [String] {
-        var isDirectory: ObjCBool = false
-        let isThere = FileManager.default.fileExists(atPath: root + top, isDirectory: &isDirectory)
-        guard isThere, isDirectory.boolValue else { return isThere ? [top] : [] }
-        return try FileManager.default.subpathsOfDirectory(atPath: root + top).map {
-            "\(top)/\($0)"
-        }
     }
 }

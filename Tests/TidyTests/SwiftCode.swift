@@ -1,3 +1,5 @@
+import Foundation
+
 /// Tells code from comments and strings, so that a rule about code does not trip over words.
 struct SwiftCode {
     private enum Context: Equatable {
@@ -11,6 +13,8 @@ struct SwiftCode {
     }
 
     private let text: [UInt8]
+    /// The same text as a C string.
+    private let terminated: ContiguousArray<CChar>
     private var offset = 0
     private var contexts: [Context] = [.code]
     private var result: [UInt8] = []
@@ -19,29 +23,30 @@ struct SwiftCode {
     /// The lines of a Swift file, with comments and the insides of strings replaced by blanks. The
     /// quotes stay.
     static func blanked(_ text: String) -> [String] {
-        var scanner = SwiftCode(text: Array(text.utf8))
+        var scanner = SwiftCode(text: text)
         scanner.scan()
         return lines(scanner.result)
     }
 
     /// The lines of a Swift file, with only the insides of strings. A quote stands for all else.
     static func strings(_ text: String) -> [String] {
-        var scanner = SwiftCode(text: Array(text.utf8))
+        var scanner = SwiftCode(text: text)
         scanner.scan()
         return lines(scanner.strings)
     }
 
     private static func lines(_ text: [UInt8]) -> [String] {
-        text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-            .map { String(decoding: $0, as: UTF8.self) }
+        String(decoding: text, as: UTF8.self).components(separatedBy: "\n")
     }
 
-    private init(text: [UInt8]) {
-        self.text = text
+    private init(text: String) {
+        self.text = Array(text.utf8)
+        terminated = text.utf8CString
     }
 
     private mutating func scan() {
         while offset < text.count {
+            guard !consumeOrdinaryBytes() else { continue }
             switch contexts.last ?? .code {
             case .code, .interpolation: scanCode()
             case .lineComment:
@@ -51,6 +56,27 @@ struct SwiftCode {
             case .string(let quotes, let signs): scanString(quotes: quotes, signs: signs)
             }
         }
+    }
+
+    /// Takes all bytes up to the next that can change the context in one step, which is many times
+    /// faster in a debug build. Returns whether there were any.
+    private mutating func consumeOrdinaryBytes() -> Bool {
+        let count = terminated.withUnsafeBufferPointer { buffer in
+            buffer.baseAddress.map { Int(strcspn($0 + offset, "\n\"#()*/\\")) } ?? 0
+        }
+        guard count > 0 else { return false }
+        let run = text[offset..<offset + count]
+        offset += count
+        switch contexts.last {
+        case .code, .interpolation: result += run
+        default: result += String(repeating: " ", count: count).utf8
+        }
+        if case .string = contexts.last {
+            strings += run
+        } else if strings.last != UInt8(ascii: "\"") {
+            strings.append(UInt8(ascii: "\""))
+        }
+        return true
     }
 
     private mutating func scanCode() {

@@ -14,6 +14,13 @@ import Testing
         try expectNone(ImportRules.forbiddenImports)
     }
 
+    @Test func noSourceImportsWhatItsLinkRefuses() throws {
+        let makefile = try #require(SourceTree.read("Makefile"))
+        let line = try #require(makefile.lines.first { $0.hasPrefix("UNLINKED := ") })
+        let unlinked = Set(line.split(separator: " ").dropFirst(2).map(String.init))
+        try expectNone { ImportRules.refusedImports(in: $0, unlinked: unlinked) }
+    }
+
     @Test func eachSystemModuleHasOneOwner() throws {
         expectNone(ImportRules.sharedSystemModules(in: try SourceTree.swiftFiles()))
     }
