@@ -1,28 +1,26 @@
 """One Proxmox host with an API, behind the router of home_network.py."""
 
-import contextlib
-import http.client
-import json
+import os
 import pathlib
 import re
 import socket
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 
 import cluster_scenario
 import host_lab
 from children import ProxmoxServer
-from cluster_scenario import TIMED_OUT, NotYet, WaitTimedOut
+from fake_clock import FAKETIME
 from home_network import GATEWAY, Router, Stack, Wire
+from host_scenario import AAAA as AAAA
+from host_scenario import A, Lab, becomes
+from host_scenario import stays as stays
 
 DOMAIN = "home.example"
 NETWORK = "192.168.1.0/24"
 ULA = "fd12:3456:789a:1"
-A, AAAA = 1, 28
-PAUSE_SECONDS = 0.5
 SETTINGS = f"""\
 [proxmox]
 url = "{{url}}"
@@ -40,28 +38,6 @@ ns1 = ["192.168.1.2"]
 networks = ["{NETWORK}", "{ULA}::/64"]
 """
 LISTENING = "[listening]\nenabled = true\nask = true\ndevices = true\n"
-
-
-def becomes(what: str, look, wanted=True, seconds: float = host_lab.DEADLINE) -> None:
-    """Waits until `look` returns what is wanted, and prints how long that took."""
-
-    def is_there() -> bool:
-        if (found := look()) != wanted:
-            time.sleep(min(PAUSE_SECONDS, (time.monotonic() - begun) / 4))
-            raise NotYet(f"{found}, and not {wanted}")
-        return True
-
-    begun = time.monotonic()
-    cluster_scenario.wait(what, is_there, seconds)
-    print(f"{what} ({time.monotonic() - begun:.1f} s)", flush=True)
-
-
-def stays(what: str, look, wanted, seconds: float) -> None:
-    """Checks for so long that `look` returns what is wanted."""
-    end = time.monotonic() + seconds
-    while (found := look()) == wanted and time.monotonic() < end:
-        time.sleep(2 * PAUSE_SECONDS)
-    host_lab.check(what, found, wanted)
 
 
 class Guest(Stack):
@@ -171,12 +147,11 @@ def has_socket(port: str) -> bool:
     return any(line.split()[4] == index for line in lines)
 
 
-class Home:
+class Home(Lab):
     """The host, its API and the router."""
 
     def __init__(self, directory: pathlib.Path):
-        self.host = host_lab.Host("pve1", directory)
-        self.host.files.tell()
+        super().__init__(directory)
         host_lab.ip(
             "link add vmbr0 address 02:00:00:00:00:02 up type bridge forward_delay 0",
             "address add 192.168.1.2/24 dev vmbr0",
@@ -186,30 +161,74 @@ class Home:
         self.api = ProxmoxServer(directory / "guests.json", [], "--nodes", "1")
         self.lock = threading.Lock()
         self.is_listening = False
+        self.clock = directory / "clock"
+        self.seconds_ahead = 0
+        self.device_count = 0
 
     def tell_api(self, **fields) -> None:
         with self.lock:
             self.api.command(**fields)
 
-    def start_pipam(self, settings: str = LISTENING) -> None:
+    def configure(self, host: host_lab.Host, settings: str) -> None:
         self.is_listening = LISTENING in settings
-        self.host.configure(SETTINGS.format(**self.api.ready) + settings)
-        self.host.start_observer()
-        self.host.start_agent()
-        becomes("pipam answers", lambda: self.ask("/v1/cluster")["role"], "leader")
+        host.configure(SETTINGS.format(**self.api.ready) + settings)
 
-    def stop_pipam(self) -> None:
-        host_lab.end(self.host.agent)
-        host_lab.end(self.host.observer)
+    def start_pipam(self, settings: str = LISTENING) -> None:
+        super().start_pipam(settings)
+
+    def fake_clock(self) -> None:
+        """From its next start on, the agent's clock follows `jump`."""
+        self.jump(0)
+        self.host.start_agent = self._start_agent_on_clock
+
+    def _start_agent_on_clock(self) -> None:
+        host = self.host
+        clock = {
+            "LD_PRELOAD": FAKETIME,
+            "FAKETIME_TIMESTAMP_FILE": str(self.clock),
+            "FAKETIME_CACHE_DURATION": "1",
+            "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+        }
+        line = ["env", host_lab.PROGRAMS / "pipam", "run", "--config", host.configuration]
+        with open(host.directory / "pipam.log", "ab") as log:
+            host.agent = subprocess.Popen(line, env=os.environ | clock, stdout=log, stderr=log)
+
+    def jump(self, minutes: int) -> None:
+        self.seconds_ahead += 60 * minutes
+        self.tell_api(do="clock", seconds=self.seconds_ahead)
+        self.clock.with_suffix(".new").write_text(f"+{self.seconds_ahead}")
+        self.clock.with_suffix(".new").rename(self.clock)
+        # libfaketime reads the file once a second.
+        time.sleep(2 if minutes else 0)
+
+    def device(self, *addresses: str, mac: str = "") -> Stack:
+        """A device that says nothing by itself."""
+        self.device_count += 1
+        mac = mac or f"02:00:00:00:01:{self.device_count:02x}"
+        device = Stack(f"d{self.device_count}", mac, self.host.directory)
+        device.plug_in(f"eno{self.device_count}")
+        device.ip(*(f"address add {address}/24 dev eth0" for address in addresses))
+        return device
+
+    def hear(self, device: Stack, address: str, link: str = "eth0", mac: str = "") -> Stack:
+        device.spawn("talk", f"busybox arping -q -b -I {link} -s {address} 192.168.1.254")
+        becomes(f"{address} is heard", lambda: (mac or device.mac) in self.devices_at(address))
+        device.kill("talk")
+        return device
+
+    def known(self, address: str, mac: str = "") -> Stack:
+        return self.hear(self.device(address, mac=mac), address)
+
+    def container(self, vmid: int, address: str) -> Guest:
+        guest = Guest(self, vmid, "lxc", [f"ip={address}/24"]).start()
+        guest.ip(f"address add {address}/24 dev eth0")
+        becomes(f"{guest.name} runs", guest.status, "running")
+        return guest
 
     def ask(self, path: str) -> dict:
-        """Reads from the control API, which costs less than a start of pipamctl."""
-        with contextlib.closing(http.client.HTTPConnection("pipam")) as connection:
-            connection.sock = socket.socket(socket.AF_UNIX)
-            connection.sock.settimeout(host_lab.DEADLINE)
-            connection.sock.connect(str(self.host.directory / "control"))
-            connection.request("GET", path)
-            return json.load(connection.getresponse())
+        if not (answer := self.host.get(path)):
+            raise ConnectionError("the agent does not listen")
+        return answer
 
     def resolve(self, name: str, kind: int):
         return host_lab.ask(name, kind=kind, seconds=10)
@@ -248,14 +267,5 @@ def run(variants: dict) -> None:
     """Runs the function that the command line names, with a new `Home`."""
     if len(sys.argv) != 2 or sys.argv[1] not in variants:
         sys.exit(f"name one of: {', '.join(variants)}")
-    host_lab.enter()
-    with tempfile.TemporaryDirectory(prefix="pipam-home-", ignore_cleanup_errors=True) as folder:
-        home = Home(pathlib.Path(folder))
-        try:
-            variants[sys.argv[1]](home)
-        except (SystemExit, TimeoutError) as error:
-            print(home.host.ctl("status"), home.host.log()[-3000:], error, sep="\n")
-            is_whole = home.host.agent.poll() is None and home.host.observer.poll() is None
-            sys.exit(TIMED_OUT if isinstance(error, WaitTimedOut) and is_whole else 1)
-        finally:
-            home.stop_pipam()
+    with Home.opened() as home:
+        variants[sys.argv[1]](home)

@@ -13,21 +13,16 @@ import pathlib
 import socket
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 
 sys.dont_write_bytecode = True
 import guest_frames as frames  # noqa: E402
-import host_lab  # noqa: E402
 from guest_frames import REPLY, arp, udp  # noqa: E402
-from host_lab import ask, check, mac, wait_for  # noqa: E402
+from host_lab import check, mac, wait_for  # noqa: E402
+from host_scenario import AAAA, Lab  # noqa: E402
 
 CONFIGURATION = """\
-[cluster]
-listen = "127.0.0.1:8553"
-[nameserver]
-listen = ["127.0.0.1:5300"]
 [mapping."lab.example"]
 networks = ["10.20.0.0/16", "2001:db8::/64"]
 [brake]
@@ -39,7 +34,6 @@ gateway = "10.20.0.1"
 """
 LISTENING = "[listening]\nenabled = true\n"
 GATEWAY, SERVER, STRANGER = "10.20.0.1", "02:00:00:00:00:01", "02:00:00:00:00:99"
-AAAA = 28
 (
     LEASED,
     PROXY,
@@ -66,76 +60,59 @@ def own(vmid: int) -> str:
     return f"10.20.0.{vmid}"
 
 
-class Lab:
-    """One host, a tap for each machine, and one for the DHCP server."""
+def add_guests(lab: Lab) -> None:
+    """A tap for each machine and one for the DHCP server, and a container."""
+    host = lab.host
+    host.bridge("vmbr0", "eno0")
+    host.ip(
+        f"link add fwbr{FIREWALLED}i0 up type bridge forward_delay 0",
+        f"link add fwln{FIREWALLED}i0 type veth peer name fwpr{FIREWALLED}p0",
+        f"link set fwln{FIREWALLED}i0 master fwbr{FIREWALLED}i0 up",
+        f"link set fwpr{FIREWALLED}p0 master vmbr0 up",
+    )
+    for vmid in GUESTS:
+        notes = "#pipam%3A ignore\n" * (vmid == IGNORED)
+        lab.put_vm(vmid, "bridge=vmbr0" + ",firewall=1" * (vmid == FIREWALLED), notes)
+    start_machines(lab)
+    lab.taps["server"] = frames.Tap("server")
+    host.ip("link set server master vmbr0 up")
+    lab.put_container(CONTAINER, "bridge=vmbr0")
+    host.start_container(CONTAINER, "vmbr0", own(CONTAINER) + "/16")
 
-    def __init__(self, host: host_lab.Host):
-        self.host = host
-        host.bridge("vmbr0", "eno0")
-        self.taps = {vmid: self.start(vmid) for vmid in GUESTS}
-        self.server = frames.Tap("server")
-        host.ip("link set server master vmbr0 up")
-        host.files.put(
-            CONTAINER,
-            "lxc",
-            f"hostname: ct\nnet0: name=eth0,bridge=vmbr0,hwaddr={mac(CONTAINER)}\n",
-        )
-        host.start_container(CONTAINER, "vmbr0", own(CONTAINER) + "/16")
-        host.files.tell()
 
-    def start(self, vmid: int) -> frames.Tap:
-        notes = "#pipam%3A ignore\n" if vmid == IGNORED else ""
-        wall = ",firewall=1" if vmid == FIREWALLED else ""
-        self.host.files.put(
-            vmid, "qemu", f"{notes}name: g{vmid}\nnet0: virtio={mac(vmid)},bridge=vmbr0{wall}\n"
-        )
-        bridge = "vmbr0"
-        if wall:
-            bridge = f"fwbr{vmid}i0"
-            self.host.ip(
-                f"link add {bridge} up type bridge forward_delay 0",
-                f"link add fwln{vmid}i0 type veth peer name fwpr{vmid}p0",
-                f"link set fwln{vmid}i0 master {bridge} up",
-                f"link set fwpr{vmid}p0 master vmbr0 up",
-            )
-        self.host.start_machine(vmid, bridge)
-        return frames.Tap(f"tap{vmid}i0")
+def start_machines(lab: Lab) -> None:
+    for vmid in GUESTS:
+        lab.start_vm(vmid, f"fwbr{vmid}i0" if vmid == FIREWALLED else "vmbr0")
 
-    def reboot(self) -> None:
-        """The programs begin before the machines, with an empty neighbour table."""
-        host = self.host
-        for vmid, tap in self.taps.items():
-            tap.close()
-            host.stop_machine(vmid)
-        host_lab.end(host.agent)
-        host_lab.end(host.observer)
-        host.ip("neighbour flush dev vmbr0")
-        host.start_observer()
-        host.start_agent()
-        wait_for(lambda: host.guest(LEASED).get("status") == "stopped", "a stop", pause=0.05)
-        for vmid in GUESTS:
-            host.start_machine(vmid, f"fwbr{vmid}i0" if vmid == FIREWALLED else "vmbr0")
-            self.taps[vmid] = frames.Tap(f"tap{vmid}i0")
-        wait_for(lambda: host.guest(GUESTS[-1]).get("status") == "running", "a start", pause=0.05)
 
-    def answer(self, vmid: int, kind: int = 1):
-        return ask(f"g{vmid}.lab.example", kind=kind)
+def reboot_host(lab: Lab) -> None:
+    """The programs begin before the machines, with an empty neighbour table."""
+    host = lab.host
+    for vmid in GUESTS:
+        lab.taps[vmid].close()
+        host.stop_machine(vmid)
+    lab.stop_pipam()
+    host.ip("neighbour flush dev vmbr0")
+    host.start_observer()
+    host.start_agent()
+    wait_for(lambda: host.guest(LEASED).get("status") == "stopped", "a stop", pause=0.05)
+    start_machines(lab)
+    wait_for(lambda: host.guest(GUESTS[-1]).get("status") == "running", "a start", pause=0.05)
 
-    def named(self, what: str, vmid: int, address: str, kind: int = 1) -> None:
-        wait_for(lambda: self.answer(vmid, kind) == [address], what, pause=0.005)
-        print(what, flush=True)
 
-    def heard(self, vmid: int) -> dict[str, str]:
-        """By address, why it does not count."""
-        interfaces = self.host.guest(vmid).get("interfaces") or [{}]
-        return {one["address"]: one.get("reason", "") for one in interfaces[0].get("heard", [])}
+def heard(lab: Lab, vmid: int) -> dict[str, str]:
+    """By address, why it does not count."""
+    interfaces = lab.host.guest(vmid).get("interfaces") or [{}]
+    return {one["address"]: one.get("reason", "") for one in interfaces[0].get("heard", [])}
 
-    def lease(self, vmid: int, address: str, more: bytes = b"") -> None:
-        self.taps[vmid].send(frames.lease_request(mac(vmid), address, more))
-        self.server.send(frames.lease_grant(SERVER, mac(vmid), address))
 
-    def speak(self, vmid: int, address: str = "") -> None:
-        self.taps[vmid].send(arp(mac(vmid), address or own(vmid), GATEWAY))
+def lease(lab: Lab, vmid: int, address: str, more: bytes = b"") -> None:
+    lab.taps[vmid].send(frames.lease_request(mac(vmid), address, more))
+    lab.taps["server"].send(frames.lease_grant(SERVER, mac(vmid), address))
+
+
+def speak(lab: Lab, vmid: int, address: str = "") -> None:
+    lab.taps[vmid].send(arp(mac(vmid), address or own(vmid), GATEWAY))
 
 
 LISTENED = len(GUESTS)  # the bridge, and all guests but the ignored one
@@ -149,27 +126,23 @@ def sockets() -> int:
 
 def begin(lab: Lab) -> None:
     host = lab.host
-    host.configure(CONFIGURATION)
-    host.start_observer()
-    host.start_agent()
-    wait_for(lambda: ask("ct.lab.example"), "the container's name", pause=0.05)
+    lab.start_pipam(CONFIGURATION)
+    wait_for(lambda: lab.answer(CONTAINER), "the container's name", pause=0.05)
     wish = f"listening on their ports would name {len(GUESTS) - 1} VMs"
     wait_for(lambda: wish in " ".join(host.ctl("status").split()), "the proposal", pause=0.2)
     check("nobody listens unasked", sockets(), 0)
-    host_lab.end(host.agent)
-    host.configure(CONFIGURATION + LISTENING)
-    host.start_agent()
+    lab.restart_agents(CONFIGURATION + LISTENING)
     wait_for(lambda: sockets() == LISTENED, "a socket for all but the ignored", pause=0.05)
 
 
 def leases(lab: Lab) -> None:
-    lab.server.send(frames.lease_grant(SERVER, mac(LEASED), "10.20.9.9"))
+    lab.taps["server"].send(frames.lease_grant(SERVER, mac(LEASED), "10.20.9.9"))
     for address in (own(LEASED), "10.20.1.100"):
-        lab.lease(LEASED, address)
+        lease(lab, LEASED, address)
         lab.named("a lease counts at once", LEASED, address)
-    lab.lease(FIREWALLED, own(FIREWALLED))
+    lease(lab, FIREWALLED, own(FIREWALLED))
     lab.named("also behind the firewall's bridge", FIREWALLED, own(FIREWALLED))
-    lab.speak(FIREWALL, "10.20.0.254")
+    speak(lab, FIREWALL, "10.20.0.254")
     lab.named("the sender of an ARP request counts", FIREWALL, "10.20.0.254")
 
 
@@ -195,30 +168,30 @@ def misleading(lab: Lab) -> None:
         }
         for vmid, some in sent.items():
             lab.taps[vmid].send(*some)
-        lab.server.send(frames.lease_grant(SERVER, mac(BOOTING), "10.20.7.7"))
+        lab.taps["server"].send(frames.lease_grant(SERVER, mac(BOOTING), "10.20.7.7"))
         time.sleep(1)
     named = [vmid for vmid in sent if lab.answer(vmid) or lab.answer(vmid, AAAA)]
     check("what misleads names nothing", named, [])
-    check("guest show has the reason", "ARP replies" in lab.heard(PROXY)["10.20.7.1"], True)
+    check("guest show has the reason", "ARP replies" in heard(lab, PROXY)["10.20.7.1"], True)
     check("silence is a notice", "ping it" in " ".join(lab.host.ctl("status").split()), True)
     for vmid in (PROXY, ROUTER, MACVLAN, PROBING, BOOTING):
-        lab.speak(vmid)
+        speak(lab, vmid)
         lab.named(f"machine {vmid} gets its own address", vmid, own(vmid))
     lab.taps[TRUNK].send(frames.tagged(arp(mac(TRUNK), own(TRUNK), GATEWAY), 0))
     lab.named("tag 0 is no tag", TRUNK, own(TRUNK))
     lab.taps[TRUNK].send(frames.tagged(arp(mac(TRUNK), "10.20.7.6", GATEWAY), 60))
     both = sorted([own(TRUNK), "10.20.7.6"])
     wait_for(lambda: sorted(lab.answer(TRUNK)) == both, "a tagged address", pause=0.05)
-    check("another MAC address is shown", STRANGER in lab.heard(BRIDGED)["10.20.7.4"], True)
+    check("another MAC address is shown", STRANGER in heard(lab, BRIDGED)["10.20.7.4"], True)
     stable = f"2001:db8::be24:ff:fe00:{PRIVATE:x}"
     lab.taps[PRIVATE].send(frames.duplicate_detection(mac(PRIVATE), stable))
     lab.named("of IPv6 the address of the card counts", PRIVATE, stable, AAAA)
-    lab.speak(KEEPALIVED)
+    speak(lab, KEEPALIVED)
     lab.named("a virtual router has a name", KEEPALIVED, own(KEEPALIVED))
     lab.taps[KEEPALIVED].send(arp(mac(KEEPALIVED), "10.20.7.8", "10.20.7.8"))
     # An address on lo, or on another card, is in requests too.
-    lab.speak(KEEPALIVED, "10.20.7.9")
-    wait_for(lambda: len(lab.heard(KEEPALIVED)) == 3, "further addresses", pause=0.05)
+    speak(lab, KEEPALIVED, "10.20.7.9")
+    wait_for(lambda: len(heard(lab, KEEPALIVED)) == 3, "further addresses", pause=0.05)
     check("further addresses replace nothing", lab.answer(KEEPALIVED), [own(KEEPALIVED)])
 
 
@@ -226,11 +199,11 @@ def forged(lab: Lab) -> None:
     claim = json.loads(lab.host.ctl("address", "claim", "lab", "--key", "other", "--json"))
     wanted = [own(CONTAINER), own(PROXY), claim["claim"]["address"], "192.168.1.5"]
     for address in wanted:
-        lab.speak(FORGER, address)
+        speak(lab, FORGER, address)
     lab.taps[FORGER].send(arp(mac(FORGER), GATEWAY, GATEWAY))
-    wait_for(lambda: len(lab.heard(FORGER)) == 5, "forged addresses", pause=0.05)
-    check("each has a reason", all(lab.heard(FORGER).values()), True)
-    answers = [lab.answer(FORGER), lab.answer(PROXY), ask("ct.lab.example")]
+    wait_for(lambda: len(heard(lab, FORGER)) == 5, "forged addresses", pause=0.05)
+    check("each has a reason", all(heard(lab, FORGER).values()), True)
+    answers = [lab.answer(FORGER), lab.answer(PROXY), lab.answer(CONTAINER)]
     check("forged frames take nothing", answers, [[], [own(PROXY)], [own(CONTAINER)]])
 
 
@@ -246,25 +219,25 @@ def flood(lab: Lab) -> None:
     flooder = threading.Thread(target=send)
     flooder.start()
     try:
-        lab.lease(LEASED, "10.20.2.100")
+        lease(lab, LEASED, "10.20.2.100")
         lab.named("a flood delays no other guest", LEASED, "10.20.2.100")
-        wait_for(lambda: lab.heard(FLOODER), "the flood", pause=0.05)
+        wait_for(lambda: heard(lab, FLOODER), "the flood", pause=0.05)
     finally:
         is_over.set()
         flooder.join()
-    check("and is bounded", (len(lab.heard(FLOODER)) <= 8, len(lab.answer(FLOODER))), (True, 1))
+    check("and is bounded", (len(heard(lab, FLOODER)) <= 8, len(lab.answer(FLOODER))), (True, 1))
 
 
 def reboot(lab: Lab) -> None:
     before = [lab.answer(vmid) for vmid in GUESTS]
-    lab.reboot()
+    reboot_host(lab)
     wait_for(lambda: sockets() == LISTENED, "sockets after a reboot", pause=0.05)
-    lab.lease(BRIDGED, own(BRIDGED))
+    lease(lab, BRIDGED, own(BRIDGED))
     lab.named("listening goes on after a reboot", BRIDGED, own(BRIDGED))
     before[GUESTS.index(BRIDGED)] = [own(BRIDGED)]
     check("what was heard stays", [lab.answer(vmid) for vmid in GUESTS], before)
-    lab.speak(PROXY, "10.20.3.101")
-    wait_for(lambda: "10.20.3.101" in lab.heard(PROXY), "another address", pause=0.05)
+    speak(lab, PROXY, "10.20.3.101")
+    wait_for(lambda: "10.20.3.101" in heard(lab, PROXY), "another address", pause=0.05)
     check("a new port is no reason to believe it", lab.answer(PROXY), [own(PROXY)])
     check("nothing is sent unasked", [q for tap in lab.taps.values() for q in questions(tap)], [])
 
@@ -277,15 +250,13 @@ def questions(tap: frames.Tap) -> list[frames.Question]:
 
 def asking(lab: Lab) -> None:
     """Machines are heard with a second address, and answer for what `has` says."""
-    host_lab.end(lab.host.agent)
-    lab.host.configure(CONFIGURATION + LISTENING + "ask = true\n")
-    lab.host.start_agent()
+    lab.restart_agents(CONFIGURATION + LISTENING + "ask = true\n")
     has = {
         PROXY: ["10.20.3.101"],
         KEEPALIVED: [own(KEEPALIVED), "10.20.3.103"],
         TRUNK: [own(TRUNK), "10.20.3.108"],
     }
-    lab.speak(KEEPALIVED, "10.20.3.103")
+    speak(lab, KEEPALIVED, "10.20.3.103")
     lab.taps[TRUNK].send(frames.tagged(arp(mac(TRUNK), "10.20.3.108", GATEWAY), 60))
     asked: list[frames.Question] = []
     is_over = threading.Event()
@@ -313,15 +284,14 @@ def asking(lab: Lab) -> None:
     check("one that still answers stays", lab.answer(KEEPALIVED), [own(KEEPALIVED)])
     check("guest show says so", "both answered" in lab.host.ctl("guest", "show", "103"), True)
     check("the senders are nobody's", {one.sender for one in asked}, {"192.0.0.8", "10.20.0.0"})
-    check("no other machine is asked", questions(lab.taps[LEASED]) + questions(lab.server), [])
+    others = questions(lab.taps[LEASED]) + questions(lab.taps["server"])
+    check("no other machine is asked", others, [])
 
 
 def neighbours(lab: Lab) -> None:
     """Without listening, the host learns of a machine that asks for it."""
     host = lab.host
-    host_lab.end(host.agent)
-    host.configure("neighbour_hints = true\n" + CONFIGURATION)
-    host.start_agent()
+    lab.restart_agents("neighbour_hints = true\n" + CONFIGURATION)
     wait_for(lambda: sockets() == 0, "the end of listening", pause=0.05)
     host.ip("address add 10.20.0.2/16 dev vmbr0")
     with socket.socket(type=socket.SOCK_DGRAM) as asker:
@@ -333,7 +303,7 @@ def neighbours(lab: Lab) -> None:
 
         bridge = json.loads(subprocess.check_output("ip -j link show vmbr0".split()))[0]["address"]
         wait_for(is_named, "a neighbour's name", pause=0.5)
-    lab.reboot()
+    reboot_host(lab)
     check("a neighbour's address outlasts a reboot", lab.answer(FORGER), ["10.20.4.1"])
 
 
@@ -346,12 +316,12 @@ def vlans(lab: Lab) -> None:
     for vmid in (LEASED, TRUNK):
         lab.taps[vmid].send(frames.tagged(arp(mac(vmid), "10.20.7.6", GATEWAY), 60))
     for vmid in (LEASED, FIREWALLED):
-        lab.lease(vmid, own(vmid))
+        lease(lab, vmid, own(vmid))
         lab.named(f"machine {vmid} has its lease in VLAN 50", vmid, own(vmid))
-    lab.speak(TRUNK)
+    speak(lab, TRUNK)
     both = sorted([own(TRUNK), "10.20.7.6"])
     wait_for(lambda: sorted(lab.answer(TRUNK)) == both, "a trunk's addresses", pause=0.05)
-    check("an access port carries no tag", "VLAN tag 60" in lab.heard(LEASED)["10.20.7.6"], True)
+    check("an access port carries no tag", "VLAN tag 60" in heard(lab, LEASED)["10.20.7.6"], True)
 
 
 def main() -> None:
@@ -360,17 +330,9 @@ def main() -> None:
         if sys.argv[1:] == ["vlans"]
         else [leases, misleading, forged, flood, reboot, asking, neighbours]
     )
-    host_lab.enter()
-    with tempfile.TemporaryDirectory(prefix="pipam-listening-") as folder:
-        lab = Lab(host_lab.Host("pve1", pathlib.Path(folder)))
-        try:
-            for step in (begin, *steps):
-                step(lab)
-        except SystemExit:
-            print(lab.host.ctl("status"), lab.host.log()[-3000:], file=sys.stderr)
-            raise
-        finally:
-            host_lab.end(lab.host.agent)
+    with Lab.opened() as lab:
+        for step in (add_guests, begin, *steps):
+            step(lab)
 
 
 if __name__ == "__main__":

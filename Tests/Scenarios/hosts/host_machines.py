@@ -14,24 +14,18 @@ import shutil
 import socket
 import subprocess
 import sys
-import tempfile
 import time
 
 sys.dont_write_bytecode = True
-import cluster_network  # noqa: E402
 import host_lab  # noqa: E402
 from host_lab import ip, mac, wait_for  # noqa: E402
+from host_scenario import Lab, inside  # noqa: E402
 
 KERNEL = pathlib.Path(__file__).resolve().parents[3] / ".build/servers/kernel"
+BUSYBOX = KERNEL.parent / "busybox/busybox"
 FIXED, LEASED = 100, 101
 ROUTER = "10.20.0.1"
 CONFIGURATION = """\
-[cluster]
-directory = "{common}"
-node = "{name}"
-listen = ["{address}:4553"]
-[nameserver]
-listen = ["{address}:5300"]
 [mapping."lab.example"]
 networks = ["10.20.0.0/16"]
 [listening]
@@ -58,15 +52,11 @@ ip -4 address flush eth0
 """
 
 
-def inside(namespace: str) -> list[str]:
-    return ["nsenter", f"--net={host_lab.NAMESPACES}/{namespace}", "--"]
-
-
 def pack_system(directory: pathlib.Path) -> pathlib.Path:
     root = directory / "system"
     for folder in ("bin", "dev"):
         (root / folder).mkdir(parents=True)
-    shutil.copy(shutil.which("busybox") or "/bin/busybox", root / "bin")
+    shutil.copy(BUSYBOX, root / "bin")
     for module in KERNEL.glob("*.ko*"):
         shutil.copy(module, root)
     for name, text in (("init", INIT), ("lease", LEASE_SCRIPT)):
@@ -142,96 +132,61 @@ class Machine:
         return answer.decode()
 
 
-class Lab:
-    """Two hosts whose uplinks end at a router."""
-
-    def __init__(self, directory: pathlib.Path):
-        self.directory, self.initrd, self.dnsmasq = directory, pack_system(directory), None
-        (directory / "common").mkdir(mode=0o700)
-        cluster_network.Network([1, 2])
-        ip("netns add router")
-        ip(
-            "link add lan up type bridge forward_delay 0",
-            f"address add {ROUTER}/16 dev lan",
-            inside="router",
-        )
-        self.hosts = [self.add_host(node) for node in (1, 2)]
-
-    def add_host(self, node: int) -> host_lab.Host:
-        host = host_lab.Host(f"pve{node}", self.directory / str(node), f"n{node}")
-        host.files.quorate = 1
+def add_router(lab: Lab) -> None:
+    """The uplinks of both hosts end at a router."""
+    ip("netns add router")
+    ip(
+        "link add lan up type bridge forward_delay 0",
+        f"address add {ROUTER}/16 dev lan",
+        inside="router",
+    )
+    for host in lab.hosts:
         host.bridge("vmbr0", "eno0")
-        ip(f"link set out netns router name port{node}", inside=host.name + "eno0")
-        ip(f"link set port{node} master lan up", inside="router")
-        host.configure(
-            CONFIGURATION.format(
-                common=self.directory / "common",
-                name=host.name,
-                address=cluster_network.address(node),
-            )
-        )
-        for vmid in (FIXED, LEASED):
-            text = f"name: g{vmid}\nnet0: virtio={mac(vmid)},bridge=vmbr0\n"
-            host.files.put(vmid, "qemu", text, "pve1")
+        ip(f"link set out netns router name {host.name}", inside=host.name + "eno0")
+        ip(f"link set {host.name} master lan up", inside="router")
+
+
+def lease(machine: Machine, address: str) -> None:
+    """Starts dnsmasq with this one address, and lets the machine ask for it."""
+    dnsmasq = subprocess.Popen(
+        [
+            *inside("router"),
+            "dnsmasq",
+            "--no-daemon",
+            "--conf-file=/dev/null",
+            "--port=0",
+            "--no-ping",
+            "--leasefile-ro",
+            "--interface=lan",
+            f"--dhcp-range={address},{address}",
+        ],
+        stderr=subprocess.DEVNULL,
+    )
+    machine.run("udhcpc -q -T 1 -s /lease")
+    host_lab.end(dnsmasq)
+
+
+def migrate(lab: Lab, machine: Machine, initrd: pathlib.Path) -> Machine:
+    source, target = lab.hosts
+    channel = lab.directory / "migration"
+    moved = Machine(LEASED, target, initrd, "-incoming", f"unix:{channel}")
+    wait_for(channel.exists, "the target of the migration", pause=0.05)
+    machine.tell(f"migrate unix:{channel}")
+    wait_for(lambda: "running" in moved.tell("info status"), "the migration", pause=0.1)
+    for host in lab.hosts:
+        host.files.move(LEASED, target.name)
         host.files.tell()
-        return host
-
-    def start_programs(self) -> None:
-        for host in self.hosts:
-            host.start_observer()
-            subprocess.run(
-                [host_lab.PROGRAMS / "pipam", "enroll", "--config", host.configuration],
-                check=True,
-                capture_output=True,
-                timeout=60,
-            )
-            host.start_agent()
-            wait_for(lambda h=host: "leader" in h.ctl("cluster", "status"), "a leader", pause=0.1)
-
-    def lease(self, machine: Machine, address: str) -> None:
-        """Starts dnsmasq with this one address, and lets the machine ask for it."""
-        host_lab.end(self.dnsmasq)
-        self.dnsmasq = subprocess.Popen(
-            [
-                *inside("router"),
-                "dnsmasq",
-                "--no-daemon",
-                "--conf-file=/dev/null",
-                "--port=0",
-                "--no-ping",
-                "--leasefile-ro",
-                "--interface=lan",
-                f"--dhcp-range={address},{address}",
-            ],
-            stderr=subprocess.DEVNULL,
-        )
-        machine.run("udhcpc -q -T 1 -s /lease")
-
-    def answers(self, vmid: int) -> list:
-        return [host_lab.ask(f"g{vmid}.lab.example", cluster_network.address(n)) for n in (1, 2)]
-
-    def named(self, what: str, vmid: int, address: str) -> None:
-        taken = wait_for(lambda: self.answers(vmid) == [[address]] * 2, what, pause=0.01)
-        print(f"{what} ({taken:.1f} s)", flush=True)
-
-    def migrate(self, machine: Machine) -> Machine:
-        source, target = self.hosts
-        channel = self.directory / "migration"
-        moved = Machine(LEASED, target, self.initrd, "-incoming", f"unix:{channel}")
-        wait_for(channel.exists, "the target of the migration", pause=0.05)
-        machine.tell(f"migrate unix:{channel}")
-        wait_for(lambda: "running" in moved.tell("info status"), "the migration", pause=0.1)
-        for host in self.hosts:
-            host.files.move(LEASED, target.name)
-            host.files.tell()
-        host_lab.end(machine.process)
-        source.stop_machine(LEASED)
-        wait_for(lambda: source.guest(LEASED).get("node") == target.name, "the move", pause=0.1)
-        return moved
+    host_lab.end(machine.process)
+    source.stop_machine(LEASED)
+    wait_for(lambda: source.guest(LEASED).get("node") == target.name, "the move", pause=0.1)
+    return moved
 
 
 def show(lab: Lab) -> None:
-    fixed, leased = (Machine(vmid, lab.hosts[0], lab.initrd) for vmid in (FIXED, LEASED))
+    initrd = pack_system(lab.directory)
+    for vmid in (FIXED, LEASED):
+        lab.put_vm(vmid, "bridge=vmbr0")
+    fixed, leased = (Machine(vmid, lab.hosts[0], initrd) for vmid in (FIXED, LEASED))
     fixed.wait("booted")
     leased.wait("booted")
     # The router never asks for the machine, and TCP keeps the machine from asking.
@@ -244,32 +199,27 @@ def show(lab: Lab) -> None:
     fixed.run("ip address add 10.20.0.100/16 dev eth0")
     fixed.run(f"(while sleep 1; do echo; done | (until nc {ROUTER} 9000; do :; done) &)")
     listener.stdout.read(1)
-    lab.start_programs()
+    lab.start_pipam(CONFIGURATION)
     lab.named("a fixed address with steady TCP is named", FIXED, "10.20.0.100")
     for what, address in (("a lease is named", "10.20.1.1"), ("so is the next one", "10.20.1.2")):
-        lab.lease(leased, address)
+        lease(leased, address)
         lab.named(what, LEASED, address)
-    watcher = host_lab.Watcher([cluster_network.address(node) for node in (1, 2)], pause=0.02)
+    watcher = host_lab.Watcher(lab.servers, pause=0.02)
     watcher.allowed[f"g{LEASED}.lab.example"] = [["10.20.1.2"]]
-    moved = lab.migrate(leased)
+    moved = migrate(lab, leased, initrd)
     time.sleep(2)
     watcher.end()
     if watcher.wrong:
         sys.exit(watcher.wrong[0])
     print("the name outlasts a migration")
-    lab.lease(moved, "10.20.1.3")
+    lease(moved, "10.20.1.3")
     lab.named("and the new host listens", LEASED, "10.20.1.3")
 
 
 def main() -> None:
-    host_lab.enter()
-    with tempfile.TemporaryDirectory(prefix="pipam-machines-") as folder:
-        lab = Lab(pathlib.Path(folder))
-        try:
-            show(lab)
-        finally:
-            for host in lab.hosts:
-                host_lab.end(host.agent)
+    with Lab.opened(2) as lab:
+        add_router(lab)
+        show(lab)
 
 
 if __name__ == "__main__":

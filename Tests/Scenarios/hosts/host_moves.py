@@ -12,17 +12,14 @@ answer was wrong.
 """
 
 import argparse
-import pathlib
 import random
-import subprocess
 import sys
-import tempfile
 import time
 
 sys.dont_write_bytecode = True
-import cluster_network  # noqa: E402
 import host_lab  # noqa: E402
 from host_lab import wait_for  # noqa: E402
+from host_scenario import Lab  # noqa: E402
 
 MACHINES = (105, 106, 107)
 CONTAINERS = (205, 206, 207)
@@ -30,14 +27,8 @@ CONTAINERS = (205, 206, 207)
 LAG_SECONDS = 1.5
 
 CONFIGURATION = """\
-[cluster]
-directory = "{common}"
-node = "{name}"
-listen = ["{address}:4553"]
-heartbeat_interval = 100
-election_timeout = 1000
-[nameserver]
-listen = ["{address}:5300"]
+cluster.heartbeat_interval = 100
+cluster.election_timeout = 1000
 [mapping."lab.example"]
 networks = ["10.20.0.0/16"]
 """
@@ -55,33 +46,21 @@ def settings(vmid):
             'ipconfig0: ip={3}/16\n').format(name, mac, vmid, address(vmid))
 
 
-class Lab:
-    """Two hosts, and which guest runs where."""
+class Guests:
+    """Which guest runs on which of the lab's two hosts, and with which address."""
 
-    def __init__(self, directory, agents):
-        self.hosts = []
-        common = directory / 'common'
-        common.mkdir(mode=0o700)
-        cluster_network.Network([1, 2])
-        for node in (1, 2):
-            host = host_lab.Host('pve{0}'.format(node), directory / str(node), 'n{0}'.format(node))
-            host.files.quorate = 1
+    def __init__(self, lab, agents):
+        self.lab, self.hosts = lab, lab.hosts
+        for host in self.hosts:
             host.bridge('vmbr0', 'eno0')
-            host.configure(CONFIGURATION.format(
-                common=common, name=host.name, address=cluster_network.address(node)))
-            self.hosts.append(host)
         self.agents = self.hosts[:agents]
         # Containers begin on hosts with an agent, since nothing else reports their addresses.
         self.places = {vmid: self.hosts[vmid % 2 if vmid in MACHINES else vmid % agents]
                        for vmid in MACHINES + CONTAINERS}
         self.addresses = {vmid: address(vmid) for vmid in self.places}
         for vmid, place in self.places.items():
-            for host in self.hosts:
-                kind = 'lxc' if vmid in CONTAINERS else 'qemu'
-                host.files.put(vmid, kind, settings(vmid), place.name)
+            lab.put_guest(vmid, 'lxc' if vmid in CONTAINERS else 'qemu', settings(vmid), place)
             self.start(vmid)
-        for host in self.hosts:
-            host.files.tell()
 
     def start(self, vmid):
         host = self.places[vmid]
@@ -90,19 +69,8 @@ class Lab:
         else:
             host.start_machine(vmid, 'vmbr0')
 
-    def start_programs(self):
-        for host in self.agents:
-            host.start_observer()
-            subprocess.run([host_lab.PROGRAMS / 'pipam', 'enroll', '--config', host.configuration],
-                           check=True, capture_output=True, timeout=60)
-            host.start_agent()
-            wait_for(lambda: 'leader' in host.ctl('cluster', 'status'), 'a leader', pause=0.1)
-
-    def servers(self):
-        return [cluster_network.address(int(host.name[3:])) for host in self.agents]
-
-    def answers(self, vmid):
-        return [host_lab.ask('g{0}.lab.example'.format(vmid), server) for server in self.servers()]
+    def named(self, vmid):
+        return self.lab.named('the address of {0}'.format(vmid), vmid, self.addresses[vmid])
 
     def hand_over(self, vmid, target, chance):
         """Both hosts see the move in their files, each at its own time."""
@@ -129,9 +97,7 @@ class Lab:
             self.addresses[vmid] = address(vmid, chance.randint(1, 200))
         watcher.allowed[name] = [[former], [self.addresses[vmid]]]
         self.start(vmid)
-        taken = wait_for(
-            lambda: all(answer == [self.addresses[vmid]] for answer in self.answers(vmid)),
-            'the address of {0}'.format(vmid))
+        taken = self.named(vmid)
         watcher.allowed[name] = [[self.addresses[vmid]]]
         return taken
 
@@ -140,19 +106,19 @@ class Lab:
         return all(host.guest(vmid).get('node') == self.places[vmid].name for host in self.agents)
 
 
-def play(lab, rounds, chance):
-    watcher = host_lab.Watcher(lab.servers())
-    for vmid in lab.places:
-        watcher.allowed['g{0}.lab.example'.format(vmid)] = [[lab.addresses[vmid]]]
+def play(lab, guests, rounds, chance):
+    watcher = host_lab.Watcher(lab.servers)
+    for vmid in guests.places:
+        watcher.allowed['g{0}.lab.example'.format(vmid)] = [[guests.addresses[vmid]]]
     known, answered = [], []
     for _ in range(rounds):
         vmid = chance.choice(MACHINES + CONTAINERS)
-        target, = [host for host in lab.hosts if host is not lab.places[vmid]]
+        target, = [host for host in lab.hosts if host is not guests.places[vmid]]
         if vmid in CONTAINERS:
-            answered.append(lab.move_container(vmid, target, chance, watcher))
+            answered.append(guests.move_container(vmid, target, chance, watcher))
         else:
-            lab.move_machine(vmid, target, chance)
-        known.append(wait_for(lambda: lab.is_known(vmid), 'where {0} is'.format(vmid), 0.01))
+            guests.move_machine(vmid, target, chance)
+        known.append(wait_for(lambda: guests.is_known(vmid), 'where {0} is'.format(vmid), 0.01))
         for host in lab.agents:
             if host.guest(vmid).get('is_gone') or host.agent.poll() is not None:
                 sys.exit('{0} has lost guest {1}'.format(host.name, vmid))
@@ -171,23 +137,14 @@ def main():
     parser.add_argument('--seed', type=int, default=1)
     parser.add_argument('--agents', type=int, choices=[1, 2], default=2)
     options = parser.parse_args()
-    with tempfile.TemporaryDirectory(prefix='pipam-moves-') as folder:
-        lab = Lab(pathlib.Path(folder), options.agents)
-        try:
-            lab.start_programs()
-            wait_for(lambda: all(answer == [lab.addresses[vmid]] for vmid in lab.places
-                                 for answer in lab.answers(vmid)), 'names', 0.1)
-            wrong = play(lab, options.rounds, random.Random(options.seed))
-        except (Exception, SystemExit):
-            for host in lab.agents:
-                print(host.name, host.log()[-3000:], file=sys.stderr)
-            raise
-        finally:
-            for host in lab.agents:
-                host_lab.end(host.agent)
+    with Lab.opened(2) as lab:
+        guests = Guests(lab, options.agents)
+        lab.start_pipam(CONFIGURATION, guests.agents)
+        for vmid in guests.places:
+            guests.named(vmid)
+        wrong = play(lab, guests, options.rounds, random.Random(options.seed))
     if wrong:
         sys.exit('\n'.join(wrong[:20]))
 
 
-host_lab.enter()
 main()
