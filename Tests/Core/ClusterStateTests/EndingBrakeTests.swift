@@ -79,7 +79,7 @@ import Zones
     @Test mutating func theLossOfTheLastIPv6AddressCounts() throws {
         try report(0..<30, [Self.four, Self.old])
         try report(0..<30, [Self.four])
-        #expect(try test.lookUp("web29.example.com", .aaaa).count == 1)
+        #expect(try test.lookUp("web29.example.com", .aaaa) == [Self.old + "30"])
     }
 
     @Test mutating func aliasesAndInheritedNamesGoWithTheAddress() throws {

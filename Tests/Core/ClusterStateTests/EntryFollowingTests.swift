@@ -136,9 +136,17 @@ import Zones
                 Device(try address($0).address, mac: try mac(1), isReply: false)
             }
             try cluster.apply(.reportDevices(DeviceReport(seen, in: pool)), after: 86_400)
-            // Until then, the repeater looks like a device whose entry has the wrong address.
             if day.contains(1) { isClientKnown = true }
-            #expect(MovedDevice.all(in: cluster.state).isEmpty == isClientKnown)
+            withKnownIssue(
+                """
+                Until its client is heard, a repeater sends the same frames as a device that has \
+                left its entry's address, so pipam reports a move that did not happen.
+                """
+            ) {
+                #expect(MovedDevice.all(in: cluster.state).isEmpty)
+            } when: {
+                !isClientKnown
+            }
         }
     }
 

@@ -100,7 +100,7 @@ struct StateUnderTest {
     /// The data of one set as text: addresses, or names.
     func lookUp(_ owner: String, _ type: RecordType = .a) throws -> [String] {
         (state.zones.set(try Self.key(owner, type))?.data ?? []).map { data in
-            let address = type == .a ? IPAddress(octets: data)?.description : nil
+            let address = type == .a || type == .aaaa ? IPAddress(octets: data)?.description : nil
             return address ?? DomainName(wire: data)?.description ?? "?"
         }
     }

@@ -92,7 +92,7 @@ import Testing
         #expect(try rig.server.records() == before)
     }
 
-    @Test(arguments: sampled(kinds))
+    @Test(arguments: kinds)
     func thousandsGoInOnePlan(kind: UpdateServer.Kind) async throws {
         let rig = try await UpdateRig(kind)
         let before = try rig.server.records()

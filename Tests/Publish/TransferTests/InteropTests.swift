@@ -13,6 +13,9 @@ import Zones
     private static let changes =
         ProcessInfo.processInfo.environment["PIPAM_TRANSFER_CHANGES"].flatMap { Int($0) } ?? 60
 
+    /// Its transfer lasts long enough to be broken off.
+    private static let largeZone = zone(guests: 30_000)
+
     private static func zone(guests: Int = 400) -> ChangingZone {
         var zone = ChangingZone()
         for guest in 0..<guests { zone.set(guest, address: guest) }
@@ -116,13 +119,14 @@ import Zones
         }
     }
 
-    @Test(arguments: sampled(Secondary.Kind.allCases))
+    @Test(arguments: Secondary.Kind.allCases)
     func aSecondaryThatDiesInTheMiddleStartsAnew(
         _ kind: Secondary.Kind
     ) async throws {
+        try Needs.program("\(kind)")
         let exchange = Exchange(algorithm: .sha512)
         let primary = try Primary()
-        let zone = Self.zone(guests: 30_000)
+        let zone = Self.largeZone
         try primary.publish(zone.zones.replacements, of: zone)
         let secondary = try Secondary(kind, of: [primary], exchange)
         let settings = exchange.settings(secondaries: [secondary.port])

@@ -31,8 +31,7 @@ import Zones
         #expect(theirs.contains { $0.contains(" \(serial) ") })
     }
 
-    @Test(
-        arguments: sampled([Secondary.Kind.knot, .bind, .nsd]), [SigningPolicy.Denial.nsec, .nsec3])
+    @Test(arguments: [Secondary.Kind.knot, .bind, .nsd], [SigningPolicy.Denial.nsec, .nsec3])
     func aSecondaryHasASignedZone(
         _ kind: Secondary.Kind, _ denial: SigningPolicy.Denial
     ) async throws {

@@ -1,6 +1,6 @@
 import ClusterState
-import Glibc
 import Problems
+import TestSupport
 import Testing
 
 /// The whole product lives through stories, and every `Invariant` holds.
@@ -26,33 +26,49 @@ import Testing
         ] + Machine.IPv6.allCases.map { "\($0) IPv6" } + Machine.Kind.allCases.map { "named \($0)" }
         + Rack.Use.allCases.map { "use \($0)" }
 
-    /// `PIPAM_SEEDS` may name one seed, a range such as `1-400`, or `all` for ten times the usual.
-    private func seeds() throws -> ClosedRange<UInt64> {
-        guard let text = getenv("PIPAM_SEEDS").map({ String(cString: $0) }) else {
-            return Self.usualSeeds
+    /// Seeds that fail for a known fault of pipam, with the invariant that they break.
+    private static let knownIssues: [UInt64: (invariant: Invariant, reason: Comment)] = [
+        186: (
+            .stateIsStable,
+            "After a change of domain, a given-away name is reported as taken until a restore."
+        )
+    ]
+    /// Shortening a story takes long, so further failures are told as they are.
+    private static let maximumShortened = 3
+
+    private func seeds() -> ClosedRange<UInt64> {
+        switch SeedChoice.current {
+        case .usual: Self.usualSeeds
+        case .all: 1...10 * Self.usualSeeds.upperBound
+        case .range(let range): range
         }
-        if text == "all" { return 1...10 * Self.usualSeeds.upperBound }
-        let ends = text.split(separator: "-").compactMap { UInt64($0) }
-        let first = try #require(ends.min(), "PIPAM_SEEDS is no range such as 1-400")
-        return first...(ends.max() ?? first)
     }
 
     @Test func everyInvariantHolds() async throws {
         var exercised: Set<String> = []
-        let seeds = try seeds()
+        var failures = 0
+        let seeds = seeds()
         for seed in Array(seeds) + [nil] {
-            let story = seed.map(Storyteller.story) ?? Self.tour
+            var story = seed.map(Storyteller.story) ?? Self.tour
             let (home, error) = try await story.outcome()
             exercised.formUnion(home.exercised)
-            guard let error else { continue }
-            let shortest = await story.shortened { shorter in
-                guard let other = try? await shorter.outcome().error else { return false }
-                return (other as? Violation)?.kind == (error as? Violation)?.kind
+            if let seed, let known = Self.knownIssues[seed],
+                error == nil || (error as? Violation)?.invariant == known.invariant
+            {
+                withKnownIssue(known.reason) { if let error { throw error } }
+                continue
             }
-            try await shortest.check(seed.map { "seed \($0)" } ?? "the tour")
-            return
+            guard let error else { continue }
+            failures += 1
+            if failures <= Self.maximumShortened {
+                story = await story.shortened { shorter in
+                    guard let other = try? await shorter.outcome().error else { return false }
+                    return (other as? Violation)?.kind == (error as? Violation)?.kind
+                }
+            }
+            try await story.check(seed.map { "seed \($0)" } ?? "the tour")
         }
-        guard seeds.contains(Self.usualSeeds) else { return }
+        guard failures == 0, seeds.contains(Self.usualSeeds) else { return }
         #expect(Self.situations.filter { !exercised.contains($0) } == [])
         #expect(Rack.Use.allCases.count == AddressTable.printedRows.count)
     }
