@@ -358,12 +358,12 @@ let tests: [Target] = [
         "Operations", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Signing",
         "Control", "ControlText", "ControlServing", "OpenSSL", "Threads", "AgentTestSupport",
         "TestServers", "Consensus", "Nameserver", "Proxmox", "TerminalText", "TestSupport",
-        "HTTPClient", log),
+        "HTTPClient", "ClusterMembership", "ConfigurationFiles", "NodeEnrolment", log),
     suite(
         "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationFiles",
         "StateStorage", "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent",
         "Inventory", "Records", "Zones", "ClusterState", "Proxmox", "Nameserver", "HTTPClient",
-        "DNSWire", "AgentTestSupport", log, lifecycle),
+        "DNSWire", "NodeEnrolment", "AgentTestSupport", "TestServers", log, lifecycle),
     suite("TidyTests"),
     // Appends to a log until it is killed.
     .executableTarget(

@@ -23,7 +23,7 @@ extension HealthTests {
         #expect(secondary.problem == nil)
         secondary.unheard[zone] = SecondaryStatus.maximumUnanswered
         let problem = try #require(secondary.problem)
-        #expect(problem.about == "secondary 192.0.2.53:53")
+        #expect(problem.code == .secondaryBehind && problem.about == "secondary 192.0.2.53:53")
         #expect(problem.message.contains("1 zone") && problem.remedy.contains("key"))
     }
 
@@ -120,9 +120,10 @@ extension HealthTests {
         result.withheldSerial = SerialNumber(7)
         let problem = try #require(result.problems(of: zone).first)
         #expect(problem.about == "zone example.com." && problem.message.contains("serial 7"))
-        #expect(problem.remedy.contains("systemctl restart pipam"))
+        #expect(problem.code == .zoneWithheld && problem.remedy.contains("systemctl restart pipam"))
         result = ComparisonResults.ZoneResult(
             disputedSerial: SerialNumber(8), divergentNodes: ["pve3"])
+        #expect(result.problems(of: zone).map(\.code) == [.zoneDisputed, .zoneDiffersElsewhere])
         let messages = result.problems(of: zone).map(\.message)
         #expect(messages.count == 2 && messages[1].contains("on pve3"))
     }

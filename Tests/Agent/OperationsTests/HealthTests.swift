@@ -100,7 +100,8 @@ import Testing
 
     @Test func aSourceThatWasNeverReadIsNotWell() async throws {
         agent.parts.updateSource { $0.lastSuccessSeconds = nil }
-        #expect(try await onlyError(failing: "proxmox").message.hasSuffix("not read yet"))
+        let problem = try await onlyError(failing: "proxmox")
+        #expect(problem.code == "api_not_read_yet" && problem.message.hasSuffix("not read yet"))
     }
 
     @Test func whatTheSourceCannotSeeIsReported() async throws {
@@ -137,6 +138,7 @@ import Testing
         try await agent.apply(.advance, atSeconds: agent.now + 7_200)
         let problem = try await onlyError(failing: "clock")
         #expect(problem.about == "clock" && problem.message.contains("min behind the cluster's"))
+        #expect(problem.code == "clock_off")
     }
 
     /// Problems that clients notice come first.
@@ -212,11 +214,25 @@ import Testing
             $0.plan = plan
             $0.drifted = drifted
         }
+        let problem = try await onlyError(failing: "powerdns")
+        #expect(problem.code == "provider_drift")
         #expect(
-            try await onlyError(failing: "powerdns").message
+            problem.message
                 == "pipam's entries were changed there by somebody else: "
                 + "a.example.com. A and 1 more"
         )
+    }
+
+    @Test func aMissingPermissionIsReportedUntilItIsGranted() {
+        var status = ProviderStatus(name: "netbox")
+        var report = PublishingReport(provider: "netbox")
+        report.server = "NetBox 4.7"
+        report.missingPermissions = ["ipam.view_vlan"]
+        status.record(report, for: PublishingRequest(.show), atSeconds: agent.now)
+        #expect(status.problems.map(\.code) == [.providerLacksPermission])
+        report.missingPermissions = []
+        status.record(report, for: PublishingRequest(.show), atSeconds: agent.now)
+        #expect(status.problems.isEmpty)
     }
 
     @Test func warningsAreReported() async throws {

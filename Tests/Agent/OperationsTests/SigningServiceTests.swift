@@ -321,5 +321,6 @@ import Zones
         }
         #expect(ContinuousClock.now - start >= .seconds(5))
         #expect(lab.signing.results.current[apex]?.problem?.contains("ahead of") == true)
+        #expect(await lab.control.survey.overview().errors.map(\.code).contains(.zoneNotSigned))
     }
 }

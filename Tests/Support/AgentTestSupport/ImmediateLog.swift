@@ -44,13 +44,15 @@ final class ImmediateLog: CommandLog {
     func propose(_ octets: [UInt8]) async { await append(.command(octets)) }
 
     /// Appends a configuration in which these replicas vote.
-    func change(_ context: MembershipContext, voters: [UInt64]) async {
+    func change(_ context: MembershipContext, voters: [UInt64], learners: [UInt64] = []) async {
         let ids = voters.compactMap(ReplicaID.init)
+        let learners = learners.compactMap(ReplicaID.init)
         guard let last = ids.last else { preconditionFailure("nobody votes") }
         await append(
             .configuration(
-                change: .addVoter(last), context: context.encoded(),
-                now: ReplicaConfiguration(voters: ids), tookEffect: true))
+                change: learners.last.map { .addLearner($0) } ?? .addVoter(last),
+                context: context.encoded(),
+                now: ReplicaConfiguration(voters: ids, learners: learners), tookEffect: true))
     }
 
     /// Entries are applied in their order, also if several are proposed at once.

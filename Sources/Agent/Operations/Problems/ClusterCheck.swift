@@ -121,7 +121,7 @@ struct ClusterCheck: Sendable {
 }
 
 extension ReturnedHost {
-    fileprivate var problem: Problem {
+    var problem: Problem {
         Problem(
             .removedHostBack, .host(name),
             "\(name) was removed from the cluster, and runs with its old state: it "

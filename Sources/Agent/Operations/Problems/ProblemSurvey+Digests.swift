@@ -22,11 +22,17 @@ extension ProblemSurvey {
             $0.node == own.node ? nil : await Self.ask($0, cluster)
         }
         let mine = await store.read { StateReply($0) }
-        let nodes = zip(view.list, answers).map { member, answer in
-            let reported = member.node == own.node ? mine : answer
-            return ClusterStatusAnswer.NodeDigest(
-                node: ClusterNode(member),
-                digest: reported?.index == mine.index ? reported?.digest : nil)
+        let replies = zip(view.list, answers).map { ($0, $0.node == own.node ? mine : $1) }
+        return compare(replies, at: mine.index)
+    }
+
+    /// Compares the digests of the members that replied at `index`, and sets or ends the problem.
+    func compare(
+        _ replies: [(Member, StateReply?)], at index: UInt64
+    ) -> ClusterStatusAnswer.DigestComparison {
+        let nodes = replies.map { member, reply in
+            ClusterStatusAnswer.NodeDigest(
+                node: ClusterNode(member), digest: reply?.index == index ? reply?.digest : nil)
         }
         let digests = nodes.compactMap(\.digest)
         let isEqual = Set(digests).count <= 1
@@ -36,8 +42,7 @@ extension ProblemSurvey {
                 .statesDiffer, .agent, "the members' copies of the cluster's data differ")
             parts.set(isEqual ? [] : [problem], of: .digests)
         }
-        return ClusterStatusAnswer.DigestComparison(
-            index: mine.index, isEqual: isEqual, nodes: nodes)
+        return ClusterStatusAnswer.DigestComparison(index: index, isEqual: isEqual, nodes: nodes)
     }
 
     private static func ask(_ member: Member, _ cluster: ClusterRuntime) async -> StateReply? {

@@ -8,7 +8,7 @@ package final class ReplicaHost: Sendable {
     private let settings: HostSettings
     private let machine: any StateMachine
     private let mailbox: Mailbox
-    private let outlet: ReplicaOutput
+    let outlet: ReplicaOutput
     private let works: AsyncStream<Applier.Work>
     private let snapshotsToSend: AsyncStream<OutgoingMessage>
     private let isReceiving = Flag()

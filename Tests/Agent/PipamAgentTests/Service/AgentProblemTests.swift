@@ -1,0 +1,91 @@
+import AgentStatus
+import ClusterMembership
+import ConfigurationFiles
+import Foundation
+import GuestObservation
+import HTTPClient
+import Logging
+import NodeEnrolment
+import Problems
+import StateStorage
+import TestServers
+import Testing
+
+@testable import AgentTestSupport
+@testable import PipamAgent
+
+/// Problems that the agent's own services report.
+@Suite struct AgentProblemTests {
+    private let cluster = SampleCluster()
+    private let parts = PartStatus(startedSeconds: 0)
+    private let logger = Logger(label: "") { _ in SwiftLogNoOpLogHandler() }
+
+    private func load(_ text: String) throws -> ConfigurationFile.Loaded {
+        let directory = try TemporaryDirectory()
+        try directory.write(Array(text.utf8), to: "config.toml", mode: 0o600)
+        return try ConfigurationFile.load(
+            path: "\(directory.path)/config.toml", environment: [:],
+            proxmoxRoot: "\(directory.path)/no-proxmox")
+    }
+
+    @Test func onlyAnAgentWithoutAnySourceOfGuestsLacksTheAPI() throws {
+        #expect(try ConfigurationSample().load("").problems.isEmpty)
+        #expect(try load(#"observer_socket = "/run/observer""#).problems.isEmpty)
+        #expect(try load(#"cluster.role = "witness""#).problems.isEmpty)
+        // A Proxmox host is a source itself.
+        let isProxmox = FileManager.default.fileExists(atPath: "/etc/pve")
+        #expect(try load("").problems.map(\.code) == (isProxmox ? [] : [.apiNotConfigured]))
+    }
+
+    @Test func recordsOfAFormerClusterAreReportedWhileTheirListIsThere() async throws {
+        let directory = try TemporaryDirectory()
+        let folder = "\(FormerCluster.folder)/1"
+        try directory.makeDirectory(FormerCluster.folder)
+        try directory.makeDirectory(folder)
+        try directory.write([], to: "\(folder)/pipam.backup")
+        let line = "nas.example.com. 60 IN A 10.0.0.9\n"
+        try directory.write(Array(line.utf8), to: "\(folder)/records.txt")
+        let records = FormerRecords(dataDirectory: directory.path, parts: parts, logger: logger)
+        // Once cancelled, it reports what it finds and does not wait for a change.
+        let once = Task { await records.run() }
+        once.cancel()
+        await once.value
+        let problems = parts.current.problems.all
+        #expect(problems.map(\.code) == [.recordsLeftBehind])
+        #expect(problems.first?.message.contains("nas.example.com.") == true)
+        try directory.remove("\(folder)/records.txt")
+        await records.run()
+        #expect(parts.current.problems.all.isEmpty)
+    }
+
+    @Test func guestsAreNotRecordedWhileTheLogRefusesThem() async throws {
+        let guests = Programs.root.appending(path: "Tests/Demo/guests.json").path
+        let server = try await TestServer("fakepve_cluster.py", [guests, "--nodes", "3"])
+        let loaded = try load(
+            """
+            quick_interval = 1
+            mapping."example.com".networks = ["10.0.0.0/8"]
+            [proxmox]
+            url = "\(try server.text("url"))"
+            fingerprint = "\(try server.text("fingerprint"))"
+            token_id = "\(try server.text("token"))"
+            token_uuid = "\(try server.text("secret"))"
+            """)
+        let alone = try await StateStore.alone(nowSeconds: cluster.seconds)
+        defer { withExtendedLifetime((server, alone)) {} }
+        let merge = GuestMerge(loaded.configuration, cluster: cluster.id)
+        let watch = ClusterWatch(
+            source: try loaded.makeSource(cluster: cluster.id), stateStore: alone.stateStore,
+            proposer: GuestProposer(merge, stateStore: alone.stateStore),
+            configuration: loaded.configuration, fallbackHosts: [], requests: CollectionRequests(),
+            host: HostView(), assignment: { .everything }, notifier: ListNotifier { _, _ in },
+            parts: parts, logger: logger)
+        alone.log.obstacle = .notWritable(reason: "the disk is full")
+        let running = Task { await watch.run() }
+        defer { running.cancel() }
+        let codes = { parts.current.problems.problems(of: .guestReports).map(\.code) }
+        try await eventually { codes() == [.guestsNotRecorded] }
+        alone.log.obstacle = nil
+        try await eventually { codes().isEmpty }
+    }
+}
