@@ -267,7 +267,7 @@ import Testing
     }
 
     @Test func aFullDiskIsWaitedFor() async throws {
-        try Needs.root(to: "mount a file system")
+        try Needs.mounts()
         let disk = try SmallDisk(at: scratch.path, megabytes: 64)
         defer { disk.remove() }
         let node = try node(1, of: 1) {

@@ -64,7 +64,7 @@ import Testing
     }
 
     @Test func aFullDiskEndsItAndLosesNothing() throws {
-        try Needs.root(to: "mount a file system")
+        try Needs.mounts()
         let scratch = try Scratch()
         let mount = { (arguments: [String]) in
             let process = try Process.run(

@@ -88,6 +88,7 @@ import Testing
 
     @Test(arguments: ["[::1]:0", "127.0.0.2:0"])
     func otherKindsOfAddressWork(listen: String) async throws {
+        if listen.hasPrefix("[") { try Needs.listening(at: "::1") }
         let ca = try TestCA()
         try await withNode(1, ca.credentials(1)) { node in
             try await withNode(2, ca.credentials(2), listen: listen) { other in
@@ -128,6 +129,7 @@ import Testing
 
     /// Many write `[::]:8553` and have members with addresses of IPv4.
     @Test func allAddressesOfIPv6ServeIPv4Too() async throws {
+        try Needs.listening(at: "::")
         let ca = try TestCA()
         try await withNode(1, ca.credentials(1)) { node in
             try await withNode(2, ca.credentials(2), listen: "[::]:0") { other in
@@ -143,6 +145,7 @@ import Testing
     }
 
     @Test func allAddressesOfBothFamiliesShareAPort() async throws {
+        try Needs.listening(at: "::")
         let ca = try TestCA()
         let port = try FreePort.choose()
         let addresses = ["[::]:\(port)", "0.0.0.0:\(port)"]

@@ -2,14 +2,15 @@ import Glibc
 import HostNetwork
 import Inventory
 import ProxmoxGuests
+import TestServers
 import Testing
 
 /// The program as it runs on a host, with the kernel's own namespaces and links.
-@Suite(
-    .serialized, .enabled(if: geteuid() == 0, "makes network namespaces"), .timeLimit(.minutes(1)))
-struct ObserverTests {
+@Suite(.serialized, .timeLimit(.minutes(1))) struct ObserverTests {
     private static let mac = "bc:24:11:aa:bb:01"
     private static let settings = "hostname: db\nnet0: name=eth0,hwaddr=BC:24:11:AA:BB:01\n"
+
+    init() throws { try Needs.networkNamespaces() }
 
     private static func addresses(_ picture: HostPicture, _ vmid: UInt32) -> [String]? {
         picture.guests[vmid]?.inside?.first { $0.name == "eth0" }?.addresses.map(\.description)

@@ -224,8 +224,8 @@ extension HTTPClientTests {
     private static let unknownName = "pve1.invalid"
 
     /// libcurl looks names up in a thread; the end of a transfer must not wait for that thread.
-    @Test(.enabled(if: geteuid() == 0, "only root can show other files to a thread"))
-    func aSilentNameServerHoldsUpNobodyElse() async throws {
+    @Test func aSilentNameServerHoldsUpNobodyElse() async throws {
+        try Needs.mounts()
         let names = try await SilentNameServer()
         let server = try await TestServer("http_server.py")
         try await server.command(#"{"do": "answer", "path": "/x"}"#)

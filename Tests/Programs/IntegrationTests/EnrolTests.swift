@@ -136,7 +136,7 @@ import Testing
     /// Root writes the files for the owner of the data directory, who can read them.
     @Test func rootEnrolsForTheAgentsUser() throws {
         defer { remove() }
-        try Needs.root(to: "change owners")
+        try Needs.otherUsers()
         let data = directory.appendingPathComponent("a")
         try FileManager.default.createDirectory(at: data, withIntermediateDirectories: true)
         try FileManager.default.setAttributes(
@@ -167,7 +167,7 @@ import Testing
 
     @Test func aDirectoryThatCannotBeWrittenIsForLater() throws {
         defer { remove() }
-        try Needs.root(to: "mount a file system")
+        try Needs.mounts()
         let common = directory.appendingPathComponent("common")
         try FileManager.default.createDirectory(at: common, withIntermediateDirectories: true)
         try FileManager.default.setAttributes(

@@ -186,9 +186,10 @@ extension PublishingTests {
         // MARK: This host
 
         @Test func thisHost() async throws {
+            try Needs.otherUsers()
             let lab = try await PublishingLab(SampleGuest.several(1))
             let (dns, metrics) = (try PortHolder(), try PortHolder())
-            var faults = [
+            let faults = [
                 Fault(
                     name: "the DNS port is taken",
                     parts: [
@@ -201,24 +202,20 @@ extension PublishingTests {
                         "metrics: 127.0.0.1:\(metrics.port) is taken by ",
                         "; name another address in metrics.listen",
                     ], adjust: { $0.metricsPort = metrics.port }),
+                Fault(
+                    name: "no right to port 53",
+                    parts: [
+                        "name server: 127.0.0.1:53 TCP needs CAP_NET_BIND_SERVICE; grant it in "
+                            + "the unit (AmbientCapabilities) or listen on a port above 1023"
+                    ],
+                    adjust: {
+                        $0.port = 53
+                        $0.control = "group = \"nogroup\""
+                    },
+                    prepare: { agent in
+                        _ = try Command.run("chown", ["-R", "nobody", agent.directory.path])
+                    }, prefix: Self.unprivileged),
             ]
-            // Only root can start a process of another user.
-            if geteuid() == 0 {
-                faults.append(
-                    Fault(
-                        name: "no right to port 53",
-                        parts: [
-                            "name server: 127.0.0.1:53 TCP needs CAP_NET_BIND_SERVICE; grant it in "
-                                + "the unit (AmbientCapabilities) or listen on a port above 1023"
-                        ],
-                        adjust: {
-                            $0.port = 53
-                            $0.control = "group = \"nogroup\""
-                        },
-                        prepare: { agent in
-                            _ = try Command.run("chown", ["-R", "nobody", agent.directory.path])
-                        }, prefix: Self.unprivileged))
-            }
             try await expect(faults, lab.cluster, lab.powerDNS)
         }
 

@@ -3,9 +3,11 @@ import TestServers
 import Testing
 
 /// What root does for an agent that runs as another user gives nothing away.
-@Suite(.enabled(if: geteuid() == 0, "changes users")) struct RootTests {
+@Suite struct RootTests {
     private static let user = 64_990
     private let files = FileManager.default
+
+    init() throws { try Needs.otherUsers() }
 
     @Test(arguments: ["health", "reconcile", "clean"])
     func commandsWithoutAnAgentRunAsTheOwnerOfTheState(verb: String) async throws {
@@ -32,6 +34,7 @@ import Testing
 
     /// Runs the script of pipam-files.service with the groups and the directory that its unit sets.
     @Test func operatorsReadTheSettingsAndOnlyTheAgentTheToken() throws {
+        try Needs.mounts()
         let script = """
             value() { sed -n "s/^$1=//p" "$0/systemd/pipam-files.service"; }
             mount -t tmpfs tmpfs /run

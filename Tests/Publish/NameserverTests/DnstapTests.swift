@@ -30,6 +30,7 @@ import Testing
 
     @Test(arguments: ["127.0.0.1", "::1"])
     func everyTransportIsReported(address: String) async throws {
+        try Needs.listening(at: address)
         let place = try DnstapPlace()
         let reader = try await place.reader()
         let ends = Mutex<[Endpoint]>([])

@@ -4,6 +4,7 @@ import Inventory
 import Nameserver
 import Records
 import Synchronization
+import TestServers
 import Testing
 import Zones
 
@@ -112,6 +113,7 @@ import Zones
 
     @Test(arguments: ["127.0.0.1", "::1"])
     func clientsAgree(address: String) async throws {
+        try Needs.listening(at: address)
         try await withServer(Self.bigStore(), address: address) { endpoint, server in
             for question in Self.cases {
                 for client in Client.allCases {

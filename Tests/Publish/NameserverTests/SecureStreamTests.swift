@@ -39,6 +39,7 @@ struct RFC7858 {
     }
 
     @Test func addressesOfIPv6Do() async throws {
+        try Needs.listening(at: "::1")
         try await SecureServer.run(
             try longTextZones(), certificate: try MadeCertificate(), address: "::1"
         ) { running in

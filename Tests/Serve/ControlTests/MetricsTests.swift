@@ -2,6 +2,7 @@ import Control
 import ControlServing
 import HTTPClient
 import Synchronization
+import TestServers
 import Testing
 import control_fixture
 
@@ -60,6 +61,7 @@ import control_fixture
     }
 
     @Test func allAddressesOfIPv6ServeIPv4Too() async throws {
+        try Needs.listening(at: "::")
         try await withServer(host: "::") { url in
             let response = try await HTTPClient().send(HTTPRequest(.get, url + "/metrics"))
             #expect(response.status == 200)

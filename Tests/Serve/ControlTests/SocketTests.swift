@@ -291,8 +291,8 @@ import control_fixture
     }
 
     /// The test opens the mode, so that only the kernel's word on the peer decides.
-    @Test(.enabled(if: geteuid() == 0, "only root can connect as somebody else"))
-    func nonMembersAreRefusedAndMembersAdmitted() async throws {
+    @Test func nonMembersAreRefusedAndMembersAdmitted() async throws {
+        try Needs.otherUsers()
         let entry = try #require(getgrnam("daemon"))
         let group = entry.pointee.gr_gid
         try await RunningServer.with {
@@ -314,8 +314,8 @@ import control_fixture
         }
     }
 
-    @Test(.enabled(if: geteuid() == 0, "only root can connect as somebody else"))
-    func pipamctlSaysWhatAnUnauthorizedUserCanDo() async throws {
+    @Test func pipamctlSaysWhatAnUnauthorizedUserCanDo() async throws {
+        try Needs.otherUsers()
         try await RunningServer.with { server in
             let path = server.settings.socketPath
             try #require(chmod((path as NSString).deletingLastPathComponent, 0o755) == 0)

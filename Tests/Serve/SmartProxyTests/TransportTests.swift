@@ -87,6 +87,7 @@ import Testing
     /// A name is known only for the client's address of IPv4, not for `::ffff:127.0.0.1`.
     @Test(arguments: [["::"], ["::", "0.0.0.0"], ["0.0.0.0", "::"]])
     func allAddressesShareAPortAndAClientOfIPv4IsKnownAsSuch(hosts: [String]) async throws {
+        try Needs.listening(at: "::")
         let free = Mutex(UInt16(0))
         try await RunningProxy.with { proxy in free.withLock { $0 = UInt16(proxy.port) } }
         let port = free.withLock { $0 }

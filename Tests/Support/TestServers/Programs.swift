@@ -7,9 +7,9 @@ package enum Programs {
         .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
 
     /// The folder of `pipam`, `pipamctl` and `pipam-observer`: the one that `PIPAM_PROGRAMS` names,
-    /// else the one into which `make shipped` unpacks them from the package.
+    /// else that of the debug build.
     package static let shipped = URL(
-        fileURLWithPath: ProcessInfo.processInfo.environment["PIPAM_PROGRAMS"] ?? ".build/shipped",
+        fileURLWithPath: ProcessInfo.processInfo.environment["PIPAM_PROGRAMS"] ?? ".build/debug",
         relativeTo: root
     ).absoluteURL
 
