@@ -4,15 +4,18 @@ SHELL := /bin/bash
 
 # Debian's packages: what the sources need, and what the Swift toolchain needs.
 SOURCE_PACKAGES := $(shell cut -d ' ' -f 1 tools/build-packages)
-BUILD_PACKAGES := $(SOURCE_PACKAGES) ca-certificates libncurses6 libsqlite3-0 libxml2 tzdata
-# SwiftPM compiles all manifests again if any variable has changed, so it does not get those of make.
-# It leaves folders in TMPDIR. Huge pages save the compiler a tenth of its time, and tcmalloc more.
+# Huge pages save the compiler a tenth of its time, and tcmalloc more.
 TCMALLOC := libtcmalloc-minimal4$(if $(filter 12.%,$(file < /etc/debian_version)),,t64)
+BUILD_PACKAGES := $(SOURCE_PACKAGES) ca-certificates git libncurses6 libsqlite3-0 libxml2 tzdata $(TCMALLOC)
+# SwiftPM compiles all manifests again if any variable has changed, so it does not get those of make.
+# It leaves folders in TMPDIR.
 SWIFT := env $(addprefix -u ,MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES MAKE_TERMOUT MAKE_TERMERR SHLVL \
-    OLDPWD ARGS DEMO FINAL JOBS ONCE ONLY PRODUCTS PIPAM_PROGRAMS) \
-    LD_PRELOAD=$(wildcard /usr/lib/$(shell uname -m)-linux-gnu/libtcmalloc_minimal.so.4) \
-    TMPDIR=$(CURDIR)/.build/tmp GLIBC_TUNABLES=glibc.malloc.hugetlb=1 swift
-# ONCE=1 is quicker for a checkout that nobody edits or debugs afterwards.
+    OLDPWD ARGS DEMO FINAL JOBS OLD ONCE ONLY PRODUCTS STAGES PIPAM_NO_SKIPS PIPAM_PROGRAMS PIPAM_SEEDS) \
+    LD_PRELOAD=libtcmalloc_minimal.so.4 \
+    TMPDIR="$(CURDIR)/.build/tmp" GLIBC_TUNABLES=glibc.malloc.hugetlb=1 swift
+# ONCE=1 is quicker for a checkout that nobody edits or debugs afterwards. A change of it
+# compiles everything again, so the checkout keeps it until it is given as ONCE=.
+ONCE ?= $(file < .build/once)
 DEBUG := $(SWIFT) build $(if $(ONCE),-debug-info-format none $(addprefix -Xswiftc ,\
     -whole-module-optimization -disable-batch-mode -num-threads 2 -no-emit-module-separately-wmo \
     -index-ignore-system-modules))
@@ -25,7 +28,7 @@ RELEASE := $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath
     -Xlinker -z -Xlinker now -Xcc -ffile-prefix-map=$(CURDIR)=. \
     $(addprefix -Xswiftc ,-file-prefix-map $(CURDIR)=.) $(foreach library,$(UNLINKED),\
     $(addprefix -Xswiftc ,-Xfrontend -disable-autolink-library -Xfrontend $(library)))
-LINTERS := eslint node-typescript python3-venv python3-yaml shellcheck
+LINTERS := eslint node-typescript patch python3-venv python3-yaml shellcheck
 SECONDS ?= 600
 # Builds the three programs in one run, or only those that PRODUCTS names.
 build_with = $(if $(PRODUCTS),$(foreach name,$(PRODUCTS),$1 --product $(name) &&) true,PIPAM_TESTS= $1)
@@ -44,6 +47,7 @@ dependencies: ## Install Debian's packages that swift build needs (asks sudo)
 	@tools/install-packages $(BUILD_PACKAGES)
 	@tools/check-swift
 	@mkdir -p .build/tmp
+	@[ '$(ONCE)' = '$(file < .build/once)' ] || echo '$(ONCE)' > .build/once
 
 .PHONY: libraries
 libraries:
@@ -138,9 +142,14 @@ netbox-test: servers $(PROGRAMS) ## Show guests at a real NetBox (ARGS="--guests
 	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/claim_networks.py
 	.build/servers/bin/python Tests/Scenarios/ipam/ipam_servers.py --program $(PIPAM_PROGRAMS)/pipam
 
+BENCHMARKS := collect-bench powerdns-bench netbox-bench cluster-bench zone-server dns-bench
+
+.PHONY: build-benchmarks
+build-benchmarks: dependencies
+	@$(foreach name,$(BENCHMARKS),PIPAM_BENCHMARKS=1 $(RELEASE) --product $(name) &&) true
+
 .PHONY: bench
-bench: BENCHED := $(if $(filter netbox,$(ONLY)),netbox-bench,collect-bench powerdns-bench netbox-bench \
-    cluster-bench zone-server dns-bench)
+bench: BENCHED := $(if $(filter netbox,$(ONLY)),netbox-bench,$(BENCHMARKS))
 # It builds its programs itself, and no package.
 bench: export PIPAM_PROGRAMS := $(CURDIR)/.build/release
 bench: servers ## Measure against others (ONLY=name for one of them, ARGS= for its options)
@@ -174,12 +183,15 @@ mutants: dependencies ## Plant faults and demand that simulation or model finds 
 
 include Tests/Fuzz/rules.mk
 
+# swift format opens all its files at once, and a user may have only 1,024 open.
+on_swift_files := tools/project-files | grep '\.swift$$' | xargs -n 500 -d '\n'
+
 .PHONY: lint
 lint: BUILD_PACKAGES += $(LINTERS)
 lint: dependencies ## Check Swift's format and the scripts; TidyTests checks the walls between modules
-	swift format lint --strict --recursive --parallel Dependencies Plugins Sources Tests Package.swift
+	@set -o pipefail; $(on_swift_files) swift format lint --strict --parallel
 	@Tests/Lint/run
 
 .PHONY: format
 format: ## Bring the sources into the format
-	swift format --in-place --recursive --parallel Dependencies Plugins Sources Tests Package.swift
+	@set -o pipefail; $(on_swift_files) swift format --in-place --parallel

@@ -1,37 +1,53 @@
-# The three tiers of tests: `check` after every edit, `test` for every change, `test-long` for a
-# release. Tests/Runner builds what the chosen tests need, and runs them.
+# The tiers of tests, which CONTRIBUTING.md describes. Tests/Runner builds what the chosen tests need,
+# and runs them.
 
-run_tests = exec python3 -B Tests/Runner/main.py $@ $(ONLY) $(if $(JOBS),--jobs $(JOBS)) \
+# The runner gets Debian's Python, since another one in PATH may be too old.
+define run_tests
+tools/check-swift --early
+tools/phase packages "Installing what is missing from Debian, with no service enabled" \
+    tools/install-packages $(BUILD_PACKAGES) python3
+exec /usr/bin/python3 -B Tests/Runner/main.py $@ $(ONLY) $(if $(JOBS),--jobs $(JOBS)) \
     $(if $(ARGS),-- $(ARGS))
+endef
+
+# These share one debug build, unless the caller names other programs.
+check test test-system update-test: PIPAM_PROGRAMS := \
+    $(if $(filter file,$(origin PIPAM_PROGRAMS)),.build/debug,$(PIPAM_PROGRAMS))
+check test: BUILD_PACKAGES += $(LINTERS)
+test-system test-shipped: BUILD_PACKAGES += debhelper mmdebstrap
 
 .PHONY: check
-check: BUILD_PACKAGES += $(LINTERS)
-check: PIPAM_PROGRAMS := $(if $(filter file,$(origin PIPAM_PROGRAMS)),.build/debug,$(PIPAM_PROGRAMS))
-check: test-dependencies ## Lint, and the suites without servers; ONLY=name runs any suite or scenario
+check: ## Lint, and the quickest suites; ONLY=name runs any suite or scenario
 	@$(run_tests)
 
 .PHONY: test
-test: BUILD_PACKAGES += debhelper mmdebstrap $(LINTERS) $(TCMALLOC)
-test: test-dependencies ## Everything that a change must pass, with the programs of the package (root)
+test: ## Lint, all tests that need no server and no root, and the demo
+	@$(run_tests)
+
+.PHONY: test-system
+test-system: ## The other tests: real servers, the browser, an installation (root)
+	@Tests/Runner/check-rights $@
+	@$(run_tests)
+
+.PHONY: test-release
+test-release: ## All that a release must pass beyond those (STAGES=some of them, OLD=earlier.deb; root)
+	@Tests/Runner/check-rights $@
+	@Tests/Runner/release $(STAGES)
+
+.PHONY: test-shipped
+test-shipped: ## Build the package, and run the scenarios on its programs (root)
+	@Tests/Runner/check-rights $@
 	@$(run_tests)
 
 .PHONY: test-long
-test-long: BUILD_PACKAGES += debhelper user-mode-linux python3
-test-long: test-dependencies ## The rest, before a release: more seeds, long scenarios, fuzzers (root)
+test-long: BUILD_PACKAGES += debhelper user-mode-linux
+test-long: ## More seeds, long scenarios and fuzzers, on the package's programs (root)
+	@Tests/Runner/check-rights $@
 	@$(run_tests)
 
 .PHONY: update-test
 update-test: ## Dynamic updates at three agents, also from Kea, certbot and Traefik (root)
-	@$(MAKE) --no-print-directory test ONLY="cluster_updates cluster_update_clients"
-
-.PHONY: test-dependencies
-test test-long: NEEDS_ROOT := yes
-test-dependencies:
-	@tools/check-swift --early
-	@[ -z "$(NEEDS_ROOT)" ] || [ "$$(id -u)" = 0 ] || \
-	    { echo "These tests need root, for network namespaces; make check does not." >&2; exit 1; }
-	@tools/phase packages "Installing what is missing from Debian, with no service enabled" \
-	    tools/install-packages $(BUILD_PACKAGES)
+	@$(MAKE) --no-print-directory test-system ONLY="cluster_updates cluster_update_clients"
 
 .PHONY: reference
 reference: ## Write openapi.yaml, the page's types, and the keys, codes and commands of the manual

@@ -1,4 +1,4 @@
-"""Builds what the chosen tests need, and runs them. `make check`, `test` and `test-long` call it.
+"""Builds what the chosen tests need, and runs them. The targets of Tests/rules.mk call it.
 
 main.py TIER [NAME ...] [--jobs N] [-- ARGUMENTS OF THE SCENARIOS]
 """
@@ -6,27 +6,39 @@ main.py TIER [NAME ...] [--jobs N] [-- ARGUMENTS OF THE SCENARIOS]
 import argparse
 import contextlib
 import difflib
+import os
 import signal
+import subprocess
 import sys
 from dataclasses import replace
 
+import progress
 import report
 import schedule
-from parts import LOGS, PROGRAMS, ROOT, Part, Scenario, Suite
+from parts import IS_DEBUG, IS_SHIPPED, LOGS, LONG, ROOT, SYSTEM, Part, Scenario, Suite
 from scenarios import SCENARIOS
 from schedule import CORES, Phase
-from suites import SUITES, TARGETS, suite
+from suites import SUITES, TARGETS, shards, suite
 
 PARTS = [*SUITES, *SCENARIOS]
-IS_SHIPPED = PROGRAMS == (ROOT / ".build/shipped").resolve()
-IS_DEBUG = PROGRAMS == (ROOT / ".build/debug").resolve()
+TIERS = ("check", "test", "test-system", "test-shipped", "test-long")
+
+
+def of_tier(tier: str) -> list[Part]:
+    if tier == "test-shipped":
+        return [part for part in PARTS if "programs" in part.needs and part.tiers != LONG]
+    return [part for part in PARTS if tier in part.tiers]
 
 
 def named(name: str) -> list[Part]:
     """A part, all variants of a script, a folder of scenarios, or some tests of a suite."""
+    if name in TARGETS:
+        return shards(suite(name))
+    if name == "seeds":
+        return [part for part in PARTS if isinstance(part, Suite) and part.all_seeds]
     if exact := [part for part in PARTS if part.name == name]:
         return exact
-    if family := [part for part in PARTS if "test" in part.tiers and name in families(part)]:
+    if family := [part for part in PARTS if part.tiers != LONG and name in families(part)]:
         return family
     if name.partition(".")[0] in TARGETS:
         return [suite(name)]
@@ -46,13 +58,17 @@ def with_arguments(part: Part, arguments: list[str]) -> Part:
     return replace(part, command=(*part.command, *arguments), expect=None, seconds=20_000)
 
 
-def phases_for(parts: list[Part]) -> list[Phase]:
+def phases_for(parts: list[Part], builds_all: bool) -> list[Phase]:
+    """With `builds_all`, suites that do not run are compiled too, so that tiers share a build."""
     needs = {need for part in parts for need in part.needs}
     phases = []
     if "servers" in needs:
         is_long = any("test-long" in part.tiers for part in parts)
         command = ("Tests/Servers/install", *["long"] * is_long)
         phases.append(Phase("servers", "installing the servers", command))
+    if "demo-servers" in needs:
+        command = ("Tests/Servers/install", "demo")
+        phases.append(Phase("demo-servers", "installing the demo's servers", command, ("servers",)))
     if "tests" in needs or "programs" in needs:
         phases.append(Phase("fetch", "fetching Swift packages", ("make", "fetch")))
     if "tests" in needs:
@@ -60,34 +76,45 @@ def phases_for(parts: list[Part]) -> list[Phase]:
         products = ["pipamPackageTests"] * bool(targets)
         products += sorted({helper for part in parts for helper in part.helpers})
         command = ("make", "build", f"PRODUCTS={' '.join(products)}")
-        if targets == TARGETS:
+        if builds_all:
             command = ("make", "build-tests")
         elif targets:
             command += (f"PIPAM_TESTS={','.join(targets)}",)
         # apt may replace a header that the compiler reads.
-        phases.append(Phase("tests", "compiling the tests", command, ("fetch", "servers")))
+        earlier = tuple(phase.name for phase in phases)
+        phases.append(Phase("tests", "compiling the tests", command, earlier))
     # SwiftPM runs one build at a time. Programs in any other folder are taken as they are.
     earlier = tuple(phase.name for phase in phases)
     if "programs" in needs and IS_SHIPPED:
         phases.append(Phase("programs", "building the package", ("make", "shipped"), earlier))
     elif "programs" in needs and IS_DEBUG:
-        phases.append(Phase("programs", "compiling the programs", ("make", "build"), earlier))
+        # Once all tests are built, so are the programs, and this finds nothing to do.
+        command = ("make", "build-tests" if builds_all else "build")
+        phases.append(Phase("programs", "compiling the programs", command, earlier))
     return phases
+
+
+def return_files() -> None:
+    """After root has run tests in a user's checkout, that user can still build there."""
+    owner = ROOT.stat()
+    if os.geteuid() == 0 and owner.st_uid != 0:
+        # The root file systems of `make vm-test` keep their owners.
+        made = [path for path in (ROOT / ".build").iterdir() if path.name != "machines"]
+        chown = ["chown", "--no-dereference", "--from=0", f"{owner.st_uid}:{owner.st_gid}"]
+        subprocess.run([*chown, ROOT / ".build"], check=False)
+        subprocess.run([*chown, "--recursive", *made], check=False)
 
 
 def main(words: list[str]) -> bool:
     end = words.index("--") if "--" in words else len(words)
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("tier", choices=("check", "test", "test-long"))
+    parser.add_argument("tier", choices=TIERS)
     parser.add_argument("names", nargs="*")
     parser.add_argument("--jobs", type=int, help="how many parts run at a time")
     options = parser.parse_args(words[:end])
     names = " ".join(options.names).replace(",", " ").split()
-    parts = list(dict.fromkeys(part for name in names for part in named(name))) or [
-        part
-        for part in PARTS
-        if options.tier in part.tiers and (IS_SHIPPED or part.name != "install")
-    ]
+    parts = list(dict.fromkeys(part for name in names for part in named(name)))
+    parts = parts or of_tier(options.tier)
     if arguments := words[end + 1 :]:
         parts = [with_arguments(part, arguments) for part in parts]
 
@@ -95,12 +122,17 @@ def main(words: list[str]) -> bool:
     print(f"Building and testing. All output goes to {LOGS.relative_to(ROOT)}.")
     jobs = options.jobs or (CORES if options.tier == "test-long" else 3 * CORES)
     outcomes = []
-    with contextlib.closing(schedule.run(phases_for(parts), parts, jobs)) as run:
+    phases = phases_for(parts, builds_all=not names and options.tier != "check")
+    with contextlib.closing(schedule.run(phases, parts, jobs, progress.show)) as run:
         for outcome in run:
+            progress.clear()
             report.print_outcome(outcome)
             outcomes.append(outcome)
     report.print_times(outcomes)
-    return report.print_verdict(outcomes, len(parts))
+    has_passed = report.print_verdict(outcomes, len(parts), not os.environ.get("PIPAM_NO_SKIPS"))
+    if options.tier == "test" and not names:
+        report.print_left(outcomes, sum(scenario.tiers == SYSTEM for scenario in SCENARIOS))
+    return has_passed
 
 
 if __name__ == "__main__":
@@ -111,3 +143,5 @@ if __name__ == "__main__":
         sys.exit(not main(sys.argv[1:]))
     except KeyboardInterrupt:
         sys.exit("interrupted")
+    finally:
+        return_files()

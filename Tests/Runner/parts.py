@@ -8,11 +8,19 @@ from dataclasses import dataclass
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LOGS = ROOT / ".build/logs"
 SERVERS = ROOT / ".build/servers"
-PROGRAMS = (ROOT / os.environ.get("PIPAM_PROGRAMS", ".build/shipped")).resolve()
+PROGRAMS = (ROOT / os.environ.get("PIPAM_PROGRAMS", ".build/debug")).resolve()
+IS_SHIPPED = PROGRAMS == (ROOT / ".build/shipped").resolve()
+IS_DEBUG = PROGRAMS == (ROOT / ".build/debug").resolve()
+# The targets of make that run a part. `make test-shipped` runs those that start the programs.
+QUICK = ("check", "test")
+PLAIN = ("test",)
+SYSTEM = ("test-system",)
 LONG = ("test-long",)
 # Lines of a log that begin so are printed again at the end of the run.
 REPEATED = "repeated, since a wait ran out of time: "
-SKIPPED = "skipped, since this machine lacks "
+SKIPPED = "skipped: "
+# A suite's log has this line with two numbers.
+COUNTED = "tests run, and left to make test-system: "
 # More repeated tests than these in one run are no accident.
 MAXIMUM_REPEATED = 5
 
@@ -25,8 +33,8 @@ class Failure(Exception):
 class Part:
     name: str
     # The targets of make that run it.
-    tiers: tuple[str, ...] = ("test",)
-    # The phases that come before it: servers, tests, programs.
+    tiers: tuple[str, ...] = SYSTEM
+    # The phases that come before it: demo-servers, servers, tests, programs.
     needs: tuple[str, ...] = ()
     # Programs of Tests/Support that it starts.
     helpers: tuple[str, ...] = ()
@@ -50,6 +58,10 @@ class Suite(Part):
     # (1, 3) is the second third of the tests.
     shard: tuple[int, int] = (0, 1)
     all_seeds: bool = False
+    # As under plain `swift test`, a test that starts a program or needs root skips itself.
+    is_plain: bool = False
+    # It leaves out the tests that a plain run of this build has run.
+    is_rest: bool = False
 
     @property
     def target(self) -> str:
@@ -58,7 +70,7 @@ class Suite(Part):
 
 @dataclass(frozen=True)
 class Scenario(Part):
-    """A script that ends with 0 if all is well."""
+    """A script that ends with 0 if all is well. To skip, it prints why and ends with 77."""
 
     command: tuple[str, ...] = ()
     # The folder of Tests/Scenarios.

@@ -4,7 +4,7 @@ import itertools
 import os
 import re
 
-from parts import MAXIMUM_REPEATED, REPEATED, ROOT, SKIPPED, Part, log_of
+from parts import COUNTED, MAXIMUM_REPEATED, REPEATED, ROOT, SKIPPED, Part, log_of
 from sandbox import LOGS_FOLLOW
 from schedule import Outcome, Phase
 
@@ -12,9 +12,9 @@ SLOWEST = 10
 SHOWN_LINES, SHOWN_LOG_LINES, SHOWN_COLUMNS = 60, 5, 2000
 # The verdict repeats so many, since a CI service may show only the end of the output.
 VERDICT_LINES = 10
-# Tests that begin or pass, and the compiler's progress.
+# Tests that begin, pass or are left out, and the compiler's progress.
 ROUTINE = re.compile(
-    r"(?:[◇✔]|ok) |.*\) started\.$|\[\d+/\d+\] |warning: .* is not used by any target"
+    r"(?:[◇✔➜]|ok) |.*\) started\.$|\[\d+/\d+\] |warning: .* is not used by any target"
 )
 ERROR = re.compile("✘ |: error: |^FAILED ")
 
@@ -25,6 +25,16 @@ def clock(seconds: float) -> str:
 
 def log_text(outcome: Outcome) -> str:
     return log_of(outcome.job.name).read_text(errors="replace")
+
+
+def is_skipped(outcome: Outcome) -> bool:
+    return f"{SKIPPED}{outcome.job.name}: " in log_text(outcome)
+
+
+def swift_tests(outcomes: list[Outcome]) -> tuple[int, int]:
+    """How many Swift tests ran, and how many were left to `make test-system`."""
+    counts = re.findall(rf"{COUNTED}(\d+) (\d+)", "".join(map(log_text, outcomes)))
+    return sum(int(run) for run, _ in counts), sum(int(left) for _, left in counts)
 
 
 def row(title: str, seconds: float, cpu_seconds: float) -> str:
@@ -52,7 +62,7 @@ def indented(lines: list[str]) -> list[str]:
 
 def print_outcome(outcome: Outcome) -> None:
     if outcome.has_passed:
-        print("skipped" if log_text(outcome).startswith(SKIPPED) else "ok     ", row_of(outcome))
+        print("skipped" if is_skipped(outcome) else "ok     ", row_of(outcome))
         return
     print("FAILED ", row_of(outcome))
     lines = said_by(outcome, SHOWN_LINES)
@@ -80,10 +90,10 @@ def print_times(outcomes: list[Outcome]) -> None:
     print("The slowest parts:", *map(row_of, slowest), sep="\n        ")
 
 
-def print_verdict(outcomes: list[Outcome], planned: int) -> bool:
+def print_verdict(outcomes: list[Outcome], planned: int, allows_skips: bool = True) -> bool:
     """Returns whether the run has passed."""
     lines = [line for outcome in outcomes for line in log_text(outcome).splitlines()]
-    skipped = [line for line in lines if line.startswith(SKIPPED)]
+    skipped = sorted({line for line in lines if line.startswith(SKIPPED)})
     repeated = [line for line in lines if line.startswith(REPEATED)]
     failures = []
     for outcome in outcomes:
@@ -93,10 +103,23 @@ def print_verdict(outcomes: list[Outcome], planned: int) -> bool:
             failures += indented(said_by(outcome, VERDICT_LINES))
     if len(repeated) > MAXIMUM_REPEATED:
         failures.append(f"FAILED: more than {MAXIMUM_REPEATED} tests had to be repeated")
+    if skipped and not allows_skips:
+        failures.append("FAILED: tests were skipped, and PIPAM_NO_SKIPS is set")
+    skipped_parts = sum(map(is_skipped, outcomes))
     passed = sum(outcome.has_passed for outcome in outcomes if isinstance(outcome.job, Part))
     print("", *skipped, *repeated, *failures, sep="\n")
     print(
-        f"parts: {planned}, passed: {passed - len(skipped)}, skipped: {len(skipped)}, "
+        f"parts: {planned}, passed: {passed - skipped_parts}, skipped: {skipped_parts}, "
         f"repeated tests: {len(repeated)}"
     )
+    if count := swift_tests(outcomes)[0]:
+        print(f"{count} Swift tests ran, {len(skipped) - skipped_parts} were skipped.")
     return not failures and passed == planned
+
+
+def print_left(outcomes: list[Outcome], scenarios: int) -> None:
+    if left := swift_tests(outcomes)[1]:
+        print(
+            f"Left to make test-system: {left} Swift tests and {scenarios} scenarios, "
+            "which start servers or need root."
+        )

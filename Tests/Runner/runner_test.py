@@ -3,25 +3,24 @@
 import contextlib
 import io
 import pathlib
+import re
+import shutil
+import subprocess
 import sys
 import tempfile
 import unittest
 
+import ledger
 import parts
 import report
 import schedule
 from expectations import says
 from processes import children, finish
-from scenarios import SCENARIOS, shell
+from scenarios import SCENARIOS, SCRIPTS, shell
+from suites import SUITES, TARGETS
 
 sys.path.append(str(parts.ROOT / "Tests/Servers"))
 from cluster_scenario import WaitTimedOut, wait  # noqa: E402
-
-# Scenarios that need what `make test` lacks; docs/development/TESTING.md says how they are run.
-BY_HAND = """
-    dns_amplification ipam_servers mixed_cluster netbox_guests netbox_review netbox_vlans
-    upgrade_cluster
-""".split()
 
 
 class RunnerTests(unittest.TestCase):
@@ -78,10 +77,50 @@ class RunnerTests(unittest.TestCase):
         self.assertRaises(AssertionError, wait, "wrong", self.fail, 5)
         self.assertRaises(WaitTimedOut, wait, "not up yet", lambda: open("/nowhere/socket"), 0.1)
 
-    def test_no_scenario_is_forgotten(self):
-        scripts = {path.stem for path in parts.ROOT.glob("Tests/Scenarios/*/*") if path.is_file()}
+    def test_a_skip_is_named_and_fails_where_none_is_allowed(self):
+        outcomes = list(schedule.run([], [shell("one", "echo no kernel; exit 77", ())], 1))
+        with contextlib.redirect_stdout(io.StringIO()) as output:
+            self.assertTrue(report.print_verdict(outcomes, 1))
+            self.assertFalse(report.print_verdict(outcomes, 1, allows_skips=False))
+        self.assertIn("one: no kernel\nparts: 1, passed: 0, skipped: 1", output.getvalue())
+
+    def test_the_ledger_holds_for_one_build(self):
+        ledger.FOLDER = parts.LOGS
+        program = parts.LOGS / "tests"
+        program.write_text("one build")
+        self.assertEqual(ledger.noted(program, "ATests"), set())
+        ledger.note(program, "ATests", {"a()"})
+        self.assertEqual(ledger.noted(program, "ATests"), {"a()"})
+        program.write_text("another build")
+        self.assertEqual(ledger.noted(program, "ATests"), set())
+
+    def test_no_suite_is_forgotten(self):
+        manifest = (parts.ROOT / "Package.swift").read_text()
+        self.assertEqual(sorted(re.findall(r'suite\(\s*"(?:\w+/)?(\w+)"', manifest)), TARGETS)
+        in_ci = [suite for suite in SUITES if {"test", "test-system"} & set(suite.tiers)]
+        self.assertEqual({suite.tests for suite in in_ci if not suite.is_plain}, set(TARGETS))
+
+    def test_every_script_is_in_a_tier_or_has_its_command_in_the_manual(self):
         listed = {scenario.name.partition("-")[0] for scenario in SCENARIOS}
-        self.assertEqual(scripts - listed, set(BY_HAND))
+        manual = (parts.ROOT / "docs/development/TESTING.md").read_text()
+        by_hand = re.findall(r"^\| `(\w+)\.py` \|.*`.+`", manual, re.MULTILINE)
+        self.assertEqual(SCRIPTS.keys() - listed, set(by_hand))
+
+    def test_only_the_projects_own_files_are_checked(self):
+        root = parts.LOGS
+        own = [".gitignore", "tools/project-files", "tools/root-entries"]
+        for name in ("test.log", "venv/a.py", "tools/a.py.orig", "tools/a.log", "tools/untracked"):
+            (root / name).parent.mkdir(exist_ok=True)
+            (root / name).touch()
+        for name in own:
+            shutil.copy(parts.ROOT / name, root / name)
+
+        def listed():
+            return subprocess.check_output([root / "tools/project-files"], text=True).split()
+
+        self.assertEqual(listed(), [*own, "tools/untracked"])
+        subprocess.run("git init --quiet && git add venv", shell=True, cwd=root, check=True)
+        self.assertEqual(listed(), [*own, "tools/untracked", "venv/a.py"])
 
 
 if __name__ == "__main__":

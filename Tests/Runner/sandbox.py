@@ -3,17 +3,22 @@
 import ctypes
 import os
 import pathlib
+import resource
 import signal
 import subprocess
 import tempfile
 
 import swift_tests
-from parts import PROGRAMS, REPEATED, SERVERS, SKIPPED, Failure, Part, Scenario, Suite
+from parts import PROGRAMS, REPEATED, SERVERS, SKIPPED, Failure, Part, Scenario, Suite, log_of
 from processes import finish, kill_children
 
 # The status of a scenario after a wait that ran out of time (EX_TEMPFAIL).
 TIMED_OUT = 75
+# The status of a scenario that cannot run on this machine, as in Automake.
+CANNOT_RUN = 77
 CLONE_NEWNS = 0x20000
+# A login allows 1,024, which tests with many connections pass; a container may allow a billion.
+OPEN_FILES = 20_000
 ENDING_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGALRM)
 # What a failure keeps of the logs that programs wrote to the temporary folder.
 KEPT_LOGS, KEPT_LINES = 12, 100
@@ -56,6 +61,9 @@ def run(part: Part) -> bool:
 
 def separate(part: Part, scratch: pathlib.Path) -> None:
     """Gives this process an environment of its own, and mounts that end with it if it may."""
+    os.umask(0o022)
+    most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (min(OPEN_FILES, most_files), most_files))
     builds = isinstance(part, Scenario) and part.builds
     if not builds:
         for name in list(os.environ):
@@ -80,12 +88,16 @@ def separate(part: Part, scratch: pathlib.Path) -> None:
 
 def run_scenario(scenario: Scenario) -> None:
     if scenario.requires and not (SERVERS / scenario.requires).exists():
-        print(f"{SKIPPED}.build/servers/{scenario.requires}: {scenario.name}")
+        print(f"{SKIPPED}{scenario.name}: this machine lacks .build/servers/{scenario.requires}")
         return
     status, output = attempt(scenario)
     if status == TIMED_OUT:
         print(REPEATED + scenario.name, flush=True)
         status, output = attempt(scenario)
+    if status == CANNOT_RUN:
+        reason = log_of(scenario.name).read_text(errors="replace").strip().rpartition("\n")[2]
+        print(f"{SKIPPED}{scenario.name}: {reason}")
+        return
     if status != 0:
         raise Failure(f"it ended with {status}")
     try:

@@ -1,4 +1,4 @@
-"""The scenarios that `make test` and `make test-long` run. Each script says what it checks."""
+"""The scenarios, in `make test-system` unless `tiers` is given. Each script says what it checks."""
 
 import functools
 import shlex
@@ -11,20 +11,25 @@ from expectations import (
     says,
     taken_and_refused,
 )
-from parts import LONG, PROGRAMS, ROOT, SERVERS, Scenario
+from parts import IS_SHIPPED, LONG, PLAIN, PROGRAMS, QUICK, ROOT, SERVERS, SYSTEM, Scenario
 
 PYTHON = str(SERVERS / "bin/python")
 # The namespaces end with the script, so that the machine itself is not touched.
 ISOLATED = ("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc")
-SHIPPED = shlex.quote(str(PROGRAMS))
+# The folder of the programs, as a word of the shell.
+FOLDER = shlex.quote(str(PROGRAMS))
 ZONE_SERVER = shlex.quote(str(ROOT / ".build/debug/zone-server"))
 TOFU = "tofu/bin/tofu"
+SCRIPTS = {
+    path.stem: path
+    for path in ROOT.glob("Tests/Scenarios/*/[a-z]*[a-z0-9]")
+    if path.is_file() and path.suffix in ("", ".py")
+}
 
 
 def script(name: str, words: str = "", before: tuple[str, ...] = (), **fields) -> Scenario:
     """A script of Tests/Scenarios; in the name, a hyphen sets a variant apart from the file."""
-    stem = name.partition("-")[0]
-    (path,) = (path for path in ROOT.glob("Tests/Scenarios/*/*") if path.stem == stem)
+    path = SCRIPTS[name.partition("-")[0]]
     python = [PYTHON] if path.suffix == ".py" else []
     command = (*before, *python, str(path), *shlex.split(words))
     fields.setdefault("needs", ("servers", "programs"))
@@ -33,7 +38,7 @@ def script(name: str, words: str = "", before: tuple[str, ...] = (), **fields) -
 
 def cluster(name: str, words: str = "", **fields) -> Scenario:
     """A script that starts agents on a network of its own."""
-    return script(name, f"--program {SHIPPED}/pipam {words}", ISOLATED, **fields)
+    return script(name, f"--program {FOLDER}/pipam {words}", ISOLATED, **fields)
 
 
 def shell(name: str, line: str, needs=("servers", "programs"), **fields) -> Scenario:
@@ -76,21 +81,22 @@ SCENARIOS = [
     cluster("cluster_runbook", seconds=90),
     script("unreachable_host", seconds=40),
     # commands
+    script("api_contract", tiers=LONG, seconds=300),
     script("control_lists"),
     script("every_edit", seconds=50),
     script("whole_entries", seconds=40),
     *(
         script(
             f"mutated_inputs-{kind}",
-            f"--programs {SHIPPED} --only {kind}",
+            f"--programs {FOLDER} --only {kind}",
             expect=taken_and_refused(kind),
-            tiers=("test",) if kind == "guests" else LONG,
+            tiers=SYSTEM if kind == "guests" else LONG,
             seconds=60,
             computes=True,
         )
         for kind in ("settings", "guests", "commands")
     ),
-    script("mutated_inputs-more", f"--programs {SHIPPED} --rounds 10", tiers=LONG, seconds=1800),
+    script("mutated_inputs-more", f"--programs {FOLDER} --rounds 10", tiers=LONG, seconds=1800),
     script("network_origins", seconds=130),
     script("operator_edits"),
     script("sdn_networks"),
@@ -144,8 +150,7 @@ SCENARIOS = [
         for n in (1, 2)
     ),
     *(script(f"host_prefixes-{way}", way, seconds=180) for way in ("radvd", "dnsmasq", "flood")),
-    script("host_replay", "--every 3", seconds=70, computes=True),
-    script("host_replay-all", tiers=LONG, seconds=200),
+    script("host_replay", seconds=200, computes=True),
     script("host_replay-pauses", "--pauses", tiers=LONG, seconds=600),
     # ipam
     script("claim_networks"),
@@ -159,33 +164,39 @@ SCENARIOS = [
     script("page_modules"),
     script("page_scan"),
     # problems
-    script("problems", seconds=200, computes=True),
+    script("problems", seconds=400, computes=True),
     script("problems-slow", "--slow", tiers=LONG, seconds=900),
     # setup
     script("own_domains"),
     script("reverse_proxy", seconds=80),
     script("laptop_names-check", "check", seconds=90),
     script("laptop_names-watch", "watch", seconds=180),
-    script("firewall_and_page", SHIPPED, seconds=40),
-    script("first_setup", SHIPPED),
+    script("firewall_and_page", FOLDER, seconds=40),
+    script("first_setup", FOLDER),
     script("manual_output", before=ISOLATED, seconds=40),
-    script("proxmox_host", SHIPPED, seconds=60),
-    script("three_hosts", SHIPPED, seconds=40),
+    script("proxmox_host", FOLDER, seconds=60),
+    script("three_hosts", FOLDER, seconds=40),
     # upgrades
     script("released_answers", before=ISOLATED),
     script("released_commands", before=ISOLATED, seconds=60),
-    script("released_state", seconds=300),
+    script("released_state", seconds=400),
     # Outside Tests/Scenarios
-    shell("lint", "make lint", (), tiers=("check", "test"), computes=True, builds=True),
-    shell("runner", "python3 Tests/Runner/runner_test.py", (), tiers=("check", "test")),
+    shell("lint", "make lint", (), tiers=QUICK, computes=True, builds=True),
+    shell("runner", "python3 Tests/Runner/runner_test.py", (), tiers=QUICK),
     shell(
         "api_reference",
         "python3 Tests/Reference/main.py",
         ("tests",),
-        tiers=("check", "test"),
+        tiers=QUICK,
         helpers=("control-fixture",),
     ),
-    shell("demo", f"PIPAM={SHIPPED}/pipam .build/servers/bin/python Tests/Demo/demo.py"),
+    shell("mutants_apply", "Tests/Mutants/run --check", (), tiers=QUICK),
+    shell(
+        "demo",
+        f"PIPAM={FOLDER}/pipam .build/servers/bin/python Tests/Demo/demo.py",
+        ("demo-servers", "programs"),
+        tiers=PLAIN,
+    ),
     shell(
         "host_benchmark",
         "GUESTS=20 CHANGES=10 REST_SECONDS=0 .build/servers/bin/python Benchmarks/host/run",
@@ -198,7 +209,13 @@ SCENARIOS = [
         ),
         seconds=60,
     ),
-    shell("install", "make install-test", seconds=100, computes=True, builds=True),
-    shell("layouts", f"LAYOUTS=optional Tests/Layouts/run {SHIPPED}/pipam-observer", tiers=LONG),
+    shell(
+        "install",
+        "make install-test" if IS_SHIPPED else f"Tests/Package/try-programs {FOLDER}",
+        seconds=100,
+        computes=True,
+        builds=True,
+    ),
+    shell("layouts", f"Tests/Layouts/run {FOLDER}/pipam-observer", tiers=LONG),
     shell("fuzz", "make fuzz SECONDS=30", tiers=LONG, seconds=900, computes=True, builds=True),
 ]

@@ -1,11 +1,12 @@
 """Starts each phase and part as soon as what it needs is there, and there is room for it."""
 
 import os
+import resource
 import signal
 import sys
 import time
 import traceback
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 import sandbox
@@ -40,7 +41,16 @@ class Outcome:
         return self.ended - self.began
 
 
-def run(phases: list[Phase], parts: list[Part], jobs: int) -> Iterator[Outcome]:
+# The jobs that run, each with the time at which it began.
+Running = list[tuple[Phase | Part, float]]
+
+
+def run(
+    phases: list[Phase],
+    parts: list[Part],
+    jobs: int,
+    every_second: Callable[[Running], None] = lambda _: None,
+) -> Iterator[Outcome]:
     """Runs up to `jobs` parts at a time. What needs a phase that has failed is not run."""
     waiting = [*phases, *sorted(parts, key=lambda part: -part.seconds)]
     missing = {phase.name for phase in phases}
@@ -63,7 +73,9 @@ def run(phases: list[Phase], parts: list[Part], jobs: int) -> Iterator[Outcome]:
             signal.pthread_sigmask(signal.SIG_SETMASK, [])
             if not running:
                 return
-            process, status, usage = os.wait4(-1, 0)
+            while not (ended := next_end(seconds=1)):
+                every_second(list(running.values()))
+            process, status, usage = ended
             job, began = running.pop(process)
             if status == 0:
                 missing.discard(job.name)
@@ -77,6 +89,16 @@ def run(phases: list[Phase], parts: list[Part], jobs: int) -> Iterator[Outcome]:
         for process in left:
             os.waitpid(process, 0)
         signal.pthread_sigmask(signal.SIG_SETMASK, [])
+
+
+def next_end(seconds: float) -> tuple[int, int, resource.struct_rusage] | None:
+    """What wait4(2) says of the next child that ends; None if none does in time."""
+    deadline = time.monotonic() + seconds
+    while time.monotonic() < deadline:
+        if (ended := os.wait4(-1, os.WNOHANG))[0]:
+            return ended
+        time.sleep(0.05)
+    return None
 
 
 def start(job: Phase | Part) -> int:

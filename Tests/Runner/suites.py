@@ -1,18 +1,18 @@
-"""The Swift suites. A new folder below Tests is found by itself, and runs in `make test`."""
+"""The Swift suites. A new folder below Tests is found by itself."""
 
 import re
 from dataclasses import replace
 
-from parts import LONG, ROOT, Suite
+from parts import LONG, PLAIN, QUICK, ROOT, SYSTEM, Suite
 
 # These start no server and do not sleep.
-QUICK = """
+QUICK_TARGETS = """
     AddressAllocationTests ClusterMembershipTests ClusterStateTests ConfigurationFilesTests
     DNSWireTests ForeignZonesTests ImportsTests InternationalNamesTests InventoryTests
     OpenSSLTests PlanningTests ProblemsTests ProvisioningTests RecordsTests ResolverSetupTests
     SimulationTests TidyTests WebServingTests ZonesTests
 """.split()
-# The same within a target that `make test` runs whole.
+# The same within another target.
 QUICK_WITHIN = [
     "GuestObservationTests.AddressChoiceTests",
     "GuestObservationTests.AddressEndTests",
@@ -20,7 +20,7 @@ QUICK_WITHIN = [
     "GuestObservationTests.HeardIPv6Tests",
     "GuestObservationTests.HomeLifeTests",
 ]
-# These start pipam, pipamctl or pipam-observer. The others run while those are compiled.
+# These start pipam, pipamctl or pipam-observer.
 WITH_PROGRAMS = ["ControlTests", "HostNetworkTests", "IntegrationTests", "SetupTests"]
 HELPERS = {
     "ConsensusTests": ("log-child",),
@@ -38,19 +38,19 @@ SHARDS = {
 }
 LONG_SIMULATIONS = "SimulationTests.LongSimulationTests"
 SAMPLING = re.compile(r"\b(seeds|sampled)\(")
-FOLDERS = {folder.name: folder for folder in (ROOT / "Tests").rglob("*Tests")}
+FOLDERS = {path.name: path for path in ROOT.glob("Tests/**/*Tests") if any(path.rglob("*.swift"))}
 TARGETS = sorted(FOLDERS)
 
 
 def suite(tests: str) -> Suite:
     """One process for these tests."""
     target = tests.partition(".")[0]
-    is_quick = target in QUICK or tests in QUICK_WITHIN
+    is_quick = target in QUICK_TARGETS or tests in QUICK_WITHIN
     return Suite(
         tests,
         tests=tests,
         skipped="" if tests.startswith(LONG_SIMULATIONS) else LONG_SIMULATIONS,
-        tiers=("check", "test") if is_quick else ("test",),
+        tiers=QUICK if is_quick else SYSTEM,
         needs=("tests",)
         + ("servers",) * (not is_quick)
         + ("programs",) * (target in WITH_PROGRAMS),
@@ -60,15 +60,28 @@ def suite(tests: str) -> Suite:
     )
 
 
-def shards(target: str) -> list[Suite]:
-    whole, count = suite(target), SHARDS.get(target, 1)
+def plain(target: str) -> Suite:
+    """The tests of a target that start no program and need no root."""
+    return replace(suite(target), tiers=PLAIN, needs=("tests",), seconds=40, is_plain=True)
+
+
+def rest(target: str) -> Suite:
+    """The other tests of that target."""
+    return replace(suite(target), name=f"{target}-system", is_rest=True)
+
+
+def shards(whole: Suite) -> list[Suite]:
+    count = SHARDS.get(whole.tests, 1)
     if count == 1:
         return [whole]
-    return [replace(whole, name=f"{target}-{n + 1}", shard=(n, count)) for n in range(count)]
+    return [replace(whole, name=f"{whole.name}-{n + 1}", shard=(n, count)) for n in range(count)]
 
 
+MIXED_TARGETS = [target for target in TARGETS if target not in QUICK_TARGETS]
 SUITES = [
-    *(shard for target in TARGETS for shard in shards(target)),
+    *(shard for target in QUICK_TARGETS for shard in shards(suite(target))),
+    *(plain(target) for target in MIXED_TARGETS),
+    *(shard for target in MIXED_TARGETS for shard in shards(rest(target))),
     *(replace(suite(tests), tiers=("check",)) for tests in QUICK_WITHIN),
     replace(suite(LONG_SIMULATIONS), tiers=LONG, seconds=900),
     *(

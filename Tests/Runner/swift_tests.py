@@ -2,7 +2,7 @@
 
 A test is repeated, once, only if all that went wrong in it is the error WaitTimedOut. A wrong
 value, any other error and a crash fail at once, and so does a choice that matches no test.
-Root can run every test, so for root a skipped one fails too.
+A test may skip itself only through `Needs`, in Tests/Support/TestServers.
 """
 
 import json
@@ -12,14 +12,16 @@ import re
 import subprocess
 import tempfile
 
-from parts import MAXIMUM_REPEATED, REPEATED, ROOT, Failure, Suite
+import ledger
+from parts import COUNTED, MAXIMUM_REPEATED, REPEATED, ROOT, SKIPPED, Failure, Suite, log_of
 from processes import finish
 
+PROGRAM = ROOT / ".build/debug/pipamPackageTests.xctest"
 # Not `swift test`, which allows only one run at a time.
-TESTS = [str(ROOT / ".build/debug/pipamPackageTests.xctest"), "--testing-library", "swift-testing"]
+TESTS = [str(PROGRAM), "--testing-library", "swift-testing"]
 # How swift-testing begins the issue of a test that threw WaitTimedOut.
 TIMED_OUT = "Caught error: WaitTimedOut: "
-SKIPS = ("testSkipped", "testCancelled", "testCaseCancelled")
+CANCELLED = ("testCancelled", "testCaseCancelled")
 
 
 class Run:
@@ -28,6 +30,7 @@ class Run:
     def __init__(self, wanted):
         self.wanted = set(wanted)
         self.names, self.running, self.wrong, self.timed_out = set(), set(), set(), set()
+        self.cancelled: set[str] = set()
         self.skipped: set[str] = set()
         self.has_ended = False
         names = "|".join(map(re.escape, wanted))
@@ -64,7 +67,9 @@ class Run:
         name = name_of(payload.get("testID", ""))
         if payload["kind"] == "runEnded":
             self.has_ended = True
-        elif payload["kind"] in SKIPS:
+        elif payload["kind"] in CANCELLED:
+            self.cancelled.add(name)
+        elif payload["kind"] == "testSkipped":
             self.skipped.add(name or payload["testID"])
         elif payload["kind"] == "issueRecorded" and not payload["issue"].get("isKnown"):
             is_wait = name in self.names and TIMED_OUT in caught_error(payload)
@@ -82,8 +87,8 @@ class Run:
             return f"not run: {listed(missing)}"
         if self.wrong or len(self.timed_out) > MAXIMUM_REPEATED:
             return f"failed: {listed(self.wrong | self.timed_out)}"
-        if self.skipped and os.geteuid() == 0:
-            return f"skipped: {listed(self.skipped)}"
+        if self.skipped:
+            return f"disabled: {listed(self.skipped)}"
         if self.status != 0 and not self.timed_out:
             return "the tests failed"
         return None
@@ -114,6 +119,10 @@ def chosen(suite: Suite) -> list[str]:
     # Some names are followed by their place in the source.
     known = set(re.findall(r"^.*\)", listing, re.MULTILINE))
     names = [name for name in known if is_in(suite.tests, name) and not is_in(suite.skipped, name)]
+    if not names:
+        raise Failure(f"there is no test in {suite.tests}")
+    if suite.is_rest:
+        names = set(names) - ledger.noted(PROGRAM, suite.target)
     first, step = suite.shard
     return sorted(names)[first::step]
 
@@ -123,16 +132,30 @@ def run(suite: Suite) -> None:
     # Each HTTP client would parse all public CAs. OpenSSL still finds them in their folder.
     os.environ["SSL_CERT_FILE"] = os.devnull
     if suite.all_seeds:
-        os.environ["PIPAM_SEEDS"] = "all"
+        os.environ.setdefault("PIPAM_SEEDS", "all")
+    if suite.is_plain:
+        del os.environ["PIPAM_PROGRAMS"]
     if not (names := chosen(suite)):
-        raise Failure(f"there is no test in {suite.tests}")
+        print("make test has run all of these tests")
+        return
     first = Run(names)
+    log = log_of(suite.name).read_text(errors="replace")
+    left = {name for name in first.cancelled if SKIPPED + name.rpartition("/")[2] not in log}
+    done = first.names - first.cancelled
+    print(f"{COUNTED}{len(done)} {len(left)}")
     if failure := first.failure():
         raise Failure(failure)
-    if not first.timed_out:
-        return
-    for name in sorted(first.timed_out):
+    if left and not suite.is_plain:
+        raise Failure(f"no tier runs: {listed(left)}")
+    if first.timed_out:
+        repeat(first.timed_out)
+    if suite.is_plain:
+        ledger.note(PROGRAM, suite.target, done)
+
+
+def repeat(names: set[str]) -> None:
+    for name in sorted(names):
         print(REPEATED + name, flush=True)
-    second = Run(first.timed_out)
+    second = Run(names)
     if second.failure() or second.timed_out:
         raise Failure(second.failure() or f"failed twice: {listed(second.timed_out)}")

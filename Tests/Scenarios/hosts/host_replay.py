@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Plays the recordings of Tests/Recordings to pipam-observer and an agent on each host.
 
-    host_replay.py [--pauses] [--every N] [NAME...]
+    host_replay.py [--pauses] [NAME...]
 
 DNS is asked all the time, and may give only the answers of answers.txt. `pipamctl status` may show
-no problem. --pauses keeps the recorded pauses, and --every plays only every Nth recording. Prints a
-line for each recording; ends with 1 if one went wrong.
+no problem. --pauses keeps the recorded pauses. Prints a line for each recording; ends with 1 if one
+went wrong.
 """
 
 import argparse
@@ -159,8 +159,7 @@ class Replay:
         os.environ['PIPAM_PROXMOX_TOKEN_UUID'] = recorded_api.SECRET
         for host in self.hosts.values():
             host.start_observer()
-            subprocess.run([host_lab.PROGRAMS / 'pipam', 'enroll', '--config', host.configuration],
-                           check=True, capture_output=True, timeout=PATIENCE_SECONDS)
+            host.enroll()
             host.start_agent()
             self.wait(f'{host.name} has no problem', lambda host=host: self.problems(host) == [])
 
@@ -179,7 +178,7 @@ class Replay:
     @staticmethod
     def problems(host):
         """What status says has to be done; None if the agent does not answer."""
-        problems = json.loads(host.ctl('status', '--json') or '{}').get('problems')
+        problems = host.get('/v1/status').get('problems')
         return problems and [problem['message'] for problem in problems]
 
     # What happened before the recording
@@ -299,7 +298,6 @@ def replay(recording, has_pauses):
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument('--pauses', action='store_true')
-    parser.add_argument('--every', type=int, default=1)
     parser.add_argument('--alone', action='store_true', help=argparse.SUPPRESS)
     parser.add_argument('names', nargs='*')
     arguments = parser.parse_args()
@@ -307,7 +305,6 @@ def main():
         host_lab.enter()
         return replay(arguments.names[0], arguments.pauses)
     names = arguments.names or sorted(path.stem for path in RECORDINGS.glob('*.jsonl'))
-    names = names[::arguments.every]
     command = [sys.executable, __file__, '--alone', *['--pauses'] * arguments.pauses]
     with concurrent.futures.ThreadPoolExecutor(8 if arguments.pauses else 4) as pool:
         outcomes = list(pool.map(lambda name: subprocess.run(
