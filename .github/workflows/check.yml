@@ -1,24 +1,36 @@
-# Runs the linters and the quick suites on each pull request.
+# Runs make test and make test-system on each push and pull request, and for release.yml.
 name: Check
 
 on:
+  push:
+    branches: ["**"]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
 
 concurrency:
-  group: check-${{ github.ref }}
+  group: check-${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
   check:
     runs-on: ubuntu-24.04
-    container: swift:6.3.1-bookworm
-    timeout-minutes: 45
+    container:
+      image: swift:6.3.1-bookworm
+      # The tests make network namespaces and mounts, and listen at ::1.
+      options: --privileged --sysctl net.ipv6.conf.all.disable_ipv6=0
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: tools/install-packages make
-      - run: make check
+      - uses: ./.github/actions/prepare
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs
+          path: .build/logs
+          include-hidden-files: true

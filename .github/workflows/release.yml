@@ -1,5 +1,6 @@
 # For a tag such as v0.5.0: builds the package on Debian 12, so that it runs on Proxmox VE 8 and 9,
-# tries it on Debian 12 and 13, and publishes it. Started by hand, it does all but publish.
+# tries it on Debian 12 and 13, and publishes it if all three tiers of tests pass. Started by hand,
+# it does all but publish.
 #
 # With the secret APT_KEY, an armoured secret key of gpg's without a passphrase, the release's files
 # are a signed apt repository too.
@@ -14,10 +15,16 @@ permissions:
   contents: read
 
 jobs:
+  check:
+    uses: ./.github/workflows/check.yml
+
+  test-release:
+    uses: ./.github/workflows/test-release.yml
+
   build:
     runs-on: ubuntu-24.04
     container: swift:6.3.1-bookworm
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with:
@@ -70,7 +77,7 @@ jobs:
 
   publish:
     if: github.event_name == 'push'
-    needs: try
+    needs: [check, test-release, try]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
