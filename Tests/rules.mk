@@ -40,7 +40,7 @@ test-shipped: ## Build the package, and run the scenarios on its programs (root)
 	@$(run_tests)
 
 .PHONY: test-long
-test-long: BUILD_PACKAGES += debhelper user-mode-linux
+test-long: BUILD_PACKAGES += debhelper
 test-long: ## More seeds, long scenarios and fuzzers, on the package's programs (root)
 	@Tests/Runner/check-rights $@
 	@$(run_tests)
