@@ -150,6 +150,8 @@ def has_socket(port: str) -> bool:
 class Home(Lab):
     """The host, its API and the router."""
 
+    domain = DOMAIN
+
     def __init__(self, directory: pathlib.Path):
         super().__init__(directory)
         host_lab.ip(

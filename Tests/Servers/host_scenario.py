@@ -52,11 +52,13 @@ def inside(namespace: str, *words: str) -> list[str]:
 
 
 class Lab:
-    """Proxmox hosts without bridges or guests yet. Guest 100 is called g100, in lab.example.
+    """Proxmox hosts without bridges or guests yet. Guest 100 is called g100.
 
     A lone host is in the scenario's own network namespace. Each of several has one to itself, on
     the switch br0. Whatever takes a `host` means the first one if none is given.
     """
+
+    domain = "lab.example"
 
     def __init__(self, directory: pathlib.Path, count: int = 1):
         self.directory = directory
@@ -160,7 +162,7 @@ class Lab:
         return [self.addresses[host] for host in self.agents]
 
     def answer(self, vmid: int, kind: int = A, host: Host | None = None) -> list[str] | None:
-        return host_lab.ask(f"g{vmid}.lab.example", self.addresses[host or self.host], kind, 5)
+        return host_lab.ask(f"g{vmid}.{self.domain}", self.addresses[host or self.host], kind, 5)
 
     def named(self, what: str, vmid: int, address: str, kind: int = A) -> float:
         """Waits until every agent answers a guest's name with this address; returns the seconds."""
