@@ -188,7 +188,12 @@ extension Home {
             let answer = try await edit("address import, of \(text.debugDescription)") {
                 try await $0.entries.importFile(.init(text: Array(text.utf8), dryRun: false))
             }
-            if let answer { try checkThatImport(of: names, leftOutOnly: answer.warnings) }
+            guard let warnings = answer?.warnings else { return }
+            // A warning about a whole line names its address, and not each of its names.
+            let expected = zip(names, [number, number, number + 1]).filter {
+                !warnings.joined().contains("\(IPAddress.lan($1)) is left out")
+            }
+            try checkThatImport(of: expected.map(\.0), leftOutOnly: warnings)
         case .importsZone(let names, let number, let merges):
             let text = lines(names, number)
             var request = ZoneImportRequest(text: Array(text.utf8), zone: notebook.domain)

@@ -85,6 +85,11 @@ extension HomeLifeTests {
             ])
     }
 
+    @Test func aLineThatIsLeftOutTakesItsAliasAlong() async throws {
+        let lists = [["tv", "www", "g100"], ["www", "g101", "tv"]]
+        try await live(nil, lists.map { .edit(.importsHosts($0, from: 21)) })
+    }
+
     @Test func aTakenAddressIsNoReasonToRename() async throws {
         try await live(nil, [.rack(.create(110, "c1", 5)), .rack(.create(111, "c2", 5))])
     }
