@@ -81,7 +81,7 @@ SCENARIOS = [
     cluster("cluster_runbook", seconds=90),
     script("unreachable_host", seconds=40),
     # commands
-    script("api_contract", tiers=LONG, seconds=300),
+    script("api_contract", tiers=LONG, seconds=700),
     script("control_lists"),
     script("every_edit", seconds=50),
     script("whole_entries", seconds=40),

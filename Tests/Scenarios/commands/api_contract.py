@@ -25,9 +25,6 @@ EXAMPLES = 25
 
 def main() -> None:
     host_lab.enter()
-    # One operation sends a test mail, which must not reach this computer's mail server.
-    if os.path.exists("/usr/sbin/sendmail"):
-        subprocess.run(["mount", "--bind", "/bin/true", "/usr/sbin/sendmail"], check=True)
     with Lab([container(100, "web1", "10.0.0.20/24")], SETTINGS) as lab:
         (node,) = lab.nodes
         wait_for(lambda: node.ask("guest", "show", "100").get("name"), "the guest")
