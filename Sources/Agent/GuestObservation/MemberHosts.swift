@@ -27,18 +27,25 @@ package struct MemberHosts: Sendable {
         }
     }
 
-    private func report() async {
-        let hosts = await stateStore.read { state in
-            let known = Set(state.hosts.map(\.name))
-            let new = state.memberList.filter { $0.successor == nil && !known.contains($0.name) }
-                .compactMap(Host.init)
-            return new.isEmpty ? [] : state.hosts + new
-        }
-        guard !hosts.isEmpty else { return }
+    func report() async {
+        guard await completedHosts() != nil else { return }
         do {
+            // The list is written back whole, and a new leader may not have applied its log yet.
+            try await stateStore.catchUp()
+            guard let hosts = await completedHosts() else { return }
             try await stateStore.propose([.reportHosts(hosts)], atSeconds: WallClock.nowSeconds())
         } catch {
             logger.debug("cannot report hosts to the cluster: \(error), trying again")
+        }
+    }
+
+    /// The hosts, with the members that are missing among them; `nil` if none is.
+    private func completedHosts() async -> [Host]? {
+        await stateStore.read { state in
+            let known = Set(state.hosts.map(\.name))
+            let new = state.memberList.filter { $0.successor == nil && !known.contains($0.name) }
+                .compactMap(Host.init)
+            return new.isEmpty ? nil : state.hosts + new
         }
     }
 }

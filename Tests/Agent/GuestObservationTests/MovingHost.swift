@@ -121,6 +121,13 @@ struct MovingHost: ~Copyable {
         _ = await watch.turn(&progress)
     }
 
+    /// Lets the agent go on without an observer, whose last report was long ago.
+    mutating func loseObserver() async {
+        view.withValues { $0.apply(.frames([]), at: .now - HostView.Values.timeout) }
+        view.apply(.ended(reason: "it does not run"))
+        _ = await watch.turn(&progress)
+    }
+
     /// Lets the agent review its guests, as after half a minute without changes.
     mutating func review() async {
         progress.nextReview = .now

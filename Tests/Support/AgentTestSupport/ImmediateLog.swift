@@ -14,6 +14,7 @@ final class ImmediateLog: CommandLog {
         var lead = Lead(term: 1, leader: ReplicaID(1), isOurs: true, isAlone: true)
         /// Applies the newest entry.
         var applying: Task<Void, Never>?
+        var unread: (bodies: [Command.Body], seconds: UInt64)?
     }
 
     private let state = Mutex(State())
@@ -27,6 +28,11 @@ final class ImmediateLog: CommandLog {
 
     /// From now on, all proposals get lost, or none.
     func lose(_ isLosing: Bool) { state.withLock { $0.isLosing = isLosing } }
+
+    /// Applies these commands only when somebody catches up, like the end of a log after a start.
+    func leaveUnread(_ bodies: [Command.Body], atSeconds seconds: UInt64) {
+        state.withLock { $0.unread = (bodies, seconds) }
+    }
 
     /// The leader that the log reports.
     var lead: Lead {
@@ -76,7 +82,14 @@ final class ImmediateLog: CommandLog {
         await applying?.value
     }
 
-    func readIndex() async throws(ConsensusError) -> UInt64 { state.withLock { $0.index } }
+    func readIndex() async throws(ConsensusError) -> UInt64 {
+        if let unread = state.withLock({ $0.unread.take() }) {
+            do { try await stateStore.propose(unread.bodies, atSeconds: unread.seconds) } catch {
+                preconditionFailure("applying the unread commands: \(error)")
+            }
+        }
+        return state.withLock { $0.index }
+    }
 }
 
 extension StateStore {

@@ -124,14 +124,7 @@ package struct HostWatch: Sendable {
         if configuration.listensToGuests == true, let links = findings.links {
             findings.links = await progress.endings.addingPrefixes(to: links, of: self)
         }
-        // If an API is configured, it decides which guests are gone.
-        if case .heard(let node, _, let places?)? = findings.hostNews,
-            configuration.proxmox.urls.isEmpty
-        {
-            findings.gone = await stateStore.read { state in
-                state.guests(missingFrom: places) { $0 == node }
-            }
-        }
+        findings.gone = await goneGuests(by: findings)
         do throws(StateStoreError) {
             progress.hasChanged = try await !proposer.propose(findings, assignment: Self.assignment)
                 .changed
@@ -141,6 +134,18 @@ package struct HostWatch: Sendable {
             logger.debug("cannot report this host's guests to the cluster: \(error), trying again")
             if !findings.gone.isEmpty { view.withValues { $0.changesPlaces = true } }
             return false
+        }
+    }
+
+    /// This host's guests that Proxmox no longer lists. If an API is configured, that decides.
+    private func goneGuests(by findings: Findings) async -> [GuestID] {
+        guard case .heard(let node, _, let places?)? = findings.hostNews,
+            configuration.proxmox.urls.isEmpty
+        else { return [] }
+        // The state may still lack such a guest, so the next turn has to look again.
+        if !proposer.isCurrent { view.withValues { $0.changesPlaces = true } }
+        return await stateStore.read { state in
+            state.guests(missingFrom: places) { $0 == node }
         }
     }
 
@@ -157,8 +162,10 @@ package struct HostWatch: Sendable {
     private func reportSilence() async -> Bool {
         let (isSilent, named) = view.withValues { ($0.silence != nil, $0.picture.node) }
         let node = named.isEmpty ? configuration.cluster.node ?? LocalHost.name() : named
-        guard isSilent, var links = await stateStore.read({ $0.links[node] }),
-            links.hearing != hearing
+        guard isSilent else { return true }
+        // The links are written back whole, so they must not be those of a half-read log.
+        do { try await proposer.catchUp() } catch { return false }
+        guard var links = await stateStore.read({ $0.links[node] }), links.hearing != hearing
         else { return true }
         links.hearing = hearing
         let findings = Findings(time: .now, links: links)

@@ -57,6 +57,9 @@ package final class GuestProposer: Sendable {
     /// The guests with contests, whose addresses depend on those of others.
     var contested: Set<UInt32> { values.withLock { $0.merge.contested } }
 
+    /// Whether the state has caught up with the cluster.
+    var isCurrent: Bool { values.withLock { $0.isCurrent } }
+
     /// Merges findings, and returns when the cluster has what changed.
     ///
     /// - `assignment`: which guests this node reports.
@@ -122,7 +125,7 @@ package final class GuestProposer: Sendable {
     /// A report carries on what only the state knows, such as addresses that were heard. Without a
     /// leader this takes seconds, which a stop of the agent does not wait for.
     func catchUp() async throws(StateStoreError) {
-        guard !values.withLock({ $0.isCurrent }) else { return }
+        guard !isCurrent else { return }
         let (failures, feed) = AsyncStream.makeStream(of: StateStoreError?.self)
         let reader = Task { [stateStore] in
             do throws(StateStoreError) {
