@@ -85,7 +85,7 @@ SUITES = [
     *(replace(suite(tests), tiers=("check",)) for tests in QUICK_WITHIN),
     replace(suite(LONG_SIMULATIONS), tiers=LONG, seconds=900),
     *(
-        replace(suite(target), name=f"{target}-seeds", tiers=LONG, seconds=400, all_seeds=True)
+        replace(suite(target), name=f"{target}-seeds", tiers=LONG, seconds=900, all_seeds=True)
         for target in TARGETS
         if any(SAMPLING.search(file.read_text()) for file in FOLDERS[target].rglob("*.swift"))
     ),

@@ -119,9 +119,9 @@ LISTENED = len(GUESTS)  # the bridge, and all guests but the ignored one
 
 
 def sockets() -> int:
-    """The number of ports and bridges that have a packet socket."""
+    """How many ports and bridges have a packet socket. A new one is on link 0 at first."""
     lines = pathlib.Path("/proc/net/packet").read_text().splitlines()[1:]
-    return len({line.split()[4] for line in lines})
+    return len({line.split()[4] for line in lines} - {"0"})
 
 
 def begin(lab: Lab) -> None:
