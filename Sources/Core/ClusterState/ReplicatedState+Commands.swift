@@ -24,7 +24,9 @@ extension ReplicatedState {
         }
         lastSteps = []
         var steps = steps(of: command.body)
+        let before = rules.overlooksRepetitions ? RepeatableEffect(of: command.body, in: self) : nil
         let result = perform(command, by: node)
+        if let before, before == RepeatableEffect(of: command.body, in: self) { return result }
         if case .editRecords(let edit) = command.body, !edit.isImport { steps += lastSteps }
         if rules.acceptsEdits, result.outcome.refusal == nil { keepRevision(of: steps, command) }
         return result

@@ -264,4 +264,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// The aliases of a destroyed guest are remembered for its successor.
     package var remembersAliases: Bool { level >= 6 }
+
+    /// A claim or other request that changes nothing does not keep `undo` from the edit before it.
+    package var overlooksRepetitions: Bool { level >= 7 }
 }

@@ -41,7 +41,8 @@ struct History: AsyncParsableCommand {
         help: ArgumentHelp(
             """
             Show about this many of the latest changes, up to 10000. Changes made together stay \
-            together. Of a very large one, only --json shows every row.
+            together. A terminal shows only a part of a very large one; a pipe and --json \
+            get every row.
             """, valueName: "number"))
     var limit = HistoryQuery.defaultLimit
 
@@ -75,7 +76,7 @@ struct History: AsyncParsableCommand {
         query.since = since?.seconds
         query.limit = limit
         guard follow else {
-            query.isBrief = !common.json
+            query.isBrief = !common.json && isatty(STDOUT_FILENO) == 1
             return try await common.show(HistoryAPI.list(query), text: \.text, in: table)
         }
         try await common.withClient { client in try await follow(query, client) }

@@ -83,6 +83,35 @@ import Zones
         #expect(revisions.map(\.laterRequest) == [nil, isNoted ? "asked" : nil])
     }
 
+    @Test(arguments: [UInt32(6), 7]) func aRepetitionDoesNotFollowAnEdit(level: UInt32) throws {
+        let cluster = try cluster(devices: 1, level: level)
+        var state = cluster.state
+        /// Whether the command keeps `undo` from an edit just before it.
+        func blocksUndo(_ body: Command.Body) throws -> Bool {
+            let author = CommandAuthor(user: .init(number: 1, name: "anna"), request: "asked")
+            let entry = OwnEntry(try address(1), note: "\(state.index)")
+            let edit = EntryEdit([.init(from: entry.address, to: entry)])
+            for body in [.edit(.entries(edit)), body] {
+                _ = try state.apply(
+                    Command(body, atSeconds: state.clockSeconds + 1, author: author))
+            }
+            return state.revisions.last?.laterRequest != nil
+        }
+        let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")))
+        var settings = cluster.settings
+        settings.graceSeconds += 1
+        let commands: [Command.Body] = [
+            .claim(ClaimRequest(pool: pool, key: .token("k"), strategy: .sequential)),
+            .settleClaim(ClaimSettlement(.confirm, pool: pool, key: .token("k"))),
+            .pausePublishing(true), .pausePublishing(false),
+            .configure(settings, ConfigureTerms(isApproved: true)),
+        ]
+        for body in commands {
+            #expect(try blocksUndo(body), "\(body)")
+            #expect(try blocksUndo(body) == (level == 6), "\(body)")
+        }
+    }
+
     @Test(arguments: UInt64(1)...100) func anyImportKeepsEntriesWholeAndIsUndone(seed: UInt64)
         throws
     {

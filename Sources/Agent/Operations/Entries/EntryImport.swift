@@ -34,6 +34,8 @@ struct EntryImport {
     private let state: ReplicatedState
     /// Where the entries that move come from, keyed by their new address.
     private var origins: [ScopedAddress: ScopedAddress] = [:]
+    /// Of the placeholders at the addresses that entries move to.
+    private let removals: [EntryEdit.Change]
     private var drafts: [Draft] = []
     /// Of several texts that come to one name, the one that gets it.
     private var spellings: [RecordSetKey: ImportedName] = [:]
@@ -47,7 +49,9 @@ struct EntryImport {
         let placement = try ImportPlacement(list, in: state)
         let moves = placement.changes
         (original, report) = (state, placement.report)
-        self.state = moves.isEmpty ? state : try Self.applying(moves, to: state)
+        removals = placement.removals
+        self.state =
+            moves.isEmpty ? state : try Self.applying(moves + placement.removals, to: state)
         for move in moves { if let new = move.new { origins[new.address] = move.former } }
         for (address, hosts) in placement.groups {
             let place = start(address)
@@ -98,7 +102,7 @@ struct EntryImport {
                     let address = draft.entry.address
                     let former = left.contains(address) ? nil : draft.former?.address
                     return EntryEdit.Change(from: origins[address] ?? former, to: draft.entry)
-                })
+                } + removals)
         edit.records = records.sorted { $0.key < $1.key }.map { key, data in
             RecordSet(owner: key.owner, type: key.type, ttlSeconds: 0, data: data)
         }

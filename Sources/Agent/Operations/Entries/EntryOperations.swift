@@ -193,10 +193,11 @@ struct EntryOperations: Sendable {
         if let text = request.newAddress {
             moved.address = try state.entryAddress(text, former.address.routingDomain.name)
         }
-        let new = try state.entry(moved, changedBy: request)
+        let placeholder = Placeholder(at: moved.address, for: former, in: state)
+        let new = try state.entry(placeholder?.merged(into: moved) ?? moved, changedBy: request)
         try state.checkPlace(
             of: new, after: former, writtenAs: request.newAddress ?? request.address)
-        return try plan(.init(from: former.address, to: new), request, in: state)
+        return try plan(.init(from: former.address, to: new), request, over: placeholder, in: state)
     }
 
     func remove(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
@@ -212,13 +213,13 @@ struct EntryOperations: Sendable {
 
     private static func plan(
         _ change: EntryEdit.Change, _ request: EntryRequest, claim: ClaimKey? = nil,
-        in state: ReplicatedState
+        over placeholder: Placeholder? = nil, in state: ReplicatedState
     ) throws(ControlError) -> PlannedEdit<EditAnswer> {
         let former = change.former.flatMap(state.editableEntry)
         // Written as it is, an entry would stop waiting for a record that leads elsewhere.
         let isRepeat = former?.name == nil && change.new == former && request.name == nil
-        let edit = EntryEdit(isRepeat ? [] : [change], replaces: request.replace, claim: claim)
-            .expecting(state)
+        let changes = isRepeat ? [] : [change, placeholder?.removal].compactMap(\.self)
+        let edit = EntryEdit(changes, replaces: request.replace, claim: claim).expecting(state)
         return try PlannedEdit(.entries(edit), in: state) { answer, state in
             answer.warnings = state.warnings(after: change)
             answer.address = change.new?.address.address.description

@@ -12,15 +12,20 @@ struct ImportPlacement {
         let target: ScopedAddress
         /// The rows that say so; at least one.
         let rows: [ListedHost]
+        /// What an earlier import has left for it at the target.
+        let placeholder: Placeholder?
 
         var moved: OwnEntry {
             var moved = entry
             moved.address = target
-            return moved
+            return placeholder?.merged(into: moved) ?? moved
         }
 
-        var command: String {
-            "pipamctl address set \(entry.address.address) --address \(target.address)"
+        /// How to make the move by hand.
+        func advice(isBlocked: Bool) -> String {
+            "\(entry.name ?? .root) has its entry at \(entry.address); to move it, "
+                + (isBlocked ? "move or remove what is at \(target), then " : "")
+                + "run pipamctl address set \(entry.address.address) --address \(target.address)"
                 + target.domainOption
         }
     }
@@ -34,6 +39,8 @@ struct ImportPlacement {
     private var unlisted: [[UInt8]: [OwnEntry]] = [:]
     /// Keyed by target.
     private var moves: [ScopedAddress: Move] = [:]
+    /// Moves that only a name speaks for. The device may just as well have both addresses.
+    private var doubtfulMoves: [Move] = []
     /// Entries that were meant to move, and do not.
     private var staying: [OwnEntry] = []
 
@@ -49,6 +56,7 @@ struct ImportPlacement {
             if let move = takeMove(by: rows[address] ?? [], to: address) { consider(move) }
         }
         dropBlockedMoves()
+        settleDoubtfulMoves()
         reportTwins()
     }
 
@@ -61,6 +69,9 @@ struct ImportPlacement {
     var changes: [EntryEdit.Change] {
         addresses.compactMap { moves[$0] }.map { .init(from: $0.entry.address, to: $0.moved) }
     }
+
+    /// The removals of the placeholders that give way to these moves.
+    var removals: [EntryEdit.Change] { addresses.compactMap { moves[$0]?.placeholder?.removal } }
 
     private mutating func add(_ host: ListedHost) throws(ControlError) {
         guard host.note.utf8.count <= OwnEntry.noteLimitOctets else {
@@ -166,7 +177,8 @@ struct ImportPlacement {
                                 == entry.name)
             }
             guard let place, let entry = unlisted[label]?.remove(at: place) else { continue }
-            return Move(entry: entry, target: target, rows: hosts)
+            let placeholder = Placeholder(at: target, for: entry, in: state)
+            return Move(entry: entry, target: target, rows: hosts, placeholder: placeholder)
         }
         return nil
     }
@@ -179,21 +191,38 @@ struct ImportPlacement {
         }
         // Rows at a guest's or claim's address make no device of it.
         guard state.objection(toSuccessor: move.moved) == nil else { return }
-        let fact = "\(entry.name ?? .root) has its entry at \(entry.address)"
-        let freeing = "move or remove what is at \(move.target), then run \(move.command)"
         let isOnlyIt =
             (mac ?? entry.mac) == (entry.mac ?? mac)
             && names(in: move.rows, at: move.target).allSatisfy {
                 $0 == entry.name || entry.aliases.contains($0)
             }
         if isOnlyIt {
-            let isFree = state.objection(to: move.moved, after: entry) == nil
-            leaveOut(
-                move.target,
-                since: "\(fact); to move it, " + (isFree ? "run \(move.command)" : freeing))
+            rows[move.target] = nil
+            doubtfulMoves.append(move)
             staying.append(entry)
         } else if rows[entry.address] == nil {
-            report.add("\(fact); to move it, \(freeing)", line: move.rows[0].line)
+            report.add(move.advice(isBlocked: true), line: move.rows[0].line)
+        }
+    }
+
+    /// - `leaving`: the addresses whose entries move away.
+    private func objection(to move: Move, leaving: Set<ScopedAddress>) -> AddressUse? {
+        leaving.contains(move.target) || move.placeholder != nil
+            ? state.objection(toSuccessor: move.moved)
+            : state.objection(to: move.moved, after: move.entry)
+    }
+
+    /// Their rows become placeholders, unless something else keeps the address from claims.
+    private mutating func settleDoubtfulMoves() {
+        let leaving = Set(moves.values.map(\.entry.address))
+        for move in doubtfulMoves {
+            rows[move.target] = move.rows
+            if objection(to: move, leaving: leaving) == nil {
+                let advice = move.advice(isBlocked: !state.rules.guardsEntryMoves)
+                report.add(advice, line: move.rows[0].line)
+            } else {
+                leaveOut(move.target, since: move.advice(isBlocked: true))
+            }
         }
     }
 
@@ -201,10 +230,7 @@ struct ImportPlacement {
     private mutating func dropBlockedMoves() {
         let leaving = Set(moves.values.map(\.entry.address))
         for move in addresses.compactMap({ moves[$0] }) {
-            let use =
-                leaving.contains(move.target)
-                ? state.objection(toSuccessor: move.moved)
-                : state.objection(to: move.moved, after: move.entry)
+            let use = objection(to: move, leaving: leaving)
             let edge = state.networks.shownNetwork(withEdge: move.target).map {
                 "is the network or broadcast address of \($0)"
             }

@@ -134,13 +134,10 @@ struct ImportSelection {
             return name != file.apex && state.zones.obstacle(at: name) == .reserved(name)
                 || !state.zones.occupants(of: name, losingTo: set.key.type).isEmpty
         }
-        // Where both columns have a name, it goes on answering as it does.
-        let offered = (second.own + second.shared.filter { present[$0.key] != nil }).filter { set in
-            guard let first = file.sets[set.key]?.data else { return true }
-            guard first != set.data else { return false }
-            let now = present[set.key]?.data
-            return now == set.data || now != first && first.allSatisfy(set.data.contains)
-        }
+        // A name of the first column leads only to its own rows, in both IP versions.
+        let hostNames = Set(file.sets.keys.filter { [.a, .aaaa].contains($0.type) }.map(\.owner))
+        let offered = (second.own + second.shared.filter { present[$0.key] != nil })
+            .filter { !hostNames.contains($0.key.owner) }
         let added = offered.filter { !isTaken($0) }
         let named = Set(added.flatMap(\.data))
         let yielding =
@@ -149,8 +146,7 @@ struct ImportSelection {
             "\($0): left out, since the name is in use"
         }
         for set in added { sets[set.key] = set }
-        let new = Set(
-            added.map(\.key).filter { (present[$0] ?? file.sets[$0]) == nil }.map(\.owner))
+        let new = Set(added.map(\.key).filter { present[$0] == nil }.map(\.owner))
         guard !new.isEmpty, !file.isBroken else { return }
         remarks.append(
             RecordRemark(
