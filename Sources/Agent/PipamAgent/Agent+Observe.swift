@@ -67,7 +67,11 @@ extension Agent {
             otherHosts: otherHosts(loaded.configuration, proposer, at: hostWatch.expectedPath),
             reviewGuests: { [cluster] in await proposer.run { await cluster.watchAssignment() } },
             watchDevices: { await devices.run(listens: loaded.configuration.hearsDevices) },
-            watchTags: { await tags.run(changed: stateChanged) { host.picture } },
+            watchTags: {
+                await tags.run(
+                    changed: stateChanged, picture: { host.picture }, rollbacks: host.drainRollbacks
+                )
+            },
             hosts: MemberHosts(stateStore: stateStore, logger: logger),
             publishing: try publishingLoops(
                 loaded.configuration, cluster: markingCluster, interim: interim),

@@ -7,29 +7,39 @@ package import Inventory
 ///     [PENDING]              <- what follows waits for a restart, or is a snapshot's
 ///     [special:cloudinit]    <- what the cloud-init drive still has in place of the values above
 package enum GuestConfigurationFile {
+    /// The key under which `values` has the tags of the snapshot that `parent` names. A guest
+    /// without a parent lacks it.
+    package static let parentTagsKey = "parent.tags"
+
     /// The file's path below `/etc/pve`.
     package static func name(of vmid: UInt32, _ kind: Guest.Kind, on node: String) -> String {
         "nodes/\(node)/\(kind == .qemu ? "qemu-server" : "lxc")/\(vmid).conf"
     }
 
-    /// The values in force that `GuestConfiguration` reads, by key. Nothing else leaves this
-    /// function, since the file has passwords too.
+    /// The values in force that `GuestConfiguration` reads, by key, and the parent's tags. Nothing
+    /// else leaves this function, since the file has passwords too.
     package static func values(in octets: [UInt8]) -> [String: String] {
         var values: [String: String] = [:]
         var notes: [String] = []
+        var parent: String?
         let lines = octets.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for line in lines.prefix(while: { !isHeading($0) }) {
             if line.first == UInt8(ascii: "#") {
                 notes.append(decoded(line.dropFirst()))
-            } else if let (key, value) = pair(line), isWanted(key) {
+            } else if let (key, value) = pair(line) {
+                if key == "parent" { parent = value }
+                guard isWanted(key) else { continue }
                 values[key] = key == "description" ? value : value.cut(toOctets: Bounds.tags)
             }
         }
         if !notes.isEmpty {
             values["description"] = notes.joined(separator: "\n").cut(toOctets: Bounds.comment)
         }
-        let applied = lines.drop { !$0.starts(with: "[special:cloudinit]".utf8) }.dropFirst()
-        for (key, value) in applied.prefix(while: { !isHeading($0) }).compactMap(pair) {
+        if let parent {
+            let tags = section(parent, in: lines).last { $0.key == "tags" }?.value ?? ""
+            values[parentTagsKey] = tags.cut(toOctets: Bounds.tags)
+        }
+        for (key, value) in section("special:cloudinit", in: lines) {
             if isCloudInitValue(key) { values[key] = value.cut(toOctets: Bounds.tags) }
             guard key == "added" else { continue }
             for added in value.split(separator: ",").map(\.trimmed) where isCloudInitValue(added) {
@@ -50,6 +60,14 @@ package enum GuestConfigurationFile {
             let heading = String(decoding: line, as: UTF8.self).trimmed.asciiLowercased
             return heading == "[pending]" || heading == "[pve:pending]"
         }
+    }
+
+    private static func section(_ name: String, in lines: [ArraySlice<UInt8>])
+        -> [(key: String, value: String)]
+    {
+        let heading = "[\(name)]".utf8
+        let rest = lines.drop { !$0.starts(with: heading) }.dropFirst()
+        return rest.prefix { !isHeading($0) }.compactMap(pair)
     }
 
     private static func isHeading(_ line: ArraySlice<UInt8>) -> Bool {

@@ -10,16 +10,17 @@ package struct TaggedFile: Sendable {
     package let addressTags: Set<AddressTag>
     /// Why Proxmox would refuse a write, or change more than tags; `nil` if it would not.
     package let obstacle: String?
-    private let otherTags: [String]
+    /// A template's address tags may be removed, but it gets none.
+    package let isTemplate: Bool
+    private let tags: [String]
 
     package init(_ octets: [UInt8]) {
         let values = GuestConfigurationFile.wholeValues(in: octets)
         addressTags = AddressTag.all(in: values["tags"] ?? "")
-        otherTags = TagList.words(values["tags"] ?? "").filter { AddressTag(tag: $0) == nil }
+        tags = TagList.words(values["tags"] ?? "")
+        isTemplate = values["template"].flatMap(Flag.read) == true
         obstacle =
-            if values["template"].flatMap(Flag.read) == true {
-                "it is a template"
-            } else if let lock = values["lock"] {
+            if let lock = values["lock"] {
                 "Proxmox has locked it (\(lock.oneLine))"
             } else if GuestConfigurationFile.hasPendingChanges(octets) {
                 "it has pending changes in Proxmox, which a write could apply"
@@ -30,8 +31,16 @@ package struct TaggedFile: Sendable {
             }
     }
 
-    /// The guest's tags with these address tags in place of the present ones.
-    package func tags(with wanted: Set<AddressTag>) -> [String] { otherTags + wanted.texts }
+    /// The guest's tags with these address tags in place of the present ones. A datacenter may
+    /// show tags in the order of the file, so a new one takes the place of one that goes.
+    package func tags(with wanted: Set<AddressTag>) -> [String] {
+        var new = wanted.subtracting(addressTags).texts[...]
+        let placed = tags.compactMap { text -> String? in
+            guard let tag = AddressTag(tag: text), !wanted.contains(tag) else { return text }
+            return new.popFirst()
+        }
+        return placed + new
+    }
 
     /// Where Proxmox keeps a guest's file.
     package static func path(of vmid: UInt32, _ kind: Guest.Kind, on node: String) -> String {

@@ -1,6 +1,7 @@
 import HostNetwork
 import Inventory
 import Proxmox
+import ProxmoxGuests
 import Testing
 
 @testable import GuestObservation
@@ -42,6 +43,26 @@ import Testing
         #expect(values.picture.guests.count == 1)
         values.apply(.frames([.complete]), at: Self.start)
         #expect(values.picture.guests.isEmpty && values.changed == [200])
+    }
+
+    /// Each step has the guest's tags, after "+" if it runs. Its snapshot has the tag "a".
+    @Test(arguments: [
+        ("+a;ip -a;ip -a +a", true), ("+a;ip -a;ip +a", true), ("-a", true),
+        ("+a;ip +a -a +a", false), ("+a;ip -a +a", false), ("-a;ip +a;ip +a", false),
+        ("+a;ip -a;ip -b", false), ("+a", false),
+    ])
+    func aRollbackRestoresTheParentsTagsAfterAStop(steps: String, isRollback: Bool) {
+        for parent in ["parent: old\n", "parent: older\n", ""] {
+            var values = HostView.Values()
+            for step in steps.split(separator: " ") {
+                let file = "\(parent)tags: \(step.dropFirst())\n\n[older]\n\n[old]\ntags: a\n"
+                var guest = Self.guest
+                guest.settings = GuestConfigurationFile.values(in: Array(file.utf8))
+                guest.isRunning = step.first == "+"
+                values.apply(.frames([.guest(guest)]), at: Self.start)
+            }
+            #expect(values.rolledBack == (isRollback && parent == "parent: old\n" ? [200] : []))
+        }
     }
 
     @Test func theAPIIsLeftAloneWhileNothingHappens() {

@@ -357,6 +357,17 @@ import Testing
         #expect(values == ["hostname": "db", "net0": "name=eth0"])
     }
 
+    @Test(arguments: [
+        ("Zeta;ip-10.0.5.1;Prod", "ip-10.0.5.9", "Zeta;ip-10.0.5.9;Prod"),
+        ("ip-10.0.5.2;a;ip-10.0.5.3;b", "ip-10.0.5.1;ip-10.0.5.2", "ip-10.0.5.2;a;ip-10.0.5.1;b"),
+        ("ip-10.0.5.2;a", "ip-10.0.5.1;ip-10.0.5.2", "ip-10.0.5.2;a;ip-10.0.5.1"),
+        ("b;ip-10.0.5.2;a", "", "b;a"),
+    ])
+    func aChangedTagKeepsItsPlace(before: String, wanted: String, after: String) {
+        let file = TaggedFile(Array("tags: \(before)\n".utf8))
+        #expect(file.tags(with: AddressTag.all(in: wanted)).joined(separator: ";") == after)
+    }
+
     @Test func aFileMayBeCutAnywhere() {
         let octets = Array(Self.text.utf8)
         for end in octets.indices {

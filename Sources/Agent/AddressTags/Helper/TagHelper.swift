@@ -14,6 +14,7 @@ package enum TagHelper {
         guard getenv("LISTEN_PID").map({ String(cString: $0) }) == "\(getpid())",
             fcntl(listener, F_SETFD, FD_CLOEXEC) == 0
         else { return false }
+        restoreNiceness()
         var waiting = pollfd(fd: listener, events: Int16(POLLIN), revents: 0)
         while poll(&waiting, 1, idleMilliseconds) > 0 {
             let socket = accept(listener, nil, nil)
@@ -23,6 +24,13 @@ package enum TagHelper {
             connection.send("\(reply(to: connection.receive(limit: TagRequest.maximumOctets)))")
         }
         return true
+    }
+
+    /// Swift's runtime has raised this thread's priority above the unit's, which the first thread
+    /// still has. `qm` and `pct` would inherit that.
+    private static func restoreNiceness() {
+        let process = __priority_which_t(PRIO_PROCESS.rawValue)
+        setpriority(process, 0, getpriority(process, id_t(getpid())))
     }
 
     private static func reply(to line: String?) -> TagReply {

@@ -35,10 +35,11 @@ struct TagWriter {
         let octets = try read()
         let file = TaggedFile(octets)
         guard file.addressTags != request.tags else { return }
+        if file.isTemplate, !request.tags.isEmpty { throw .refused("it is a template") }
         if let obstacle = file.obstacle { throw .refused(obstacle) }
-        try checkMoment()
+        try checkMoment(for: file)
         try checkSyntax()
-        try checkMoment()
+        try checkMoment(for: file)
         let tags = file.tags(with: request.tags).joined(separator: ";")
         let change = tags.isEmpty ? ["--delete", "tags"] : ["--tags", tags]
         // With the digest, Proxmox writes only if the file is still the one that was checked.
@@ -52,7 +53,7 @@ struct TagWriter {
     }
 
     /// Checks what the digest does not cover.
-    private func checkMoment() throws(TagReply) {
+    private func checkMoment(for file: TaggedFile) throws(TagReply) {
         let isOn: Bool?
         do {
             isOn = try ConfigurationFile.writesAddressTags()
@@ -60,7 +61,7 @@ struct TagWriter {
             throw .failed("the settings cannot be read; see pipam check-config")
         }
         guard let isOn, isOn || request.tags.isEmpty else { throw .later("address tags are off") }
-        guard !isOn || HostFiles().hasProcesses(request.vmid, kind) else {
+        guard !isOn || file.isTemplate || HostFiles().hasProcesses(request.vmid, kind) else {
             throw .later("it does not run")
         }
         guard let changed = FileStamp(path)?.changedSeconds,
@@ -72,7 +73,8 @@ struct TagWriter {
     /// too, so they stay out of the reply.
     private func checkSyntax() throws(TagReply) {
         let result = try run("config", [])
-        guard !result.errors.split(separator: "\n").contains(where: isAboutSyntax) else {
+        let warnings = result.errors.split(separator: "\n").filter(isAboutFile)
+        guard warnings.allSatisfy(isDeprecation) else {
             throw .refused(
                 "Proxmox cannot parse a line of its file, and a write would drop that line; "
                     + "\(program) config \(request.vmid) shows it")
@@ -80,7 +82,14 @@ struct TagWriter {
         guard result.status == 0 else { throw failure("config", result) }
     }
 
-    private func isAboutSyntax(_ line: Substring) -> Bool { line.contains("vm \(request.vmid) - ") }
+    private func isAboutFile(_ line: Substring) -> Bool { line.contains("vm \(request.vmid) - ") }
+
+    /// "vm 104 - KEY is deprecated, ...". Proxmox keeps such a line.
+    private func isDeprecation(_ line: Substring) -> Bool {
+        let start = "vm \(request.vmid) - "
+        let afterKey = line.dropFirst(start.count).drop { $0 != " " }
+        return line.hasPrefix(start) && afterKey.hasPrefix(" is deprecated")
+    }
 
     private var program: String { kind == .qemu ? "qm" : "pct" }
 
@@ -97,7 +106,7 @@ struct TagWriter {
     }
 
     private func failure(_ verb: String, _ result: ChildProgram.Result) -> TagReply {
-        let line = result.errors.split(separator: "\n").last { !isAboutSyntax($0) }
+        let line = result.errors.split(separator: "\n").last { !isAboutFile($0) }
         return .failed("\(program) \(verb) failed: \(line ?? "exit status \(result.status)")")
     }
 

@@ -21,8 +21,13 @@ extension TagChoice {
             return
         }
         let guest = entry.guest
+        // Its clones would inherit the tags.
+        guard !guest.isTemplate else {
+            self.init(tags: [], reason: "it is a template")
+            return
+        }
         guard guest.runState == .running, !guest.isInTransition else {
-            self.init(reason: guest.isTemplate ? "it is a template" : "it does not run")
+            self.init(reason: "it does not run")
             return
         }
         let objection =

@@ -43,12 +43,18 @@ package actor TagWatch {
     /// Runs until the task is cancelled.
     ///
     /// - `changed`: sent when the cluster's state has changed.
-    package func run(changed: Signal, picture: @Sendable () -> HostPicture?) async {
+    /// - `rollbacks`: the guests that were rolled back since the last call.
+    package func run(
+        changed: Signal, picture: @Sendable () -> HostPicture?,
+        rollbacks: @Sendable () -> Set<UInt32>
+    ) async {
         guard configuration.writesAddressTags != nil else { return show([:], problems: []) }
         let folder = try? DataDirectory.open(configuration.dataDirectory)
         var saved = folder.flatMap { try? TagLedger.read(TagLedger.fileName, in: $0, remedy: "") }
         if isOn, let saved { ledger = saved }
         while !Task.isCancelled {
+            // Tags that went with a rollback do not count as removed.
+            for vmid in rollbacks() { ledger[vmid].tags = [] }
             var next: Attempt?
             if let picture = picture() { next = await compare(picture) }
             if let next { await send(next) }
@@ -106,7 +112,7 @@ package actor TagWatch {
         }
     }
 
-    /// Tags that go with a migration, a restore or a rollback do not count as removed.
+    /// Tags that go with a migration, or under the lock of a restore or rollback, are no removal.
     private func forgetDeparted(_ picture: HostPicture) {
         guard picture.places.isCertain, picture.problem == nil else { return }
         attempts = attempts.filter { picture.guests[$0.key] != nil }

@@ -21,6 +21,8 @@ package final class HostView: Sendable {
         /// VMs that were started, or whose interfaces changed, so that their guest agents have to
         /// be asked.
         var plugged: Set<UInt32> = []
+        /// Guests whose tags were put back by a rollback.
+        var rolledBack: Set<UInt32> = []
         /// The router advertisements that `HostWatch` has not read yet.
         private var advertisements: HostPrefixes.Advertisements = [:]
         /// Advertisements may have been missed since they were last read.
@@ -109,6 +111,10 @@ package final class HostView: Sendable {
 
         private mutating func apply(_ frame: HostFrame) {
             if case .begin = frame { incoming = HostPicture() }
+            if case .guest(let guest) = frame, guest.isRolledBack(since: picture.guests[guest.vmid])
+            {
+                rolledBack.insert(guest.vmid)
+            }
             if case .advertised(let heard) = frame {
                 advertisements.merge(heard) { ($0 + $1).suffix(Self.advertisementLimit) }
             }
@@ -186,6 +192,14 @@ package final class HostView: Sendable {
         }
     }
 
+    /// The guests whose tags were put back by a rollback, since the last call.
+    package func drainRollbacks() -> Set<UInt32> {
+        values.withLock { values in
+            defer { values.rolledBack = [] }
+            return values.rolledBack
+        }
+    }
+
     /// What the host's files say of SDN; nothing while they may be out of date.
     func sdn(at now: ContinuousClock.Instant) -> SDNReport {
         values.withLock { values in
@@ -228,6 +242,15 @@ extension HostGuest {
         guard kind == .qemu, isRunning else { return false }
         return former?.isRunning == false || attachments.keys != (former?.attachments ?? [:]).keys
             || networkSettings != (former?.networkSettings ?? [:])
+    }
+
+    /// Its tags became those of its parent snapshot after it had stopped. A rollback's lock is too
+    /// short to be seen, and Terraform changes the tags first and reboots then.
+    fileprivate func isRolledBack(since former: HostGuest?) -> Bool {
+        guard let saved = settings[GuestConfigurationFile.parentTagsKey] else { return false }
+        let hasChanged = former.map { $0.settings["tags"] != settings["tags"] } ?? true
+        return hasChanged && !(former ?? self).isRunning
+            && TagList.split(settings["tags"] ?? "") == TagList.split(saved)
     }
 
     /// A VM whose guest agent may know of an address that was just heard.

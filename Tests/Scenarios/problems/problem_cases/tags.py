@@ -1,26 +1,31 @@
 """Address tags. Tests/Package/tests/tags tries them in the sandbox of their unit."""
 
+import json
 import os
 import random
 import re
+import shlex
 import socket
 import time
 
 import host_lab
-from problem_hosts import write
+from problem_hosts import ROOT, write
 from problem_lab import case, wait
 
 SEED = 84
 # What keeps pipam from writing, and a word of its reason.
 OBSTACLES = {
     "lock: backup\n": "locked it (backup)",
-    "template: 1\n": "template",
+    "password is deprecated, hunter2\n": "cannot parse",
     "hotplug: disk,cloudinit\n": "cloud-init",
     "onboot=1\n": "cannot parse",
     "cores: many\n": "cannot parse",
     "\n[PENDING]\ndelete: !sata0\n": "pending",
     "\n[pve:pending]\nmemory: 64\n": "pending",
 }
+# Proxmox warns about this line of a container, and keeps it.
+DEPRECATED = "lxc.cgroup.devices.allow: c 10:200 rwm\n"
+SNAPSHOT = "parent: clean\n\n[clean]\ntags: web\n"
 OTHERS = [
     "web",
     "10.0.5.9",
@@ -33,9 +38,9 @@ OTHERS = [
 
 
 def backdate(path):
-    """Saves the minute for which a file has to rest."""
-    if (changed := path.stat().st_mtime) > time.time() - 60:
-        os.utime(path, (changed - 61, changed - 61))
+    """Saves the minute for which a file has to rest, and some more for coarse clocks."""
+    if (changed := path.stat().st_mtime) > time.time() - 65:
+        os.utime(path, (changed - 70, changed - 70))
 
 
 def tags_in(text):
@@ -74,6 +79,20 @@ class Guest:
     def set(self, **changes):
         self.lab.proxmox.set(self.vmid, **changes)
 
+    def set_snapshot_tags(self):
+        """Leaves it with a snapshot, and with just the tags of that."""
+        head = re.sub(r"(?m)^(tags|parent): .*\n", "", self.path.read_text().split("\n[")[0])
+        write(self.path, f"{head}tags: web\n{SNAPSHOT}", mode=0o640)
+        self.tags()
+
+    def stop(self):
+        self.lab.proxmox.guests[self.vmid][0].stop_container(self.vmid)
+        self.says("does not run")
+
+    def start(self):
+        host = self.lab.proxmox.guests[self.vmid][0]
+        host.start_container(self.vmid, "vmbr0", f"10.0.5.{self.vmid - 100}/24")
+
 
 def turn_on(lab, first, second):
     second.set(tags="web;10.0.5.9;ip-10.0.5.99")
@@ -111,12 +130,34 @@ def leave_out(lab, guest):
     guest.gets("ip-10.0.5.1")
 
 
+def roll_back(guest):
+    """Nobody sees the lock, which lasts a tenth of a second."""
+    for _ in range(3):
+        guest.stop()
+        guest.set_snapshot_tags()
+        guest.start()
+        guest.gets("web", "ip-10.0.5.2")
+
+
+def make_template(lab):
+    lab.proxmox.add_container(lab.leader, 103, "base", "10.0.5.3", tags="web")
+    guest = Guest(lab, 103)
+    guest.gets("web", "ip-10.0.5.3")
+    guest.stop()
+    guest.set(tags="ip-10.0.5.3;web", template="1")
+    guest.gets("web")
+    guest.says("it is a template")
+
+
 def fight_terraform(lab, guest):
-    guest.set(tags="web")
+    """It leaves the same tags as a rollback, and may reboot the guest afterwards."""
+    guest.set_snapshot_tags()
+    guest.stop()
+    guest.start()
     guest.gets("web", "ip-10.0.5.2")
     guest.says("Address tags: ip-10.0.5.2\n")
     lab.follower.run("systemctl restart pipam")
-    guest.set(tags="web")
+    guest.set_snapshot_tags()
     backdate(guest.path)
     problem = lab.see("address_tag_removed", on=[lab.follower], words="web2 (CT 102)")
     assert guest.tags() == {"web"}
@@ -132,6 +173,8 @@ def address_tags_come_and_go(lab):
     first, second = Guest(lab, 101), Guest(lab, 102)
     turn_on(lab, first, second)
     leave_out(lab, first)
+    make_template(lab)
+    roll_back(second)
     fight_terraform(lab, second)
     lab.follower.stop_container(102)
     first.set(tags="ip-10.0.5.1", lock="backup")
@@ -160,18 +203,19 @@ def try_random_guest(lab, dice, vmid):
     old, new = ({f"ip-10.0.5.{dice.randrange(9)}" for _ in range(dice.randrange(3))} for _ in "ab")
     obstacle = list(OBSTACLES)[vmid % len(OBSTACLES)] if dice.random() < 0.35 else ""
     listed = dice.choice(";, ").join(sorted(old) + others)
-    text = (
-        "#tags%3A ip-1.1.1.1\nsata0: local:disk\n" + f"tags: {listed}\n" * bool(listed) + obstacle
-    )
+    is_template = dice.random() < 0.25
+    text = "#tags%3A ip-1.1.1.1\nsata0: local:disk\n" + f"tags: {listed}\n" * bool(listed)
+    text += "template: 1\n" * is_template + DEPRECATED * (kind == "lxc" and vmid % 2) + obstacle
     text += dice.choice(["", "\n[before]\nlock: snapshot\ntags: ip-10.0.5.1;old\n"])
     path = lab.proxmox.files.path(vmid, kind, host.name)
     write(path, text)
     if has_rested:
         backdate(path)
-    host.set_processes(vmid, kind, runs)
+    host.set_processes(vmid, kind, runs and not is_template)
     lab.proxmox.configure({"address_tags": {"enabled": is_on}})
     reply = ask_helper(host, " ".join([str(vmid), *(tag[3:] for tag in sorted(new))]) + "\n")
-    is_due = old != new and has_rested and (runs if is_on else not new)
+    assert "hunter2" not in reply + host.log(), reply
+    is_due = old != new and has_rested and (runs if is_on and not is_template else not new)
     after = path.read_text()
     if not is_due or obstacle:
         assert after == text and (not is_due or OBSTACLES[obstacle] in reply), (vmid, reply, after)
@@ -182,9 +226,32 @@ def try_random_guest(lab, dice, vmid):
     return True
 
 
+def replay_recording(lab):
+    """The stand-in for qm and pct ends, warns and writes as they did."""
+    for line in (ROOT / "Tests/Recordings/tags/tags-in-use.jsonl").read_text().splitlines():
+        recorded = json.loads(line)
+        program, verb, vmid, *_ = shlex.split(recorded["command"])
+        if "after" not in recorded:
+            continue
+        path = lab.proxmox.files.path(int(vmid), "qemu" if program == "qm" else "lxc", "pve1")
+        before = [one for one in recorded["after"] if verb != "set" or not one.startswith("tags")]
+        write(path, "\n".join(before) + "\n")
+        style = recorded["topic"] if "ordering" in recorded["topic"] else "shape=full"
+        write(lab.proxmox.files.root / "datacenter.cfg", f"tag-style: {style}\n")
+        # As with PrivateDevices.
+        hidden = f"unshare --mount sh -c 'mount -t tmpfs tmpfs /dev; {recorded['command']}'"
+        done = lab.leader.attempt(hidden)
+        assert done.returncode == recorded["exit"], done
+        assert set(done.stderr.splitlines()) == set(recorded["stderr"].splitlines()), done
+        assert path.read_text().splitlines() == recorded["after"], path.read_text()
+        path.unlink()
+    (lab.proxmox.files.root / "datacenter.cfg").unlink()
+
+
 @case(hosts=1, bare=True)
 def the_helper_changes_only_address_tags(lab):
     host = lab.leader
+    replay_recording(lab)
     host.run("systemctl start pipam-tags.socket")
     wait("its socket", (host.directory / "run/pipam-tags.sock").exists)
     lab.proxmox.add_container(host, 101, "web1", tags="ip-10.0.5.1")
@@ -194,4 +261,4 @@ def the_helper_changes_only_address_tags(lab):
     for line in ("", "101", "101 web\n", "101 fd00::1\n", "../101\n", f"101 {five}\n", "1" * 999):
         assert ask_helper(host, line).startswith("refused: a request is"), line
     dice = random.Random(SEED)
-    assert sum(try_random_guest(lab, dice, vmid) for vmid in range(200, 300)) > 20
+    assert sum(try_random_guest(lab, dice, vmid) for vmid in range(200, 330)) > 20
