@@ -6834,6 +6834,12 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
   /// Clears the value of `overrides`. Subsequent reads from it will return its default value.
   package mutating func clearOverrides() {_uniqueStorage()._overrides = nil}
 
+  /// The first labels of its names that the operator has given away, sorted. From level 7 on.
+  package var cededLabels: [String] {
+    get {_storage._cededLabels}
+    set {_uniqueStorage()._cededLabels = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Hiding: Sendable {
@@ -18354,7 +18360,7 @@ nonisolated extension MessageOwedSets: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".GuestEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}names\0\u{1}addresses\0\u{3}gone_at_seconds\0\u{3}derived_at_seconds\0\u{3}is_host_name_taken\0\u{3}is_named_by_upgrade\0\u{3}awaited_until_seconds\0\u{1}overrides\0\u{2})past\0\u{2}~\u{2}hiding\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}names\0\u{1}addresses\0\u{3}gone_at_seconds\0\u{3}derived_at_seconds\0\u{3}is_host_name_taken\0\u{3}is_named_by_upgrade\0\u{3}awaited_until_seconds\0\u{1}overrides\0\u{3}ceded_labels\0\u{2}(past\0\u{2}~\u{2}hiding\0")
 
   fileprivate class _StorageClass {
     var _guest: MessageGuest? = nil
@@ -18368,6 +18374,7 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
     var _isNamedByUpgrade: Bool = false
     var _awaitedUntilSeconds: UInt64? = nil
     var _overrides: MessageGuestOverrides? = nil
+    var _cededLabels: [String] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -18389,6 +18396,7 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
       _isNamedByUpgrade = source._isNamedByUpgrade
       _awaitedUntilSeconds = source._awaitedUntilSeconds
       _overrides = source._overrides
+      _cededLabels = source._cededLabels
     }
   }
 
@@ -18416,6 +18424,7 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
         case 7: try { try decoder.decodeSingularBoolField(value: &_storage._isNamedByUpgrade) }()
         case 8: try { try decoder.decodeSingularUInt64Field(value: &_storage._awaitedUntilSeconds) }()
         case 9: try { try decoder.decodeSingularMessageField(value: &_storage._overrides) }()
+        case 10: try { try decoder.decodeRepeatedStringField(value: &_storage._cededLabels) }()
         case 50: try { try decoder.decodeSingularMessageField(value: &_storage._past) }()
         case 240: try { try decoder.decodeSingularMessageField(value: &_storage._hiding) }()
         default: break
@@ -18457,6 +18466,9 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
       try { if let v = _storage._overrides {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
       } }()
+      if !_storage._cededLabels.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._cededLabels, fieldNumber: 10)
+      }
       try { if let v = _storage._past {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 50)
       } }()
@@ -18483,6 +18495,7 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
         if _storage._isNamedByUpgrade != rhs_storage._isNamedByUpgrade {return false}
         if _storage._awaitedUntilSeconds != rhs_storage._awaitedUntilSeconds {return false}
         if _storage._overrides != rhs_storage._overrides {return false}
+        if _storage._cededLabels != rhs_storage._cededLabels {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -20,6 +20,7 @@ extension ReplicatedState {
     mutating func carryOut(_ command: Command, by node: NodeID?) -> CommandResult {
         defer {
             settleAddresses()
+            settleCededNames()
             markPendingForChoosers(after: command.body)
         }
         lastSteps = []
@@ -136,6 +137,9 @@ extension ReplicatedState {
         if rules.managesLeases { zones.dateKeyedSets(atSeconds: clockSeconds) }
         let changes = rederive(believing: former.believesSightings ? nil : heldMoves)
         if rules.derivesNames, !former.derivesNames { awaitAddedNames() }
+        if rules.storesCededNames, !former.storesCededNames {
+            setCededLabels(NameCessions.inferred(in: self))
+        }
         return changes
     }
 

@@ -130,6 +130,9 @@ package struct ReplicatedState: Sendable {
     /// What the last command did if it was an `edit`, and how entries followed it.
     package internal(set) var lastSteps: [EditStep] = []
 
+    /// The names of guests at which the present command has edited a record or an alias.
+    var editedGuestNames: Set<DomainName> = []
+
     /// The networks of `settings`, indexed by prefix.
     private(set) var statedNetworks = StatedNetworks()
     var guestAddresses = GuestAddresses()

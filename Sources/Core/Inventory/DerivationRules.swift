@@ -267,4 +267,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// A claim or other request that changes nothing does not keep `undo` from the edit before it.
     package var overlooksRepetitions: Bool { level >= 7 }
+
+    /// Each guest has a list of its names that the operator has given to something else.
+    package var storesCededNames: Bool { level >= 7 }
 }

@@ -29,10 +29,11 @@ import Testing
         _ = try await agent.control.records.set(request)
     }
 
-    private func setAliases(_ aliases: String..., of vmid: UInt32) async throws {
+    @discardableResult
+    private func setAliases(_ aliases: String..., of vmid: UInt32) async throws -> EditAnswer {
         var request = GuestSetRequest()
         (request.vmid, request.aliases, request.replace) = (vmid, aliases, true)
-        _ = try await agent.control.guestEdits.set(request)
+        return try await agent.control.guestEdits.set(request)
     }
 
     private func notices(_ code: String) async throws -> [ReportedProblem] {
@@ -54,10 +55,25 @@ import Testing
         #expect(guest.text.contains("set 102 --name films-") && guest.problem == nil)
     }
 
+    @Test(arguments: [true, false]) func itIsNoneForAGuestWithAnAlias(byRecord: Bool) async throws {
+        try await setAliases("movies", of: 102)
+        let before = try await agent.control.muting.list().problems.map(\.code)
+        if byRecord {
+            try await setRecord("films.example.com", "CNAME", "proxy.example.com.")
+        } else {
+            let warnings = try await setAliases("films", of: 101).warnings
+            #expect(warnings.contains { $0.hasPrefix("the aliases of films") })
+        }
+        #expect(try await agent.control.muting.list().problems.map(\.code) == before)
+        #expect(try await agent.control.guests.show(102).problem == nil)
+    }
+
     @Test func aGuestThatMeetsAnOlderRecordIsReported() async throws {
         try await setRecord("wiki.example.com", "CNAME", "proxy.example.com.")
         try await add(103, "wiki", at: 3)
         #expect(try await notices("guest_name_taken").map(\.subjects) == [["103"]])
+        try await setAliases("notes", of: 103)
+        #expect(try await notices("guest_name_taken").count == 1)
     }
 
     @Test(arguments: [

@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Zones
 
 /// Sets guests' names and addresses, and hides and forgets guests.
 struct GuestEditOperations: Sendable {
@@ -227,15 +228,28 @@ extension ReplicatedState {
                 + assignedNames(of: entry).map(\.name.description))
         let findings = status.findings.filter { subjects.contains($0.subject) && !set.isEmpty }
         let conflicts = addresses.sorted().compactMap(addressTable.conflict)
-        return findings.map {
+        let unpublished: [String] = findings.map {
             ($0.subject == "guest" ? "guest \(id.vmid)" : $0.subject)
                 + " is not published: \($0.reason)"
         }
+        return unpublished + aliasesLost(to: entry)
             + conflicts.map { conflict in
                 let others =
                     conflict.guests.filter { $0.guest != id } + [conflict.other].compactMap(\.self)
                 return
                     "\(conflict.address) also \(others.first?.phrase ?? "belongs to somebody else")"
             }
+    }
+
+    /// Warns of the guests that gave their name to this one, and whose aliases led to that name.
+    private func aliasesLost(to holder: GuestEntry) -> [String] {
+        let rivals = Set(assignedNames(of: holder).flatMap { zones.guests(claiming: $0.name) })
+        return rivals.subtracting([holder.guest.id]).sorted().compactMap { id in
+            guard guests[id]?.guest.overrides.aliases.isEmpty == false,
+                let ceded = CededNameAnswer(namelessness(of: id), of: id, in: self)
+            else { return nil }
+            return "the aliases of \(label(of: [id])) are not answered while it has no name; "
+                + ceded.offer(to: id.vmid)
+        }
     }
 }

@@ -124,14 +124,17 @@ extension Problem {
         let covered = zones.hostClaims(of: id).first { claim in
             let set = zones.set(RecordSetKey(owner: claim.name, type: claim.address.recordType))
             guard set?.data.contains(claim.address.octets) != true,
-                let status = state.publicationStatus(of: id)
+                let entry = state.guests[id], let status = state.publicationStatus(of: id)
             else { return false }
             // Its name in Proxmox stands in for one that it chose, but not for the operator's.
             let hasOther = status.published.contains { $0.address?.address == claim.address }
-            return (!hasOther || state.guests[id]?.guest.overrides.name != nil)
+            // Even if it was given away, a name must not lead to two machines by IP version.
+            let isSplit = status.published.contains { $0.name == claim.name }
+            return (!hasOther || entry.guest.overrides.name != nil)
                 && status.findings.contains {
                     switch $0.reason {
-                    case .staticName(claim.name), .nameHeld(claim.name, _): true
+                    case .staticName(claim.name), .nameHeld(claim.name, _):
+                        isSplit || CededName($0.reason, of: entry, in: state) == nil
                     default: false
                     }
                 }

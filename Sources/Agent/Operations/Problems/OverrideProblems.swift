@@ -77,13 +77,14 @@ extension ReplicatedState {
         return nil
     }
 
-    /// A notice for each guest whose aliases went out of DNS when another guest took its name.
+    /// A notice for each guest whose aliases went out of DNS when another guest took its name,
+    /// unless the operator gave the name away.
     var lostAliases: [Problem] {
         let ids = guests.filter { !$1.guest.overrides.aliases.isEmpty && !hasName($0) }.keys
         let displaced = ids.sorted().compactMap { id -> Problem? in
             for finding in publicationStatus(of: id)?.findings ?? [] {
                 guard case .nameHeld(let name, let heir) = finding.reason, heir != id,
-                    let entry = guests[id]
+                    let entry = guests[id], CededName(finding.reason, of: entry, in: self) == nil
                 else { continue }
                 let answered = assignedNames(of: entry).filter { zones.hasRecords(at: $0.name) }
                 let aliases = entry.guest.overrides.aliases.filter {

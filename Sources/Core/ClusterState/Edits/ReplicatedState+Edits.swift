@@ -70,7 +70,11 @@ extension ReplicatedState {
                 if rules.keepsEntriesWhole { markPendingForIPAM(guests(using: address)) }
             case .overrides(let id, _, let new):
                 guard var entry = guests[id] else { continue }
+                let aliases = Set(entry.assignedAliases(in: self))
                 entry.set(entry.reported, new)
+                for name in aliases.symmetricDifference(entry.assignedAliases(in: self)) {
+                    noteEdit(at: name)
+                }
                 // Whether its new name is taken remains to be seen.
                 entry.isHostNameTaken = false
                 derive(entry, atSeconds: clockSeconds)

@@ -19,6 +19,7 @@ extension GuestEntry {
         derivedAtSeconds = message.derivedAtSeconds
         isHostNameTaken = message.isHostNameTaken
         isNamedByUpgrade = message.isNamedByUpgrade
+        cededLabels = Set(message.cededLabels)
         if message.hasPast { past = try GuestPast(message.past) }
         if message.hasHiding {
             hiding = Hiding(
@@ -37,6 +38,7 @@ extension GuestEntry {
         message.derivedAtSeconds = derivedAtSeconds
         message.isHostNameTaken = isHostNameTaken
         message.isNamedByUpgrade = isNamedByUpgrade
+        message.cededLabels = cededLabels.sorted()
         if past != GuestPast() { message.past = past.message }
         if let hiding {
             message.hiding.comment = hiding.comment

@@ -8,33 +8,32 @@ package struct CededName: Hashable, Sendable {
     /// The name or the addresses that it leads to.
     package let targets: [String]
 
-    /// A record or an alias that came after the guest had the name needed `--replace`, so somebody
-    /// chose that. `nil` for any other reason, and for a guest that came later.
-    init?(_ reason: Withholding, of entry: GuestEntry, in state: ReplicatedState) {
-        let stamps: [GuestEntry.Stamp]
+    /// The types of the records that take a name from a guest.
+    static let recordTypes: [RecordType] = [.cname, .a, .aaaa]
+
+    /// `nil` unless the operator chose the record or alias that withholds the name.
+    package init?(_ reason: Withholding, of entry: GuestEntry, in state: ReplicatedState) {
         let name: DomainName
         switch reason {
-        case .staticName(let taken):
+        case .staticName(let taken): name = taken
+        case .nameHeld(let taken, let holder)
+        where state.guests[holder]?.assignedAliases(in: state).contains(taken) == true:
             name = taken
-            stamps = Self.keys(at: name).compactMap { state.staticNote(of: $0) }.map {
-                .init(order: $0.version + state.orderOffset, seconds: $0.seconds)
-            }
-        case .nameHeld(let taken, let other):
-            guard let holder = state.guests[other], let stamp = holder.nameStamps[taken],
-                holder.assignedAliases(in: state).contains(taken)
-            else { return nil }
-            (name, stamps) = (taken, [stamp])
         default: return nil
         }
-        // The time goes first, since a restore gives all records a new order.
-        guard let own = entry.nameStamps[name],
-            stamps.contains(where: { ($0.seconds, $0.order) > (own.seconds, own.order) })
-        else { return nil }
+        let isCeded =
+            state.rules.storesCededNames
+            ? entry.cededLabels.contains(Self.label(of: name))
+            : NameCessions.cameLater(at: name, than: entry, in: state)
+        guard isCeded else { return nil }
         self.name = name
         targets = Self.keys(at: name).compactMap(state.zones.set).flatMap(\.presentations)
     }
 
-    private static func keys(at name: DomainName) -> [RecordSetKey] {
-        [.cname, .a, .aaaa].map { RecordSetKey(owner: name, type: $0) }
+    /// The name as `GuestEntry.cededLabels` has it.
+    static func label(of name: DomainName) -> String { Guest.label(of: "\(name)") }
+
+    static func keys(at name: DomainName) -> [RecordSetKey] {
+        recordTypes.map { RecordSetKey(owner: name, type: $0) }
     }
 }

@@ -48,6 +48,9 @@ package struct GuestEntry: Hashable, Sendable {
     var isHostNameTaken = false
     /// The rise to level 3 gave it a name, or may give it one with its next report.
     var isNamedByUpgrade = false
+    /// The first labels of its names that the operator has given to something else. They have no
+    /// domain, so that the choice outlasts a change of it. From level 7 on.
+    var cededLabels: Set<String> = []
     /// What is remembered of its recent past.
     var past = GuestPast()
     /// When its claims have to be derived again though nothing is reported. Not part of snapshots.

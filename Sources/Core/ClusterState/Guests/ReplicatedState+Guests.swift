@@ -66,7 +66,10 @@ extension ReplicatedState {
         let goesOn = isRestored || before?.guest.id == id && entry.goneAtSeconds == nil
         let overrides = (goesOn ? before?.guest.overrides : nil) ?? GuestOverrides()
         if !goesOn { orphanAliases(of: id) }
-        if isRestored { entry.hiding = before?.hiding }
+        if isRestored, let before {
+            entry.hiding = before.hiding
+            entry.cededLabels = before.cededLabels
+        }
         for key in muted where goesOn || before == nil { mutes[key] = true }
         let (former, used) = (entry.guest, awaitsAddresses ? entry.usedAddresses : [])
         entry.set(entry.reported.updated(by: report, under: rules), overrides)
@@ -186,6 +189,23 @@ extension ReplicatedState {
             entry.isHostNameTaken = isTaken
             derive(entry, atSeconds: clockSeconds)
         }
+    }
+
+    /// Called when the operator changes an address record, a CNAME record or an alias.
+    mutating func noteEdit(at name: DomainName) {
+        guard rules.storesCededNames, !zones.guests(claiming: name).isEmpty else { return }
+        editedGuestNames.insert(name)
+    }
+
+    /// Called after each command. By then, names that moved to another domain concern no guest.
+    mutating func settleCededNames() {
+        guard !editedGuestNames.isEmpty else { return }
+        setCededLabels(NameCessions.after(editing: editedGuestNames, in: self))
+        editedGuestNames = []
+    }
+
+    mutating func setCededLabels(_ labels: [GuestID: Set<String>]) {
+        for (id, own) in labels { guests[id]?.cededLabels = own }
     }
 
     /// Stores a guest, or removes it if `entry` is `nil`, and updates the indexes that contain it.

@@ -170,6 +170,7 @@ extension ReplicatedState {
             store(report)
             guard var kept = guests[id] else { continue }
             (kept.hiding, kept.goneAtSeconds) = (hiding, entry.goneAtSeconds)
+            kept.cededLabels.formUnion(entry.cededLabels)
             if !entry.guest.overrides.isEmpty { kept.set(kept.reported, entry.guest.overrides) }
             derive(kept, atSeconds: clockSeconds)
         }

@@ -169,6 +169,7 @@ extension ReplicatedState {
         staticIndex.put(note, set, at: place, over: former)
         staticIndex.version = index
         zones.setStatic(set, at: place)
+        if CededName.recordTypes.contains(place.key.type) { noteEdit(at: place.key.owner) }
     }
 
     /// Stores a part of an import.

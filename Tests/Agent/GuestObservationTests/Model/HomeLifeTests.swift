@@ -26,13 +26,6 @@ import Testing
         ] + Machine.IPv6.allCases.map { "\($0) IPv6" } + Machine.Kind.allCases.map { "named \($0)" }
         + Rack.Use.allCases.map { "use \($0)" }
 
-    /// Seeds that fail for a known fault of pipam, with the invariant that they break.
-    private static let knownIssues: [UInt64: (invariant: Invariant, reason: Comment)] = [
-        186: (
-            .stateIsStable,
-            "After a change of domain, a given-away name is reported as taken until a restore."
-        )
-    ]
     /// Shortening a story takes long, so further failures are told as they are.
     private static let maximumShortened = 3
 
@@ -52,12 +45,6 @@ import Testing
             var story = seed.map(Storyteller.story) ?? Self.tour
             let (home, error) = try await story.outcome()
             exercised.formUnion(home.exercised)
-            if let seed, let known = Self.knownIssues[seed],
-                error == nil || (error as? Violation)?.invariant == known.invariant
-            {
-                withKnownIssue(known.reason) { if let error { throw error } }
-                continue
-            }
             guard let error else { continue }
             failures += 1
             if failures <= Self.maximumShortened {

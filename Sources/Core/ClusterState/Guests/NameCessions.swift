@@ -1,0 +1,84 @@
+import Inventory
+import Records
+import Zones
+
+/// Decides which of a guest's names the operator has given away. A record or an alias at a name
+/// that a guest has needs `--replace`, so somebody chose that. A guest that comes later was not
+/// asked for.
+struct NameCessions {
+    /// Beyond this many labels, a guest forgets those of its former names.
+    private static let labelLimit = 64
+
+    private let state: ReplicatedState
+    /// The guests that the operator has given each alias, also those that have no address yet.
+    private var aliasHolders: [DomainName: [GuestID]] = [:]
+
+    private init(_ state: ReplicatedState) {
+        self.state = state
+        for (id, entry) in state.guests where !entry.guest.overrides.aliases.isEmpty {
+            for name in entry.assignedAliases(in: state) {
+                aliasHolders[name, default: []].append(id)
+            }
+        }
+    }
+
+    /// The new `cededLabels` of the guests that claim these names.
+    static func after(editing names: Set<DomainName>, in state: ReplicatedState)
+        -> [GuestID: Set<String>]
+    {
+        let claimants = Set(names.flatMap { state.zones.guests(claiming: $0) })
+        guard !claimants.isEmpty else { return [:] }
+        let cessions = NameCessions(state)
+        return claimants.reduce(into: [:]) { labels, id in
+            labels[id] = state.guests[id].map { cessions.labels(of: $0, afterEditing: names) }
+        }
+    }
+
+    /// The `cededLabels` of a state from before level 7, for the guests that have any.
+    static func inferred(in state: ReplicatedState) -> [GuestID: Set<String>] {
+        let cessions = NameCessions(state)
+        return state.guests.compactMapValues { entry in
+            let names = cessions.takenNames(of: entry).filter {
+                cameLater(at: $0, than: entry, in: state)
+            }
+            return names.isEmpty ? nil : Set(names.map(CededName.label))
+        }
+    }
+
+    /// Whether a record or an alias is younger than the guest's claim to its name. Before level 7
+    /// that is all the evidence, and a change of domain destroys it.
+    static func cameLater(at name: DomainName, than entry: GuestEntry, in state: ReplicatedState)
+        -> Bool
+    {
+        guard let own = entry.nameStamps[name] else { return false }
+        let records = CededName.keys(at: name).compactMap { state.staticNote(of: $0) }.map {
+            GuestEntry.Stamp(order: $0.version + state.orderOffset, seconds: $0.seconds)
+        }
+        let aliases = state.zones.guests(claiming: name).compactMap { state.guests[$0] }
+            .filter { $0.assignedAliases(in: state).contains(name) }
+            .compactMap { $0.nameStamps[name] }
+        // The time goes first, since a restore gives all records a new order.
+        return (records + aliases).contains { ($0.seconds, $0.order) > (own.seconds, own.order) }
+    }
+
+    private func labels(of entry: GuestEntry, afterEditing names: Set<DomainName>) -> Set<String> {
+        let taken = takenNames(of: entry)
+        let edited = Set(entry.nameStamps.keys.filter(names.contains))
+        let takenLabels = taken.map(CededName.label)
+        let returned = Set(edited.map(CededName.label)).subtracting(takenLabels)
+        let given = edited.intersection(taken).map(CededName.label)
+        let labels = entry.cededLabels.subtracting(returned).union(given)
+        return labels.count > Self.labelLimit ? labels.intersection(takenLabels) : labels
+    }
+
+    /// The guest's names that the operator's records or another guest's aliases lead elsewhere.
+    private func takenNames(of entry: GuestEntry) -> [DomainName] {
+        entry.nameStamps.keys.filter { name in
+            if aliasHolders[name]?.contains(where: { $0 != entry.guest.id }) == true { return true }
+            let data = CededName.keys(at: name).flatMap { state.zones.statics.sets[$0]?.data ?? [] }
+            return !data.allSatisfy { octets in
+                entry.addressStamps.keys.contains { $0.address.octets == octets }
+            }
+        }
+    }
+}
