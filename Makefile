@@ -131,6 +131,12 @@ upgrade-test: servers ## Upgrade a cluster under queries (OLD=pipam of the relea
 	@[ -n "$(OLD)" ] && [ -n "$(NEW)" ] || { sed -n '2,20p' Tests/Scenarios/upgrades/upgrade_cluster.py; exit 2; }
 	.build/servers/bin/python Tests/Scenarios/upgrades/upgrade_cluster.py --old '$(OLD)' --new '$(NEW)'
 
+.PHONY: compare-test
+compare-test: servers ## Type random commands at two versions (OLD and NEW as above, ARGS="--seeds 1-200"; root)
+	@[ -n "$(OLD)" ] && [ -n "$(NEW)" ] || { echo 'name two programs pipam, as OLD= and NEW=' >&2; exit 2; }
+	PIPAM_PROGRAMS='$(dir $(NEW))' .build/servers/bin/python -B \
+	    Tests/Scenarios/upgrades/random_commands.py '$(dir $(OLD))' $(ARGS)
+
 .PHONY: netbox-test
 netbox-test: BUILD_PACKAGES += debhelper
 netbox-test: servers $(PROGRAMS) ## Show guests at a real NetBox (ARGS="--guests 60 --rounds 5" for less)

@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: [scenarios, long, package machines upgrade benchmarks]
+        stages: [scenarios, long, package machines upgrade commands benchmarks]
     container:
       image: swift:6.3.1-bookworm
       # The tests make network namespaces and mounts, and listen at ::1.

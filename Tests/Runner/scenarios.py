@@ -177,8 +177,9 @@ SCENARIOS = [
     script("proxmox_host", FOLDER, seconds=60),
     script("three_hosts", FOLDER, seconds=40),
     # upgrades
+    script("comparing_test", needs=("servers",)),
     script("released_answers", before=ISOLATED),
-    script("released_commands", before=ISOLATED, seconds=60),
+    script("released_commands", before=ISOLATED, seconds=200),
     script("released_state", seconds=400),
     # Outside Tests/Scenarios
     shell("lint", "make lint", (), tiers=QUICK, computes=True, builds=True),

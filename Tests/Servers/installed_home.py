@@ -10,6 +10,7 @@ import subprocess
 import tempfile
 import threading
 
+import cluster_network
 import host_lab
 import problem_lab
 from fakepve_cluster import Driver
@@ -84,6 +85,18 @@ class InstalledHome(Home):
         return self.dig(name, "AAAA" if kind == AAAA else "A")
 
 
+def silence_hub(host: problem_lab.Host) -> None:
+    """Ends ARP between a host and Proxmox's API. Kernels renew their neighbours at random times,
+    and pipam would then list the API's address as a device."""
+
+    def mac(link: str, *options: str) -> str:
+        return cluster_network.run("ip", *options, "-brief", "link", "show", link).split()[2]
+
+    own = mac("vmbr0", "-n", host.namespace)
+    host_lab.ip(f"neighbour replace {host.address} lladdr {own} dev br0 nud permanent")
+    host.ip(f"neighbour replace {cluster_network.HUB} lladdr {mac('br0')} dev vmbr0 nud permanent")
+
+
 @contextlib.contextmanager
 def installed_lab():
     """A host in a file system of its own. Nothing is deleted there: it has the programs mounted."""
@@ -91,7 +104,9 @@ def installed_lab():
     subprocess.run(["mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder], check=True)
     try:
         programs = problem_lab.visible(host_lab.PROGRAMS, folder / "programs")
-        yield problem_lab.Lab(folder, programs, None, 1)
+        lab = problem_lab.Lab(folder, programs, None, 1)
+        silence_hub(lab.leader)
+        yield lab
     finally:
         subprocess.run(["umount", "--lazy", folder], check=True)
         folder.rmdir()

@@ -26,7 +26,7 @@ import time
 import urllib.request
 from collections.abc import Iterator
 
-from accepted.differences import EXCHANGES
+from accepted.exchanges import EXCHANGES
 from page_lab import DEADLINE, HERE, PROGRAMS, ROOT, Lab, Server, check, container, wait_for
 
 RELEASE = "0.4.0"
@@ -88,6 +88,20 @@ def compact(value: object) -> str:
     return json.dumps(value, ensure_ascii=False, separators=(",", ":"), sort_keys=True)
 
 
+def mask(value: object, place: str, prepare=lambda value, _: value) -> object:
+    """Puts # for what differs from run to run. `prepare` gets each value first, with its place."""
+    value = prepare(value, place)
+    if MASKED_KEYS.search(place):
+        return "#"
+    if isinstance(value, dict):
+        return {key: mask(item, f"{place}.{key}", prepare) for key, item in value.items()}
+    if isinstance(value, list):
+        items = [mask(item, place, prepare) for item in value]
+        # Signing keys come in the order of their random tags.
+        return sorted(items, key=compact) if place.endswith(".zones.keys") else items
+    return MASKED_TEXT.sub("#", value) if isinstance(value, str) else value
+
+
 def operations(document: str) -> list[str]:
     return sorted(re.findall(r"^  /v1/(\S+):$", document, re.MULTILINE))
 
@@ -137,21 +151,15 @@ class Client:
         return text
 
     def mask(self, value: object, place: str) -> object:
+        return mask(value, place, self.notice)
+
+    def notice(self, value: object, place: str) -> object:
+        """Remembers what later requests need, and masks the lab's folder."""
         if place.endswith(".fence"):
             self.remembered["fence"] = value
         if place == "web/link.url":
             self.remembered["link"] = value.rpartition("=")[2]
-        if MASKED_KEYS.search(place):
-            return "#"
-        if isinstance(value, dict):
-            return {key: self.mask(item, f"{place}.{key}") for key, item in value.items()}
-        if isinstance(value, list):
-            items = [self.mask(item, place) for item in value]
-            # Signing keys come in the order of their random tags.
-            return sorted(items, key=compact) if place.endswith(".zones.keys") else items
-        if isinstance(value, str):
-            return MASKED_TEXT.sub("#", value.replace(str(self.lab.directory), "#"))
-        return value
+        return value.replace(str(self.lab.directory), "#") if isinstance(value, str) else value
 
 
 @contextlib.contextmanager

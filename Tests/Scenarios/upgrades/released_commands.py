@@ -6,20 +6,23 @@ Tests/Recordings/commands/README.md explains the script and its recordings.
 """
 
 import argparse
+import contextlib
 import json
+import pathlib
 import re
 import shlex
 import subprocess
 import sys
 import time
+import tomllib
 from collections.abc import Iterator
 
-import dns.message
-import dns.query
-from accepted.differences import COMMANDS, Difference
+from comparing.results import differences, promised
+from comparing.set_up_host import Answers, SetUpHost, changes
 from page_lab import DEADLINE, PROGRAMS, ROOT, Lab, container, wait_for
-from released_answers import Client, compact, compare, isolate
+from released_answers import Client, compact, isolate
 
+ACCEPTED = pathlib.Path(__file__).parent / "accepted/commands.toml"
 FOLDER = ROOT / "Tests/Recordings/commands"
 SETTINGS = """\
 [mapping."lab.example"]
@@ -36,11 +39,12 @@ GUESTS = [
     {**container(103, "off", "10.20.5.13/24"), "status": "stopped"},
     container(104, "dh", "10.20.5.105/24"),
 ]
-# Sentences for people may be worded anew, and numbers of log entries differ from run to run.
-IGNORED_KEYS = {"error", "remedy", "warning", "warnings", "findings", "undo", "undoable"}
-IGNORED_KEYS |= {"fingerprint"}
 # These only read, and may be ahead of what the agent does in the background.
-QUESTIONS = re.compile(r"pipamctl (status|topology|conflicts|cluster |\w+ (list|show))")
+QUESTIONS = re.compile(
+    r"pipamctl (status|topology|conflicts|history|cluster |\w+ (list|show))|pipam health|curl "
+)
+# The title of a section for a host after `setup` begins so.
+HOST = "host: "
 PATIENCE_SECONDS = 10
 SETTLING_SECONDS = 0.3
 
@@ -50,7 +54,7 @@ class Terminal:
 
     def __init__(self, lab: Lab):
         self.node, self.client = lab.nodes[0], Client(lab, {})
-        self.questions, self.answers = set(), set()
+        self.answers, self.seen = Answers("127.0.0.1", self.node.dns_port), set()
         wait_for(lambda: self.client.send("POST", "collect")[0] == 200, "the guests")
         for name in ("db", "web", "dh", "pve1"):
             wait_for(lambda n=name: f'"{n}.lab' in self.client.ask("GET records"), name)
@@ -81,17 +85,19 @@ class Terminal:
         return start(["nsupdate", "-v", "-k", key], script)
 
     def dns_changes(self) -> list[str]:
-        """Asks the name server for every name and type that the zones have or had."""
         listed = json.loads(self.client.send("GET", "records?stale=false")[2])["records"]
-        self.questions |= {(one["name"], one["type"]) for one in listed if one["type"] != "SOA"}
-        former, self.answers = self.answers, set()
-        for name, kind in self.questions:
-            query = dns.message.make_query(name, kind)
-            for records in dns.query.udp(query, "127.0.0.1", DEADLINE, self.node.dns_port).answer:
-                self.answers.update(records.to_text().replace(" IN ", " ").splitlines())
-        return [f"- {one}" for one in sorted(former - self.answers)] + [
-            f"+ {one}" for one in sorted(self.answers - former)
-        ]
+        before, self.seen = self.seen, self.answers.to(listed)
+        return changes(before, self.seen)
+
+
+@contextlib.contextmanager
+def terminal_for(title: str) -> Iterator[Terminal | SetUpHost]:
+    if title.startswith(HOST):
+        with SetUpHost(PROGRAMS) as host:
+            yield host
+    else:
+        with Lab(GUESTS, SETTINGS) as lab:
+            yield Terminal(lab)
 
 
 def start(command: list, text: str = "") -> subprocess.CompletedProcess:
@@ -121,8 +127,7 @@ def record() -> None:
         if title in sections(release):
             continue
         text = f"[{title}]\n"
-        with Lab(GUESTS, SETTINGS) as lab:
-            terminal = Terminal(lab)
+        with terminal_for(title) as terminal:
             for line in lines:
                 time.sleep(SETTLING_SECONDS)
                 text += f"{line} => {compact(terminal.type(line))}\n"
@@ -130,50 +135,59 @@ def record() -> None:
             file.write(text)
 
 
-def promised(value: object) -> object:
-    if isinstance(value, dict):
-        return {key: promised(item) for key, item in value.items() if key not in IGNORED_KEYS}
-    return [promised(item) for item in value] if isinstance(value, list) else value
-
-
 def expectations(title: str, lines: list[str]) -> Iterator[dict[str, dict]]:
-    """For each line, the results that count, keyed by release. A success overrules a refusal."""
-    recorded = {file.stem: sections(file.stem)[title] for file in sorted(FOLDER.glob("[0-9]*"))}
-    for line, *rows in zip(lines, *recorded.values(), strict=True):
-        results = {
-            release: promised(json.loads(row.removeprefix(f"{line} => ")))
-            for release, row in zip(recorded, rows, strict=True)
+    """For each line, the results that count, keyed by release: the latest, and all successes."""
+    releases = [file.stem for file in sorted(FOLDER.glob("[0-9]*")) if title in sections(file.stem)]
+    assert releases, f"no release has recorded [{title}]"
+    for line, *rows in zip(lines, *(sections(one)[title] for one in releases), strict=True):
+        results = (promised(line, json.loads(row.removeprefix(f"{line} => "))) for row in rows)
+        yield {
+            release: result
+            for release, result in zip(releases, results, strict=True)
+            if result["status"] == 0 or release == releases[-1]
         }
-        successes = {release: one for release, one in results.items() if one["status"] == 0}
-        yield successes or dict([results.popitem()])
 
 
-def differences(line: str, wanted: dict, result: dict, used: set[Difference]) -> list[str]:
-    found = []
-    for release, recorded in wanted.items():
-        for text in compare(recorded, result, ""):
-            excuses = [one for one in COMMANDS if one.covers(release, line, text, result)]
-            used.update(excuses)
-            found += [] if excuses else [f"{release}: {text}"]
-    return found
+def accepted_differences() -> set[tuple[str, str, str]]:
+    """Each with its release and its line."""
+    return {
+        (release, command["line"], difference)
+        for correction in tomllib.loads(ACCEPTED.read_text())["correction"]
+        if correction["wrong"]
+        for command in correction["command"]
+        for release in command["releases"]
+        for difference in command["differences"]
+    }
+
+
+def check(terminal: Terminal | SetUpHost, line: str, wanted: dict, accepted: set) -> set:
+    """The differences of a line, in the form of the accepted ones."""
+    end = time.monotonic() + (PATIENCE_SECONDS if QUESTIONS.match(line) else 0)
+    while True:
+        result = promised(line, terminal.type(line))
+        found = {
+            (release, line, str(difference))
+            for release, recorded in wanted.items()
+            for difference in differences(recorded, result)
+        }
+        if found <= accepted or time.monotonic() > end:
+            return found
+        time.sleep(SETTLING_SECONDS)
 
 
 def replay() -> None:
-    count, differing, used = 0, 0, set()
+    count, accepted, seen = 0, accepted_differences(), set()
     for title, lines in sections("script").items():
-        with Lab(GUESTS, SETTINGS) as lab:
-            terminal = Terminal(lab)
+        count += len(lines)
+        with terminal_for(title) as terminal:
             for line, wanted in zip(lines, expectations(title, lines), strict=True):
-                end = time.monotonic() + (PATIENCE_SECONDS if QUESTIONS.match(line) else 0)
-                while found := differences(line, wanted, terminal.type(line), used):
-                    if time.monotonic() > end:
-                        print(f"[{title}] {line}", *found[:8], sep="\n    ", flush=True)
-                        break
-                    time.sleep(SETTLING_SECONDS)
-                count, differing = count + 1, differing + bool(found)
-    if differing:
-        sys.exit(f"{differing} of {count} commands differ from a release")
-    if unused := set(COMMANDS) - used:
+                found = check(terminal, line, wanted, accepted)
+                seen |= found
+                if texts := [f"{release} {text}" for release, _, text in sorted(found - accepted)]:
+                    print(f"[{title}] {line}", *texts, sep="\n    ", flush=True)
+    if unexpected := seen - accepted:
+        sys.exit(f"{count} commands have {len(unexpected)} differences from the releases")
+    if unused := accepted - seen:
         sys.exit(f"these accepted differences did not occur: {unused}")
     print(f"{count} commands do what they did in each release")
 
