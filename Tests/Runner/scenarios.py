@@ -132,6 +132,7 @@ SCENARIOS = [
         ),
     ),
     # hosts
+    script("host_behind_guests", seconds=80),
     script("host_devices", seconds=60),
     *(script(f"host_duplicates-{way}", way, seconds=80) for way in ("guests", "devices")),
     script("host_duplicates-unheard", "unheard", seconds=20),

@@ -71,6 +71,7 @@ enum CodeRules {
         return breaches(file, file.code, "the kind of a use; ask AddressTable") {
             line in
             line.utf8.contains(UInt8(ascii: "B")) && line.contains(".usedBy")
+                && line.contains(#/\.usedBy(?!\w)/#)
                 || line.utf8.contains(UInt8(ascii: "K")) && line.contains("seKind")
         }
     }

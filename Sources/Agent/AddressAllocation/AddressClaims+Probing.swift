@@ -140,9 +140,17 @@ extension AddressClaims {
     ) async -> DeviceWarning? {
         // A confirmed claim was checked before.
         guard claim.expiresAtSeconds != nil else { return nil }
+        if !isChosen, let mac = result.mac,
+            await stateStore.read({ $0.addressTable.isHolder(mac, of: claim) })
+        {
+            return nil
+        }
         guard result.mac == nil, result != .answered(nil) else { return .answers(result.mac) }
         let seen = await stateStore.read { state in
-            state.devices.at(claim.scopedAddress).first { $0.mac != claim.key.mac }
+            let address = claim.scopedAddress
+            return (state.devices.at(address) + state.behindGuests.at(address).prefix(1)).first {
+                !state.addressTable.isHolder($0.mac, of: claim)
+            }
         }
         if let seen { return .seen(seen) }
         guard isChosen, case .impossible(let reason) = result else { return nil }

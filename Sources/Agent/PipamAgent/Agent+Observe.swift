@@ -66,7 +66,11 @@ extension Agent {
             proposer: proposer, watch: watch, hostWatch: hostWatch,
             otherHosts: otherHosts(loaded.configuration, proposer, at: hostWatch.expectedPath),
             reviewGuests: { [cluster] in await proposer.run { await cluster.watchAssignment() } },
-            watchDevices: { await devices.run(listens: loaded.configuration.hearsDevices) },
+            watchDevices: {
+                await devices.run(
+                    onBridges: loaded.configuration.hearsDevices,
+                    onPorts: loaded.configuration.listensToGuests == true)
+            },
             watchTags: {
                 await tags.run(
                     changed: stateChanged, picture: { host.picture }, rollbacks: host.drainRollbacks

@@ -869,6 +869,9 @@ package nonisolated struct MessageNetworkDevices: Sendable {
   /// Clears the value of `floodSeconds`. Subsequent reads from it will return its default value.
   package mutating func clearFloodSeconds() {self._floodSeconds = nil}
 
+  /// The MAC addresses are those of guests. From level 7 on.
+  package var isBehindGuests: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Proxy: Sendable {
@@ -6896,6 +6899,51 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
     package init() {}
   }
 
+  /// The IPv4 addresses that the guest has lost.
+  package nonisolated struct IPv4Losses: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// The addresses that it has just lost. Of the times, only `until_seconds` is set.
+    package var recent: [MessageGuestEntry.HeldAddress] = []
+
+    /// Its last address, if it has none now.
+    package var last: MessageGuestEntry.IPv4Losses.Last {
+      get {_last ?? MessageGuestEntry.IPv4Losses.Last()}
+      set {_last = newValue}
+    }
+    /// Returns true if `last` has been explicitly set.
+    package var hasLast: Bool {self._last != nil}
+    /// Clears the value of `last`. Subsequent reads from it will return its default value.
+    package mutating func clearLast() {self._last = nil}
+
+    /// IPv4 was taken out of its configuration.
+    package var isIntended: Bool = false
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package nonisolated struct Last: Sendable {
+      // SwiftProtobuf.Message conformance is added in an extension below. See the
+      // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+      // methods supported on all messages.
+
+      package var interface: String = String()
+
+      package var address: String = String()
+
+      package var untilSeconds: UInt64 = 0
+
+      package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+      package init() {}
+    }
+
+    package init() {}
+
+    fileprivate var _last: MessageGuestEntry.IPv4Losses.Last? = nil
+  }
+
   /// What the guest had and was recently.
   package nonisolated struct Past: Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
@@ -6932,6 +6980,16 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
     /// Addresses that it lost, and that stay at IPAM servers until then. From level 3 on.
     package var missing: [MessageGuestEntry.HeldAddress] = []
 
+    /// From level 7 on.
+    package var ipv4Losses: MessageGuestEntry.IPv4Losses {
+      get {_ipv4Losses ?? MessageGuestEntry.IPv4Losses()}
+      set {_ipv4Losses = newValue}
+    }
+    /// Returns true if `ipv4Losses` has been explicitly set.
+    package var hasIpv4Losses: Bool {self._ipv4Losses != nil}
+    /// Clears the value of `ipv4Losses`. Subsequent reads from it will return its default value.
+    package mutating func clearIpv4Losses() {self._ipv4Losses = nil}
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package nonisolated struct Name: Sendable {
@@ -6952,6 +7010,7 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
 
     fileprivate var _returnsBySeconds: UInt64? = nil
     fileprivate var _name: MessageGuestEntry.Past.Name? = nil
+    fileprivate var _ipv4Losses: MessageGuestEntry.IPv4Losses? = nil
   }
 
   package init() {}
@@ -8682,7 +8741,7 @@ nonisolated extension MessageReportDevices: SwiftProtobuf.Message, SwiftProtobuf
 
 nonisolated extension MessageNetworkDevices: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NetworkDevices"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}devices\0\u{1}proxies\0\u{1}arrivals\0\u{3}arrivals_since_seconds\0\u{3}flood_seconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}devices\0\u{1}proxies\0\u{1}arrivals\0\u{3}arrivals_since_seconds\0\u{3}flood_seconds\0\u{3}is_behind_guests\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8696,6 +8755,7 @@ nonisolated extension MessageNetworkDevices: SwiftProtobuf.Message, SwiftProtobu
       case 4: try { try decoder.decodeSingularUInt32Field(value: &self.arrivals) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.arrivalsSinceSeconds) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self._floodSeconds) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.isBehindGuests) }()
       default: break
       }
     }
@@ -8724,6 +8784,9 @@ nonisolated extension MessageNetworkDevices: SwiftProtobuf.Message, SwiftProtobu
     try { if let v = self._floodSeconds {
       try visitor.visitSingularUInt64Field(value: v, fieldNumber: 6)
     } }()
+    if self.isBehindGuests != false {
+      try visitor.visitSingularBoolField(value: self.isBehindGuests, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8734,6 +8797,7 @@ nonisolated extension MessageNetworkDevices: SwiftProtobuf.Message, SwiftProtobu
     if lhs.arrivals != rhs.arrivals {return false}
     if lhs.arrivalsSinceSeconds != rhs.arrivalsSinceSeconds {return false}
     if lhs._floodSeconds != rhs._floodSeconds {return false}
+    if lhs.isBehindGuests != rhs.isBehindGuests {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -18635,9 +18699,93 @@ nonisolated extension MessageGuestEntry.HeldAddress: SwiftProtobuf.Message, Swif
   }
 }
 
+nonisolated extension MessageGuestEntry.IPv4Losses: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageGuestEntry.protoMessageName + ".IPv4Losses"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}recent\0\u{1}last\0\u{3}is_intended\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.recent) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._last) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isIntended) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.recent.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.recent, fieldNumber: 1)
+    }
+    try { if let v = self._last {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    if self.isIntended != false {
+      try visitor.visitSingularBoolField(value: self.isIntended, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageGuestEntry.IPv4Losses, rhs: MessageGuestEntry.IPv4Losses) -> Bool {
+    if lhs.recent != rhs.recent {return false}
+    if lhs._last != rhs._last {return false}
+    if lhs.isIntended != rhs.isIntended {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageGuestEntry.IPv4Losses.Last: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageGuestEntry.IPv4Losses.protoMessageName + ".Last"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}interface\0\u{1}address\0\u{3}until_seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.interface) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.address) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.untilSeconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.interface.isEmpty {
+      try visitor.visitSingularStringField(value: self.interface, fieldNumber: 1)
+    }
+    if !self.address.isEmpty {
+      try visitor.visitSingularStringField(value: self.address, fieldNumber: 2)
+    }
+    if self.untilSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.untilSeconds, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageGuestEntry.IPv4Losses.Last, rhs: MessageGuestEntry.IPv4Losses.Last) -> Bool {
+    if lhs.interface != rhs.interface {return false}
+    if lhs.address != rhs.address {return false}
+    if lhs.untilSeconds != rhs.untilSeconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension MessageGuestEntry.Past: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageGuestEntry.protoMessageName + ".Past"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}returns_by_seconds\0\u{1}name\0\u{1}names\0\u{1}addresses\0\u{1}moved\0\u{1}missing\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}returns_by_seconds\0\u{1}name\0\u{1}names\0\u{1}addresses\0\u{1}moved\0\u{1}missing\0\u{3}ipv4_losses\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -18651,6 +18799,7 @@ nonisolated extension MessageGuestEntry.Past: SwiftProtobuf.Message, SwiftProtob
       case 4: try { try decoder.decodeRepeatedMessageField(value: &self.addresses) }()
       case 5: try { try decoder.decodeRepeatedMessageField(value: &self.moved) }()
       case 6: try { try decoder.decodeRepeatedMessageField(value: &self.missing) }()
+      case 7: try { try decoder.decodeSingularMessageField(value: &self._ipv4Losses) }()
       default: break
       }
     }
@@ -18679,6 +18828,9 @@ nonisolated extension MessageGuestEntry.Past: SwiftProtobuf.Message, SwiftProtob
     if !self.missing.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.missing, fieldNumber: 6)
     }
+    try { if let v = self._ipv4Losses {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -18689,6 +18841,7 @@ nonisolated extension MessageGuestEntry.Past: SwiftProtobuf.Message, SwiftProtob
     if lhs.addresses != rhs.addresses {return false}
     if lhs.moved != rhs.moved {return false}
     if lhs.missing != rhs.missing {return false}
+    if lhs._ipv4Losses != rhs._ipv4Losses {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -18,7 +18,8 @@ extension ReplicatedState {
             + staticZoneRecords + stageRecords + signedZoneRecords + guestLedgerRecords
         let provisioning = provisionedRecords + reservationRecords + allocationRecords + keyRecords
         let others = zoneChangeRecords + linkRecords + markRecords + backupPartRecords
-        for record in records + others + provisioning + devices.records + editRecords {
+        let sightings = devices.records + behindGuests.records
+        for record in records + others + provisioning + sightings + editRecords {
             octets += Digest128(hashing: Wire.encode(record)).octets
         }
         for (name, ledger) in providers.sorted(by: { $0.key < $1.key }) {

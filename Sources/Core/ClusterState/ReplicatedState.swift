@@ -87,7 +87,9 @@ package struct ReplicatedState: Sendable {
     /// The last claim on each address that has none now.
     var endedClaims = ClaimTable()
     /// The devices that are no guests.
-    package internal(set) var devices = DeviceTable()
+    package internal(set) var devices = DeviceTable(of: .devices)
+    /// The addresses that guests' MAC addresses use, besides the guests' own. From level 7 on.
+    package internal(set) var behindGuests = DeviceTable(of: .guests)
     /// The operator's entries for addresses.
     var entries = EntryTable()
     /// The problems that the operator accepts. From level 5 on.

@@ -270,4 +270,14 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// Each guest has a list of its names that the operator has given to something else.
     package var storesCededNames: Bool { level >= 7 }
+
+    /// The addresses that guests' MAC addresses use besides their own are recorded as devices are.
+    package var keepsAddressesBehindGuests: Bool { level >= 7 }
+
+    /// A guest's past has the IPv4 addresses that it has lost.
+    package var remembersLostIPv4: Bool { level >= 7 }
+
+    /// Hosts ask a VM for the IPv6 addresses that a former guest agent has reported. Such an
+    /// address, or one from DHCPv6, returns when the VM answers for it again.
+    package var rechecksIPv6: Bool { level >= 7 }
 }

@@ -25,7 +25,7 @@ extension ProblemCode {
         resolverFailing, firewallLimits, addressContested, guestsNotBack,
         addressUsedByDevice, tooManyDevices, guestAddressContradicted,
         guestAddressDoubted, guestAddressRefused, guestAddressSilent, guestDHCPUnanswered,
-        guestAddressReused, guestPrefixEnded, networkUnmapped, guestNoAgent,
+        guestAddressReused, guestPrefixEnded, networkUnmapped, networkSplit, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestAliasTaken, guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts,
         recordsLeftBehind, accessListIgnored, apiCaution, providerLacksPermission,

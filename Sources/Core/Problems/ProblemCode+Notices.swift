@@ -58,8 +58,12 @@ extension ProblemCode {
     package static let networkUnmapped = Self(
         "network_unmapped", .notice, .guests, title: "No domain",
         "Running guests have no name or no A record, since their network has no domain.",
-        remedy: "run pipamctl network add NAME PREFIX with --domain DOMAIN or --no-names",
+        remedy: "run pipamctl network set PREFIX with --domain DOMAIN or --no-names",
         see: "A name is not answered")
+    package static let networkSplit = Self(
+        "network_split", .notice, .network, title: "Two domains on one network",
+        "Guests have their A records in one domain, and their AAAA records in another.",
+        remedy: "give both prefixes the same domain, with pipamctl network set")
     package static let guestNoAgent = Self(
         "guest_no_agent", .notice, .guests, title: "No guest agent",
         "A running VM has no guest agent, and so no name.",

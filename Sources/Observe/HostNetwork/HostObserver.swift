@@ -84,8 +84,8 @@ package final class HostObserver {
                 until: nextTurn,
                 orFor: [events.descriptor, fileEvents.descriptor, ports.descriptor])
             if heard.contains(ports.descriptor) {
-                let changed = ports.read(at: .now) { frame, port in
-                    bridges.add(frame, from: model.attachments[port.vmid]?[port.tap.key])
+                let changed = ports.read(at: .now) { frame, tag, port in
+                    bridges.add(frame, tag: tag, from: model.attachments[port.vmid]?[port.tap.key])
                 }
                 for vmid in changed { server.enqueue(.guest(vmid)) }
             }
@@ -257,6 +257,8 @@ package final class HostObserver {
             let taps = listened.contains(vmid) ? model.taps(of: vmid) : []
             if ports.listen(on: taps, attached: model.attachments[vmid] ?? [:], of: vmid, at: now) {
                 server.enqueue(.guest(vmid))
+                // The port has forgotten what it heard, and a claim may come at any moment.
+                bridges.readInNextTurn()
             }
         }
         if ports.problem != problem { server.enqueue(.listening) }

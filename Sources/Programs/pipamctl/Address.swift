@@ -135,20 +135,25 @@ struct Address: AsyncParsableCommand {
                 followGuest: followGuest ? true : nil)
             (request.id, request.name, request.vmid) = (holder.id, name, vmid)
             let answer = try await common.withClient { client in
-                if subnet == nil {
-                    let network = try await onlyNetwork(of: client)
-                    (request.subnet, request.routingDomain) = (
-                        network.prefix, network.routingDomain
-                    )
+                let text = part?.line ?? \.text
+                guard subnet == nil else {
+                    return try await common.print(ClaimAPI.claim(request), of: client, text: text)
                 }
-                return try await common.print(
-                    ClaimAPI.claim(request), of: client, text: part?.line ?? \.text)
+                let known = try await client.answer(to: NetworkAPI.list()).networks
+                let network = try onlyNetwork(among: known)
+                request.subnet = network.prefix
+                request.routingDomain = network.routingDomain
+                var answer = try await client.answer(to: ClaimAPI.claim(request))
+                if let doubt = network.warningAsDefault(among: known) {
+                    answer.warning = doubt + (answer.warning.map { "; \($0)" } ?? "")
+                }
+                try common.print(answer, as: JSONText.encode(answer), text: text)
+                return answer
             }
             if let warning = answer.warning { StandardStreams.complain("pipamctl: \(warning)") }
         }
 
-        private func onlyNetwork(of client: ControlClient) async throws -> NetworkSummary {
-            let known = try await client.answer(to: NetworkAPI.list()).networks
+        private func onlyNetwork(among known: [NetworkSummary]) throws -> NetworkSummary {
             let declared = known.filter {
                 $0.isDeclared && holder.scope.routingDomain ?? $0.routingDomain == $0.routingDomain
             }

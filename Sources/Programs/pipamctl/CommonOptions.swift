@@ -63,12 +63,20 @@ struct CommonOptions: ParsableArguments {
     ) async throws -> Answer {
         let octets = try await client.octets(of: call)
         let answer = try call.answer(from: octets)
+        try print(answer, as: octets, text: text, in: table)
+        return answer
+    }
+
+    /// Prints an answer's text, or with `json` its octets.
+    func print<Answer>(
+        _ answer: Answer, as octets: [UInt8], text: KeyPath<Answer, String>,
+        in table: TableOptions? = nil
+    ) throws {
         let columns = table?.columns?.names
         try StandardStreams.emit(
             json
                 ? octets
                 : Array(TableLayout.fitting(columns: columns) { answer[keyPath: text] }.utf8))
-        return answer
     }
 
     /// Runs `body` with a client. An error is printed on standard error, with `json` also on

@@ -156,9 +156,13 @@ extension Networks {
         @Option(help: "A name for a network that has none, such as lan.")
         var name: String?
 
+        @Flag(help: "Accept a prefix that network list does not show, without declaring it.")
+        var allowUnknown = false
+
         func run() async throws {
             var request = properties.request(for: network, prefix: prefix)
             request.name = name
+            request.allowUnknown = allowUnknown ? true : nil
             try await common.show(NetworkAPI.set(request), text: \.text) { $0.isWaiting }
         }
     }

@@ -82,6 +82,7 @@ package enum NetworkAPI {
         Field("domain", \.domain, .phrase(FieldRule.maximumNameOctets)),
         Field("no_names", \.noNames, .flag),
         Field("name", \.name, .network),
+        Field("allow_unknown", \.allowUnknown, .flag),
         Field("reserved", \.reserved, items),
         Field("probe", \.probe, .flag),
         Field("search_domain", \.searchDomain, .phrase(FieldRule.maximumNameOctets)),
@@ -155,6 +156,8 @@ package struct NetworkRequest: ConditionalRequest, Hashable {
     package var noNames: Bool?
     /// With `set`, a name for a network that has none.
     package var name: String?
+    /// With `set`, accept a prefix that pipam does not know yet. That does not declare it.
+    package var allowUnknown: Bool?
     /// Other ranges that are never given out.
     package var reserved: [String]?
     /// Whether an address is checked for a device before it is given out.

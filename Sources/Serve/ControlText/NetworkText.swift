@@ -97,6 +97,23 @@ extension NetworkAnswer: TabularAnswer {
     }
 }
 
+extension NetworkSummary {
+    /// The warning of a claim that got this network without naming it; `nil` unless all guests are
+    /// in other networks.
+    package func warningAsDefault(among all: [NetworkSummary]) -> String? {
+        let isIPv6 = prefix.contains(":")
+        let inhabited = all.filter { $0.usedByGuests != nil && $0.prefix.contains(":") == isIPv6 }
+        // Of nested networks with the same guests, the inner one comes later.
+        let usual = inhabited.reversed().max { $0.usedByGuests ?? 0 < $1.usedByGuests ?? 0 }
+        guard usedByGuests == nil, let usual else { return nil }
+        let scope =
+            usual.routingDomain == "global" ? "" : " --routing-domain \(usual.routingDomain)"
+        return "no guest is in \(prefix), which is the default as the only declared network; most "
+            + "are in \(usual.prefix), and to claim there, begin with pipamctl address claim "
+            + (usual.name ?? usual.prefix + scope)
+    }
+}
+
 extension NetworkChangeAnswer {
     package var text: String { changeText + section("Warnings", edit?.warnings ?? []) }
 

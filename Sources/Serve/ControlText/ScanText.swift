@@ -15,10 +15,14 @@ extension NetworkScanAnswer {
             \(host) probed the \(total) addresses of \(prefix) from \(sender). \
             \(Wording.count(devices.count, "device")) answered, besides known guests and hosts.
             """
+        let behind = Set(devices.compactMap(\.behind)).sorted().map { guest in
+            let addresses = devices.filter { $0.behind == guest }.map(\.address)
+            return "Behind \(guest): \(addresses.joined(separator: ", ")).".printable
+        }
         let left = proxies.map {
             "\($0) is left out: it answers for too many addresses, as with proxy ARP."
         }
         return (devices.isEmpty ? "" : table.text + "\n")
-            + ([summary] + left).map { Prose.paragraph($0) }.joined()
+            + ([summary] + behind + left).map { Prose.paragraph($0) }.joined()
     }
 }

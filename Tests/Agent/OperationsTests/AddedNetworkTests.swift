@@ -48,7 +48,7 @@ import Testing
     }
 
     @Test func theNoticeHasTheCommandThatNamesTheGuests() async throws {
-        let command = "pipamctl network add vmbr0 192.168.30.0/24"
+        let command = "pipamctl network set 192.168.30.0/24"
         #expect(
             try await remedies == [
                 "to name them, run \(command) --domain example.com; to leave them out, run "

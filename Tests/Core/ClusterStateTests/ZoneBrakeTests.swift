@@ -23,7 +23,7 @@ import Zones
             #expect(zone.sinceSeconds == test.time)
         }
         // Nothing was removed within the hour, so waiting does not help.
-        #expect(test.state.nextDueSeconds == nil)
+        #expect(test.state.zones.nextDueSeconds == nil)
     }
 
     @Test func aThirdInEveryCycleGetsNowhere() throws {
@@ -96,7 +96,7 @@ import Zones
         #expect(test.addressSets == 7 && test.state.nextDueSeconds == due)
         try test.apply(.advance)
         #expect(test.addressSets == 4 && test.state.zones.held.isEmpty)
-        #expect(test.state.nextDueSeconds == nil)
+        #expect(test.state.zones.nextDueSeconds == nil)
     }
 
     @Test func aPersonLetsEverythingThrough() throws {

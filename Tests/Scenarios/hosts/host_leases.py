@@ -219,7 +219,7 @@ def new_router(home: Home) -> None:
     for guest, (address,) in zip(guests, wanted, strict=True):
         home.router.grant(guest, address)
     becomes("all have leases of a new router", lambda: address in guest.show())
-    home.type(home.remedy("network_unmapped", r"pipamctl network add [^;,]* --domain [\w.]+"))
+    home.type(home.remedy("network_unmapped", r"pipamctl network set [^;,]* --domain [\w.]+"))
     becomes("it is enough for all names", lambda: [guest.answer() for guest in guests], wanted)
     becomes("and leaves no notice", home.codes, [])
 

@@ -125,6 +125,10 @@ def networks(visit: Visit, page: Page) -> None:
     visit.go(page, "networks/10.0.20.0/24", "vlan20")
     # The view before it has that name and that button too.
     expect(page.locator("h1")).to_contain_text("vlan20")
+    # Naming its guests has not declared it.
+    press(page, "Declare")
+    submit(page, "Declare", {})
+    expect_outcome(page, "is added")
     press(page, "Remove network")
     submit(page, "Remove", {})
     expect_outcome(page, "waits for approval", "cam.lab.example")

@@ -87,13 +87,31 @@ struct AddressUses: Sendable {
         }
     }
 
-    /// The devices among the answers to a scan, which were recorded here. Other hosts do not hear
-    /// such answers.
+    /// The addresses behind guests that were just heard, and are news to the state.
+    func findingsBehindGuests(in state: ReplicatedState, atSeconds now: UInt64) -> [Finding] {
+        fresh.flatMap { address, macs in
+            macs.compactMap { findingBehindGuest($0, at: address, state, now) }
+        }
+        .filter { state.behindGuests.isChange($0.device, in: $0.pool, atSeconds: now) ?? true }
+    }
+
+    private func findingBehindGuest(
+        _ mac: MACAddress, at address: ScopedAddress, _ state: ReplicatedState, _ now: UInt64
+    ) -> Finding? {
+        guard let use = uses[address]?[mac] else { return nil }
+        let seen = Device(address.address, mac: mac, isReply: use.isReply)
+        return state.addressTable.isBehindGuest(seen, in: use.pool, atSeconds: now)
+            ? Finding(pool: use.pool, device: seen) : nil
+    }
+
+    /// The devices and addresses behind guests among the answers to a scan, which were recorded
+    /// here. Other hosts do not hear such answers.
     func findings(
         among answers: [BridgeSighting], in state: ReplicatedState, atSeconds now: UInt64
     ) -> [Finding] {
         answers.compactMap { answer in
             let address = ScopedAddress(answer.address)
+            if let found = findingBehindGuest(answer.mac, at: address, state, now) { return found }
             let holder = state.soleUser(of: address)
             if holder == nil, state.isQuietGuests(answer.mac), let use = uses[address]?[answer.mac]
             {

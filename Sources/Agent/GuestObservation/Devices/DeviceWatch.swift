@@ -5,7 +5,7 @@ package import Logging
 package import StateStorage
 import Threads
 
-/// Reports to the cluster the devices that this host hears on its bridges, or finds by a scan.
+/// Reports the devices and the addresses behind guests that this host hears, or finds by a scan.
 ///
 ///     pipam-observer ──> BridgeNetworks ──> AddressUses ──> what is news ──> StateStore
 package actor DeviceWatch {
@@ -42,22 +42,26 @@ package actor DeviceWatch {
         duplicates = DuplicateWatch(view: view, stateStore: stateStore, logger: logger)
     }
 
-    /// Reports devices until the task is cancelled. Without `listens`, only turns listening off.
-    package func run(listens: Bool) async {
-        guard listens else { return view.bridges.listen(on: []) }
+    /// Reports what is heard until the task is cancelled.
+    ///
+    /// - `onBridges`: listen for devices, and ask about duplicates.
+    /// - `onPorts`: the host listens to its VMs, which alone shows the addresses behind them.
+    package func run(onBridges: Bool, onPorts: Bool) async {
+        if !onBridges { view.bridges.listen(on: []) }
+        guard onBridges || onPorts else { return }
         index = nil
-        async let asking: Void = duplicates.run()
+        async let asking: Void = onBridges ? duplicates.run() : ()
         while !Task.isCancelled {
-            await turn()
+            await turn(onBridges: onBridges)
             await propose()
-            await duplicates.turn(heard: uses.fresh)
+            if onBridges { await duplicates.turn(heard: uses.fresh) }
             uses.settle()
             await view.bridges.signal.wait(untilBeat: Self.idleInterval)
         }
         await asking
     }
 
-    private func turn() async {
+    private func turn(onBridges: Bool) async {
         let changed = await stateStore.read { [index] state -> (UInt64, BridgeNetworks)? in
             guard state.index != index else { return nil }
             let known = state.rules.keepsDevices ? state.networks.all() : []
@@ -65,7 +69,7 @@ package actor DeviceWatch {
         }
         if let changed {
             (index, networks) = (changed.0, changed.1)
-            view.bridges.listen(on: networks.bridges)
+            if onBridges { view.bridges.listen(on: networks.bridges) }
         }
         let now = WallClock.nowSeconds()
         if ContinuousClock.now >= nextExpiry {
@@ -82,7 +86,10 @@ package actor DeviceWatch {
         }
         let (node, everywhere) = (view.withValues { $0.picture.node }, changed != nil)
         let findings = await stateStore.read { [uses] state in
-            uses.findings(on: node, everywhere: everywhere, in: state, atSeconds: now)
+            let devices =
+                onBridges
+                ? uses.findings(on: node, everywhere: everywhere, in: state, atSeconds: now) : []
+            return devices + uses.findingsBehindGuests(in: state, atSeconds: now)
         }
         for found in resolved(findings)
         where pending[found.pool]?.count ?? 0 < DeviceReport.deviceLimit {

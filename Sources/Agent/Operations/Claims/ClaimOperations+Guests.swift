@@ -127,7 +127,8 @@ extension ReplicatedState {
     private func guestWarning(about claim: Claim, _ request: ClaimRequest) -> String? {
         let table = addressTable
         let there = table.guests(at: claim.scopedAddress)
-        guard let vmid = request.guest?.vmid, !there.contains(where: { $0.id.vmid == vmid })
+        let users = there + table.guests(inFrontOf: claim.scopedAddress)
+        guard let vmid = request.guest?.vmid, !users.contains(where: { $0.id.vmid == vmid })
         else { return nil }
         if let other = there.first {
             return "guest \(other.id) still has \(claim.address): unless guest \(vmid) replaces "

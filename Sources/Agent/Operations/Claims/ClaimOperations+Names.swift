@@ -11,7 +11,9 @@ extension ClaimOperations {
         let user = await store.read { state -> Resident? in
             let (table, pool, vmid) = (state.addressTable, request.pool, request.guest?.vmid)
             if let own = table.resident(ofKeyIn: request), own.guest.id.vmid != vmid { return own }
-            guard vmid == nil, table.resident(askedForBy: request) == nil else { return nil }
+            guard vmid == nil, table.resident(askedForBy: request) == nil,
+                !table.isAddress(request.namedAddress, behindGuestCalled: name)
+            else { return nil }
             return table.residents(called: name, in: pool).first
         }
         guard let guest = user?.guest, let address = user?.address else { return }
@@ -42,13 +44,23 @@ extension ClaimOperations {
         guard let name = request.guestName, request.takesOver == nil else { return nil }
         let resident = await store.read { state -> Resident? in
             let (table, pool) = (state.addressTable, request.pool)
-            guard table.resident(ofKeyIn: request) == nil else { return nil }
+            let address =
+                request.namedAddress ?? state.claim(of: request.key, in: pool)?.scopedAddress
+            guard table.resident(ofKeyIn: request) == nil,
+                !table.isAddress(address, behindGuestCalled: name)
+            else { return nil }
             return table.residents(called: name, in: pool).first { $0.guest.runState == .running }
         }
         guard let resident else { return nil }
         return Namesake(
             name: name, vmid: mayRead ? resident.guest.id.vmid : nil,
             address: mayRead ? "\(resident.address)" : nil)
+    }
+}
+
+extension AddressTable {
+    fileprivate func isAddress(_ address: ScopedAddress?, behindGuestCalled name: String) -> Bool {
+        address.map { guests(inFrontOf: $0).contains { $0.isCalled(name) } } ?? false
     }
 }
 

@@ -88,6 +88,8 @@ extension AddressHolder {
             let name = state.guests[id]?.guest.name ?? "\(id)"
             self.init(.device, name: "behind \(name)", evidence: "seen on \(key) of guest \(id)")
             (vmid, interface) = (id.vmid, key)
+            mac = state.guests[id]?.guest.interfaces.first { $0.key == key }?.mac?.description
+            lastSeen = state.behindGuests.at(address).first?.lastSeconds
         case .range(let range, .edge): self.init(.reserved, name: "\(range)", evidence: "\(use)")
         case .range(let range, let purpose):
             self.init(purpose == .dhcp ? .dhcp : .reserved, name: "\(range)", evidence: "declared")
@@ -171,6 +173,7 @@ extension NetworkSummary {
         reserved = network.reservedRanges.isEmpty ? nil : network.reservedRanges.map(bounds)
         size = UInt64(shown: usage.size)
         used = UInt64(shown: usage.usedCount)
+        usedByGuests = usage.guestCount > 0 ? UInt64(shown: usage.guestCount) : nil
         available = UInt64(shown: usage.availableCount)
         self.conflicts = conflicts
     }

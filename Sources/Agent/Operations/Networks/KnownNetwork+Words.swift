@@ -41,6 +41,14 @@ extension KnownNetwork {
     }
 }
 
+extension NetworkResolver {
+    /// The command that changes a guest's network, even if no list has it, as with a /32 address.
+    func setCommand(for pool: ClaimPool) -> String {
+        let isKnown = (listed + stated(overlapping: pool)).contains { $0.network.pool == pool }
+        return stated(pool).setCommand + (isKnown ? "" : " --allow-unknown")
+    }
+}
+
 extension NetworkField {
     /// In commands and the API, the domain is that of the guests' names.
     var apiName: String { self == .searchDomain ? "search_domain" : rawValue }

@@ -110,6 +110,10 @@ struct NetworkEdit {
         // A wide mapping is not listed beside the networks in it.
         let stated = networks.stated()
         if let index = try meant(among: stated.map(\.network)) { return stated[index] }
+        if request.allowUnknown == true, CIDR(request.network) != nil {
+            let domain = try request.routingDomain.map(RoutingDomain.checked) ?? .global
+            return networks[ClaimPool(try AddedNetwork.prefix(request.network), in: domain)]
+        }
         throw .notFound(
             "no network \(request.network) is known"
                 + (request.routingDomain.map { " in the routing domain \($0)" } ?? ""),
@@ -123,7 +127,7 @@ struct NetworkEdit {
         }
         let same = all.indices.filter { all[$0].prefix == prefix }
         return same.first { all[$0].routingDomain == domain ?? .global }
-            ?? (domain == nil && same.count == 1 ? same.first : nil)
+            ?? (domain == nil && request.allowUnknown != true && same.count == 1 ? same.first : nil)
     }
 
     // MARK: Amendments

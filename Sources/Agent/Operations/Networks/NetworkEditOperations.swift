@@ -83,6 +83,7 @@ struct NetworkEditOperations: Sendable {
                 "\(domain) is a new zone, which your resolver must forward; pipamctl resolver "
                     + "prints its configuration")
         }
+        news += edit.warnings(aboutNamesUnder: change) + edit.warnings(aboutDefaultUnder: change)
         let present =
             change.former ?? AddedNetwork(amending: change.new?.replacedPools.last ?? subject.pool)
         let hasWaited = !change.waits(in: edit.state) && present.hasWaitingChange(in: edit.state)

@@ -66,7 +66,7 @@ struct ScanOperations: Sendable {
         _ devices: [Device], from sender: IPAddress, in range: AddressRange, of pool: ClaimPool
     ) async -> NetworkScanAnswer {
         let (index, proxies) = await store.read { state in
-            let overflows = state.devices.overflows(atSeconds: state.clockSeconds)
+            let overflows = state.deviceOverflows(atSeconds: state.clockSeconds)
             return (state.index, overflows.first { $0.pool == pool }?.proxies ?? [])
         }
         let hosts = pool.subnet.hostNumbers
@@ -77,8 +77,14 @@ struct ScanOperations: Sendable {
         if answer.asked < answer.total {
             answer.next = "\(pool.space.address(range.last.number + 1))"
         }
-        answer.devices = devices.filter { !proxies.contains($0.mac) }
-            .map { .init(address: "\($0.address)", mac: "\($0.mac)") }
+        answer.devices = await store.read { state in
+            let table = state.addressTable
+            return devices.filter { !proxies.contains($0.mac) }.map { device in
+                NetworkScanAnswer.Device(
+                    address: "\(device.address)", mac: "\(device.mac)",
+                    behind: table.guests(with: device.mac).first?.guest.label)
+            }
+        }
         answer.proxies = proxies.map(\.description)
         return answer
     }

@@ -13,7 +13,7 @@ struct DeviceProblems {
         var pairs: Set<[String]> = []
         let conflicts = state.deviceConflicts(isListening: isListening, atSeconds: nowSeconds)
             .filter { pairs.insert(["\($0.address)", "\($0.deviceMAC)"]).inserted }
-        let overflows = state.devices.overflows(atSeconds: nowSeconds)
+        let overflows = state.deviceOverflows(atSeconds: nowSeconds)
         return state.mutes.bounded(conflicts, .addressUsedByDevice, notice, item: item)
             + state.mutes.bounded(overflows, .tooManyDevices, notice) { "\($0.pool)" }
     }
@@ -51,7 +51,7 @@ struct DeviceProblems {
     private func notice(_ overflow: DeviceTable.Overflow) -> Problem {
         let proxies = overflow.proxies.prefix(3).map(\.description).joined(separator: ", ")
         let causes = [
-            overflow.isFlooded ? "too many new MAC addresses appear, as in an ARP flood" : nil,
+            overflow.isFlooded ? "too many new addresses appear, as in an ARP flood" : nil,
             proxies.isEmpty ? nil : "\(proxies) answers for too many addresses, as with proxy ARP",
         ]
         return Problem(

@@ -94,12 +94,23 @@ extension Problem {
     /// The notice about a guest that has a name, but not for all of its addresses or not for IPv4;
     /// `nil` if nothing is wrong, or if `UnmappedNetworks` or `HearingProblems` reports it.
     init?(named guest: Guest, in state: ReplicatedState, _ judge: inout HearingJudge) {
-        guard case .noAddress(let nic)? = MissingIPv4(of: guest.id, in: state),
-            judge.refusedAddress(of: guest, isNamed: true) == nil
-        else {
-            self.init(covered: guest.id, in: state)
-            return
+        switch MissingIPv4(of: guest.id, in: state) {
+        case .noAddress(let nic) where judge.refusedAddress(of: guest, isNamed: true) == nil:
+            self.init(guest, withoutIPv4On: nic, in: state)
+        case .lost(let lost, let nic) where judge.refusedAddress(of: guest, isNamed: true) == nil:
+            self.init(
+                .guestNoAddress, .guest(guest.id.vmid),
+                "\(state.label(of: [guest.id])) has no A record: its \(nic.placedKey) has lost "
+                    + "\(lost), and has no other IPv4 address",
+                remedy: "check its network settings; if it needs no IPv4, mute this notice, which "
+                    + "ends after a week")
+            action = nil
+        default: self.init(covered: guest.id, in: state)
         }
+    }
+
+    /// The notice about a NIC that is configured for IPv4, or asks for a lease.
+    private init(_ guest: Guest, withoutIPv4On nic: GuestInterface, in state: ReplicatedState) {
         let isSeen = guest.hasBeenObserved && guest.addressProblem == nil
         let start = "\(state.label(of: [guest.id])) has no A record: its \(nic.placedKey) "
         if nic.lacksDHCPAnswer

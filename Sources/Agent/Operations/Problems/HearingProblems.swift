@@ -105,7 +105,7 @@ struct HearingProblems {
             $0.origin == .cloudInit && $0.address.address == address
         }
         let (cause, remedy) =
-            if address.bitWidth == 128, nic.heard.contains(where: { $0.address == address }) {
+            if address.bitWidth == 128, !nic.isConfigured(address) {
                 ("no longer answers there, and has no other address", "check its network settings")
             } else if nic.lease(of: address) != nil {
                 (

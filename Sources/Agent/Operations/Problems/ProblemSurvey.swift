@@ -196,6 +196,7 @@ package struct ProblemSurvey: Sendable {
             hearing.notices + EndingProblems(state: state).notices
             + EntryProblems(state: state).notices
             + LeaseProblems(state: state).notices
+            + SplitNetworks(state: state, file: files.networkFile).notices
         let network = state.networkProblems(hasAPI: hasAPI, settledSeconds: settled)
         let survey = PartStatus.GuestSurvey(
             count: nameless.count, index: state.index, time: began..<ContinuousClock.now,

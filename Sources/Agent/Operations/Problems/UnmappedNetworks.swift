@@ -63,7 +63,8 @@ struct NamingAdvice {
     /// - `found`: the network as a guest shows it.
     /// - `name`: what to call it, if nobody has said anything of it.
     init(for found: Network, as name: String, in state: ReplicatedState, file: NetworkFile) {
-        let known = NetworkResolver(state, file: file).stated(overlapping: found.pool)
+        let networks = NetworkResolver(state, file: file)
+        let known = networks.stated(overlapping: found.pool)
             .filter {
                 ($0.isDeclared || $0.command != nil) && $0.network.prefix.contains(found.prefix)
             }.narrowest
@@ -79,7 +80,12 @@ struct NamingAdvice {
         }
         let routing =
             found.routingDomain == .global ? "" : " --routing-domain \(found.routingDomain)"
-        let command = known?.setCommand ?? "pipamctl network add \(name) \(prefix)\(routing)"
+        // Declaring the network would also change where claims without a network go.
+        let command =
+            known?.setCommand
+            ?? (canAmend
+                ? networks.setCommand(for: found.pool)
+                : "pipamctl network add \(name) \(prefix)\(routing)")
         remedy =
             "to name them, run \(command) --domain \(domain); to leave them out, run "
             + "\(command) --no-names"

@@ -244,8 +244,10 @@ private struct Search {
                 ScopedAddress(reservation.address)
             )
         }
-        found += state.devices.addresses { pattern.match($0) == .whole }.map { (.holder, $0) }
-        found += state.devices.addresses { pattern.match($0) == .part }.map { (.part, $0) }
+        for table in [state.devices, state.behindGuests] {
+            found += table.addresses { pattern.match($0) == .whole }.map { (.holder, $0) }
+            found += table.addresses { pattern.match($0) == .part }.map { (.part, $0) }
+        }
         let matches = Dictionary(uniqueKeysWithValues: hosts.map { ($0.item, $0.match) })
         for host in state.hosts {
             found += host.addresses.map {

@@ -94,6 +94,15 @@ package struct HearingJudge {
         return isMadeUp && !isMapped(heard.address, on: interface) ? .otherNetwork : nil
     }
 
+    /// Whether a NIC may have a former IPv6 address again, for which its VM has answered.
+    package func mayReturn(_ heard: HeardAddress, to interface: GuestInterface, of guest: Guest)
+        -> Bool
+    {
+        let prefix = prefixStatus(of: heard.address, on: interface, of: guest)
+        return objection(to: heard, on: interface, in: prefix) == nil
+            && holder(against: heard, on: interface, of: guest) == nil
+    }
+
     /// Whether the address lies in a network whose guests get names.
     package func isMapped(_ address: IPAddress, on interface: GuestInterface) -> Bool {
         let address = ScopedAddress(address, in: interface.routingDomain)

@@ -132,9 +132,11 @@ extension ReplicatedState {
         return wanted
     }
 
-    /// The guests at an address that a claim may follow.
+    /// The guests at an address that a claim may follow. The address may be behind its own guest.
     private func guests(at address: ScopedAddress, for wanted: ClaimedGuest?) -> [Guest] {
-        addressTable.guests(at: address).filter { wanted?.matches($0) ?? true }
+        let holders = addressTable.guests(at: address)
+        guard let wanted else { return holders }
+        return (holders + addressTable.guests(inFrontOf: address)).filter(wanted.matches)
     }
 
     /// Confirms or releases what a key holds.

@@ -1,7 +1,7 @@
 package import Inventory
 
-/// A device other than a guest, seen at one address. Anybody on the wire can forge one, so its only
-/// effect is that claims avoid the address.
+/// A device seen at one address; it may be behind a guest, and use that guest's MAC address.
+/// Anybody on the wire can forge one, so its only effect is that claims avoid the address.
 package struct Device: Hashable, Sendable {
     /// The device has used the address while its holder or another device did.
     package struct Conflict: Hashable, Sendable {
@@ -92,6 +92,11 @@ package struct DeviceReport: Hashable, Sendable {
         self.devices = Array(devices.sorted { $0.key < $1.key }.prefix(Self.deviceLimit))
         self.wasAsked = wasAsked
         self.scanned = scanned
+    }
+
+    /// The report with only the devices that meet a condition.
+    func filter(_ isIncluded: (Device) -> Bool) -> DeviceReport {
+        DeviceReport(devices.filter(isIncluded), in: pool, wasAsked: wasAsked, scanned: scanned)
     }
 }
 

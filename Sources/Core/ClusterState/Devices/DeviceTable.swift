@@ -2,6 +2,12 @@ package import Inventory
 
 /// The devices' part of the address table: those that hosts have heard, or that answered them.
 package struct DeviceTable: Sendable {
+    /// Whose MAC addresses a table has. Guests have one of their own: their further addresses come
+    /// in dozens and move between them, which among devices would be a flood or a duplicate.
+    enum Senders: Sendable {
+        case devices, guests
+    }
+
     /// A device that was recorded or forgotten.
     package struct Change: Hashable, Sendable {
         package let address: ScopedAddress
@@ -34,7 +40,10 @@ package struct DeviceTable: Sendable {
     static let limit = 100_000
     /// The most networks with devices.
     static let networkLimit = 4_096
+    /// The longest pause before the return of an address to a guest is recorded again.
+    private static let returnPauseSeconds: UInt64 = 600
 
+    let senders: Senders
     private(set) var networks: [ClaimPool: NetworkDevices] = [:]
 
     // The rest is derived, and not part of snapshots.
@@ -44,6 +53,8 @@ package struct DeviceTable: Sendable {
     private var index = AddressIndex<Place>()
     private var addressesByMAC: [MACAddress: [ScopedAddress]] = [:]
     private var count = 0
+
+    init(of senders: Senders) { self.senders = senders }
 
     // MARK: Queries
 
@@ -103,7 +114,17 @@ package struct DeviceTable: Sendable {
     package func isChange(_ seen: Device, in pool: ClaimPool, atSeconds now: UInt64) -> Bool? {
         networks[pool]?.devices[seen.key].map {
             NetworkDevices.updated($0, by: seen, false, atSeconds: now) != $0
+                || isReturn(of: $0, in: pool, atSeconds: now)
         }
+    }
+
+    /// Whether a new sighting shows that an address is back at a guest from another one. Several
+    /// guests may answer for it all the time, so the pause between two returns grows.
+    private func isReturn(of known: Device, in pool: ClaimPool, atSeconds now: UInt64) -> Bool {
+        guard senders == .guests else { return false }
+        let pause = min(Self.returnPauseSeconds, known.lastSeconds &- known.firstSeconds)
+        return now > known.lastSeconds.adding(pause)
+            && at(ScopedAddress(known.address, in: pool.routingDomain)).first?.mac != known.mac
     }
 
     func isChange(_ report: DeviceReport, _ rules: DerivationRules, atSeconds now: UInt64) -> Bool {
@@ -119,7 +140,11 @@ package struct DeviceTable: Sendable {
         guard networks[report.pool] != nil || networks.count < Self.networkLimit else {
             return network
         }
-        network.record(report, rules, hasRoom: count < Self.limit, atSeconds: now)
+        for known in report.devices.compactMap({ network.devices[$0.key] })
+        where isReturn(of: known, in: report.pool, atSeconds: now) {
+            network.devices[known.key]?.lastSeconds = now
+        }
+        network.record(report, of: senders, rules, hasRoom: count < Self.limit, atSeconds: now)
         return network
     }
 
@@ -138,12 +163,15 @@ package struct DeviceTable: Sendable {
         }
     }
 
-    /// Removes the devices that have turned out to be a guest's interface.
-    mutating func forget(_ mac: MACAddress) {
-        let pools = (addressesByMAC[mac] ?? []).flatMap { index[$0] }.map(\.pool)
+    /// Removes the sightings of a MAC address, at all addresses or at those that meet a condition.
+    mutating func forget(_ mac: MACAddress, where isMeant: (IPAddress) -> Bool = { _ in true }) {
+        let pools = addresses(of: mac).filter { isMeant($0.address) }.flatMap { index[$0] }
+            .map(\.pool)
         for pool in Set(pools) {
             guard var network = networks[pool] else { continue }
-            network.devices = network.devices.filter { $0.key.mac != mac }
+            network.devices = network.devices.filter {
+                $0.key.mac != mac || !isMeant($0.key.address)
+            }
             replace(pool, with: network)
         }
     }

@@ -9,12 +9,12 @@ struct NetworkDevices: Equatable, Sendable {
     static let addressLimit = 4
     /// A MAC address that replies for more addresses than this in a day answers for others.
     static let macLimit = 16
+    /// The same for a guest, which may be a load balancer; fewer in small networks.
+    static let guestMACLimit = 96
     /// More new devices than this within `floodWindowSeconds` are a flood; fewer in small networks.
     static let arrivalLimit = 1_024
     /// So many are still recorded in that time during a flood, unless they come in bulk.
     private static let arrivalLimitInFlood = 32
-    /// So many new devices in one report may be the beginning of a flood.
-    private static let bulkCount = 16
     private static let floodWindowSeconds: UInt64 = 600
     /// How long a MAC address counts as a proxy's after it last answered for others.
     private static let proxySeconds: UInt64 = 86_400
@@ -41,7 +41,8 @@ struct NetworkDevices: Equatable, Sendable {
 
     /// - `hasRoom`: the cluster's table is not full.
     mutating func record(
-        _ report: DeviceReport, _ rules: DerivationRules, hasRoom: Bool, atSeconds now: UInt64
+        _ report: DeviceReport, of senders: DeviceTable.Senders, _ rules: DerivationRules,
+        hasRoom: Bool, atSeconds now: UInt64
     ) {
         if let range = report.scanned { review(range, answering: report, atSeconds: now) }
         var new: [Device.Key: Device] = [:]
@@ -52,11 +53,15 @@ struct NetworkDevices: Equatable, Sendable {
                 new[seen.key] = seen
             }
         }
-        let arrived = withoutProxies(new.values.sorted { $0.key < $1.key }, rules, atSeconds: now)
+        let macLimit = Self.macLimit(of: senders, in: report.pool)
+        let arrived = withoutProxies(
+            new.values.sorted { $0.key < $1.key }, limit: macLimit, rules, atSeconds: now)
         guard !arrived.isEmpty else { return }
-        let isBulk = !report.wasAsked && arrived.count >= Self.bulkCount
+        let count = senders == .guests ? floodCount(ofGuests: arrived) : arrived.count
+        // So many in one report may be the beginning of a flood.
+        let isBulk = !report.wasAsked && count >= macLimit
         guard hasRoom, devices.count + arrived.count <= Self.limit,
-            report.wasAsked || admit(arrived.count, to: report.pool, isBulk, atSeconds: now)
+            report.wasAsked || admit(count, to: report.pool, isBulk, atSeconds: now)
         else { return noteFlood(atSeconds: now) }
         for var device in arrived {
             (device.firstSeconds, device.lastSeconds, device.isBulk) = (now, now, isBulk)
@@ -64,6 +69,26 @@ struct NetworkDevices: Equatable, Sendable {
             devices[device.key] = device
         }
         trimAddresses()
+    }
+
+    private static func macLimit(of senders: DeviceTable.Senders, in pool: ClaimPool) -> Int {
+        senders == .guests ? min(guestMACLimit, max(macLimit, size(of: pool) / 4 * 3)) : macLimit
+    }
+
+    private static func size(of pool: ClaimPool) -> Int {
+        let hosts = pool.subnet.hostNumbers
+        return Int(clamping: hosts.upperBound - hosts.lowerBound)
+    }
+
+    /// How many of guests' new sightings count towards a flood. An address that moves between
+    /// guests does not, nor does the first one of each NIC, since nobody can make up guests.
+    private func floodCount(ofGuests arrived: [Device]) -> Int {
+        var addresses = Set(devices.keys.map(\.address))
+        var macs = Set(devices.keys.map(\.mac))
+        return arrived.count { device in
+            let isFirstOfNIC = macs.insert(device.mac).inserted
+            return addresses.insert(device.address).inserted && !isFirstOfNIC
+        }
     }
 
     /// The known device after it was seen again.
@@ -108,7 +133,7 @@ struct NetworkDevices: Equatable, Sendable {
     /// the new ones. Addresses from which it has sent requests stay and do not count, since a Wi-Fi
     /// repeater lends its MAC address to all its clients. Before level 5, only one of them stays.
     private mutating func withoutProxies(
-        _ new: [Device], _ rules: DerivationRules, atSeconds now: UInt64
+        _ new: [Device], limit: Int, _ rules: DerivationRules, atSeconds now: UInt64
     ) -> [Device] {
         guard !new.isEmpty else { return [] }
         let isDoubtful = { (device: Device) in device.isReply || !rules.asksDevices }
@@ -119,7 +144,7 @@ struct NetworkDevices: Equatable, Sendable {
         for (mac, arrived) in doubtful.sorted(by: { $0.key < $1.key }) {
             let former = known[mac] ?? []
             let recent = former.count { Device.day(of: $0.lastSeconds) >= firstDay }
-            guard proxies[mac] != nil || recent + arrived.count > Self.macLimit else {
+            guard proxies[mac] != nil || recent + arrived.count > limit else {
                 kept += arrived
                 continue
             }
@@ -141,8 +166,7 @@ struct NetworkDevices: Equatable, Sendable {
         if now >= arrivalsSinceSeconds.adding(Self.floodWindowSeconds) {
             (arrivals, arrivalsSinceSeconds) = (0, now)
         }
-        let hosts = pool.subnet.hostNumbers
-        let size = Int(clamping: hosts.upperBound - hosts.lowerBound)
+        let size = Self.size(of: pool)
         let usual = size > 512 ? min(Self.arrivalLimit, size - 8) : max(64, size / 2)
         let most = isFlooded(atSeconds: now) ? isBulk ? 0 : Self.arrivalLimitInFlood : usual
         guard arrivals + count <= most else { return false }

@@ -32,7 +32,28 @@ package struct DeviceConflict: Hashable, Sendable {
 extension ReplicatedState {
     /// Whether the report would change something, and the cluster's level keeps devices.
     package func isChange(_ report: DeviceReport, atSeconds now: UInt64) -> Bool {
-        rules.keepsDevices && devices.isChange(report, rules, atSeconds: max(now, clockSeconds))
+        guard rules.keepsDevices else { return false }
+        let now = max(now, clockSeconds)
+        return devices.isChange(devicesPart(of: report), rules, atSeconds: now)
+            || behindGuests.isChange(guestsPart(of: report, atSeconds: now), rules, atSeconds: now)
+    }
+
+    private func devicesPart(of report: DeviceReport) -> DeviceReport {
+        report.filter { !isOnGuest($0.mac) || report.scanned != nil && isQuietGuests($0.mac) }
+    }
+
+    private func guestsPart(of report: DeviceReport, atSeconds now: UInt64) -> DeviceReport {
+        report.filter { addressTable.isBehindGuest($0, in: report.pool, atSeconds: now) }
+    }
+
+    /// The networks in which not all devices, or addresses behind guests, are recorded; sorted.
+    package func deviceOverflows(atSeconds now: UInt64) -> [DeviceTable.Overflow] {
+        let all = devices.overflows(atSeconds: now) + behindGuests.overflows(atSeconds: now)
+        return Dictionary(grouping: all, by: \.pool).map { pool, both in
+            DeviceTable.Overflow(
+                pool: pool, isFlooded: both.contains(where: \.isFlooded),
+                proxies: Set(both.flatMap(\.proxies)).sorted())
+        }.sorted { $0.pool < $1.pool }
     }
 
     /// Whether the MAC address is that of a guest's interface, or of an inner one of a guest that
@@ -48,7 +69,7 @@ extension ReplicatedState {
     }
 
     /// A destroyed guest does not count: it may have moved to a host without pipam.
-    private func isOnGuest(_ mac: MACAddress) -> Bool {
+    func isOnGuest(_ mac: MACAddress) -> Bool {
         guestsByMAC[mac] != nil && (!rules.asksDevices || destroyedSeconds(of: mac) == nil)
     }
 
@@ -161,20 +182,33 @@ extension ReplicatedState {
 
     mutating func record(_ report: DeviceReport) {
         guard rules.keepsDevices else { return }
-        let foreignDevices = report.devices.filter {
-            !isOnGuest($0.mac) || report.scanned != nil && isQuietGuests($0.mac)
-        }
-        devices.record(
-            DeviceReport(
-                foreignDevices, in: report.pool, wasAsked: report.wasAsked,
-                scanned: report.scanned),
-            rules, atSeconds: clockSeconds)
+        devices.record(devicesPart(of: report), rules, atSeconds: clockSeconds)
+        let further = guestsPart(of: report, atSeconds: clockSeconds)
+        behindGuests.record(further, rules, atSeconds: clockSeconds)
+        claimTable.touched.formUnion(behindGuests.changes.map(\.address))
     }
 
     mutating func expireDevices() {
         let networks = statedNetworks.all
-        devices.expire(atSeconds: advancedSeconds) { domain in
+        let dhcpRanges = { (domain: RoutingDomain) in
             networks.filter { $0.routingDomain == domain }.flatMap(\.dhcpRanges)
+        }
+        devices.expire(atSeconds: advancedSeconds, pools: dhcpRanges)
+        behindGuests.expire(atSeconds: advancedSeconds, pools: dhcpRanges)
+        claimTable.touched.formUnion(behindGuests.changes.map(\.address))
+    }
+
+    /// Called after a guest has changed. Forgets the addresses behind NICs that are gone, and those
+    /// that have turned out to be the guest's own, which end by the rules for those.
+    mutating func reviewAddresses(behind former: GuestEntry) {
+        for mac in former.guest.interfaces.compactMap(\.mac) {
+            let addresses = behindGuests.addresses(of: mac)
+            guard !addresses.isEmpty else { continue }
+            claimTable.touched.formUnion(addresses)
+            let nics = addressTable.guests(with: mac).flatMap(\.guest.interfaces)
+            behindGuests.forget(mac) { address in
+                nics.isEmpty || nics.contains { $0.has(address) }
+            }
         }
     }
 }

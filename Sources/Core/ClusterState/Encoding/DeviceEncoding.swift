@@ -57,6 +57,7 @@ extension DeviceTable {
         networks.sorted { $0.key < $1.key }.map { pool, network in
             var message = MessageNetworkDevices()
             message.pool = pool.message
+            message.isBehindGuests = senders == .guests
             message.devices = network.devices.sorted { $0.key < $1.key }.map(\.value.message)
             message.proxies = network.proxies.sorted { $0.key < $1.key }.map { mac, seconds in
                 .with { ($0.mac, $0.seconds) = (mac.bits, seconds) }

@@ -104,6 +104,7 @@ extension GuestPast {
         }
         for held in message.moved { moved[try ScopedAddress(held)] = held.untilSeconds }
         for held in message.missing { missing[try ScopedAddress(held)] = held.untilSeconds }
+        ipv4Losses = try IPv4Losses(message.ipv4Losses)
     }
 
     fileprivate var message: MessageGuestEntry.Past {
@@ -121,14 +122,39 @@ extension GuestPast {
         }
         message.moved = Self.messages(of: moved)
         message.missing = Self.messages(of: missing)
+        if ipv4Losses != IPv4Losses() { message.ipv4Losses = ipv4Losses.message }
         return message
     }
 
-    private static func messages(
+    fileprivate static func messages(
         of ends: [ScopedAddress: UInt64]
     ) -> [MessageGuestEntry.HeldAddress] {
         ends.sorted { $0.key < $1.key }.map { address, until in
             GuestEntry.Stamp(order: 0, seconds: 0).message(of: address, until: until)
         }
+    }
+}
+
+extension IPv4Losses {
+    fileprivate init(_ message: MessageGuestEntry.IPv4Losses) throws(ClusterStateError) {
+        for held in message.recent { recent[try ScopedAddress(held)] = held.untilSeconds }
+        isIntended = message.isIntended
+        guard message.hasLast else { return }
+        last = Last(
+            interface: message.last.interface,
+            address: try FieldReading.address(message.last.address, "ipv4_losses.last.address"),
+            untilSeconds: message.last.untilSeconds)
+    }
+
+    fileprivate var message: MessageGuestEntry.IPv4Losses {
+        var message = MessageGuestEntry.IPv4Losses()
+        message.recent = GuestPast.messages(of: recent)
+        message.isIntended = isIntended
+        if let last {
+            message.last.interface = last.interface
+            message.last.address = last.address.description
+            message.last.untilSeconds = last.untilSeconds
+        }
+        return message
     }
 }

@@ -44,10 +44,12 @@ struct GuestPast: Hashable, Sendable {
     var moved: [ScopedAddress: UInt64] = [:]
     /// Addresses that it lost, and until when they stay at IPAM servers.
     var missing: [ScopedAddress: UInt64] = [:]
+    var ipv4Losses = IPv4Losses()
 
-    /// When something ends that changes what the guest claims, or what IPAM servers show.
+    /// When something ends that changes what the guest claims, what IPAM servers show, or a notice.
     var nextSeconds: UInt64? {
-        [returnsBySeconds, name?.untilSeconds, missing.values.min()].compactMap(\.self).min()
+        [returnsBySeconds, name?.untilSeconds, missing.values.min(), ipv4Losses.last?.untilSeconds]
+            .compactMap(\.self).min()
     }
 
     var rememberedAddresses: Set<ScopedAddress> { Set(addresses.keys).union(moved.keys) }
@@ -88,6 +90,7 @@ extension GuestPast {
         if !addresses.isEmpty { addresses = addresses.filter { $0.value.untilSeconds > now } }
         if !moved.isEmpty { moved = moved.filter { $0.value > now } }
         if !missing.isEmpty { missing = missing.filter { $0.value > now } }
+        ipv4Losses.expire(atSeconds: now)
     }
 
     /// Records which addresses the guest lost, and which it has again.
@@ -116,6 +119,7 @@ extension GuestPast {
         addresses = addresses.mapValues(shortened)
         moved = moved.mapValues { min($0, now.adding(Self.moveSeconds)) }
         missing = missing.mapValues { min($0, now.adding(graceSeconds)) }
+        ipv4Losses.turnClockBack(to: now)
     }
 
     /// An address came from another guest that runs on.

@@ -8,6 +8,8 @@ package enum MissingIPv4: Hashable, Sendable {
     case unmapped(Network)
     /// The NIC is configured for IPv4, or was heard to ask for a lease, and has no address.
     case noAddress(on: GuestInterface)
+    /// The NIC has lost the guest's last address within a week, and asks for no other.
+    case lost(IPAddress, on: GuestInterface)
 
     /// `nil` if the guest has an A record or no name at all, is booting, or wants no IPv4 address.
     package init?(of id: GuestID, in state: ReplicatedState) {
@@ -34,8 +36,15 @@ package enum MissingIPv4: Hashable, Sendable {
             return !nic.isLinkDown && (nic.usesDHCP || nic.lacksDHCPAnswer || !own.isEmpty)
                 && own.allSatisfy { $0 == .withheld(.selfAssigned) || $0 == .withheld(.notInUse) }
         }
-        guard let lacking else { return nil }
-        self = .noAddress(on: lacking)
+        if let lacking {
+            self = .noAddress(on: lacking)
+            return
+        }
+        guard let last = entry.past.ipv4Losses.last,
+            let nic = entry.guest.interfaces.first(where: { $0.key == last.interface }),
+            !nic.isLinkDown
+        else { return nil }
+        self = .lost(last.address, on: nic)
     }
 
     /// With `unmapped`, the network.

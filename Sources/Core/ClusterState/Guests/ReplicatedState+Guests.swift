@@ -72,7 +72,11 @@ extension ReplicatedState {
         }
         for key in muted where goesOn || before == nil { mutes[key] = true }
         let (former, used) = (entry.guest, awaitsAddresses ? entry.usedAddresses : [])
-        entry.set(entry.reported.updated(by: report, under: rules), overrides)
+        let reported = entry.reported.updated(by: report, under: rules)
+        if rules.remembersLostIPv4 {
+            entry.past.ipv4Losses.note(reported, after: entry.reported, atSeconds: clockSeconds)
+        }
+        entry.set(reported, overrides)
         (entry.goneAtSeconds, entry.awaitedUntilSeconds) = (nil, nil)
         if former.stoppedAtSeconds == nil, let stop = entry.guest.stoppedAtSeconds {
             for address in entry.usedAddresses { devices.forget(at: address, before: stop) }
@@ -230,7 +234,15 @@ extension ReplicatedState {
         }
         let isBack =
             rules.asksDevices && former?.goneAtSeconds != nil && entry?.goneAtSeconds == nil
-        guard isBack || former?.guest.interfaces != entry?.guest.interfaces else { return }
+        if isBack || former?.guest.interfaces != entry?.guest.interfaces {
+            indexMACAddresses(of: entry, after: former, as: id)
+        }
+        if let former { reviewAddresses(behind: former) }
+    }
+
+    private mutating func indexMACAddresses(
+        of entry: GuestEntry?, after former: GuestEntry?, as id: GuestID
+    ) {
         for mac in former?.guest.interfaces.compactMap(\.mac) ?? [] {
             guestsByMAC[mac]?.remove(id)
             if guestsByMAC[mac]?.isEmpty ?? false { guestsByMAC[mac] = nil }

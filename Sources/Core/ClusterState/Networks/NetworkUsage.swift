@@ -16,8 +16,10 @@ package struct NetworkUsage: Sendable {
     /// The addresses of destroyed guests, which are listed but can be claimed.
     private let left: [ClosedRange<UInt128>]
     private let kept: [(range: AddressRange, use: AddressUse)]
-    /// What no claim is given, and the addresses of devices, also of those behind VMs.
+    /// What no claim is given, and the addresses of devices, also of those behind guests.
     private let taken: [ClosedRange<UInt128>]
+    /// How many addresses guests have.
+    package let guestCount: UInt128
 
     /// Computes a network's usage. The cost grows with the number of runs of adjacent addresses.
     ///
@@ -33,13 +35,17 @@ package struct NetworkUsage: Sendable {
         used = TakenNumbers(usedIn: pool, of: table, seen: seen, besides: numbers(own)).runs
         let inner = state.innerNumbers(of: pool, choosingIn: network.ranges.map(\.numbers))
         let spared = numbers(own + known.likelyGateways) + inner
+        let sighted = [
+            state.devices.numbers(in: pool.space), state.behindGuests.numbers(in: pool.space),
+            table.heardAddresses.numbers(in: pool.space),
+        ].flatMap { $0.runs(in: pool.subnet.numbers) }
         taken =
             TakenNumbers(
                 forClaimsIn: pool, of: table, isLastResort: true, seen: seen,
-                besides: spared
-                    + state.devices.numbers(in: pool.space).runs(in: pool.subnet.numbers)
-                    + table.heardAddresses.numbers(in: pool.space).runs(in: pool.subnet.numbers)
+                besides: spared + sighted
             ).runs
+        guestCount = Self.count(
+            state.guestAddresses.living.numbers(in: pool.space).runs(in: pool.subnet.numbers))
         left = state.guestAddresses.destroyed.numbers(in: pool.space).runs(in: pool.subnet.numbers)
         kept = state.declaredNetworks(overlapping: pool).flatMap(table.rangeUses)
     }
@@ -132,6 +138,7 @@ extension ReplicatedState {
         add(zones.provisioned.addresses.all.lazy.map(\.key))
         add(zones.provisioned.keyed.addresses.all.lazy.map(\.key))
         add(devices.addresses)
+        add(behindGuests.addresses)
         add(addressTable.heardAddresses.all.lazy.map(\.key))
         add(hostAddresses.keys)
         add(sdn.addresses.all.lazy.map(\.key).filter(addressTable.hasSDNEntry))

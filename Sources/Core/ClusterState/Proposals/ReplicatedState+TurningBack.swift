@@ -49,6 +49,7 @@ extension ReplicatedState {
         staticIndex.stages = staticIndex.stages.filter { $0.value.sinceSeconds <= now }
         backupStage = nil
         devices.turnClockBack(to: now)
+        behindGuests.turnClockBack(to: now)
         zones.turnClockBack(to: now)
         if rules.managesLeases { zones.dateKeyedSets(atSeconds: clockSeconds) }
     }

@@ -30,7 +30,12 @@ extension GuestReport {
             if nic.ended.isEmpty {
                 nic.ended = former.ended.filter { isKept($0.found.address.address) }
             }
-            nic.leases = nic.numbers.sorted().compactMap {
+            var leased = nic.numbers
+            if rules.rechecksIPv6 {
+                nic.guestName = nic.guestName ?? former.guestName
+                leased.formUnion(nic.ended.map(\.found.address.address))
+            }
+            nic.leases = leased.sorted().compactMap {
                 nic.lease(of: $0) ?? former.lease(of: $0)
             }
             guest.interfaces[index] = nic

@@ -69,6 +69,7 @@ extension ReplicatedState {
         keepNetworks(of: present)
         devices.merge(present.devices)
         keepGuests(of: present)
+        behindGuests.merge(present.behindGuests)
         for key in present.mutes.sorted where mutes.count < Mutes.limit { mutes[key] = true }
         resolvers.merge(present.resolvers)
         keepAddresses(of: present)

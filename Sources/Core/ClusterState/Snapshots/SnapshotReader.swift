@@ -134,6 +134,8 @@ extension SnapshotReader {
         case .zoneChange(let message): try load(message)
         case .guestLedger(let message): try state.restore(message)
         case .hostLinks(let message): state.links[message.node] = try HostLinks(message)
+        case .networkDevices(let message) where message.isBehindGuests:
+            try state.behindGuests.restore(message)
         case .networkDevices(let message): try state.devices.restore(message)
         case .providerMarks(let message): try state.restore(message)
         case .provisionedRecords(let message): try state.restore(message, into: &provisioned)

@@ -65,7 +65,8 @@ package struct SnapshotWriter: Sendable {
         }
         sections += [
             .whole { $0.zoneChangeRecords }, .whole { $0.guestLedgerRecords },
-            .whole { $0.linkRecords }, .whole { $0.devices.records }, .whole { $0.markRecords },
+            .whole { $0.linkRecords }, .whole { $0.devices.records + $0.behindGuests.records },
+            .whole { $0.markRecords },
             .whole { $0.provisionedRecords + $0.keyRecords }, .whole { $0.reservationRecords },
             .whole { $0.allocationRecords }, .whole { $0.editRecords },
             .whole { $0.backupPartRecords }, .end,

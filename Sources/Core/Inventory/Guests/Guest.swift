@@ -138,7 +138,8 @@ package struct GuestInterface: Hashable, Sendable {
     package var question: AddressQuestion?
     /// A suspected address change on this NIC that is not decided yet. `nil` before level 4.
     package var doubt: AddressDoubt?
-    /// The leases of the NIC's addresses, sorted. Empty before level 5.
+    /// The leases of the NIC's addresses, sorted. Empty before level 5. From level 7 on also those
+    /// of `ended` addresses that may return.
     package var leases: [Lease] = []
     /// Former addresses whose prefix or lease has ended, sorted. Empty before level 5.
     package var ended: [EndedAddress] = []

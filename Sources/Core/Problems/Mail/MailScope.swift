@@ -28,6 +28,6 @@ extension ProblemCode {
         .addressContested, .guestsNotBack, .guestAddressSilent, .networkUnmapped, .guestNoAgent,
         .guestAgentNotRunning, .guestLocked, .guestNoAddress, .guestNoUsableName, .guestNameTaken,
         .guestAliasTaken, .guestNameWithheld, .versionsDiffer, .twoHosts, .apiCaution, .entrySplit,
-        .recordOutsideZones, .recordTargetMissing,
+        .recordOutsideZones, .recordTargetMissing, .networkSplit,
     ]
 }

@@ -61,11 +61,21 @@ final class BridgeListeners {
         return true
     }
 
-    /// Adds a frame from a VM of this host, which the sockets on uplinks do not get.
-    func add(_ frame: ARPFrame, from port: Attachment?) {
-        guard !uplinks.isEmpty, let bridge = port?.bridge, let vlan = port?.vlan,
+    /// Has the next turn report what was heard, even if that is not due yet.
+    func readInNextTurn() { nextRead -= Self.interval }
+
+    /// Adds a frame from a VM of this host. The bridge's socket gets only broadcasts, and only
+    /// those in the host's own VLANs.
+    ///
+    /// - `tag`: the one that the VM has put on the frame.
+    func add(_ frame: ARPFrame, tag: VLANID?, from port: Attachment?) {
+        guard let port, let bridge = port.bridge,
             fromGuests[bridge]?.count ?? 0 < Self.framesInTurn.each
         else { return }
+        if let tag, port.vlan != nil, !port.trunks.contains(where: { $0.contains(tag.number) }) {
+            return
+        }
+        let vlan = tag ?? port.vlan
         fromGuests[bridge, default: []].insert(
             BridgeSighting(frame.sender, mac: frame.mac, isReply: frame.asker != nil, vlan: vlan))
     }

@@ -52,9 +52,11 @@ final class Port {
     /// A new lease waits for a check, so that `nextTurn` is urgent.
     var holdsLease: Bool { memory.holdsLease }
 
-    /// Reads the frames that wait, and passes on the untagged ARP frames of the VM's own NIC.
-    func read(into buffer: inout [UInt8], at now: ContinuousClock.Instant, arp: (ARPFrame) -> Void)
-    {
+    /// Reads the frames that wait. Passes on the ARP frames of the VM's own NIC, with their tags.
+    func read(
+        into buffer: inout [UInt8], at now: ContinuousClock.Instant,
+        arp: (ARPFrame, VLANID?) -> Void
+    ) {
         if now >= second.end { second = (now + .seconds(1), 0) }
         while second.frames < Self.framesPerSecond {
             var (isOutgoing, tag) = (false, UInt16(0))
@@ -68,7 +70,9 @@ final class Port {
                 if count == PortFilter.sampleOctets { memory.skipSample(at: now) }
                 continue
             }
-            if tag == 0, let own = ARPFrame(buffer[..<count]), own.mac == tap.mac { arp(own) }
+            if let own = ARPFrame(buffer[..<count]), own.mac == tap.mac {
+                arp(own, VLANID(Int(tag)))
+            }
             memory.record(
                 frame, tag: VLANID(Int(tag)), isBroadcast: buffer[0] == 0xFF,
                 at: Moment(now, seconds: WallClock.nowSeconds()))

@@ -97,11 +97,13 @@ final class PortListeners {
     }
 
     /// Reads the frames that wait. Returns the guests of which something new was heard.
-    func read(at now: ContinuousClock.Instant, arp: (ARPFrame, Port) -> Void) -> Set<UInt32> {
+    func read(at now: ContinuousClock.Instant, arp: (ARPFrame, VLANID?, Port) -> Void)
+        -> Set<UInt32>
+    {
         var ready = [Int32](repeating: -1, count: 64)
         let count = max(0, Int(pipam_ports_ready(descriptor, &ready)))
         let heard = ready.prefix(count).compactMap { ports[$0] }
-        for port in heard { port.read(into: &buffer, at: now) { arp($0, port) } }
+        for port in heard { port.read(into: &buffer, at: now) { arp($0, $1, port) } }
         return review(heard, at: now)
     }
 

@@ -137,6 +137,8 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
     package var size: UInt64 = 0
     /// How many addresses are known to be in use.
     package var used: UInt64 = 0
+    /// How many of them guests have; missing if none.
+    package var usedByGuests: UInt64?
     /// How many addresses can still be claimed.
     package var available: UInt64 = 0
     /// How many addresses are in conflict.

@@ -7,10 +7,13 @@ package struct NetworkScanAnswer: Codable, Hashable, Sendable {
         package let address: String
         /// Its MAC address.
         package let mac: String
+        /// The guest that has this MAC address, such as "apps (VM 101)"; missing if none has.
+        package let behind: String?
 
-        package init(address: String, mac: String) {
+        package init(address: String, mac: String, behind: String? = nil) {
             self.address = address
             self.mac = mac
+            self.behind = behind
         }
     }
 

@@ -121,8 +121,8 @@
  *   bridges: string[], sdn_zone?: string, vlan?: number, domain?: string, guest_domain?: string,
  *   has_own_domain?: boolean, search_domain?: string, group?: string, probe?: boolean,
  *   gateway?: string, name_servers: string[], ranges: AddressRange[], dhcp?: AddressRange[],
- *   reserved?: AddressRange[], size: number, used: number, available: number,
- *   conflicts: number}} NetworkSummary
+ *   reserved?: AddressRange[], size: number, used: number, used_by_guests?: number,
+ *   available: number, conflicts: number}} NetworkSummary
  * @typedef {{node: ClusterNode, digest?: string}} NodeDigest
  * @typedef {{kind: string, node?: ClusterNode, since?: number, message: string, remedy?: string,
  *   code?: string}} Pending
@@ -164,7 +164,7 @@
  * @typedef {{name: string, title: string, text: string}} ResolverRecipe
  * @typedef {{address: string, checked_at?: number, zones: ResolverZone[]}} ResolverStatus
  * @typedef {{name: string, state: string, message?: string}} ResolverZone
- * @typedef {{address: string, mac: string}} ScannedDevice
+ * @typedef {{address: string, mac: string, behind?: string}} ScannedDevice
  * @typedef {{index: number, time: number, guests: GuestSummary[], addresses: AddressRow[],
  *   networks: NetworkSummary[], records: FoundRecord[], hosts?: HostSummary[], order?: string[],
  *   guest_count: number, is_cut: boolean}} SearchAnswer

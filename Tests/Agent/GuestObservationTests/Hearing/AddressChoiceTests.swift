@@ -236,6 +236,22 @@ import Testing
         #expect(hosts.answer(100) == ["10.0.0.5"])
     }
 
+    @Test(arguments: [true, false])
+    mutating func aNameStaysWithASourceThatAnswers(answers: Bool) throws {
+        try start()
+        alive = ["10.0.0.6"] + (answers ? ["10.0.0.5"] : [])
+        for _ in 0..<2 {
+            try hosts.send([.source(try ip("10.0.0.5"))], from: 100)
+            try wait(10)
+        }
+        try speak("10.0.0.6")
+        #expect(hosts.answer(100) == ["10.0.0.5"])
+        for seconds in [15, 400] {
+            try wait(seconds)
+            #expect(hosts.answer(100) == [answers ? "10.0.0.5" : "10.0.0.6"] && codes == [])
+        }
+    }
+
     @Test(arguments: [UInt32(3), 4])
     mutating func aFurtherAddressOfAVMIsNotGivenOut(level: UInt32) throws {
         hosts = try ListeningHosts(level: level)

@@ -1,3 +1,4 @@
+import ClusterState
 import HostNetwork
 import Inventory
 import Problems
@@ -34,6 +35,41 @@ import Testing
         try wait(70)
         #expect(hosts.answer(100, .aaaa) == ["2001:db8:1::5"] && codes == told)
         #expect(hosts.notices.allSatisfy { $0.message.contains("no A record") })
+    }
+
+    @Test(arguments: [true, false])
+    mutating func theLossOfTheOnlyIPv4AddressIsToldForAWeek(returns: Bool) throws {
+        try start(["agent: 1"])
+        try hosts.agent(of: 100, says: ["10.0.0.5/24", Self.six])
+        try hosts.agent(of: 100, says: [Self.six])
+        try wait(70)
+        hosts.state = try ReplicatedState(snapshot: hosts.state.snapshot())
+        hosts.skip(6 * 86_400)
+        try wait(1)
+        #expect(
+            hosts.notices.map(\.message) == [
+                "g100 (VM 100) has no A record: its net0 (vmbr0) has lost 10.0.0.5, and has no "
+                    + "other IPv4 address"
+            ])
+        if returns {
+            try hosts.agent(of: 100, says: ["10.0.0.6/24", Self.six])
+        } else {
+            hosts.skip(86_400)
+        }
+        try wait(1)
+        #expect(codes == [])
+    }
+
+    @Test(arguments: ["ip=dhcp", "ip=10.0.0.5/24"])
+    mutating func aLossThatTheConfigurationAsksForIsNotTold(option: String) throws {
+        let nic = "name=eth0,bridge=vmbr0,hwaddr=\(ListeningHosts.mac(100)),ip6=auto"
+        try hosts.write(100, .lxc, ["hostname": "g100", "net0": "\(nic),\(option)"])
+        try hosts.run(100)
+        try hosts.look(into: 100, [["10.0.0.5/24", Self.six]])
+        try hosts.write(100, .lxc, ["hostname": "g100", "net0": nic])
+        try hosts.look(into: 100, [[Self.six]])
+        try wait(70)
+        #expect(hosts.answer(100) == [] && codes == [])
     }
 
     @Test mutating func aVMThatMovesToAnUnmappedNetworkIsTold() throws {

@@ -116,6 +116,23 @@ import Zones
         #expect(hosts.questions.isEmpty)
     }
 
+    @Test(arguments: [UInt32(6), 7])
+    mutating func whatAFormerGuestAgentReportedIsAskedForToo(level: UInt32) throws {
+        let reported = "2001:db8:1::9"
+        hosts = try ListeningHosts(level: level)
+        try start(["agent: 1"])
+        try advertise()
+        try hosts.agent(of: 100, says: ["10.0.0.5/24", "\(reported)/64"])
+        try hosts.agent(of: 100, says: nil)
+        for answering in [["10.0.0.5", reported], [], ["10.0.0.5"], ["10.0.0.5", reported]] {
+            alive = answering
+            try hosts.send([.linkLocalProbe], from: 100)
+            try wait(60)
+            let isDead = answering == ["10.0.0.5"] && level == 7
+            #expect(six == (isDead ? [] : [reported]) && hosts.answer(100) == ["10.0.0.5"])
+        }
+    }
+
     // MARK: Link and prefix
 
     @Test(arguments: ["bridge=vmbr1", "bridge=vmbr0,tag=30"], [true, false])
@@ -147,6 +164,22 @@ import Zones
         #expect(six == [])
         try dhcp(.request, .reply)
         #expect(six == [Self.leased])
+    }
+
+    @Test(arguments: [true, false])
+    mutating func aLeaseReturnsWithItsBridgeIfTheVMAnswers(answers: Bool) throws {
+        try boot(with: nil)
+        try dhcp(.request, .reply)
+        try hosts.write(100, ["net0: virtio=\(ListeningHosts.mac(100)),bridge=vmbr1"])
+        try wait(5)
+        #expect(six == [])
+        if !answers { alive = ["10.0.0.5"] }
+        try hosts.write(100)
+        try wait(5)
+        #expect(six == (answers ? [Self.leased] : []))
+        alive = ["10.0.0.5"]
+        try wait(700)
+        #expect(six == [] && codes == [])
     }
 
     @Test mutating func aMigrationIsNoMove() throws {

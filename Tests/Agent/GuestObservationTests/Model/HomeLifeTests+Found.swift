@@ -24,6 +24,15 @@ extension HomeLifeTests {
             ])
     }
 
+    @Test func whatAFormerGuestAgentReportedEndsAfterARestoreToo() async throws {
+        try await live(
+            .agentVM,
+            [
+                .pipam(.isBackedUp), .guest(100, .togglesAgent),
+                .pipam(.isRestored(afterSeconds: 50)), .guest(100, .reboots(with: .off)),
+            ])
+    }
+
     @Test func thePrefixOfABackupEnds() async throws {
         try await live(
             .container,

@@ -14,6 +14,10 @@ import Testing
         .device("tv", .leases(1)), .rack(.create(110, "c1", 5)), .pipam(.isBackedUp),
         .guest(110, .isDestroyed), .rest, .pipam(.isRestored(afterSeconds: 0)), .rest,
         .edit(.renamesEntry("tv", to: "screen")), .edit(.removesEntry("screen")),
+        .guest(101, .isCreated(.vm, nics: 1, configured: nil)), .guest(101, .boots(2)),
+        .guest(102, .isCreated(.container, nics: 1, configured: nil)), .guest(102, .boots(2)),
+        .guest(101, .serves(210)), .guest(102, .serves(211)), .rest,
+        .guest(101, .stops(releases: false)), .guest(102, .isDestroyed), .rest,
     ])
     /// What that and the usual seeds have to meet, so that no check passes for lack of a case.
     private static let situations =
@@ -22,7 +26,8 @@ import Testing
             "alias without a target", "given address", "announced removal", "new domain", "undo",
             "restore", "no problem", "conflict", "end of entry_moved", "end of guest_name_taken",
             "end of guests_not_back", "end of record_target_missing", "copies", "routine",
-            "move", "expired prefix",
+            "move", "expired prefix", "behind vm", "behind agentVM", "behind container",
+            "behind a stopped guest", "freed behind a guest",
         ] + Machine.IPv6.allCases.map { "\($0) IPv6" } + Machine.Kind.allCases.map { "named \($0)" }
         + Rack.Use.allCases.map { "use \($0)" }
 

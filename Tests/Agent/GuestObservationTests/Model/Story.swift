@@ -42,6 +42,8 @@ enum GuestEvent {
     case takes(Int, announces: Bool)
     case losesDHCPClient(keepsAddress: Bool)
     case getsSharedAddress
+    /// A load balancer in it takes an address, which none of its interfaces shows.
+    case serves(Int)
     case forges(of: UInt32)
     /// From inside, so that its port stays.
     case reboots(with: Machine.IPv6)

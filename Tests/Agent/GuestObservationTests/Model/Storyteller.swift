@@ -17,7 +17,18 @@ struct Storyteller {
         var teller = Storyteller(random: SeededRandom(seed: seed))
         var story = teller.story(isOfRack: seed % 10 == 3, hasRoutine: seed % 40 == 5)
         if seed % 4 < 2 { story.habits.append(.startsFromSetup) }
-        return seed.isMultiple(of: 2) ? teller.addingIPv6(to: story) : story
+        if seed.isMultiple(of: 2) { story = teller.addingIPv6(to: story) }
+        return seed.isMultiple(of: 3) ? teller.addingLoadBalancer(to: story) : story
+    }
+
+    /// Strews in addresses that come to be behind guests, and move between them.
+    private mutating func addingLoadBalancer(to story: Story) -> Story {
+        var events: [Event] = []
+        for event in story.events {
+            let move = Event.guest(random.pick(Self.vmids), .serves(number(210...212)))
+            events += (random.oneIn(4) ? [move] : []) + [event]
+        }
+        return Story(habits: story.habits, events: events)
     }
 
     /// Strews in what changes IPv6 addresses.

@@ -76,7 +76,21 @@ def networks_get_a_domain_or_none(lab):
                                   (254, '10.0.7', '--no-names')):
         lab.proxmox.add_container(lab.follower, vmid, f'far{vmid}', f'{network}.9')
         problem = lab.see('network_unmapped', words=f'{network}.0/24')
-        problem.type(problem.find(rf'pipamctl network add \S+ \S+ {option}'), lab.follower)
+        problem.type(problem.find(rf'pipamctl network set \S+ {option}'), lab.follower)
         problem.ends()
     wait('it has a name', lambda: lab.leader.resolve(f'far253.{DOMAIN}') == ['10.0.6.9'])
     assert not lab.leader.resolve(f'far254.{DOMAIN}')
+
+
+@case('network_split')
+def an_ipv6_prefix_follows_to_the_new_domain(lab):
+    lab.leader.run(f'pipamctl network add four 10.0.8.0/24 --domain {DOMAIN}')
+    lab.leader.run(f'pipamctl network add six fd00:8::/64 --domain {DOMAIN}')
+    lab.proxmox.add_vm(lab.follower, 255, 'both', ide2='local:vm-255-cloudinit',
+                       ipconfig0='ip=10.0.8.9/24,ip6=fd00:8::9/64')
+    wait('it has a name', lambda: lab.leader.resolve(f'both.{DOMAIN}') == ['10.0.8.9'])
+    lab.leader.run(f'pipamctl network set four --domain media.{DOMAIN}')
+    problem = lab.see('network_split', words='fd00:8::/64')
+    problem.type(f'pipamctl network set six --domain media.{DOMAIN}', lab.leader, status=(2,))
+    lab.leader.run('pipamctl plan apply --provider settings')
+    problem.ends()

@@ -40,7 +40,7 @@ extension NICChoice {
         case .leaseOver:
             leftBehind.filter {
                 isLeasedToOther($0, judge) || isReusedAfterLease($0.address.address, judge)
-            } + heardIPv6(checkedAs: .leaseRunOut)
+            } + ipv6(checkedAs: .leaseRunOut)
         case .newLease: links(judge).flatMap { $0.displacedByLease() } + displacedIPv6Leases
         case .notAnswering: links(judge).flatMap { $0.notAnswering() } + silentIPv6(judge)
         case .missing: links(judge).flatMap { $0.missing(&judge) } + missingIPv6(judge)

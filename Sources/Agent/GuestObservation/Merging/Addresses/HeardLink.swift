@@ -96,9 +96,19 @@ struct HeardLink {
         let isWeaker = choice.heard.contains {
             $0.address == old && $0.weight < best.weight && (!$0.isFirm || $0.evidence < .request)
         }
-        let staysBesideLease = best.evidence >= .lease && choice.facts.answers(for: old)
-        return isWeaker && !staysBesideLease || !judge.isMapped(old, on: interface)
+        return isWeaker && !stays(old, beside: best, judge) || !judge.isMapped(old, on: interface)
             ? ending([found]) : []
+    }
+
+    /// A name stays with an address that the VM answers for, or is about to be asked for. That does
+    /// not hold for one that was only announced or that other guests use, which may be floating.
+    private func stays(_ old: IPAddress, beside rival: HeardAddress, _ judge: HearingJudge) -> Bool
+    {
+        let answers = choice.facts.answers(for: old)
+        guard rival.evidence < .lease else { return answers }
+        return choice.facts.guest.mayAsk
+            && choice.heard.contains { $0.address == old && $0.isFirm && !isShared($0, judge) }
+            && (answers || !port.questions.contains { $0.old == old })
     }
 
     private var unheard: [GuestAddress] { present.filter { port[$0.address.address] == nil } }

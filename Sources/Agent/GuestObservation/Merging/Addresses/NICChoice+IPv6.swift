@@ -60,6 +60,21 @@ extension NICChoice {
         }
     }
 
+    /// The ended addresses that the VM answers for again, and that an answer alone would not begin:
+    /// those from DHCPv6, and those that a guest agent has reported.
+    func returningIPv6(_ judge: HearingJudge) -> [GuestAddress] {
+        guard rules.rechecksIPv6 else { return [] }
+        return awaitedIPv6(judge).filter { found in
+            let address = found.address.address
+            guard isChecked(found), let heard = facts.port[address],
+                facts.port.checks[address] == nil
+            else { return false }
+            let isLeased = leases(judge).contains { $0.address == address && !$0.isReleased }
+            return (isLeased || found.origin == .agent)
+                && judge.mayReturn(heard, to: interface, of: guest)
+        }
+    }
+
     /// Those of the heard addresses that the NIC lacks and may have.
     private func accepted(_ entries: some Sequence<HeardAddress>, _ judge: inout HearingJudge)
         -> [GuestAddress]
@@ -142,12 +157,26 @@ extension NICChoice {
 // MARK: - What the port ends
 
 extension NICChoice {
-    /// The checks of the heard addresses, and of those that may answer again.
+    /// Whether the port decides that the VM still has an IPv6 address: it was only heard, or the
+    /// guest agent that reported it is gone. A VLAN or bridge in the VM would not get the question.
+    func isChecked(_ found: GuestAddress) -> Bool {
+        guard found.origin == .agent else { return found.origin == .heard }
+        let address = found.address.address
+        return rules.rechecksIPv6 && facts.lacksAgent && address.isUsable
+            && found.device == facts.former?.guestName && !facts.reported.isConfigured(address)
+    }
+
+    /// The ended addresses that may answer again.
+    func awaitedIPv6(_ judge: HearingJudge) -> [GuestAddress] {
+        endedIPv6(judge).filter { $0.cause != .leaseRunOut }.map(\.found)
+    }
+
+    /// The checks of the addresses that the port decides, and of those that may answer again.
     func ipv6Checks(_ judge: HearingJudge) -> [AddressCheck] {
         guard judge.rules.checksIPv6, usesPort, facts.isListenedTo, isOnWire else { return [] }
-        let awaited = endedIPv6(judge).filter { $0.cause != .leaseRunOut }.map(\.found)
+        let checked = (interface.addresses(128) + awaitedIPv6(judge)).filter(isChecked)
         let leases = leases(judge)
-        return (interface.addresses(128) + awaited).filter { $0.origin == .heard }.compactMap {
+        return checked.prefix(HeardAddress.limit).compactMap {
             var check = AddressCheck(key: interface.key, tag: nil, address: $0.address.address)
             check.mayAsk = facts.guest.mayAsk
             if let lease = leases.first(where: { $0.address == check.address }) {
@@ -161,15 +190,15 @@ extension NICChoice {
         }
     }
 
-    func heardIPv6(checkedAs progress: AddressCheck.Progress) -> [GuestAddress] {
+    func ipv6(checkedAs progress: AddressCheck.Progress) -> [GuestAddress] {
         interface.addresses(128).filter {
-            $0.origin == .heard && facts.port.checks[$0.address.address] == progress
+            isChecked($0) && facts.port.checks[$0.address.address] == progress
         }
     }
 
     /// The addresses that the VM no longer answers for, but for the last one that gives it a name.
     func silentIPv6(_ judge: HearingJudge) -> [GuestAddress] {
-        let silent = heardIPv6(checkedAs: .silent)
+        let silent = ipv6(checkedAs: .silent)
         guard !silent.isEmpty, !judge.hasMappedAddress(guest, besides: interface) else {
             return silent
         }
@@ -193,12 +222,12 @@ extension NICChoice {
         }
     }
 
-    /// The heard addresses in whose prefix the VM has booted with another, as after its installer.
+    /// The addresses in whose prefix the VM has booted with another, as after its installer.
     /// This is all that hosts which do not ask can tell.
     func missingIPv6(_ judge: HearingJudge) -> [GuestAddress] {
         guard !facts.guest.mayAsk || !judge.rules.checksIPv6 else { return [] }
         return earlier.filter { found in
-            found.origin == .heard && found.kind != .ipv4
+            found.kind != .ipv4 && isChecked(found)
                 && facts.hasBootedWithout(found.address.address)
                 && facts.port.addresses.contains { found.address.network.contains($0.address) }
         }
@@ -209,7 +238,7 @@ extension NICChoice {
     func endedIPv6(_ judge: HearingJudge) -> [EndedAddress] {
         let former = (facts.hasJustStarted ? [] : facts.former?.ended ?? []).filter {
             prefixStatus(of: $0.found, judge)?.isValid != false
-                && !(facts.isSeen && $0.found.origin == .heard)
+                && !(facts.isSeen && ($0.found.origin == .heard || $0.cause == .notAnswering))
         }
         return (interface.ended + former).filter { ended in
             ended.cause.isOfLevelSix

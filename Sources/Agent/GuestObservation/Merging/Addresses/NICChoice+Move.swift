@@ -31,12 +31,9 @@ extension NICChoice {
     /// that were only heard, the others when the guest shows that it has arrived without them.
     func leftOnFormerLink(_ judge: HearingJudge) -> [GuestAddress] {
         guard !interface.addressesBeforeMove.isEmpty else { return [] }
-        let isBlind = [.agentDisabled, .agentNotRunning].contains {
-            facts.guest.report.addresses == .unknown(reason: $0)
-        }
         let hasArrived =
             !facts.reported.sightings(32).isEmpty || !facts.reported.sightings(128).isEmpty
-            || isBlind && facts.port.addresses.contains(where: \.isFirm)
+            || facts.lacksAgent && facts.port.addresses.contains(where: \.isFirm)
         return interface.addresses(128).filter { found in
             interface.addressesBeforeMove.contains(found.address.address)
                 && !facts.reported.has(found.address.address)

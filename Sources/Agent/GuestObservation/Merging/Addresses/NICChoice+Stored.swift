@@ -42,7 +42,7 @@ extension NICChoice {
     /// The guest can answer on this NIC.
     var isOnWire: Bool { guest.runState == .running && !interface.isLinkDown }
 
-    /// The leases of the NIC's addresses, each with the best that was ever known of it.
+    /// The leases of the NIC's present and awaited addresses, with the best that was ever known.
     func leases(_ judge: HearingJudge) -> [Lease] {
         let known = facts.former?.leases ?? []
         let wasStopped = facts.guest.known?.runState == .stopped
@@ -62,16 +62,18 @@ extension NICChoice {
             }
             leases = leases.filter { $0.address != lease.address } + [lease]
         }
-        return leases.filter { interface.has($0.address) }.sorted { $0.address < $1.address }
+        let awaited = rules.rechecksIPv6 ? awaitedIPv6(judge).map(\.address.address) : []
+        return leases.filter { interface.has($0.address) || awaited.contains($0.address) }
+            .sorted { $0.address < $1.address }
     }
 
-    /// IPv4 and heard addresses are asked for. A configured IPv6 address is not, but a VM checks it
+    /// Most addresses are asked for. A configured IPv6 address is not, but a VM checks it
     /// for duplicates when it takes it. Each stays silent through a migration, until it is heard.
     private func isSilent(_ found: GuestAddress) -> Bool {
         let (address, port) = (found.address.address, facts.port)
         guard isOnWire, !found.isGivenUp else { return false }
         let wasSilent = facts.former?.silent.contains(address) == true && port[address] == nil
-        guard address.bitWidth == 128, found.origin != .heard else {
+        guard address.bitWidth == 128, !isChecked(found) else {
             return facts.guest.mayAsk
                 && (port.checks[address] == .silent
                     || wasSilent && port.checks[address] != .answered)

@@ -7,6 +7,7 @@ import Inventory
 struct NICChoice {
     let facts: NICFacts
     let guest: Guest
+    let rules: DerivationRules
     /// Nothing sees the VM from inside, so that its port is the best source.
     let usesPort: Bool
     /// The NIC with the addresses that have begun and not ended.
@@ -20,6 +21,7 @@ struct NICChoice {
     init(_ facts: NICFacts, of report: GuestReport, judge: inout HearingJudge) {
         (self.facts, guest, interface) = (facts, report.guest, facts.reported)
         (earlier, heard) = (facts.earlier, facts.heard)
+        rules = judge.rules
         usesPort = facts.hasPort && report.addresses != .observed
         interface.ended = []
         interface.addresses = (marked(interface.addresses, judge) + earlier).map(updated).sorted()
@@ -28,6 +30,10 @@ struct NICChoice {
         guard usesPort else { return }
         let ipv6 = laterIPv6(&judge) + leasedIPv6(&judge)
         for found in links(judge).compactMap({ $0.beginning(&judge) }) + ipv6 {
+            interface.addresses.append(found)
+            judge.give(found.address.address, to: interface, of: guest)
+        }
+        for found in returningIPv6(judge) {
             interface.addresses.append(found)
             judge.give(found.address.address, to: interface, of: guest)
         }

@@ -19,6 +19,13 @@ struct NICFacts {
     /// The guest agent or the kernel sees the guest's addresses now.
     var isSeen: Bool { guest.report.addresses == .observed }
 
+    /// The VM's guest agent is switched off, or does not run.
+    var lacksAgent: Bool {
+        [.agentDisabled, .agentNotRunning].contains {
+            guest.report.addresses == .unknown(reason: $0)
+        }
+    }
+
     /// The NIC has a port on the host that may tell its addresses.
     var hasPort: Bool {
         guest.report.guest.kind == .qemu && !guest.report.guest.settings.isIgnored

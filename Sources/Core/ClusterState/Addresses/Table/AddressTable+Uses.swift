@@ -38,11 +38,8 @@ extension AddressTable {
         case .record: records(naming: address)
         case .keyRecord: keyRecords(naming: address)
         case .nameServer: isNameServer(address, declared) ? [AddressUse(kind, .nameServer)] : []
-        case .device:
-            state.devices.at(address).map {
-                AddressUse(kind, .device($0), sinceSeconds: $0.firstSeconds)
-            }
-        case .heardAddress: heardUses(of: address)
+        case .device: deviceUses(of: address)
+        case .behindGuest: usesBehindGuests(of: address)
         case .range:
             declared.flatMap(rangeUses).filter { $0.range.contains(address.address) }.map(\.use)
         }
@@ -50,6 +47,12 @@ extension AddressTable {
 
     private func claimUses(_ kind: UseKind, _ claim: Claim?) -> [AddressUse] {
         claim.map { [AddressUse(kind, .claim($0), sinceSeconds: $0.grantedAtSeconds)] } ?? []
+    }
+
+    /// A scan records a guest without a known address as a device too, which is no second use.
+    private func deviceUses(of address: ScopedAddress) -> [AddressUse] {
+        state.devices.at(address).filter { $0.mac != state.behindGuests.at(address).first?.mac }
+            .map { AddressUse(.device, .device($0), sinceSeconds: $0.firstSeconds) }
     }
 
     private func guestUses(
@@ -69,22 +72,6 @@ extension AddressTable {
                 sinceSeconds: entry.addressStamps[state.published(address)]?.seconds)
         }
         return nil
-    }
-
-    /// What was heard on guests' ports, at the levels at which that is a use.
-    var heardAddresses: AddressIndex<GuestID> {
-        if state.rules.endsAddresses { return state.guestAddresses.heardOrAnswered }
-        return state.rules.weighsEvidence ? state.guestAddresses.heard : AddressIndex()
-    }
-
-    private func heardUses(of address: ScopedAddress) -> [AddressUse] {
-        let holders = state.guestAddresses.living[address]
-        return heardAddresses[address].filter { !holders.contains($0) }.compactMap { id in
-            state.guests[id]?.guest.interfaces.first { interface in
-                interface.heard.contains { $0.address == address.address }
-            }
-            .map { AddressUse(.heardAddress, .behind(id, interface: $0.key)) }
-        }
     }
 
     private func records(naming address: ScopedAddress) -> [AddressUse] {

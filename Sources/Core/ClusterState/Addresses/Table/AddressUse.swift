@@ -20,7 +20,7 @@ package struct AddressUse: Hashable, Sendable {
         /// One that the settings name.
         case nameServer
         case device(Device)
-        /// Something that sends from a VM's interface, whose address it is not.
+        /// Something that sends from a guest's interface, whose address it is not.
         case behind(GuestID, interface: String)
         /// A range to keep away from.
         case range(AddressRange, RangePurpose)

@@ -114,7 +114,9 @@ extension AddressTable {
         case .record(let key, _):
             return hasGuest || reservation.map { isRecord(key, of: $0) } ?? false
         case .device(let device): return hasGuest || device.mac == request.key.mac
-        case .behind(let id, _): return hasGuest || id.vmid == request.takesOver
+        case .behind(let id, _):
+            return hasGuest || id.vmid == request.takesOver
+                || state.behindGuests.at(address).prefix(1).contains { $0.mac == request.key.mac }
         case .entry(let entry):
             // A note on an address does not keep a rebuilt guest from it.
             return hasGuest || entry.mac != nil && entry.mac == request.key.mac

@@ -62,7 +62,9 @@ struct TakenNumbers {
         case .endedClaim: indexes.append(state.endedClaims.numbers(in: space))
         case .sdnEntry: indexes.append(table.sdnNumbers(in: pool))
         case .device: indexes.append(state.devices.numbers(in: space))
-        case .heardAddress: indexes.append(table.heardAddresses.numbers(in: space))
+        case .behindGuest:
+            indexes.append(state.behindGuests.numbers(in: space))
+            indexes.append(table.heardAddresses.numbers(in: space))
         case .record:
             indexes.append(state.zones.statics.addresses.numbers(in: space))
             indexes.append(state.zones.provisioned.addresses.numbers(in: space))

@@ -5,7 +5,7 @@
 /// `TakenNumbers.swift`, and a line in docs/ADDRESS_RULES.md.
 enum UseKind: CaseIterable, Sendable {
     case host, guest, reservation, claim, entry, gateway, sdnEntry, record, nameServer
-    case missingGuest, keyRecord, device, heardAddress, destroyedGuest, range, endedClaim
+    case missingGuest, keyRecord, device, behindGuest, destroyedGuest, range, endedClaim
 
     /// Whether an applicant may have an address that has such a use.
     enum Verdict: String {
@@ -56,8 +56,8 @@ enum UseKind: CaseIterable, Sendable {
         case .keyRecord:
             Row("a record that an update key has written", .own, .own, .own, .yes, .yes)
         case .device: Row("a device that was seen", .last, .yes, .yes, .yes, .yes)
-        case .heardAddress:
-            Row("a further address behind a VM's NIC", .last, .yes, .yes, .yes, .yes)
+        case .behindGuest:
+            Row("a further address behind a guest's NIC", .last, .yes, .yes, .yes, .yes)
         case .destroyedGuest: Row("a destroyed guest", .yes, .yes, .yes, .yes, .yes)
         case .range:
             Row("a DHCP or reserved range, a broadcast address", .own, .own, .no, .yes, .own)

@@ -217,10 +217,10 @@ export async function askToNameNetwork({ network, prefix, routing_domain, domain
   if (known && (known.prefix !== prefix || known.no_names)) throw outdated(`network ${network}`);
   /** @type {(name: string, naming: object) => Promise<void>} */
   const save = async (name, naming) => {
-    const subject = known ? subjectOf(known) : { network: name, prefix, routing_domain };
-    reportChange(
-      await post(known ? '/v1/networks/set' : '/v1/networks/add', { ...subject, ...naming }),
-    );
+    const subject = known
+      ? subjectOf(known)
+      : { network: prefix, routing_domain, name, allow_unknown: true, seen: 0 };
+    reportChange(await post('/v1/networks/set', { ...subject, ...naming }));
   };
   const hint = 'Its guests get their names in this domain.';
   ask(

@@ -52,6 +52,31 @@ extension Home {
             try check(given: answer.claim.address, notebook, warning: answer.warning)
         }
         if let rack = books.rack { try askAsStrangers(rack) }
+        try await checkAddressesBehindGuests()
+    }
+
+    /// ADDRESS_RULES.md: an address that a guest has announced is not given out for 30 days, also
+    /// if the guest has stopped. It is free once every guest that announced it is destroyed.
+    private mutating func checkAddressesBehindGuests() async throws {
+        for (address, times) in world.announced.sorted(by: { $0.key < $1.key }) {
+            var request = AddressClaimRequest(subnet: "lan", key: "stranger")
+            request.range = AddressBounds(first: "\(address)", last: "192.168.1.220")
+            request.dryRun = true
+            let given = try await pipam.operate { try await $0.claims.claim(request).claim.address }
+            let senders = (Array(world.guests.values) + books.missing.values)
+                .filter { times[$0.serial] != nil }
+            if senders.isEmpty {
+                try expect(given == "\(address)", "\(address) outlasts its destroyed guests")
+                exercised.insert("freed behind a guest")
+            }
+            for guest in senders
+            where world.served[address] == guest.serial
+                && times[guest.serial, default: 0] + 30 * 86_400 > world.time
+            {
+                try expect(given != "\(address)", "\(address) is given out behind \(guest.name)")
+                exercised.insert("behind \(guest.isRunning ? "\(guest.kind)" : "a stopped guest")")
+            }
+        }
     }
 
     /// Asks for every address of the rack as each kind of applicant that has nothing yet.

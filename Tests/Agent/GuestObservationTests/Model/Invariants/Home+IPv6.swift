@@ -36,10 +36,10 @@ extension Home {
     /// The addresses of which no source can tell that the guest has lost them.
     private func unknowable(of guest: Machine) -> [String] {
         let isSeen = guest.isRunning && guest.isSeenInside
-        // NAME_RULES.md: what a guest agent or the kernel has reported stays through silence and
-        // stops.
+        // NAME_RULES.md: what a guest agent or the kernel has reported stays through stops, and
+        // through silence unless the VM is asked.
         let isRemembered = !isSeen && [.container, .agentVM].contains(guest.kind)
-        let isAsked = asks && guest.isRunning && !world.hasLostAddresses(guest) && !isRemembered
+        let isAsked = asks && guest.isRunning && !world.hasLostAddresses(guest)
         // NAME_RULES.md: a prefix that no host has heard never ends.
         var prefixes = (1...world.prefix).filter {
             !world.heardPrefixes.contains($0) || guest.isMoved && isRemembered

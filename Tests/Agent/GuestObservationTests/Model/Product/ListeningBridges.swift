@@ -54,7 +54,7 @@ struct ListeningBridges {
 }
 
 extension ListeningHosts {
-    fileprivate mutating func report(_ report: DeviceReport) throws {
+    mutating func report(_ report: DeviceReport) throws {
         if state.isChange(report, atSeconds: now.seconds) { try apply(.reportDevices(report)) }
     }
 }

@@ -205,6 +205,30 @@ struct ListeningHosts {
             ports[vmid]?[nic].record(frame, tag: tag, at: now)
         }
         try reportChanges(of: vmid)
+        if isListening { try hearARP(among: frames, from: vmid, nic: nic) }
+    }
+
+    /// Reports the addresses behind a guest, as `DeviceWatch` does. Each network is a /24.
+    private mutating func hearARP(among frames: [PortFrame], from vmid: UInt32, nic: Int) throws {
+        let nics = state.guest(numbered: vmid)?.guest.interfaces ?? []
+        guard let mac = nics.first(where: { $0.key == "net\(nic)" })?.mac else { return }
+        var uses = AddressUses()
+        for frame in frames {
+            let sighting: BridgeSighting
+            switch frame {
+            case .request(let sender), .announcement(let sender):
+                sighting = BridgeSighting(sender, mac: mac, isReply: false)
+            case .reply(let sender, _, false):
+                sighting = BridgeSighting(sender, mac: mac, isReply: true)
+            default: continue
+            }
+            let network = try #require(CIDR(sighting.address, prefixLength: 24))
+            uses.record(sighting, in: ClaimPool(network), atSeconds: now.seconds)
+        }
+        let findings = uses.findingsBehindGuests(in: state, atSeconds: now.seconds)
+        for (pool, found) in Dictionary(grouping: findings, by: \.pool) {
+            try report(DeviceReport(found.map(\.device), in: pool))
+        }
     }
 
     /// Both hosts hear these advertisements.
@@ -326,6 +350,7 @@ struct ListeningHosts {
             + HearingProblems(state: state, asks: configuration.asksGuests, nowSeconds: now.seconds)
             .notices
             + EndingProblems(state: state).notices
+            + DeviceProblems(state: state, isListening: true, nowSeconds: now.seconds).notices
     }
 
     // MARK: From the observer to the state

@@ -79,6 +79,12 @@ extension World {
             guests[vmid]?.borrowed.insert(Self.shared)
             for other in guests.keys { guests[other]?.hasShared = other == vmid }
             signs.append(.frames(vmid, nic: 0, [.announcement(Self.shared)]))
+        case .serves(let number) where guest.kind != .quietVM && guest.evidence.isPlain:
+            let address = IPAddress.lan(number)
+            note("a load balancer in \(vmid) announces \(address)")
+            served[address] = guest.serial
+            if isHeard { announced[address, default: [:]][guest.serial] = time }
+            signs.append(.frames(vmid, nic: 0, [.announcement(address)]))
         case .forges(let victim) where speaks && victim != vmid:
             guard let other = guests[victim], other.isRunning, let address = other.addresses[0]
             else { return }

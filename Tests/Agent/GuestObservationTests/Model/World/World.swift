@@ -43,6 +43,10 @@ struct World {
     var silentSeconds: Int?
     /// When each MAC address last had an address.
     var past: [IPAddress: [String: Int]] = [:]
+    /// The serial of the machine whose load balancer has each address.
+    var served: [IPAddress: Int] = [:]
+    /// When a listener could last hear each of those addresses, by the serial of the sender.
+    var announced: [IPAddress: [Int: Int]] = [:]
     var signs: [Sign] = []
     /// What has happened, in words.
     var diary: [String]
@@ -98,7 +102,7 @@ struct World {
         guard let guest = guests[vmid] else { return false }
         guard address.bitWidth == 32 else { return guest.ipv6Addresses.contains("\(address)") }
         return !hasLostAddresses(guest)
-            && (guest.addresses.values.contains(address)
+            && (guest.addresses.values.contains(address) || served[address] == guest.serial
                 || guest.hasShared && address == Self.shared)
     }
 
@@ -169,6 +173,7 @@ struct World {
     /// All evidence is lost that came after an earlier moment.
     mutating func forgetEvidence(since earlier: World) {
         (heardPrefixes, preferredSeconds) = (earlier.heardPrefixes, 0)
+        announced = earlier.announced
         for (vmid, guest) in guests {
             let former = earlier.guests[vmid].flatMap {
                 $0.serial == guest.serial && $0.times.change == guest.times.change ? $0 : nil

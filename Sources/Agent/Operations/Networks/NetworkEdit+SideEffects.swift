@@ -1,0 +1,48 @@
+import ClusterState
+import Control
+import Inventory
+import TerminalText
+
+// Warnings about what the change of a network does besides what was asked.
+
+extension NetworkEdit {
+    /// The names that stay and lose an address, and how to let their other IP version follow.
+    func warnings(aboutNamesUnder change: NetworkChange) -> [String] {
+        let losses = PartialLosses(by: change, in: state)
+        let names = losses.addresses.sorted { $0.key < $1.key }
+        var warnings = names.prefix(EditAnswer.listed).map { name, lost in
+            "\(name) stays, and loses \(lost.sorted().sample())"
+        }
+        if names.count > warnings.count {
+            warnings.append(
+                "the same holds for \(Wording.count(names.count - warnings.count, "more name"))")
+        }
+        guard state.rules.amendsNetworks else { return warnings }
+        for (pool, domain) in losses.leftBehind.sorted(by: { $0.key < $1.key }) {
+            let option = domain.map { "--domain \($0.undotted)" } ?? "--no-names"
+            warnings.append(
+                "guests keep their old names for their addresses in \(pool); to change that "
+                    + "prefix too, run \(networks.setCommand(for: pool)) \(option)")
+        }
+        return warnings
+    }
+
+    /// A claim that names no network goes to the only declared one. Says if that changes.
+    func warnings(aboutDefaultUnder change: NetworkChange) -> [String] {
+        let added = change.new.flatMap { $0.network.isAmendment ? nil : $0.network.pool }
+        let removed = change.former.flatMap { $0.network.isAmendment ? nil : $0.network.pool }
+        guard (added == nil) != (removed == nil) else { return [] }
+        let before = Set(networks.stated().filter(\.isDeclared).map(\.network.pool))
+        let after = before.filter { $0 != removed }.union([added].compactMap(\.self))
+            .union((given.networks + networks.file.foreman).map(\.pool))
+        guard before != after else { return [] }
+        if after.count == 1, let pool = after.first {
+            return [
+                "\(pool) becomes the default for claims that name no network, since no other "
+                    + "network is declared"
+            ]
+        }
+        guard before.count == 1, let pool = before.first else { return [] }
+        return ["\(pool) is no longer the default for claims, so each claim must name its network"]
+    }
+}

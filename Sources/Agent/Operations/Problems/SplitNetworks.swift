@@ -1,0 +1,59 @@
+import ClusterState
+import Inventory
+import Problems
+import TerminalText
+import Zones
+
+/// Notices about networks whose IPv4 and IPv6 prefixes a command has left in different domains.
+struct SplitNetworks {
+    let state: ReplicatedState
+    let file: NetworkFile
+
+    var notices: [Problem] {
+        guard state.rules.amendsNetworks,
+            state.givenSettings.addedNetworks.contains(where: { $0.names != .unsaid })
+        else { return [] }
+        var guests: [DualStack: [GuestID]] = [:]
+        for (id, entry) in state.guests
+        where entry.goneAtSeconds == nil && hasNameWithoutIPv4(id) {
+            for pair in DualStack.all(of: entry, in: state)
+            where pair.ipv4.domain != pair.ipv6.domain {
+                guests[pair, default: []].append(id)
+            }
+        }
+        let pairs = guests.keys.filter { isFromCommand($0.ipv4) || isFromCommand($0.ipv6) }
+            .sorted { ($0.ipv4.pool, $0.ipv6.pool) < ($1.ipv4.pool, $1.ipv6.pool) }
+        return state.mutes.bounded(
+            pairs, .networkSplit, { notice(about: $0, guests[$0, default: []].sorted()) },
+            item: { "\($0.ipv4.pool) \($0.ipv6.pool)" })
+    }
+
+    private func hasNameWithoutIPv4(_ id: GuestID) -> Bool {
+        let claims = state.zones.hostClaims(of: id)
+        let withIPv4 = claims.filter { $0.address.bitWidth == 32 }.map(\.name)
+        return claims.contains { !withIPv4.contains($0.name) }
+    }
+
+    /// Whoever writes two mappings into the settings file sees both, and means it.
+    private func isFromCommand(_ side: DualStack.Side) -> Bool {
+        state.networks.stated(overlapping: side.pool).contains {
+            $0.command?.names == .inDomain(side.domain)
+        }
+    }
+
+    private func notice(about pair: DualStack, _ guests: [GuestID]) -> Problem {
+        let networks = NetworkResolver(state, file: file)
+        let move = { (side: DualStack.Side, target: DualStack.Side) in
+            "to have both in \(target.domain.undotted), run "
+                + "\(networks.setCommand(for: side.pool)) --domain \(target.domain.undotted)"
+        }
+        let moves = [move(pair.ipv6, pair.ipv4), move(pair.ipv4, pair.ipv6)]
+        let verb = guests.count == 1 ? "has" : "have"
+        return Problem(
+            .networkSplit, .agent,
+            "\(Wording.count(guests.count, "guest")) in \(pair.ipv4.pool) and \(pair.ipv6.pool) "
+                + "\(verb) A records in \(pair.ipv4.domain.undotted), "
+                + "but AAAA records in \(pair.ipv6.domain.undotted): \(state.label(of: guests))",
+            remedy: (isFromCommand(pair.ipv4) ? moves : moves.reversed()).joined(separator: "; "))
+    }
+}

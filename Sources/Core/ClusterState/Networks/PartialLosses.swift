@@ -1,0 +1,49 @@
+package import Inventory
+import Zones
+
+/// What the change of a network takes from guests' names that stay. No approval is asked for that.
+package struct PartialLosses: Sendable {
+    /// The addresses that each such name loses.
+    package private(set) var addresses: [DomainName: Set<IPAddress>] = [:]
+    /// The networks of the other IP version that keep these names, each with the domain that the
+    /// lost addresses get; `nil` if they get none.
+    package private(set) var leftBehind: [ClaimPool: DomainName?] = [:]
+
+    /// - `state`: before the change.
+    package init(by change: NetworkChange, in state: ReplicatedState) {
+        let naming = state.givenSettings.applying(change).joined.naming
+        guard naming != state.settings.naming else { return }
+        for (id, entry) in state.guests where entry.goneAtSeconds == nil {
+            let before = state.zones.hostClaims(of: id)
+            guard before.count > 1 else { continue }
+            let after = entry.publication(under: naming, state.rules).claims.filter(\.isHost)
+            let lost = before.filter { name, address in
+                let kept = after.filter { $0.name == name }
+                return !kept.isEmpty && !kept.contains { $0.address?.address == address }
+            }
+            guard !lost.isEmpty else { continue }
+            for (name, address) in lost { addresses[name, default: []].insert(address) }
+            for pair in DualStack.all(of: entry, in: state)
+            where pair.ipv4.domain == pair.ipv6.domain {
+                note(pair, losing: lost.map(\.address), under: naming, claims: after)
+            }
+        }
+    }
+
+    /// - `claims`: those of the guest after the change.
+    private mutating func note(
+        _ pair: DualStack, losing lost: [IPAddress], under naming: NamingPolicy,
+        claims: [Publication.Claim]
+    ) {
+        for (changed, other) in [
+            (pair.ipv4.pool, pair.ipv6.pool), (pair.ipv6.pool, pair.ipv4.pool),
+        ] {
+            guard let address = lost.first(where: changed.subnet.contains) else { continue }
+            let named = claims.compactMap(\.address).first { $0.address == address }
+            let domain = named.flatMap { naming.mapping(for: $0)?.domain }
+            // A name with only an A record works for everybody.
+            guard domain != nil || address.bitWidth == 32 else { continue }
+            leftBehind.updateValue(domain, forKey: other)
+        }
+    }
+}
