@@ -146,6 +146,7 @@ netbox-test: servers $(PROGRAMS) ## Show guests at a real NetBox (ARGS="--guests
 	    --program $(PIPAM_PROGRAMS)/pipam $(ARGS)
 	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/provider_edits.py
 	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/claim_networks.py
+	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/edited_rows.py
 	.build/servers/bin/python Tests/Scenarios/ipam/ipam_servers.py --program $(PIPAM_PROGRAMS)/pipam
 
 BENCHMARKS := collect-bench powerdns-bench netbox-bench cluster-bench zone-server dns-bench

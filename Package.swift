@@ -226,7 +226,8 @@ let agent: [Target] = [
         "Agent/ZonePublishing", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
         "ClusterMembership", "Inventory", "Planning", "Records", "Zones", "ClusterState",
         "Nameserver", "Signing", "PowerDNS", "DynamicUpdate", "Webhook", "NetBox", "PHPIPAM",
-        "Control", "HTTPClient", "OpenSSL", "DNSWire", "TerminalText", "Threads", log, lifecycle),
+        "Control", "HTTPClient", "OpenSSL", "DNSWire", "TerminalText", "Threads",
+        "AddressAllocation", log, lifecycle),
     part(
         "Agent/GuestObservation", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "ProxmoxGuests", "GuardedFiles", "Inventory",
@@ -254,7 +255,7 @@ let agent: [Target] = [
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
         "GuestObservation", "Provisioning", "Operations", "GuardedFiles", "Inventory", "Records",
-        "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox", "PHPIPAM",
+        "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox",
         "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire", "WebServing",
         "OpenSSL", "TerminalText", "Threads", "AddressTags", log, lifecycle, unixSignals),
 ]

@@ -156,6 +156,7 @@ SCENARIOS = [
     # ipam
     script("claim_networks"),
     cluster("claims_cluster", expect=counts("callers", 220), seconds=40),
+    script("edited_rows", seconds=60),
     script("netbox_exchanges", needs=("servers",)),
     script("provider_edits", seconds=60),
     # page

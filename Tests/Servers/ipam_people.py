@@ -1,7 +1,10 @@
 """NetBox and phpIPAM as a colleague uses them, and the settings that lead an agent there."""
 
+import ipaddress
 import json
 import os
+import shlex
+import subprocess
 import urllib.error
 import urllib.request
 
@@ -41,27 +44,39 @@ class SharedNetBox(NetBox):
     def add_address(self, address: str) -> None:
         self.ask("POST", "ipam/ip-addresses/", {"address": f"{address}/24"})
 
-    def describe(self, address: str) -> None:
-        path = f"ipam/ip-addresses/{self.addresses()[address]['id']}/"
-        self.ask("PATCH", path, {"description": "rule 17"})
+    def path(self, address: str) -> str:
+        return f"ipam/ip-addresses/{self.addresses()[address]['id']}/"
+
+    def describe(self, address: str, text: str = "rule 17") -> None:
+        self.ask("PATCH", self.path(address), {"description": text})
+
+    def renumber(self, address: str, new: str) -> None:
+        self.ask("PATCH", self.path(address), {"address": f"{new}/24"})
+
+    def unmark(self, address: str) -> None:
+        self.ask("PATCH", self.path(address), {"custom_fields": {"pipam_guest": None}})
+
+    def marks(self) -> dict[str, str]:
+        return {ip: row["custom_fields"].get("pipam_guest") for ip, row in self.addresses().items()}
 
     def addresses(self) -> dict[str, dict]:
         return {row["address"].split("/")[0]: row for row in self.rows("ipam/ip-addresses/")}
 
 
 class SharedPHPIPAM:
-    """The stand-in of phpIPAM."""
+    """The phpIPAM at a place ("URL APP CODE"), or else the stand-in."""
 
-    def __init__(self) -> None:
-        self.server = Server(HERE / "phpipam.py", "--code", "code")
-        self.url, self.subnets = self.server.facts["url"], []
+    def __init__(self, place: str = "") -> None:
+        self.server = None if place else Server(HERE / "phpipam.py", "--code", "code")
+        self.url, self.app, self.code = place.split() or (self.server.facts["url"], "pipam", "code")
+        self.subnets = []
         self.settings = (
-            f'[ipam.phpipam]\nurl = "{self.url}"\ntoken = "code"\n'
+            f'[ipam.phpipam]\nurl = "{self.url}"\napp = "{self.app}"\ntoken = "{self.code}"\n'
             "insecure = true\nauto_approve = true\ndelay = 0\n"
         )
 
     def ask(self, method: str, path: str, body: object = None) -> dict:
-        return call(method, f"{self.url}/api/pipam/{path}", {"token": "code"}, body)
+        return call(method, f"{self.url}/api/{self.app}/{path}", {"token": self.code}, body)
 
     def add_subnet(self, prefix: str, parent: int = 0) -> int:
         subnet, mask = prefix.split("/")
@@ -73,9 +88,27 @@ class SharedPHPIPAM:
         """In the subnet that was added last."""
         self.ask("POST", "addresses/", {"ip": address, "subnetId": self.subnets[-1]})
 
-    def describe(self, address: str) -> None:
-        path = f"addresses/{self.addresses()[address]['id']}/"
-        self.ask("PATCH", path, {"description": "rule 17"})
+    def path(self, address: str) -> str:
+        return f"addresses/{self.addresses()[address]['id']}/"
+
+    def describe(self, address: str, text: str = "rule 17") -> None:
+        self.ask("PATCH", self.path(address), {"description": text})
+
+    def renumber(self, address: str, new: str) -> None:
+        """The API cannot. PIPAM_PHPIPAM_SQL is a command that runs SQL at a real server."""
+        row = int(self.addresses()[address]["id"])
+        if self.server:
+            self.server.do("renumber", row=row, ip=new)
+            return
+        sql = f"UPDATE ipaddresses SET ip_addr = {int(ipaddress.ip_address(new))} WHERE id = {row}"
+        command = shlex.split(os.environ["PIPAM_PHPIPAM_SQL"])
+        subprocess.run(command, input=sql, text=True, timeout=DEADLINE, check=True)
+
+    def unmark(self, address: str) -> None:
+        self.ask("PATCH", self.path(address), {"custom_pipam": ""})
+
+    def marks(self) -> dict[str, str]:
+        return {ip: row["custom_pipam"] for ip, row in self.addresses().items()}
 
     def addresses(self) -> dict[str, dict]:
         answers = (self.ask("GET", f"subnets/{one}/addresses/") for one in self.subnets)

@@ -4,7 +4,7 @@ It was compared with phpIPAM 1.8.2; `--version` makes it behave like older ones.
 returns the numbers of writes and logins, `expire` ends all tokens, `fail` answers with nothing
 after some writes, `app` changes what the app may do, `password` the user's password, and `block`
 refuses all logins, as after many wrong ones from an address. `column` adds a custom field with a
-default, and `memory` makes PHP die at long lists.
+default, `memory` makes PHP die at long lists, and `renumber` changes an address.
 """
 
 import argparse
@@ -352,6 +352,10 @@ class PHPIPAM(canned.CannedServer):
     def do_memory(self, rows):
         """PHP's memory_limit is too low for a list of more addresses."""
         self.longest_list = rows
+
+    def do_renumber(self, row, ip):
+        """Somebody gives a row another address, which only phpIPAM's form allows."""
+        self.addresses[int(row)]['ip'] = ip
 
     def do_expire(self):
         """Ends all tokens."""

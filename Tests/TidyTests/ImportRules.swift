@@ -194,7 +194,7 @@ enum ImportRules {
             .agent, "ZonePublishing",
             [
                 "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
-                "ClusterMembership",
+                "AddressAllocation", "ClusterMembership",
                 "Inventory", "Planning", "Records", "Zones", "ClusterState", "Nameserver",
                 "Signing", "PowerDNS", "DynamicUpdate", "Webhook", "NetBox", "PHPIPAM", "Control",
                 "HTTPClient", "OpenSSL", "DNSWire", "TerminalText", "Threads", "Logging",
@@ -247,7 +247,7 @@ enum ImportRules {
                 "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
                 "GuestObservation", "Provisioning", "Operations", "GuardedFiles", "Inventory",
                 "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox",
-                "PHPIPAM", "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire",
+                "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire",
                 "WebServing", "OpenSSL", "TerminalText", "Threads", "Logging", "ServiceLifecycle",
                 "UnixSignals", "AddressTags",
             ]),

@@ -35,13 +35,16 @@ extension AddressClaims {
 
     /// A warning if an IPAM server would keep the key's address after its release.
     package func warning(beforeReleasing key: ClaimKey, in pool: ClaimPool) async -> String? {
-        let allocations = await stateStore.read { state in
-            state.claim(of: key, in: pool).map { state.allocations(of: $0.scopedAddress) } ?? []
-        }
-        for allocation in allocations {
+        guard let claim = await stateStore.read({ $0.claim(of: key, in: pool) }) else { return nil }
+        return await warning(beforeFreeing: claim.scopedAddress)
+    }
+
+    /// A warning if an IPAM server would keep an address after its claim or entry has ended.
+    package func warning(beforeFreeing address: ScopedAddress) async -> String? {
+        for allocation in await stateStore.read({ $0.allocations(of: address) }) {
             let server = servers.current?.first { $0.server.name == allocation.server }?.server
-            if let reason = try? await server?.reasonToKeep(allocation.number) {
-                return allocation.stays(since: reason)
+            if let kept = try? await server?.kept(allocation.number), !kept.isEmpty {
+                return kept.map(allocation.warning).joined(separator: "; ")
             }
         }
         return nil

@@ -248,10 +248,12 @@ package struct AddressClaims: Sendable {
             key: request.key, sinceSeconds: clock())
         let begun = try await submit(.allocate(.begin(allocation)))
         guard begun.outcomes.first?.refusal == nil else { return .refused(begun) }
+        let label = AddressLabel(
+            allocation.number, for: request.holder,
+            isRecorded: await stateStore.read(\.rules.marksDescriptions))
         let made: AllocatedAddress?
         do throws(ProviderError) {
-            made = try await giver.allocate(
-                address, in: request.pool, as: AddressLabel(allocation.number, for: request.holder))
+            made = try await giver.allocate(address, in: request.pool, as: label)
         } catch {
             // `AllocationService` finds out later whether the server created the address.
             throw .server(error)

@@ -19,6 +19,9 @@ package final class AddressServers: Sendable {
             reader = HeldAddressReader(server)
         }
 
+        /// The server's name in the settings.
+        package var name: String { server.name }
+
         func gives(in pool: ClaimPool) -> Bool { networks.contains { $0.contains(pool.subnet) } }
     }
 

@@ -7,7 +7,7 @@ package import StateStorage
 package import Threads
 
 /// On the leader: removes addresses from IPAM servers when their claim has ended or their request
-/// was interrupted, and restores those of lasting claims that somebody deleted there.
+/// was interrupted, and restores those of entries and permanent claims that were deleted there.
 package struct AllocationService: Service {
     private static let interval = Duration.seconds(30)
     private static let restoringInterval = Duration.seconds(3600)
@@ -79,8 +79,8 @@ package struct AllocationService: Service {
         var failure: ProviderError?
         for allocation in idle where ending.contains(allocation.number) {
             do throws(ProviderError) {
-                if let reason = try await known[allocation.server]?.remove(allocation.number) {
-                    logger.notice("\(allocation.stays(since: reason))")
+                for kept in try await known[allocation.server]?.remove(allocation.number) ?? [] {
+                    logger.notice("\(allocation.warning(of: kept))")
                 }
                 gone.append(allocation.number)
             } catch {
@@ -95,42 +95,39 @@ package struct AllocationService: Service {
         return idle.count == Self.portion
     }
 
-    /// Creates deleted addresses again under their old numbers, so the state need not change. Those
-    /// of guests are left to the provider.
+    /// Creates deleted addresses again. Like a claim, this needs no approval.
     func restoreDeleted() async {
-        for allocation in await stateStore.read(\.allocations) where !allocation.isEnding {
-            guard let address = allocation.scopedAddress else { continue }
-            let claim = await stateStore.read { state in
-                state.isPublishingPaused || !state.guests(using: address).isEmpty
-                    ? nil : state.claim(on: address)
-            }
-            guard let claim, claim.expiresAtSeconds == nil, !claim.followsGuest,
-                let entry = servers.current?.first(where: { $0.gives(in: claim.pool) }),
-                entry.server.name == allocation.server
-            else { continue }
-            guard await stateStore.confirmedTerm() != nil else { return }
-            do throws(ProviderError) {
-                guard try await entry.server.find(allocation.number) == nil else { continue }
-                let held = try await entry.reader.held(in: claim.pool)
-                if held.contains(where: { $0.contains(claim.address) }) { continue }
-                let label = AddressLabel(
-                    allocation.number, for: ClaimRequest(keeping: claim).holder)
-                _ = try await entry.server.allocate(claim.address, in: claim.pool, as: label)
-            } catch {
-                let server = allocation.server
-                logger.warning(
-                    "cannot restore the claimed address \(address) at \(server): \(error)")
-                if error.isTransient { return }
+        for entry in servers.current ?? [] {
+            do throws(ProviderError) { try await restoreDeleted(at: entry) } catch {
+                logger.warning("cannot restore claimed addresses at \(entry.name): \(error)")
             }
         }
+    }
+
+    private func restoreDeleted(at entry: AddressServers.Entry) async throws(ProviderError) {
+        guard await mayWrite() else { return }
+        let rows = ClaimedRows(at: entry, stateStore: stateStore)
+        for row in try await rows.review().missing {
+            guard await mayWrite() else { return }
+            do throws(ProviderError) { try await rows.restore(row) } catch {
+                if error.isTransient { throw error }
+                let (object, server) = (row.step.object, entry.name)
+                logger.warning("cannot restore the claimed \(object) at \(server): \(error)")
+            }
+        }
+    }
+
+    private func mayWrite() async -> Bool {
+        guard await !stateStore.read(\.isPublishingPaused) else { return false }
+        return await stateStore.confirmedTerm() != nil
     }
 }
 
 extension Allocation {
-    /// Says that the server keeps the address of a claim that has ended.
-    func stays(since reason: String) -> String {
-        "\(scopedAddress?.description ?? "an address of \(pool)") stays in use at \(server), "
-            + "since \(reason); delete it there to free it"
+    /// Says that the server keeps an address of a claim that has ended.
+    func warning(of kept: KeptAddress) -> String {
+        "\(ScopedAddress(kept.address, in: pool.routingDomain)) stays in use at \(server), "
+            + "since \(kept.reason); delete it there to free it"
     }
 }
 

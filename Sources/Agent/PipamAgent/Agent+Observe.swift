@@ -79,7 +79,8 @@ extension Agent {
             hosts: MemberHosts(stateStore: stateStore, logger: logger),
             publishing: try publishingLoops(
                 loaded.configuration, cluster: markingCluster, interim: interim),
-            addressServers: try loaded.configuration.makeAddressServers(cluster: markingCluster),
+            addressServers: try loaded.configuration.makeAddressServers(
+                cluster: markingCluster, interim: interim, stateStore: stateStore),
             followSettings: { await files.run { try await adopt($0) } })
     }
 

@@ -280,4 +280,7 @@ package struct DerivationRules: Hashable, Sendable {
     /// Hosts ask a VM for the IPv6 addresses that a former guest agent has reported. Such an
     /// address, or one from DHCPv6, returns when the VM answers for it again.
     package var rechecksIPv6: Bool { level >= 7 }
+
+    /// The mark of a claim's address at an IPAM server records the description that pipam wrote.
+    package var marksDescriptions: Bool { level >= 7 }
 }

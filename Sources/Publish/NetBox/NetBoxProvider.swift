@@ -25,6 +25,12 @@ package actor NetBoxProvider: IPAMProvider {
     private var hidden: Set<NetBoxModel> = []
     /// How many objects go into a request: fewer for a while after the server did not keep up.
     private var portion = NetBoxWriter.largestPortion
+    /// Those of the last comparison.
+    private var claims = ClaimedAddresses()
+
+    private var inspector: NetBoxInspector {
+        NetBoxInspector(client: client, settings: settings, claims: claims)
+    }
 
     /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
     package init(_ settings: NetBoxSettings) throws(ProviderError) {
@@ -48,6 +54,7 @@ package actor NetBoxProvider: IPAMProvider {
     private func compare(
         _ request: IPAMPlanRequest
     ) async throws(ProviderError) -> IPAMPlan<[NetBoxOperation]> {
+        claims = request.claims
         var view = try await view(request)
         let (makesObjects, othersAddresses, ending): (Bool, Set<Int>, Set<NetBoxObject>)
         // The scope frees the first plan, as large as what was read, before the second is made.
@@ -60,8 +67,7 @@ package actor NetBoxProvider: IPAMProvider {
         }
         view.details = try await NetBoxReader(client: client).details(
             makesObjects: makesObjects, with: settings.defaults, of: othersAddresses)
-        let inspection = try await NetBoxInspector(client: client, settings: settings).inspect(
-            ending)
+        let inspection = try await inspector.inspect(ending)
         view.inspection = inspection
         hidden.formUnion(inspection.hidden)
         var comparison = NetBoxComparison(view, request, settings)
@@ -74,7 +80,7 @@ package actor NetBoxProvider: IPAMProvider {
         mayWrite: @escaping @Sendable () async throws(ProviderError) -> Void
     ) async -> IPAMOutcome {
         var writer = NetBoxWriter(
-            steps, client: client, settings: settings,
+            steps, client: client, inspector: inspector,
             version: client.version ?? .oldest, portion: portion, mayWrite: mayWrite)
         // What guests share may have changed.
         if steps.contains(where: { $0.shown.guest == nil }) { context = nil }

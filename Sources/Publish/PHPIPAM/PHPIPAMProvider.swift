@@ -47,10 +47,20 @@ package actor PHPIPAMProvider: IPAMProvider {
             plan.server = "phpIPAM"
             return plan
         }
-        let (networks, rows) = try await read(request)
+        let (networks, listing) = try await read(request)
         self.networks = networks
-        var comparison = PHPIPAMComparison(rows, networks, request, settings)
-        return comparison.compare()
+        var comparison = PHPIPAMComparison(listing.rows, networks, request, settings)
+        var plan = comparison.compare()
+        for gap in listing.gaps {
+            if request.purpose.isCleaning {
+                let reason = "addresses of pipam's may be left there: \(gap.error)"
+                plan.conflicts.append(IPAMConflict(gap.object, of: nil, reason: reason))
+            } else {
+                plan.notes.append(
+                    "phpIPAM cannot list the \(gap.object), which is outside ipam.phpipam.sections")
+            }
+        }
+        return plan
     }
 
     /// Applies a plan, one address a request, removals last.
@@ -68,20 +78,26 @@ package actor PHPIPAMProvider: IPAMProvider {
 
     private func read(
         _ request: IPAMPlanRequest
-    ) async throws(ProviderError) -> (PHPIPAMNetworks, [PHPIPAMRow]) {
+    ) async throws(ProviderError) -> (PHPIPAMNetworks, PHPIPAMListing) {
         if let only = request.only, only.count <= Self.fewGuests, let networks {
-            return (networks, try await rows(of: only, in: request, networks))
+            let rows = try await rows(of: only, in: request, networks)
+            return (networks, PHPIPAMListing(rows: rows))
         }
         let needsVRFs = request.guests.values.flatMap(\.interfaces).flatMap(\.addresses)
             .contains { $0.scoped.routingDomain != .global }
         let networks = try await reader.networks(needsVRFs: needsVRFs)
-        let rows = try await reader.everything(networks)
+        var listing = try await reader.everything(networks, needing: settings.sections)
+        if !listing.gaps.isEmpty {
+            notePlaces(of: request.guests.values)
+            let known = request.claims.addresses.union(places.values.joined())
+            try await reader.fill(&listing, with: known, networks)
+        }
         places = [:]
         notePlaces(of: request.guests.values)
-        for row in rows {
+        for row in listing.rows {
             if let mark = row.guestMark(settings) { places[mark, default: []].insert(row.address) }
         }
-        return (networks, rows)
+        return (networks, listing)
     }
 
     /// The rows that some guests have, and those of the addresses that they should have.

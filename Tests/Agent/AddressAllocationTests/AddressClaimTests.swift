@@ -204,6 +204,20 @@ import Threads
         #expect(await made.isEmpty)
     }
 
+    @Test func aClaimThatEndsAfterTheReviewIsNotRestored() async throws {
+        _ = try await claim("a")
+        _ = try await claims.submit(
+            .settleClaim(ClaimSettlement(.confirm, pool: pool, key: .token("a"))))
+        for number in await server.entries.compactMap(\.number) { try await server.remove(number) }
+        let rows = ClaimedRows(
+            at: try #require(servers.current?.first), stateStore: alone.stateStore)
+        let missing = try #require(try await rows.review().missing.first)
+        try await release("a")
+        try await tidy()
+        #expect(try await rows.restore(missing) == false)
+        #expect(await made.isEmpty)
+    }
+
     @Test func whatIsReleasedGoes() async throws {
         await server.enter(try address(9))
         _ = try await claim("a")

@@ -61,12 +61,20 @@ actor ModelAddressServer: AddressServer {
         }
     }
 
-    @discardableResult
-    func remove(_ number: UInt64) async throws(ProviderError) -> String? {
+    func rows(of claims: [ClaimedAddress]) async throws(ProviderError) -> [UInt64: [ClaimRow]] {
         if let failure { throw failure }
-        entries.removeAll { $0.number == number }
-        return nil
+        return claims.reduce(into: [:]) { rows, claim in
+            rows[claim.number] = entries.filter { $0.address == claim.address }
+                .map { $0.number == nil ? .others(label: "entry \($0.object)") : .ours }
+        }
     }
 
-    func reasonToKeep(_ number: UInt64) -> String? { nil }
+    @discardableResult
+    func remove(_ number: UInt64) async throws(ProviderError) -> [KeptAddress] {
+        if let failure { throw failure }
+        entries.removeAll { $0.number == number }
+        return []
+    }
+
+    func kept(_ number: UInt64) -> [KeptAddress] { [] }
 }

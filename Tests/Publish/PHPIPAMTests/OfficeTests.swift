@@ -58,6 +58,32 @@ import Testing
         for host in [50, 101, 102] { #expect(try await rig.row(host) == nil) }
     }
 
+    /// pipam wrote 102 and 103 into another section, before `sections` kept it out of there.
+    @Test func aLargeSubnetOutsideTheSectionsStopsNothing() async throws {
+        var rig = try await Rig(hasSubnet: false)
+        try await rig.makeSubnet("\(rig.address(0))/28")
+        try await rig.makeSubnet("\(rig.address(16))/28", section: 1)
+        let large = try await rig.makeSubnet("\(rig.address(0))/24", section: 1)
+        var everywhere = rig.settings
+        everywhere.sections = nil
+        rig.provider = try PHPIPAMProvider(everywhere)
+        try rig.add(102, host: 20)
+        try rig.add(103)
+        try await rig.run()
+        for host in [9, 201, 202] { try await rig.makeAddress(host, in: large) }
+        try await rig.server?.command(#"{"do": "memory", "rows": 3}"#)
+        rig.provider = try PHPIPAMProvider(rig.settings)
+        try rig.add(101, host: 1)
+        #expect(try await rig.run().map(\.action) == [.create])
+        #expect(try await rig.isInStep())
+        let pool = ClaimPool(try #require(CIDR("\(rig.address(0))/28")))
+        let held = try await PHPIPAMAddresses(rig.settings).held(in: pool)
+        #expect(held.map { "\($0.lowerBound)" } == [rig.address(9)])
+        #expect(try await rig.plan(.clean).conflicts.map(\.object.name) == ["\(rig.address(0))/24"])
+        try await rig.run(.clean)
+        for host in [1, 20, 103] { #expect(try await rig.row(host) == nil) }
+    }
+
     @Test func aSubnetThatCannotBeReadIsNotEmpty() async throws {
         var (rig, second) = try await crowdedRig()
         try await rig.makeAddress(204, in: second)

@@ -10,7 +10,7 @@ import StateStorage
 /// Gives out addresses, and confirms and releases their claims.
 struct ClaimOperations: Sendable {
     /// How long a release waits to hear whether an IPAM server keeps the address.
-    private static let serverDeadline = Duration.seconds(2)
+    private static let serverDeadline = Duration.seconds(5)
 
     let store: ControlStore
     let files: SettingsProposer?

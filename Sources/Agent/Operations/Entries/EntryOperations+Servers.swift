@@ -1,4 +1,5 @@
 import AddressAllocation
+import ClusterState
 import Control
 import ControlServing
 import Inventory
@@ -6,6 +7,17 @@ import Inventory
 extension EntryOperations {
     /// How long the answer to an edit waits for IPAM servers.
     private static let serverDeadline = Duration.seconds(5)
+
+    /// A warning if an IPAM server would keep the address that it gave to the entry.
+    func warning(beforeRemoving request: EntryRequest) async -> String? {
+        let address = await store.read { state in
+            (try? state.existingEntry(request).address).flatMap { state.isAllocated($0) ? $0 : nil }
+        }
+        guard let address else { return nil }
+        return try? await withDeadline(Self.serverDeadline) { () throws(ControlError) in
+            await claims.addressClaims.warning(beforeFreeing: address)
+        }
+    }
 
     /// The answer, with a warning if an IPAM server has the entry's address in use, or cannot tell.
     func askingServers(about answer: EditAnswer, _ request: EntryRequest) async -> EditAnswer {

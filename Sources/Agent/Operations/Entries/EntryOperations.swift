@@ -201,7 +201,11 @@ struct EntryOperations: Sendable {
     }
 
     func remove(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, needs: .edit("address remove"), plan: Self.planRemove)
+        let warning = await warning(beforeRemoving: request)
+        var answer = try await editor.run(
+            request, needs: .edit("address remove"), plan: Self.planRemove)
+        if let warning { answer.warnings.append(warning) }
+        return answer
     }
 
     private static func planRemove(_ request: EntryRequest, _ state: ReplicatedState)
@@ -263,7 +267,7 @@ extension ReplicatedState {
     }
 
     /// The entry that a request names, by its address, its name, or else its reverse name.
-    fileprivate func existingEntry(_ request: EntryRequest) throws(ControlError) -> OwnEntry {
+    func existingEntry(_ request: EntryRequest) throws(ControlError) -> OwnEntry {
         let text = request.address.lowercased()
         let isMeant = { (name: DomainName?) in
             name.map { $0 == DomainName(text) || "\($0)".hasPrefix("\(text).") } ?? false

@@ -1,3 +1,4 @@
+package import AddressAllocation
 package import AgentStatus
 import ClusterState
 import Inventory
@@ -17,6 +18,7 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
     package nonisolated var name: String { provider.name }
 
     private let provider: P
+    private let claims: ClaimedRows?
     private let stateStore: StateStore
     private let settling: Duration
     private let requests: RequestQueue
@@ -27,15 +29,17 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
 
     /// Creates the reconciler for one provider.
     ///
+    /// - `server`: the same server, as it gives out addresses.
     /// - `onReport`: called with the report of each finished request.
     /// - `settling`: how long a former leader's request may continue before that node notices the
     ///   new leader.
     package init(
-        provider: P, stateStore: StateStore,
+        provider: P, claimsAt server: AddressServers.Entry? = nil, stateStore: StateStore,
         onReport: @escaping @Sendable (PublishingReport, PublishingRequest) -> Void = { _, _ in },
         settling: Duration = .seconds(60)
     ) {
         self.provider = provider
+        claims = server.map { ClaimedRows(at: $0, stateStore: stateStore) }
         self.stateStore = stateStore
         requests = RequestQueue(provider: provider.name, onReport: onReport)
         self.settling = settling
@@ -131,7 +135,36 @@ extension GuestReconciler {
             }
             if request.comparesWithState { try await markChangedPending(objects, &zone, work) }
         }
-        report.zones = [zone]
+        defer { report.zones = [zone] }
+        // After the guests: one that is gone may just have lost the row of a claim that lasts.
+        if request.depth == .everything, request.comparesWithState, report.failure == nil {
+            try await reconcileClaims(request, work, &zone)
+        }
+    }
+
+    /// Adds the rows of claims and entries to the report, and restores the missing ones.
+    private func reconcileClaims(
+        _ request: PublishingRequest, _ work: Work, _ zone: inout PublishingReport.ZoneReport
+    ) async throws(ProviderError) {
+        guard let claims else { return }
+        let review = try await claims.review()
+        zone.objects?.steps += review.missing.map(\.step)
+        zone.objects?.conflicts += review.conflicts
+        guard request.mayWrite, work.isApproved else { return }
+        for row in review.missing {
+            try await stateStore.checkMayWrite(for: request, under: work.term)
+            do throws(ProviderError) {
+                guard try await claims.restore(row) else {
+                    zone.objects?.steps.removeAll { $0 == row.step }
+                    continue
+                }
+                zone.objects?.done.insert(row.step)
+                zone.written += 1
+            } catch {
+                guard error.kind == .permanent else { throw error }
+                zone.objects?.conflicts.append(Self.conflict(row.step, "\(error)"))
+            }
+        }
     }
 
     /// Reports addresses that were made for claims which the state does not know, as after a

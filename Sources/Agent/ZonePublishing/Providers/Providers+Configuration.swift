@@ -1,3 +1,4 @@
+import AddressAllocation
 package import AgentStatus
 import ClusterMembership
 package import ConfigurationFiles
@@ -31,9 +32,12 @@ extension Configuration {
                 settling: max(timeout, .seconds(4)))
             reconcilers.append((reconciler, schedule(delay: delay)))
         }
+        let servers = try makeAddressServers(
+            cluster: cluster, interim: interim, stateStore: stateStore)
         func add(_ provider: some IPAMProvider, delay: Duration, timeout: Duration) {
             let reconciler = GuestReconciler(
-                provider: provider, stateStore: stateStore, onReport: onReport, settling: timeout)
+                provider: provider, claimsAt: servers.first { $0.name == provider.name },
+                stateStore: stateStore, onReport: onReport, settling: timeout)
             reconcilers.append((reconciler, schedule(delay: delay)))
         }
         if let powerDNS, var settings = PowerDNSSettings(self, cluster: cluster) {

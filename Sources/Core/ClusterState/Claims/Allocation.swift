@@ -64,6 +64,20 @@ extension ReplicatedState {
         allocationTable.allocations.sorted { $0.key < $1.key }.map(\.value)
     }
 
+    /// The allocation with this number in its mark.
+    package func allocation(_ number: UInt64) -> Allocation? { allocationTable[number] }
+
+    /// What the server was asked to make. The address may have passed to another claim since.
+    package func claimed(by allocation: Allocation) -> ClaimedAddress {
+        let last = allocation.scopedAddress.flatMap { claim(on: $0) ?? endedClaims.claim(on: $0) }
+        // A claim with an id can lose its guest.
+        let isID = if case .id = allocation.key { true } else { false }
+        return ClaimedAddress(
+            allocation.number, in: allocation.pool, at: allocation.made?.address,
+            for: ["\(allocation.key)"] + (last.map { [$0.holder] } ?? []),
+            mayNameGuest: isID || last?.key != allocation.key || last?.guest != nil)
+    }
+
     /// Whether an IPAM server has the address because of a claim, and is not about to remove it.
     package func isAllocated(_ address: ScopedAddress) -> Bool {
         !allocations(of: address).isEmpty

@@ -17,6 +17,7 @@ extension ReplicatedState {
             request.leftOut.insert(id)
             if entry.guest.isInTransition { request.unsettled.insert(id.vmid) }
         }
+        request.claims = ClaimedAddresses(allocationTable.allocations.values.map(claimed))
         return request
     }
 

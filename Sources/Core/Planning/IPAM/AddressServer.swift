@@ -27,13 +27,16 @@ package protocol AddressServer: Sendable {
     /// The address that was made under a number; `nil` if there is none, or a guest has it since.
     func find(_ number: UInt64) async throws(ProviderError) -> AllocatedAddress?
 
-    /// Removes the address that was made under a number, unless a guest has it since. Returns
-    /// the reason if it stays and only loses its mark.
-    @discardableResult
-    func remove(_ number: UInt64) async throws(ProviderError) -> String?
+    /// The rows of each claim, by its number. Leaves out those whose VRF the server lacks.
+    func rows(of claims: [ClaimedAddress]) async throws(ProviderError) -> [UInt64: [ClaimRow]]
 
-    /// Why `remove` would leave the address, such as "somebody set note"; `nil` if it would not.
-    func reasonToKeep(_ number: UInt64) async throws(ProviderError) -> String?
+    /// Removes the address that was made under a number, unless a guest has it since. Returns
+    /// what stays because somebody edited it.
+    @discardableResult
+    func remove(_ number: UInt64) async throws(ProviderError) -> [KeptAddress]
+
+    /// What `remove` would leave.
+    func kept(_ number: UInt64) async throws(ProviderError) -> [KeptAddress]
 
     /// The subnets that Foreman can use without their being declared in pipam.
     func subnets() async throws(ProviderError) -> [ServerSubnet]
@@ -73,10 +76,13 @@ package struct AddressLabel: Hashable, Sendable {
     package let number: UInt64
     /// Whom the address is for, as people read it.
     package let holder: String
+    /// Whether the mark records the description.
+    package let isRecorded: Bool
 
-    package init(_ number: UInt64, for holder: String) {
+    package init(_ number: UInt64, for holder: String, isRecorded: Bool = true) {
         self.number = number
         self.holder = holder
+        self.isRecorded = isRecorded
     }
 }
 

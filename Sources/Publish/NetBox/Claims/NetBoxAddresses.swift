@@ -8,18 +8,20 @@ package struct NetBoxAddresses: AddressServer {
     /// The provider's name in settings and messages.
     package var name: String { NetBoxProvider.name }
 
-    /// What the description of a claim's address begins with.
-    static let claimedFor = "claimed for "
-
     private let client: NetBoxClient
-    private let inspector: NetBoxInspector
-    private var cluster: ClusterID { inspector.settings.cluster }
-    private var defaults: NetBoxDefaults { inspector.settings.defaults }
+    private let settings: NetBoxSettings
+    private let lookUp: ClaimedAddresses.Lookup
+    private var cluster: ClusterID { settings.cluster }
+    private var defaults: NetBoxDefaults { settings.defaults }
 
     /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
-    package init(_ settings: NetBoxSettings) throws(ProviderError) {
+    package init(
+        _ settings: NetBoxSettings,
+        claims: @escaping ClaimedAddresses.Lookup = { _ in ClaimedAddresses() }
+    ) throws(ProviderError) {
+        self.settings = settings
+        lookUp = claims
         client = try NetBoxClient(settings)
-        inspector = NetBoxInspector(client: client, settings: settings)
     }
 
     // MARK: Others' addresses
@@ -31,11 +33,15 @@ package struct NetBoxAddresses: AddressServer {
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
         let vrf = try await table(of: place)
         let addresses = try await client.rows(.address, where: "parent", in: [place.subnet])
-        let others = addresses.filter { row in
-            row.vrf == vrf && !(row.mark?.belongs(to: cluster) ?? false)
-        }.compactMap(\.host).filter(place.subnet.contains)
+        let claims = await lookUp(addresses.compactMap { $0.mark?.claim })
+        let others = addresses.filter { $0.vrf == vrf && !isOurs($0, claims) }
+            .compactMap(\.host).filter(place.subnet.contains)
         return try await others.map { $0...$0 } + ranges(in: place, vrf: vrf).map(\.addresses)
             + utilizedPrefixes(in: place, vrf: vrf)
+    }
+
+    private func isOurs(_ row: NetBoxRow, _ claims: ClaimedAddresses) -> Bool {
+        settings.assumingOurs(row).mark?.belongs(to: cluster) == true && !row.isRenumbered(claims)
     }
 
     /// Whether NetBox can be left to pick a free address. It skips only ranges marked as populated,
@@ -95,13 +101,18 @@ package struct NetBoxAddresses: AddressServer {
         return first...last
     }
 
+    /// A context that has only the VRFs.
+    private func tables() async throws(ProviderError) -> NetBoxContext {
+        var context = NetBoxContext()
+        for value in try await client.list(.vrf, fields: "id,name") { context.add(vrf: value) }
+        return context
+    }
+
     /// The VRF of a routing domain; `nil` for the global table.
     private func table(of place: ClaimPool) async throws(ProviderError) -> Int? {
         guard place.routingDomain != .global else { return nil }
         let name = place.routingDomain.name
-        var context = NetBoxContext()
-        for value in try await client.list(.vrf, fields: "id,name") { context.add(vrf: value) }
-        let found = context.vrfs(of: place.routingDomain)
+        let found = try await tables().vrfs(of: place.routingDomain)
         guard found.count <= 1 else {
             throw ProviderError(
                 "NetBox has \(found.count) VRFs named \(name)",
@@ -147,10 +158,13 @@ package struct NetBoxAddresses: AddressServer {
 
     private func fields(for label: AddressLabel) -> [String: JSONValue] {
         let mark = GuestMark(claim: label.number, of: cluster)
+        let written = NetBoxDescription.written(for: label).mapValues(JSONValue.string)
+        var custom = [GuestMark.field: JSONValue.string(mark.text)]
+        if !written.isEmpty { custom[GuestMark.writtenField] = .object(written) }
         let fields: [String: JSONValue] = [
             "status": .string("active"),
-            "description": .string("\(Self.claimedFor)\(label.holder)"),
-            "custom_fields": .object([GuestMark.field: .string(mark.text)]),
+            NetBoxDescription.field: .string(NetBoxDescription.text(for: label.holder)),
+            "custom_fields": .object(custom),
         ]
         return fields.merging(defaults.body(for: .address)) { own, _ in own }
     }
@@ -216,19 +230,56 @@ package struct NetBoxAddresses: AddressServer {
 
     /// Finds a claim's address by the claim number in its mark, even after an interrupted claim.
     package func find(_ number: UInt64) async throws(ProviderError) -> AllocatedAddress? {
-        try await rows(made: number).first.flatMap(Self.allocated)
+        try await rows(made: [number]).first.flatMap(Self.allocated)
     }
 
-    /// Deletes a claim's address, or only unmarks it if somebody assigned it or added data to it.
+    /// The rows at each claim's address, and those that have its mark.
+    package func rows(
+        of claims: [ClaimedAddress]
+    ) async throws(ProviderError) -> [UInt64: [ClaimRow]] {
+        let (known, tables) = (ClaimedAddresses(claims), try await tables())
+        let listed = try await client.list(
+            .address, fields: "\(NetBoxRow.addressFields),\(NetBoxDescription.field)",
+            where: known.addresses.sorted().map { ("address", "\($0)") }
+        ) { claimRow($0, known) }
+        let byKey = Dictionary(grouping: listed, by: \.key)
+        var found: [UInt64: [ClaimRow]] = [:]
+        for claim in claims {
+            guard let address = claim.address,
+                let key = tables.key(of: ScopedAddress(address, in: claim.pool.routingDomain))
+            else { continue }
+            found[claim.number] = (byKey[key] ?? []).map(\.row)
+        }
+        for row in try await rows(made: claims.map(\.number)) where row.isRenumbered(known) {
+            guard let number = row.mark?.claim, let host = row.host else { continue }
+            found[number]?.append(.renumbered(to: host, markField: GuestMark.field))
+        }
+        return found
+    }
+
+    private func claimRow(
+        _ value: JSONValue, _ claims: ClaimedAddresses
+    ) -> (key: NetBoxAddressKey, row: ClaimRow)? {
+        guard let row = NetBoxRow.address(value), let host = row.host else { return nil }
+        let key = NetBoxAddressKey(vrf: row.vrf, address: host)
+        let wasLeftByGuest = row.releasedMark?.belongs(to: cluster) == true
+        if isOurs(row, claims) || wasLeftByGuest && !row.isRenumbered(claims) {
+            return (key, .ours)
+        }
+        let text = value[NetBoxDescription.field]?.text ?? ""
+        let parts = ["\(host)", row.fields[.dnsName] ?? "", text.isEmpty ? "" : "(\(text))"]
+        return (key, .others(label: parts.filter { !$0.isEmpty }.joined(separator: " ")))
+    }
+
+    /// Deletes a claim's address, or only unmarks it if somebody assigned or edited it.
     @discardableResult
-    package func remove(_ number: UInt64) async throws(ProviderError) -> String? {
-        let rows = try await rows(made: number)
-        let reasons = try await reasons(toKeep: rows)
-        for row in rows {
-            let isUsed = reasons[row.id] != nil
+    package func remove(_ number: UInt64) async throws(ProviderError) -> [KeptAddress] {
+        let rows = try await inspected(number)
+        for (row, kept) in rows {
+            let isUsed = kept != nil
             let path = "\(NetBoxModel.address.path)\(row.id)/"
             let unmarked = JSONValue.object([
-                "custom_fields": .object([GuestMark.field: .null])
+                "custom_fields": .object([GuestMark.field: .null, GuestMark.writtenField: .null])
             ])
             let response = try await client.send(
                 isUsed ? .patch : .delete, path, body: isUsed ? unmarked : nil,
@@ -239,30 +290,38 @@ package struct NetBoxAddresses: AddressServer {
                     needing: NetBoxModel.address.permission(to: isUsed ? "change" : "delete"))
             }
         }
-        return reasons.values.min()
+        return rows.compactMap(\.kept)
     }
 
-    /// What somebody added to a claim's address.
-    package func reasonToKeep(_ number: UInt64) async throws(ProviderError) -> String? {
-        try await reasons(toKeep: try await rows(made: number)).values.min()
+    /// The rows with a claim's mark that somebody assigned or edited.
+    package func kept(_ number: UInt64) async throws(ProviderError) -> [KeptAddress] {
+        try await inspected(number).compactMap(\.kept)
     }
 
-    /// By id.
-    private func reasons(toKeep rows: [NetBoxRow]) async throws(ProviderError) -> [Int: String] {
+    /// The rows with a claim's mark, and why each has to stay, if it does.
+    private func inspected(
+        _ number: UInt64
+    ) async throws(ProviderError) -> [(row: NetBoxRow, kept: KeptAddress?)] {
+        let (rows, claims) = (try await rows(made: [number]), await lookUp([number]))
+        let inspector = NetBoxInspector(client: client, settings: settings, claims: claims)
         let inspection = try await inspector.inspect(
             Set(rows.map { NetBoxObject(.address, $0.id) }))
-        return rows.reduce(into: [:]) { reasons, row in
-            reasons[row.id] =
+        return rows.compactMap { row in
+            guard let host = row.host else { return nil }
+            let reason =
                 row.fields[.interface] == ""
                 ? inspection.additions[NetBoxObject(.address, row.id)]
                 : "somebody assigned it to an interface"
+            return (row, reason.map { KeptAddress(host, since: $0) })
         }
     }
 
-    private func rows(made number: UInt64) async throws(ProviderError) -> [NetBoxRow] {
-        let mark = GuestMark(claim: number, of: cluster)
-        return try await client.rows(.address, where: "cf_\(GuestMark.field)", in: [mark.text])
-            .filter { $0.mark == mark }
+    private func rows(made numbers: [UInt64]) async throws(ProviderError) -> [NetBoxRow] {
+        let clusters = [cluster, settings.interim].compactMap(\.self)
+        let marks = Set(
+            clusters.flatMap { cluster in numbers.map { GuestMark(claim: $0, of: cluster).text } })
+        return try await client.rows(.address, where: "cf_\(GuestMark.field)", in: marks.sorted())
+            .filter { marks.contains($0.mark?.text ?? "") }
     }
 }
 

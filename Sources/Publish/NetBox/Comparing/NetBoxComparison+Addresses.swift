@@ -41,7 +41,12 @@ extension NetBoxComparison {
             let rows = index.addresses[key] ?? []
             if let row = rows.first(where: isOurs) {
                 keptAddresses.insert(row.id)
-                if request.purpose == .bringIntoStep {
+                if row.mark?.isClaim == true, row.isRenumbered(request.claims) {
+                    conflict(
+                        address, guest,
+                        "the address at NetBox bears the mark of another one; empty its "
+                            + GuestMark.field)
+                } else if request.purpose == .bringIntoStep {
                     change(address, key, of: guest, row, place)
                 }
             } else if let row = rows.first(where: { !$0.mayBeDouble }) {

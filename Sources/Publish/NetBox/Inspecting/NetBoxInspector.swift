@@ -59,6 +59,7 @@ struct NetBoxInspector: Sendable {
 
     let client: NetBoxClient
     let settings: NetBoxSettings
+    let claims: ClaimedAddresses
 
     /// Objects that are gone meanwhile have no additions.
     func inspect(_ objects: Set<NetBoxObject>) async throws(ProviderError) -> NetBoxInspection {
@@ -137,7 +138,7 @@ struct NetBoxInspector: Sendable {
         for (model, asked) in Dictionary(grouping: objects, by: \.model) {
             let wholes = try await client.list(
                 model, fields: "", where: asked.map(\.id).sorted().map { ("id", "\($0)") }
-            ) { WholeObject($0, model, settings.defaults, details) }
+            ) { WholeObject($0, model, settings.defaults, details, claims) }
             for whole in wholes where objects.contains(NetBoxObject(model, whole.row.id)) {
                 found[NetBoxObject(model, whole.row.id)] = whole
             }

@@ -1,5 +1,6 @@
 import ForeignInventory
 import HTTPClient
+import Planning
 
 /// An object with all its fields, read to see whether a person has filled or changed one.
 struct WholeObject: Sendable {
@@ -19,7 +20,7 @@ struct WholeObject: Sendable {
     /// Parses an object of the API, and finds the fields that pipam and NetBox did not fill.
     init?(
         _ value: JSONValue, _ model: NetBoxModel, _ defaults: NetBoxDefaults,
-        _ details: NetBoxDetails
+        _ details: NetBoxDetails, _ claims: ClaimedAddresses
     ) {
         let parsed =
             switch model {
@@ -31,7 +32,7 @@ struct WholeObject: Sendable {
         guard let row = parsed else { return nil }
         self.row = row
         let own = (value.members ?? [:]).filter { name, value in
-            !Self.isPipams(name, value, of: row, model)
+            !Self.isPipams(name, value, of: row, model, claims)
                 && !defaults.gives(value, to: name, of: model)
         }
         let custom = (value["custom_fields"]?.members ?? [:]).filter { name, value in
@@ -52,15 +53,19 @@ struct WholeObject: Sendable {
 
     /// The field is empty, or has what NetBox or pipam put there.
     private static func isPipams(
-        _ name: String, _ value: JSONValue, of row: NetBoxRow, _ model: NetBoxModel
+        _ name: String, _ value: JSONValue, of row: NetBoxRow, _ model: NetBoxModel,
+        _ claims: ClaimedAddresses
     ) -> Bool {
         if computed.contains(name) || value.isBlank { return true }
         switch (model, name) {
         case (.machine, "start_on_boot"): return value.plain == "off"
         case (.interface, "mode"): return value.plain == "access"
         case (.address, "status"): return value.plain == "active"
-        case (.address, "description"): return value.plain.hasPrefix(NetBoxAddresses.claimedFor)
-        case (.address, "address"), (.address, "vrf"), (.macAddress, "mac_address"): return true
+        case (.address, NetBoxDescription.field):
+            return NetBoxDescription.isUnchanged(
+                value.plain, mark: row.mark, written: row.written, among: claims)
+        case (.address, "address"): return !row.isRenumbered(claims)
+        case (.address, "vrf"), (.macAddress, "mac_address"): return true
         default: break
         }
         guard let field = NetBoxField(rawValue: name), let present = row.fields[field] else {

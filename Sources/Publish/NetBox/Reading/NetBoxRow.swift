@@ -1,6 +1,7 @@
 import ForeignInventory
 import HTTPClient
 import Inventory
+import Planning
 
 /// An object at NetBox, as far as pipam uses it.
 struct NetBoxRow: Sendable {
@@ -159,6 +160,16 @@ extension NetBoxRow {
 
     /// The address without its mask.
     var host: IPAddress? { InterfaceAddress(fields[.address] ?? "")?.address }
+
+    /// Somebody gave it another address than the one that pipam wrote, or moved a claim's into the
+    /// global table or out of it.
+    func isRenumbered(_ claims: ClaimedAddresses) -> Bool {
+        if let claim = claims[mark?.claim], let address = claim.address {
+            return address != host || (vrf == nil) != (claim.pool.routingDomain == .global)
+        }
+        let former = written[NetBoxField.address.rawValue].flatMap { InterfaceAddress($0) }
+        return former.map { $0.address != host } ?? false
+    }
 
     /// "2" for 2, 2.0 and "2.00".
     private static func plainNumber(_ value: JSONValue?) -> String {

@@ -24,7 +24,7 @@ struct NetBoxWriter {
     }
 
     private let client: NetBoxClient
-    private let settings: NetBoxSettings
+    private let inspector: NetBoxInspector
     private let version: NetBoxVersion
     private let portion: Int
     private let mayWrite: Licence
@@ -42,12 +42,12 @@ struct NetBoxWriter {
     private var outcome = IPAMOutcome()
 
     init(
-        _ steps: [Step], client: NetBoxClient, settings: NetBoxSettings, version: NetBoxVersion,
+        _ steps: [Step], client: NetBoxClient, inspector: NetBoxInspector, version: NetBoxVersion,
         portion: Int = largestPortion, mayWrite: @escaping Licence
     ) {
         self.steps = steps
         self.client = client
-        self.settings = settings
+        self.inspector = inspector
         self.version = version
         self.portion = portion
         self.mayWrite = mayWrite
@@ -186,8 +186,7 @@ struct NetBoxWriter {
     private mutating func removable(_ items: [Item]) async throws(ProviderError) -> [Item] {
         let removals = items.filter(\.operation.isInspected)
         guard let model = removals.first?.operation.model else { return items }
-        let obstacles = try await NetBoxInspector(client: client, settings: settings).obstacles(
-            toRemoving: removals.compactMap(\.id), model)
+        let obstacles = try await inspector.obstacles(toRemoving: removals.compactMap(\.id), model)
         return items.filter { item in
             guard item.operation.isInspected, let obstacle = item.id.flatMap({ obstacles[$0] })
             else { return true }

@@ -10,10 +10,15 @@ package struct PHPIPAMAddresses: AddressServer {
 
     private let reader: PHPIPAMReader
     private let settings: PHPIPAMSettings
+    private let lookUp: ClaimedAddresses.Lookup
     private var client: PHPIPAMClient { reader.client }
 
     /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
-    package init(_ settings: PHPIPAMSettings) throws(ProviderError) {
+    package init(
+        _ settings: PHPIPAMSettings,
+        claims: @escaping ClaimedAddresses.Lookup = { _ in ClaimedAddresses() }
+    ) throws(ProviderError) {
+        lookUp = claims
         self.settings = settings
         reader = PHPIPAMReader(client: try PHPIPAMClient(settings))
     }
@@ -24,7 +29,8 @@ package struct PHPIPAMAddresses: AddressServer {
         in place: ClaimPool
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
         let networks = try await networks(for: place)
-        let rows = try await reader.everything(networks, in: [place.subnet])
+        let rows = try await rows(in: place, networks)
+        let claims = await lookUp(rows.compactMap { $0.mark?.guest.claim })
         let vrf = networks.vrf(of: place.routingDomain)
         let around = try? subnet(around: place, networks)
         let full = networks.subnets.values.filter { subnet in
@@ -33,10 +39,7 @@ package struct PHPIPAMAddresses: AddressServer {
         }
         return (full + nested(in: place, networks).filter { !full.contains($0) })
             .map(\.network.addresses)
-            + rows.filter { row in
-                place.subnet.contains(row.address) && !row.isOurs(settings)
-                    && networks.subnets[row.subnet].map { $0.vrf == vrf } ?? true
-            }.map { $0.address...$0.address }
+            + rows.filter { !$0.isOurs(settings, claims) }.map { $0.address...$0.address }
     }
 
     /// phpIPAM has no `first_free` in a subnet that has other subnets in it.
@@ -55,11 +58,12 @@ package struct PHPIPAMAddresses: AddressServer {
     ) async throws(ProviderError) -> AllocatedAddress? {
         let networks = try await networks(for: place)
         let subnet = try subnet(of: place, networks)
-        let mark = GuestMark(claim: label.number, of: settings.cluster)
+        let mark = AddressMark(
+            claim: GuestMark(claim: label.number, of: settings.cluster),
+            written: PHPIPAMDescription.written(for: label))
         var body: [String: JSONValue] = [
-            "description": .string(
-                String("\(PHPIPAMRow.claimedFor)\(label.holder)".prefix(Self.longestText))),
-            networks.markField ?? PHPIPAMField.owner.rawValue: .string("pipam/\(mark.text)#"),
+            PHPIPAMDescription.field: .string(PHPIPAMDescription.text(for: label.holder)),
+            networks.markField ?? PHPIPAMField.owner.rawValue: .string(mark.text),
         ]
         let answer: PHPIPAMAnswer
         if let address {
@@ -90,32 +94,61 @@ package struct PHPIPAMAddresses: AddressServer {
 
     /// Finds a claim's address by the claim number in its mark, even after an interrupted claim.
     package func find(_ number: UInt64) async throws(ProviderError) -> AllocatedAddress? {
-        try await rows(made: number).rows.first.map {
+        try await rows(made: number, await lookUp([number])).rows.first.map {
             AllocatedAddress(object: "\($0.id)", address: $0.address)
         }
     }
 
-    /// What somebody added to a claim's address.
-    package func reasonToKeep(_ number: UInt64) async throws(ProviderError) -> String? {
-        try await rows(made: number).rows.compactMap(\.addition).first
+    /// The rows at each claim's address, and those in its subnet that have its mark.
+    package func rows(
+        of claims: [ClaimedAddress]
+    ) async throws(ProviderError) -> [UInt64: [ClaimRow]] {
+        let known = ClaimedAddresses(claims)
+        let networks = try await reader.networks(
+            needsVRFs: claims.contains { $0.pool.routingDomain != .global })
+        var listing = try await reader.everything(
+            networks, in: Array(Set(claims.map(\.pool.subnet))), needing: settings.sections)
+        try await reader.fill(&listing, with: known.addresses, networks)
+        let byAddress = Dictionary(grouping: listing.rows, by: \.address)
+        var found: [UInt64: [ClaimRow]] = [:]
+        for claim in claims {
+            guard let address = claim.address, let vrf = networks.vrf(of: claim.pool.routingDomain)
+            else { continue }
+            found[claim.number] = (byAddress[address] ?? []).filter { $0.mayLie(in: vrf, networks) }
+                .map { row in
+                    row.isOurs(settings, known) || row.wasLeftByGuest
+                        ? .ours : .others(label: row.describedLabel)
+                }
+        }
+        for row in listing.rows where row.isRenumbered(known) {
+            guard let number = row.guestMark(settings)?.claim else { continue }
+            let custom = row.isMarkInOwner ? nil : networks.markField
+            found[number]?.append(
+                .renumbered(to: row.address, markField: custom ?? PHPIPAMField.owner.rawValue))
+        }
+        return found
     }
 
-    /// Deletes a claim's address, or only unmarks it if somebody added data to it.
+    /// The rows with a claim's mark that somebody edited.
+    package func kept(_ number: UInt64) async throws(ProviderError) -> [KeptAddress] {
+        let claims = await lookUp([number])
+        return try await rows(made: number, claims).rows.compactMap { $0.kept(claims) }
+    }
+
+    /// Deletes a claim's address, or only unmarks it if somebody edited it.
     @discardableResult
-    package func remove(_ number: UInt64) async throws(ProviderError) -> String? {
-        let (networks, rows) = try await rows(made: number)
+    package func remove(_ number: UInt64) async throws(ProviderError) -> [KeptAddress] {
+        let claims = await lookUp([number])
+        let (networks, rows) = try await rows(made: number, claims)
         for row in rows {
-            let body: [String: JSONValue] = [
-                networks.markField ?? PHPIPAMField.owner.rawValue: .string(""),
-                // phpIPAM would reset the tag otherwise.
-                PHPIPAMField.tag.rawValue: .string(row.fields[.tag] ?? ""),
-            ]
+            var body = row.kept(claims) == nil ? nil : row.unmarking(networks)
+            // phpIPAM would reset the tag otherwise.
+            body?[PHPIPAMField.tag.rawValue] = .string(row.fields[.tag] ?? "")
             let answer = try await client.send(
-                row.addition == nil ? .delete : .patch, "addresses/\(row.id)/",
-                body: row.addition == nil ? nil : body)
+                body == nil ? .delete : .patch, "addresses/\(row.id)/", body: body)
             guard answer.isSuccess || answer.isNothing else { throw ProviderError(refusal: answer) }
         }
-        return rows.compactMap(\.addition).first
+        return rows.compactMap { $0.kept(claims) }
     }
 
     /// The subnets that a claim for their prefix would get, with their sections.
@@ -134,8 +167,25 @@ package struct PHPIPAMAddresses: AddressServer {
 
     // MARK: Reading
 
-    /// What `description` holds, in characters.
-    private static let longestText = 64
+    /// A network with up to so many bits for hosts can be searched address by address.
+    private static let searchableBits = 8
+
+    /// All rows in a network and its VRF, whatever their section.
+    private func rows(
+        in place: ClaimPool, _ networks: PHPIPAMNetworks
+    ) async throws(ProviderError) -> [PHPIPAMRow] {
+        let (prefix, vrf) = (place.subnet, networks.vrf(of: place.routingDomain))
+        var listing = try await reader.everything(
+            networks, in: [prefix], needing: settings.sections)
+        if let gap = listing.gaps.first(where: { $0.subnet.map { $0.vrf == vrf } ?? false }) {
+            guard prefix.network.bitWidth - prefix.prefixLength <= Self.searchableBits else {
+                throw gap.error
+            }
+            let space = AddressSpace(ScopedAddress(prefix.network))
+            try await reader.fill(&listing, with: prefix.numbers.map(space.address), networks)
+        }
+        return listing.rows.filter { prefix.contains($0.address) && $0.mayLie(in: vrf, networks) }
+    }
 
     private func networks(
         for place: ClaimPool
@@ -187,15 +237,41 @@ package struct PHPIPAMAddresses: AddressServer {
     }
 
     private func rows(
-        made number: UInt64
+        made number: UInt64, _ claims: ClaimedAddresses
     ) async throws(ProviderError) -> (networks: PHPIPAMNetworks, rows: [PHPIPAMRow]) {
         let networks = try await reader.networks(needsVRFs: false)
-        let mark = GuestMark(claim: number, of: settings.cluster)
-        let isClaims = { (row: PHPIPAMRow) in row.mark?.guest == mark }
+        var rows: [PHPIPAMRow]
         if let marked = try await reader.marked(by: settings.cluster, networks) {
-            return (networks, marked.filter(isClaims))
+            rows = marked
+        } else {
+            let prefixes = claims[number].map { [$0.pool.subnet] } ?? settings.claimNetworks
+            rows = try await reader.everything(
+                networks, in: prefixes.isEmpty ? nil : prefixes, needing: settings.sections
+            ).rows
         }
-        let prefixes = settings.claimNetworks.isEmpty ? nil : settings.claimNetworks
-        return (networks, try await reader.everything(networks, in: prefixes).filter(isClaims))
+        // The lists lack a mark in a gap, in `owner`, or from before a restore.
+        if let address = claims[number]?.address {
+            rows.removeAll { $0.address == address }
+            rows += try await reader.rows(of: [address], networks)
+        }
+        return (networks, rows.filter { $0.guestMark(settings)?.claim == number })
+    }
+}
+
+extension PHPIPAMRow {
+    fileprivate func kept(_ claims: ClaimedAddresses) -> KeptAddress? {
+        addition(claims).map { KeptAddress(address, since: $0) }
+    }
+
+    /// A row in a folder has no VRF of its own.
+    fileprivate func mayLie(in vrf: Int?, _ networks: PHPIPAMNetworks) -> Bool {
+        networks.subnets[subnet].map { $0.vrf == vrf } ?? true
+    }
+
+    /// pipam released it when its guest went.
+    fileprivate var wasLeftByGuest: Bool { isLeftOver && fields[.tag] == PHPIPAMComparison.offline }
+
+    fileprivate var describedLabel: String {
+        description.isEmpty ? label : "\(label) (\(description))"
     }
 }

@@ -20,7 +20,7 @@ extension PHPIPAMComparison {
                 plan.claimed[claim] = IPAMObjectName(kind: "address", name: "\(row.address)")
                 continue
             }
-            guard row.isOurs(settings) else {
+            guard row.isOurs(settings, request.claims) else {
                 reportCopy(row)
                 continue
             }
@@ -31,7 +31,7 @@ extension PHPIPAMComparison {
             }
             let reason = end.reasonToRelease(
                 adoption: row.mark?.isCreated ?? false ? nil : "it may have been adopted",
-                addition: row.addition)
+                addition: row.addition(request.claims))
             if let reason {
                 release(row, of: mark, end, since: reason)
             } else if let guest {
@@ -55,10 +55,7 @@ extension PHPIPAMComparison {
             current: row.fields, wanted: left.filter { settings.fields.contains($0.key) },
             written: row.mark?.written ?? [:])
         var operation = PHPIPAMOperation(action: .change(row), body: merge.writes.body)
-        if let field = networks.markField { operation.body[field] = .string("") }
-        if networks.markField == nil || row.isMarkInOwner {
-            operation.body[PHPIPAMField.owner.rawValue] = .string("")
-        }
+        operation.body.merge(row.unmarking(networks)) { $1 }
         let shown = guest(of: mark).flatMap { request.guests[$0] }
         let label = shown?.label ?? "\(row.fields[.hostname] ?? "") (\(mark.number))"
         plan.add(

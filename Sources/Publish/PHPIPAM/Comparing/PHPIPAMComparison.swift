@@ -131,7 +131,9 @@ extension PHPIPAMComparison {
     /// Our row of an address, in any subnet of its VRF: it is not moved to a smaller subnet that
     /// somebody made since. The subnet may be one that we cannot see now.
     private func ours(among found: [PHPIPAMRow], for address: ScopedAddress) -> PHPIPAMRow? {
-        let right = found.filter { $0.isOurs(settings) && mayLie($0, in: address.routingDomain) }
+        let right = found.filter {
+            $0.isOurs(settings, request.claims) && mayLie($0, in: address.routingDomain)
+        }
         let length = { (row: PHPIPAMRow) in
             networks.subnets[row.subnet]?.network.prefixLength ?? 0
         }

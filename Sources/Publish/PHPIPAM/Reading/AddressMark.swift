@@ -31,6 +31,12 @@ package struct AddressMark: Hashable, Sendable {
         self.address = PHPIPAMField.digest(address.description)
     }
 
+    /// The mark of a claim's address. phpIPAM may still have to choose that, so only the cluster's
+    /// state records it.
+    init(claim: GuestMark, written: [String: String]) {
+        (guest, self.written, isCreated, address) = (claim, written, true, nil)
+    }
+
     /// Parses a mark; `nil` if the text is not one.
     package init?(_ text: String) {
         guard text.hasPrefix(Self.start) else { return nil }
@@ -45,8 +51,9 @@ package struct AddressMark: Hashable, Sendable {
         }
         address = digests["a"]
         isCreated = digests["c"] != nil || guest.isClaim
-        written = PHPIPAMField.allCases.reduce(into: [:]) { written, field in
-            written[field.rawValue] = field.rawValue.first.flatMap { digests[$0] }
+        let fields = PHPIPAMField.allCases.map(\.rawValue) + [PHPIPAMDescription.field]
+        written = fields.reduce(into: [:]) { written, field in
+            written[field] = field.first.flatMap { digests[$0] }
         }
     }
 
@@ -62,7 +69,10 @@ package struct AddressMark: Hashable, Sendable {
             }
             text += letter + digest
         }
-        return isCreated && text.utf8.count < Self.maximumLength ? text + "c" : text
+        let origin = isCreated && !guest.isClaim ? "c" : ""
+        let description = written[PHPIPAMDescription.field].map { "d" + $0 } ?? ""
+        return [text + description + origin, text + origin]
+            .first { $0.utf8.count <= Self.maximumLength } ?? text
     }
 
     /// Whether the mark was written for this address, and not copied from another.

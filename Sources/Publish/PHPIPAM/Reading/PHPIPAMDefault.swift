@@ -25,15 +25,7 @@ enum PHPIPAMDefault: Sendable {
 
     func explains(_ text: String) -> Bool {
         guard case .value(let value) = self else { return true }
-        return text == value || text == Self.withoutTags(value)
-    }
-
-    /// Each change of an address takes what looks like HTML out of all its fields.
-    private static func withoutTags(_ text: String) -> String {
-        let parts = text.split(separator: "<", omittingEmptySubsequences: false)
-        return parts.dropFirst().reduce(into: String(parts[0])) { rest, part in
-            rest += part.first == " " ? "<" + part : part.drop { $0 != ">" }.dropFirst()
-        }
+        return text == value || text == value.withoutTags
     }
 
     /// The value of the SQL string with which a text begins.

@@ -60,8 +60,8 @@ package struct PHPIPAMNetworks: Sendable {
     var requiredFields: [String] = []
     /// What the database fills into custom fields, by their names.
     var defaults: [String: PHPIPAMDefault] = [:]
-    /// The ids of folders, which can hold any address.
-    var folders: [Int] = []
+    /// The sections of folders, by the folder's id. A folder can hold any address.
+    var folders: [Int: Int] = [:]
     /// Names of sections by id.
     var sections: [Int: String] = [:]
     /// Ids of VRFs by name.
@@ -88,6 +88,12 @@ package struct PHPIPAMNetworks: Sendable {
         return alike.count == 1 ? alike.first?.value : nil
     }
 
+    /// Whether a subnet or folder is in one of these sections; `nil` stands for all.
+    func isInside(_ id: Int, _ names: Set<String>?) -> Bool {
+        let section = (subnets[id]?.section ?? folders[id]).flatMap { sections[$0] }
+        return names?.contains(section ?? "") ?? true
+    }
+
     /// The smallest subnet around an address. Throws if there is none, or more than one.
     ///
     /// - `names`: the sections that count; `nil` for all.
@@ -104,7 +110,7 @@ package struct PHPIPAMNetworks: Sendable {
         for length in (0...(longest ?? address.address.bitWidth)).reversed() {
             guard let network = CIDR(address.address, prefixLength: length) else { continue }
             let found = (byNetwork[Place(vrf: vrf, network: network)] ?? []).filter { subnet in
-                names.map { $0.contains(sections[subnet.section] ?? "") } ?? true
+                isInside(subnet.id, names)
             }
             guard let first = found.first else { continue }
             guard found.count == 1 else { throw Self.ambiguous(found, sections) }

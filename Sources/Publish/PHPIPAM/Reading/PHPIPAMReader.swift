@@ -32,7 +32,7 @@ package struct PHPIPAMReader: Sendable {
             if let subnet = PHPIPAMSubnet(value) {
                 networks.add(subnet)
             } else if value["isFolder"]?.flag == true, let id = value["id"]?.integer {
-                networks.folders.append(id)
+                networks.folders[id] = value["sectionId"]?.integer ?? 0
             }
         }
         return networks
@@ -69,23 +69,39 @@ package struct PHPIPAMReader: Sendable {
         return name
     }
 
-    /// Every address, or at least those in `prefixes`.
+    /// Every address, or at least those in `prefixes`. Throws if a subnet in `sections` cannot be
+    /// read; any other is a gap.
     func everything(
-        _ networks: PHPIPAMNetworks, in prefixes: [CIDR]? = nil
-    ) async throws(ProviderError) -> [PHPIPAMRow] {
+        _ networks: PHPIPAMNetworks, in prefixes: [CIDR]? = nil, needing sections: Set<String>?
+    ) async throws(ProviderError) -> PHPIPAMListing {
         // Version 1.3 has no such list, and later ones fail at it where there is no address.
         if let answer = await client.listAll("addresses/all/"), answer.isSuccess {
-            return rows(try answer.list(), networks)
+            return PHPIPAMListing(rows: rows(try answer.list(), networks))
         }
         let subnets = networks.subnets.values.filter { subnet in
             prefixes?.contains { $0.contains(subnet.network) || subnet.network.contains($0) }
                 ?? true
         }
-        var found: [PHPIPAMRow] = []
-        for id in (subnets.map(\.id) + networks.folders).sorted() {
-            found += try await rows(inSubnet: id, networks)
+        var listing = PHPIPAMListing()
+        for id in (subnets.map(\.id) + networks.folders.keys).sorted() {
+            do throws(ProviderError) {
+                listing.rows += try await rows(inSubnet: id, networks)
+            } catch {
+                guard error.isTransient, !networks.isInside(id, sections) else { throw error }
+                listing.gaps.append(.init(id: id, subnet: networks.subnets[id], error: error))
+            }
         }
-        return found
+        return listing
+    }
+
+    /// Adds the rows that some addresses have in a listing's gaps, with one request for each.
+    func fill(
+        _ listing: inout PHPIPAMListing, with addresses: some Sequence<IPAddress>,
+        _ networks: PHPIPAMNetworks
+    ) async throws(ProviderError) {
+        let gaps = Set(listing.gaps.map(\.id))
+        let found = try await rows(of: Set(addresses.filter(listing.mayLack)), networks)
+        listing.rows += found.filter { gaps.contains($0.subnet) }
     }
 
     private func rows(

@@ -1,6 +1,7 @@
 import ForeignInventory
 import HTTPClient
 import Inventory
+import Planning
 
 /// An address at phpIPAM, as far as pipam uses it.
 package struct PHPIPAMRow: Hashable, Sendable {
@@ -19,11 +20,8 @@ package struct PHPIPAMRow: Hashable, Sendable {
     let isForOther: Bool
     /// The names of fields that pipam never writes and that a person has filled, sorted.
     let othersFields: [String]
-    /// It has the description that pipam gives the address of a claim.
-    let wasClaimed: Bool
+    let description: String
 
-    /// What the description of a claim's address begins with.
-    static let claimedFor = "claimed for "
     /// Fields that pipam or phpIPAM itself fill.
     private static let filled = Set(
         [
@@ -55,29 +53,53 @@ package struct PHPIPAMRow: Hashable, Sendable {
         ]
         isForOther = value["is_gateway"]?.flag ?? false || value["deviceId"]?.integer ?? 0 > 0
         let all = (value.members ?? [:]).merging(value["custom_fields"]?.members ?? [:]) { $1 }
+        description = value[PHPIPAMDescription.field]?.text ?? ""
+        let wasClaimed = description.hasPrefix(PHPIPAMDescription.start)
         othersFields = all.filter { name, value in
             let text = value.text ?? ""
             return !Self.filled.contains(name) && name != markField && !text.isEmpty
                 && !(networks.defaults[name] ?? .value("0")).explains(text)
-                && !text.hasPrefix(Self.claimedFor)
+                && !(wasClaimed && name == PHPIPAMDescription.field)
         }.keys.sorted()
-        wasClaimed = value["description"]?.text?.hasPrefix(Self.claimedFor) ?? false
     }
 
+    /// Its description begins like the one that pipam gives the address of a claim.
+    var wasClaimed: Bool { description.hasPrefix(PHPIPAMDescription.start) }
+
     /// What people added to the row; `nil` if nothing.
-    var addition: String? {
+    func addition(_ claims: ClaimedAddresses) -> String? {
         // phpIPAM gives every address a tag, and changes it after a ping.
         let changed = [PHPIPAMField.hostname, .mac, .owner].filter { field in
             guard let text = fields[field], !text.isEmpty else { return false }
             return mark?.written[field.rawValue] != PHPIPAMField.digest(text)
         }
-        let names = changed.map(\.rawValue) + othersFields
+        var names = changed.map(\.rawValue) + othersFields
+        if wasClaimed,
+            !PHPIPAMDescription.isUnchanged(
+                description, mark: mark?.guest, written: mark?.written ?? [:], among: claims)
+        {
+            names.append(PHPIPAMDescription.field)
+        }
+        if isRenumbered(claims) { names.append("address") }
         return names.isEmpty ? nil : "somebody set \(names.joined(separator: ", "))"
     }
 
+    /// Its mark was made for another address.
+    func isRenumbered(_ claims: ClaimedAddresses) -> Bool {
+        guard let mark else { return false }
+        return !mark.isFor(address) || claims[mark.guest.claim]?.address ?? address != address
+    }
+
     /// The mark is this cluster's, and was made for this address.
-    func isOurs(_ settings: PHPIPAMSettings) -> Bool {
-        guestMark(settings) != nil && mark?.isFor(address) ?? false
+    func isOurs(_ settings: PHPIPAMSettings, _ claims: ClaimedAddresses) -> Bool {
+        guestMark(settings) != nil && !isRenumbered(claims)
+    }
+
+    /// What has to be written to take the mark away.
+    func unmarking(_ networks: PHPIPAMNetworks) -> [String: JSONValue] {
+        var body = [networks.markField ?? PHPIPAMField.owner.rawValue: JSONValue.string("")]
+        if isMarkInOwner { body[PHPIPAMField.owner.rawValue] = .string("") }
+        return body
     }
 
     /// The mark as we write it; `nil` if it is not this cluster's.

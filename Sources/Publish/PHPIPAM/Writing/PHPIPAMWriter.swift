@@ -112,9 +112,9 @@ struct PHPIPAMWriter {
 
     private func remove(_ row: PHPIPAMRow) async throws(ProviderError) -> Result {
         guard let now = try await reader.row(row.id, networks) else { return .done }
-        guard now.mark == row.mark, now.address == row.address, now.addition == row.addition else {
-            return .outdated
-        }
+        guard now.mark == row.mark, now.address == row.address, now.description == row.description,
+            now.addition(ClaimedAddresses()) == row.addition(ClaimedAddresses())
+        else { return .outdated }
         let answer = try await client.send(.delete, "addresses/\(row.id)/")
         return answer.isSuccess || answer.isNothing ? .done : .refused(answer.message)
     }

@@ -1,0 +1,151 @@
+import ClusterState
+import Inventory
+package import Planning
+package import StateStorage
+
+/// Compares one IPAM server with the claims and entries that it gave addresses to, and restores
+/// the rows that somebody deleted. It changes no row that exists.
+package struct ClaimedRows: Sendable {
+    /// What a comparison found.
+    package struct Review: Sendable {
+        /// The rows to create again.
+        package fileprivate(set) var missing: [Wanted] = []
+        /// Rows that somebody renumbered, and addresses that have a second holder.
+        package fileprivate(set) var conflicts: [IPAMConflict] = []
+    }
+
+    /// The row that a claim or an entry should have.
+    package struct Wanted: Sendable {
+        fileprivate let address: IPAddress
+        /// The network as it is now, which may have grown.
+        fileprivate let pool: ClaimPool
+        fileprivate let label: AddressLabel
+        /// "the claim for door"
+        fileprivate let owner: String
+        /// It belongs to an entry or a permanent claim.
+        fileprivate let isRestored: Bool
+
+        /// Its creation, as a plan shows it.
+        package var step: IPAMStep {
+            IPAMStep(.create, object(address), of: nil, fields: [.init("for", to: owner)])
+        }
+
+        fileprivate func conflict(with other: String) -> IPAMConflict {
+            IPAMConflict(
+                object(address), of: nil,
+                reason: "it has two holders: \(owner) in pipam, and \(other) at the server; free "
+                    + "it in one of the two places", current: [other])
+        }
+    }
+
+    private let entry: AddressServers.Entry
+    private let stateStore: StateStore
+
+    package init(at entry: AddressServers.Entry, stateStore: StateStore) {
+        self.entry = entry
+        self.stateStore = stateStore
+    }
+
+    /// Reads the server, unless it has given out nothing.
+    package func review() async throws(ProviderError) -> Review {
+        let all = await stateStore.read { state in
+            state.allocations.filter { $0.server == entry.name && !$0.isEnding }
+                .compactMap { allocation -> (claim: ClaimedAddress, wanted: Wanted?)? in
+                    guard allocation.made != nil else { return nil }
+                    return (state.claimed(by: allocation), wanted(for: allocation, in: state))
+                }
+        }
+        var review = Review()
+        guard !all.isEmpty else { return review }
+        let found = try await entry.server.rows(of: all.map(\.claim))
+        var missing: [ScopedAddress: Wanted] = [:]
+        for (claim, wanted) in all {
+            guard let rows = found[claim.number] else { continue }
+            review.conflicts += rows.compactMap { $0.renumbering(of: claim) }
+            guard let wanted, !rows.contains(.ours) else { continue }
+            if let other = rows.compactMap(\.otherHolder).first {
+                review.conflicts.append(wanted.conflict(with: other))
+            } else if wanted.isRestored {
+                missing[ScopedAddress(wanted.address, in: wanted.pool.routingDomain)] = wanted
+            }
+        }
+        for (pool, rows) in Dictionary(grouping: missing.values, by: \.pool) {
+            let held = try await entry.reader.held(in: pool)
+            for row in rows {
+                if held.contains(where: { $0.contains(row.address) }) {
+                    review.conflicts.append(row.conflict(with: "a reserved range or subnet"))
+                } else {
+                    review.missing.append(row)
+                }
+            }
+        }
+        review.missing.sort { $0.address < $1.address }
+        review.conflicts.sort { $0.object < $1.object }
+        return review
+    }
+
+    /// Creates a row again under its old number, so the state need not change. `false` if the
+    /// address was taken, or its claim has ended, since the review.
+    @discardableResult
+    package func restore(_ row: Wanted) async throws(ProviderError) -> Bool {
+        guard await isAllocated(row),
+            try await entry.server.allocate(row.address, in: row.pool, as: row.label) != nil
+        else { return false }
+        if await isAllocated(row) { return true }
+        // The claim ended meanwhile, and its removal may have found nothing.
+        try await entry.server.remove(row.label.number)
+        return false
+    }
+
+    private func isAllocated(_ row: Wanted) async -> Bool {
+        await stateStore.read { $0.allocation(row.label.number)?.isEnding == false }
+    }
+
+    /// `nil` if the address is free, has left `claim_networks`, or is written for a guest.
+    private func wanted(for allocation: Allocation, in state: ReplicatedState) -> Wanted? {
+        guard let address = allocation.scopedAddress, state.guests(using: address).isEmpty else {
+            return nil
+        }
+        let (claim, own) = (state.claim(on: address), state.ownEntry(at: address))
+        let pool = claim?.pool ?? allocation.pool
+        guard claim != nil || own != nil, entry.gives(in: pool) else { return nil }
+        return Wanted(
+            address: address.address, pool: pool,
+            label: AddressLabel(
+                allocation.number, for: claim?.holder ?? "\(allocation.key)",
+                isRecorded: state.rules.marksDescriptions),
+            owner: claim.map { "the claim for \($0.holder)" }
+                ?? own?.name.map { "the entry \($0)" } ?? "an entry",
+            isRestored: claim.map { !$0.followsGuest && $0.expiresAtSeconds == nil } ?? true)
+    }
+}
+
+private func object(_ address: IPAddress) -> IPAMObjectName {
+    IPAMObjectName(kind: "address", name: "\(address)")
+}
+
+extension ClaimRow {
+    fileprivate var otherHolder: String? {
+        if case .others(let label) = self { label } else { nil }
+    }
+
+    fileprivate func renumbering(of claim: ClaimedAddress) -> IPAMConflict? {
+        guard case .renumbered(let address, let field) = self, let former = claim.address else {
+            return nil
+        }
+        return IPAMConflict(
+            object(address), of: nil,
+            reason: "it bears the mark of the claimed address \(former); empty its \(field)")
+    }
+}
+
+extension StateStore {
+    /// Tells an IPAM server's client what it was asked to make.
+    package nonisolated var claimLookup: ClaimedAddresses.Lookup {
+        { numbers in
+            await self.read { state in
+                ClaimedAddresses(numbers.compactMap(state.allocation).map(state.claimed))
+            }
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package import Inventory
+
+/// What pipam asked an IPAM server to make for a claim or an entry.
+package struct ClaimedAddress: Hashable, Sendable {
+    /// The number in its mark.
+    package let number: UInt64
+    package let pool: ClaimPool
+    /// `nil` if the server's answer was lost.
+    package let address: IPAddress?
+    /// Its description names one of these, unless `mayNameGuest`.
+    package let holders: [String]
+    /// Its description may have a guest's name that pipam no longer knows.
+    package let mayNameGuest: Bool
+
+    package init(
+        _ number: UInt64, in pool: ClaimPool, at address: IPAddress?, for holders: [String],
+        mayNameGuest: Bool = false
+    ) {
+        self.number = number
+        self.pool = pool
+        self.address = address
+        self.holders = holders
+        self.mayNameGuest = mayNameGuest
+    }
+}
+
+/// What pipam knows of the addresses that it made for claims, to tell people's edits from it.
+package struct ClaimedAddresses: Sendable {
+    /// Finds those with the given numbers in the cluster's present state.
+    package typealias Lookup = @Sendable ([UInt64]) async -> ClaimedAddresses
+
+    private let byNumber: [UInt64: ClaimedAddress]
+
+    package init(_ claims: [ClaimedAddress] = []) {
+        byNumber = claims.reduce(into: [:]) { $0[$1.number] = $1 }
+    }
+
+    /// The one with this number in its mark.
+    package subscript(number: UInt64?) -> ClaimedAddress? { number.flatMap { byNumber[$0] } }
+
+    /// The addresses that servers are known to have made.
+    package var addresses: Set<IPAddress> { Set(byNumber.values.compactMap(\.address)) }
+}
+
+/// A row at an IPAM server that has a claim's address or its mark.
+package enum ClaimRow: Hashable, Sendable {
+    /// pipam made it, for the claim or for a guest.
+    case ours
+    /// Somebody else has the address; `label` is the row as messages show it.
+    case others(label: String)
+    /// It has the claim's mark in `markField`, and somebody gave it another address.
+    case renumbered(to: IPAddress, markField: String)
+}
+
+/// An address that outlasts its claim at an IPAM server, and only loses its mark.
+package struct KeptAddress: Hashable, Sendable {
+    package let address: IPAddress
+    /// Such as "somebody set note".
+    package let reason: String
+
+    package init(_ address: IPAddress, since reason: String) {
+        self.address = address
+        self.reason = reason
+    }
+}
