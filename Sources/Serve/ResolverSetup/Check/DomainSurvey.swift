@@ -18,7 +18,8 @@ struct DomainSurvey {
         }
     }
 
-    var questions: [DNSQuestion] { [authority] + inside + Self.questions(for: sibling) }
+    /// The most telling come first, since time may run out.
+    var questions: [DNSQuestion] { [authority] + Self.questions(for: sibling) + inside }
 
     private var authority: DNSQuestion { DNSQuestion(name: domain, type: .soa) }
 
@@ -44,14 +45,24 @@ struct DomainSurvey {
         if let primary, !isBuiltIn {
             return .names(lines(answered) + ["all that its name server \(primary) has"])
         }
-        if answered.contains(where: { data($0) != data(.init(name: sibling, type: $0.type)) }) {
+        if answered.contains(where: differsFromRandomName) {
             let lines = lines(answered)
             return lines.isEmpty ? .namesBelow : .names(lines)
         }
-        guard answered.isEmpty else { return .parentWildcard }
+        guard answered.isEmpty else {
+            return Self.questions(for: sibling).allSatisfy { data($0).isEmpty }
+                ? nil : .parentWildcard
+        }
         let codes = [domain, child].map { replies[DNSQuestion(name: $0, type: .a)]?.code }
         let isParent = codes == [DNSReply.Code.noError, DNSReply.Code.nameError]
         return isParent && !isBuiltIn ? .namesBelow : nil
+    }
+
+    /// Whether no wildcard further up can explain an answer. A question without a reply shows
+    /// nothing: the resolver may have dropped it.
+    private func differsFromRandomName(_ question: DNSQuestion) -> Bool {
+        let random = [sibling, child].map { DNSQuestion(name: $0, type: question.type) }
+        return random.first { replies[$0] != nil }.map { data($0) != data(question) } ?? false
     }
 
     /// An alias counts by its target, whose addresses may differ from one reply to the next.

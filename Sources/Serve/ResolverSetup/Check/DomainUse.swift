@@ -16,6 +16,8 @@ package struct DomainUse: Sendable {
     /// How many names a warning lists.
     private static let shownNames = 12
     private static let timeout = Duration.milliseconds(2_500)
+    /// How long all questions may take, also if other checks use up the `QueryPace`.
+    private static let patience = Duration.seconds(8)
 
     let domain: String
     let evidence: Evidence
@@ -31,7 +33,7 @@ package struct DomainUse: Sendable {
         let survey = DomainSurvey(domain.undotted, guests: guests)
         let questions = survey.questions
         let asked = resolvers.flatMap { resolver in questions.map { (resolver, $0) } }
-        let outcomes = await DNSExchange.ask(asked, timeout: timeout)
+        let outcomes = await DNSExchange.ask(asked, timeout: timeout, deadline: .now + patience)
         for start in stride(from: 0, to: outcomes.count, by: questions.count) {
             var answered = survey
             for (question, outcome) in zip(questions, outcomes[start...]) {

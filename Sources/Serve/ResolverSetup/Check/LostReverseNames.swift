@@ -28,7 +28,10 @@ package enum LostReverseNames {
         guard record.name.hasSuffix(".in-addr.arpa"), resolver != router else { return nil }
         let network = record.name.drop { $0 != "." }
         let questions = (1...254).map { DNSQuestion(name: "\($0)\(network)", type: .ptr) }
-        let reported = await DNSExchange.ask(questions.map { (router, $0) }, timeout: timeout)
+        // Paced, this takes half a minute. The programs that tell their name allow such a burst.
+        let isKnown = await ResolverProgram.ask(router).kind != nil
+        let reported = await DNSExchange.ask(
+            questions.map { (router, $0) }, timeout: timeout, pace: isKnown ? nil : .shared)
         let named = zip(questions, reported).compactMap { question, outcome in
             outcome.reply?.data(of: .ptr).first
                 .map { (question: question, name: $0) }

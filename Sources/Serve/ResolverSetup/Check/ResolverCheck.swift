@@ -9,7 +9,7 @@ package struct ResolverCheck: Sendable {
     /// Returns the commands that let a resolver through Proxmox's firewall, if it is shut out.
     package typealias Opening = @Sendable (NameServerEndpoint) async -> [String]
 
-    /// The most forward zones that are checked. More could trip a resolver's rate limit.
+    /// The most forward zones that are checked. At the `QueryPace`, so many take a minute.
     package static let zoneLimit = 100
     /// How many zones are checked at a time, each with a thread and some sockets.
     private static let zonesAtOnce = 8
@@ -64,7 +64,7 @@ package struct ResolverCheck: Sendable {
             server.endpoints.compactMap { NameServerEndpoint($0) }.map { (server.node, $0) }
         }
         let asked = wanted.flatMap { record in agents.map { (record: record, node: $0, at: $1) } }
-        let outcomes = await DNSExchange.ask(asked.map { ($0.at, $0.record.question) })
+        let outcomes = await DNSExchange.ask(asked.map { ($0.at, $0.record.question) }, pace: nil)
         return zip(asked, outcomes).map { Step(agent: $0.node, $0.at, $0.record, $1) }
     }
 

@@ -39,7 +39,8 @@ struct ZoneProbe: Sendable {
         required = record
         let all = questions + [authority, record?.question].compactMap(\.self)
         let asked = all.flatMap { question in agents.map { ($0, question) } }
-        let replies = await DNSExchange.ask(asked, timeout: Self.agentTimeout).compactMap(\.reply)
+        let replies = await DNSExchange.ask(asked, timeout: Self.agentTimeout, pace: nil)
+            .compactMap(\.reply)
         let name = name
         let own = replies.flatMap(\.answers).filter {
             $0.owner == record?.name && $0.type == record?.type.rawValue

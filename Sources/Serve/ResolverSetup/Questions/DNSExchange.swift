@@ -1,5 +1,6 @@
 import Glibc
 import Sockets
+import Synchronization
 import Threads
 
 /// Sends queries to several name servers at the same time, over UDP.
@@ -23,43 +24,61 @@ enum DNSExchange {
 
     /// How long an answer may take: long enough for a resolver to report that it got none itself.
     static let timeout = Duration.seconds(5)
-    /// When a query is repeated, since the datagram may have been lost.
-    private static let repetition = Duration.milliseconds(1500)
 
     /// Sends all queries and returns their results in the same order. It blocks a thread of its
     /// own, as `AgentConnection` does.
+    ///
+    /// - `timeout`: counts for each query from when it is first sent. A server that has answered
+    ///   none by then gets no further ones.
+    /// - `pace`: `nil` for servers without a rate limit, such as the agents.
+    /// - `deadline`: when to give up on all that is open, sent or not.
     static func ask(
         _ questions: [(server: NameServerEndpoint, question: DNSQuestion)],
-        timeout: Duration = timeout
+        timeout: Duration = timeout, pace: QueryPace? = .shared,
+        deadline: ContinuousClock.Instant? = nil
     ) async -> [Outcome] {
-        guard !Task.isCancelled else { return questions.map { _ in .silence } }
-        do throws(OwnThreadError) {
-            return try await OwnThread.run("pipam-asking") {
-                let inquiries = questions.map { Inquiry($0.question, to: $0.server) }
-                wait(for: inquiries, until: .now + timeout)
-                return inquiries.map { $0.outcome ?? .silence }
+        let isCancelled = Atomic(false)
+        return await withTaskCancellationHandler {
+            do throws(OwnThreadError) {
+                return try await OwnThread.run("pipam-asking") {
+                    let inquiries = questions.map {
+                        Inquiry($0.question, to: $0.server, timeout: timeout, pace: pace)
+                    }
+                    while inquiries.contains(where: \.isOpen),
+                        !isCancelled.load(ordering: .relaxed),
+                        deadline.map({ .now < $0 }) ?? true
+                    {
+                        exchange(inquiries.filter(\.isOpen), until: deadline)
+                        endOverdue(among: inquiries)
+                    }
+                    return inquiries.map { $0.outcome ?? .silence }
+                }
+            } catch {
+                return questions.map { _ in .unreachable("cannot start a thread: \(error.reason)") }
             }
-        } catch {
-            return questions.map { _ in .unreachable("cannot start a thread: \(error.reason)") }
+        } onCancel: {
+            isCancelled.store(true, ordering: .relaxed)
         }
     }
 
-    private static func wait(for inquiries: [Inquiry], until end: ContinuousClock.Instant) {
-        var next = ContinuousClock.now + repetition
-        while true {
-            let open = inquiries.filter { $0.outcome == nil }
-            let now = ContinuousClock.now
-            guard !open.isEmpty, now < end else { return }
-            if now >= next {
-                open.forEach { $0.send() }
-                next = now + repetition
-            }
-            var entries = open.map { pollfd(fd: $0.descriptor, events: Int16(POLLIN), revents: 0) }
-            let left = (min(next, end) - now) / .milliseconds(1)
-            poll(&entries, nfds_t(entries.count), Int32(left.rounded(.up)))
-            for (inquiry, entry) in zip(open, entries) where entry.revents != 0 {
-                inquiry.receive()
-            }
+    /// Sends what is due, and waits for an answer or until more is due.
+    private static func exchange(_ inquiries: [Inquiry], until deadline: ContinuousClock.Instant?) {
+        let times = inquiries.map { $0.sendIfDue() } + [deadline].compactMap(\.self)
+        guard let next = times.min(), inquiries.allSatisfy(\.isOpen) else { return }
+        var entries = inquiries.map { pollfd(fd: $0.descriptor, events: Int16(POLLIN), revents: 0) }
+        let left = max(.zero, next - .now) / .milliseconds(1)
+        poll(&entries, nfds_t(entries.count), Int32(left.rounded(.up)))
+        for (inquiry, entry) in zip(inquiries, entries) where entry.revents != 0 {
+            inquiry.receive()
+        }
+    }
+
+    private static func endOverdue(among inquiries: [Inquiry]) {
+        let overdue = inquiries.filter(\.isOverdue)
+        let answering = inquiries.filter { $0.outcome?.reply != nil }.map(\.server)
+        let silent = Set(overdue.map(\.server)).subtracting(answering)
+        for inquiry in overdue + inquiries.filter({ $0.isOpen && silent.contains($0.server) }) {
+            inquiry.outcome = .silence
         }
     }
 }
@@ -67,12 +86,30 @@ enum DNSExchange {
 /// One query that waits for its answer. It has a socket of its own, which receives from its server
 /// only.
 private final class Inquiry {
-    private(set) var outcome: DNSExchange.Outcome?
+    /// When a query is repeated, since the datagram may have been lost.
+    private static let repetition = Duration.milliseconds(1500)
+
+    var outcome: DNSExchange.Outcome?
+    let server: NameServerEndpoint
     let descriptor: Int32
     private let id = UInt16.random(in: .min ... .max)
     private let message: [UInt8]
+    private let timeout: Duration
+    private let pace: QueryPace?
+    /// When to send it next, if the pace allows.
+    private var due = ContinuousClock.now
+    /// When to stop waiting; `nil` until it is sent.
+    private var end: ContinuousClock.Instant?
 
-    init(_ question: DNSQuestion, to server: NameServerEndpoint) {
+    var isOpen: Bool { outcome == nil }
+    var isOverdue: Bool { isOpen && end.map { $0 <= .now } == true }
+
+    init(
+        _ question: DNSQuestion, to server: NameServerEndpoint, timeout: Duration, pace: QueryPace?
+    ) {
+        self.server = server
+        self.timeout = timeout
+        self.pace = pace
         message = question.message(id: id) ?? []
         let address = KernelAddress.numeric(server.address, port: server.port)
         guard let socket = address?.connectedSocket() else {
@@ -82,13 +119,25 @@ private final class Inquiry {
         }
         descriptor = socket
         if message.isEmpty { outcome = .unreachable("\(question.name) is not a name") }
-        send()
     }
 
     deinit { if descriptor >= 0 { close(descriptor) } }
 
-    func send() {
-        guard outcome == nil else { return }
+    /// Returns when it next needs attention.
+    func sendIfDue() -> ContinuousClock.Instant {
+        let now = ContinuousClock.now
+        if due <= now {
+            if let later = pace?.postponement(ofQueryTo: server, at: now) {
+                return min(later, end ?? later)
+            }
+            send()
+            due = now + Self.repetition
+            end = end ?? now + timeout
+        }
+        return min(due, end ?? due)
+    }
+
+    private func send() {
         let sent = message.withUnsafeBytes {
             Glibc.send(descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL))
         }
@@ -113,8 +162,9 @@ private final class Inquiry {
     private func fail() {
         switch errno {
         case ECONNREFUSED: outcome = .closed
-        case EAGAIN, EINTR: break
+        case EAGAIN, EINTR: return
         default: outcome = .unreachable(String(cString: strerror(errno)))
         }
+        pace?.forget(server)
     }
 }
