@@ -19,7 +19,7 @@ extension StatusAnswer {
                 + (problem.severity == "error" ? " This still fails pipam health." : "")
         }
         let ends = [
-            open.isEmpty && nextStep.isEmpty ? "Nothing needs to be done." : nil,
+            open.isEmpty && areResolversFine ? "Nothing needs to be done." : nil,
             accepted.isEmpty
                 ? nil
                 : "Muted: \(accepted[0])"
@@ -47,9 +47,15 @@ extension StatusAnswer {
             ? "Publishing is paused; pipamctl publish resume continues it.\n" : ""
         let title = "pipam \(version) on \(host), up \(age), \(cluster), ".printable
         let all = section("To do", errors.map(\.line)) + noticeSection(notices)
-        let end = all.isEmpty && nextStep.isEmpty ? "\nNothing needs to be done.\n" : all
+        let end = all.isEmpty && areResolversFine ? "\nNothing needs to be done.\n" : all
         return "\(first)\(title)state \(stateIndex)\n\(publishing)\n\(sourceTable)\n"
             + nameServerLine + resolverLines + providerTables + end + mutingLines + nextStep
+    }
+
+    private var areResolversFine: Bool { nextStep.isEmpty && failingResolver == nil }
+
+    private var failingResolver: ResolverStatus? {
+        resolvers?.first { $0.zones.contains { $0.state == .failing } }
     }
 
     /// How to get the names to other computers, while no resolver is known to have them.
@@ -64,10 +70,22 @@ extension StatusAnswer {
 
                 """
         }
-        let unconnected = resolvers?.first { Set($0.zones.map(\.state)) == [.notForwarded] }
-        guard let address = unconnected?.address else { return "" }
-        return "\nNext step: find out why a watched resolver does not have the names yet.\n"
-            + "  pipamctl resolver check --server \(address.shellWord)".printable + "\n"
+        if let unconnected = resolvers?.first(where: {
+            Set($0.zones.map(\.state)) == [.notForwarded]
+        }) {
+            return step(checking: unconnected, which: "does not have the names yet")
+        }
+        // Only repeated failure becomes a notice, which has its own remedy.
+        let isReported = ((notices ?? []) + (muted ?? [])).contains {
+            $0.code == "resolver_failing"
+        }
+        guard let failingResolver, !isReported else { return "" }
+        return step(checking: failingResolver, which: "failed its last check")
+    }
+
+    private func step(checking resolver: ResolverStatus, which fault: String) -> String {
+        "\nNext step: find out why a watched resolver \(fault).\n"
+            + "  pipamctl resolver check --server \(resolver.address.shellWord)".printable + "\n"
     }
 
     private var resolverLines: String {

@@ -3,6 +3,7 @@ import Control
 import ControlText
 import Inventory
 import TerminalText
+import TerminalText
 import Testing
 
 @testable import AgentTestSupport
@@ -123,6 +124,21 @@ import Testing
         let text = try await agent.control.status.status().text
         #expect(text.hasPrefix("1 of 4 running guests have a name; 3 are left out on purpose.\n"))
         #expect(text.hasSuffix("Nothing needs to be done.\n"))
+    }
+
+    /// A notice comes only after the third failure.
+    @Test(arguments: [false, true])
+    func aResolversFirstFailureIsSomethingToDo(isTerminal: Bool) async throws {
+        try await agent.apply(.edit(.resolver(.dismissStep(true))))
+        var status = try await agent.control.status.status()
+        for state in [ResolverZone.State.answers, .failing] {
+            status.resolvers = [
+                .init(address: "10.0.0.53", zones: [.init(name: "a.test.", state: state)])
+            ]
+            let text = TableLayout.$current.withValue(.init(isTerminal: isTerminal)) { status.text }
+            #expect(text.contains("Nothing needs to be done") == (state == .answers))
+            #expect(text.contains("resolver check --server 10.0.0.53") == (state == .failing))
+        }
     }
 
     @Test func tenThousandFitAScreen() async throws {

@@ -83,7 +83,9 @@ export async function clusterView({ session }) {
     providerState(provider, problems),
   ]);
   const notes = problems.map((problem) => problemWithGuests(problem, [], session.may_change));
-  const isDone = !problems.length && !status.needs_resolver;
+  const watched = (status.resolvers || []).flatMap((resolver) => resolver.zones);
+  const isFailing = watched.some((zone) => zone.state === 'failing');
+  const isDone = !problems.length && !status.needs_resolver && !isFailing;
   return [
     title(
       'Status',
