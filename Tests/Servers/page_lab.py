@@ -76,11 +76,12 @@ def is_listening(port: int) -> bool:
 
 
 @contextlib.contextmanager
-def chromium() -> Iterator:
-    """Debian's Chromium. Guests' names lead to this computer, and no other name anywhere."""
+def chromium(addresses: dict[str, str] | None = None) -> Iterator:
+    """Debian's Chromium. Guests' names lead to this computer, and only `addresses` elsewhere."""
     from playwright.sync_api import sync_playwright
 
-    rules = "MAP *.lab.example 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"
+    rules = "".join(f"MAP {name} {address}, " for name, address in (addresses or {}).items())
+    rules += "MAP *.lab.example 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"
     with sync_playwright() as driver:
         browser = driver.chromium.launch(
             executable_path=shutil.which("chromium"), args=[f"--host-resolver-rules={rules}"]

@@ -15,6 +15,8 @@ extension Configuration {
         package var showsProxmoxCertificate = false
         /// Whether pveproxy's access list applies to the web interface too; `nil` if not set.
         package var followsAccessList: Bool?
+        /// Where browsers open Proxmox's own page, without a path; `nil` if not set.
+        package var proxmoxURL: String?
         /// The agent's socket for `pipam web serve`.
         package var socket = "/run/pipam-web/agent.sock"
 

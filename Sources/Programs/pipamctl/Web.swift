@@ -1,5 +1,6 @@
 import ArgumentParser
 import Control
+import FoundationEssentials
 import TerminalText
 
 /// `pipamctl web`
@@ -13,8 +14,32 @@ struct Web: AsyncParsableCommand {
 
     @OptionGroup var common: CommonOptions
 
+    @Option(
+        help: "The page's address at your reverse proxy, such as https://pipam.home.example.",
+        transform: Self.page)
+    var url: String?
+
     func run() async throws {
-        try await common.show(LinkAPI.make(), text: \.line)
+        guard let url else { return try await common.show(LinkAPI.make(), text: \.line) }
+        try await common.withClient { client in
+            let direct = try await client.answer(to: LinkAPI.make())
+            let link = LinkAnswer(
+                url: url + direct.url.drop { $0 != "#" }, expiresAt: direct.expiresAt)
+            try common.print(link, as: try JSONText.encode(link), text: \.line)
+        }
+    }
+
+    /// Reads a host, or an address as a browser shows it. The result ends with a slash.
+    static func page(_ text: String) throws(ValidationError) -> String {
+        let whole = (text.contains("://") ? text : "https://\(text)").prefix { $0 != "#" }
+        guard let parts = URLComponents(string: String(whole), encodingInvalidCharacters: false),
+            parts.scheme?.lowercased() == "https", parts.host?.isEmpty == false, parts.user == nil,
+            parts.query == nil, ["", "/"].contains(parts.path)
+        else {
+            throw ValidationError(
+                "the page needs https and no path, as in https://pipam.home.example")
+        }
+        return whole + (parts.path.isEmpty ? "/" : "")
     }
 }
 

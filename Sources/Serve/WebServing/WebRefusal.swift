@@ -3,7 +3,7 @@ import HTTPServer
 
 /// An error that the page's server answers itself, in the form of the control API's.
 struct WebRefusal: Error, Encodable {
-    private enum CodingKeys: CodingKey { case code, error, remedy, loginUrl, loginPort }
+    private enum CodingKeys: CodingKey { case code, error, remedy, loginUrl, loginPort, ownHost }
 
     let status: Int
     let code: String
@@ -12,6 +12,7 @@ struct WebRefusal: Error, Encodable {
     /// Where to log in to Proxmox: at this URL, or at this port of the same host.
     var loginUrl: String?
     var loginPort: Int?
+    var ownHost: WebSettings.OwnHost?
 
     static func unauthenticated(_ error: String, remedy: String) -> Self {
         Self(status: 401, code: "unauthenticated", error: error, remedy: remedy)

@@ -15,6 +15,7 @@ struct WebResponder: Sendable {
         /// Where Proxmox's own page is: at this URL, or at this port of the same host.
         let proxmoxUrl: String?
         let proxmoxPort: Int?
+        let ownHost: WebSettings.OwnHost?
     }
 
     private static let sessionCookie = "__Host-pipam"
@@ -44,7 +45,7 @@ struct WebResponder: Sendable {
     /// `nil` without Proxmox.
     let visibility: GuestVisibility?
     let agent: AgentProxy
-    let proxmox: WebSettings.Proxmox?
+    let prepared: PreparedFiles
 
     /// The answer; errors become answers too.
     @Sendable func respond(to request: ServedRequest) async -> ServedResponse {
@@ -53,7 +54,9 @@ struct WebResponder: Sendable {
             response = try await answer(request)
         } catch {
             var refusal = error
-            if refusal.status == 401 { (refusal.loginPort, refusal.loginUrl) = proxmoxPage }
+            if refusal.status == 401 {
+                (refusal.loginPort, refusal.loginUrl, refusal.ownHost) = proxmoxPage
+            }
             response = refusal.response
         }
         response.headers += Self.guards
@@ -76,17 +79,22 @@ struct WebResponder: Sendable {
         }
     }
 
-    private var proxmoxPage: (port: Int?, url: String?) {
-        proxmox?.isOnThisHost == true ? (8006, nil) : (nil, proxmox?.urls.first)
+    private var proxmoxPage: (port: Int?, url: String?, ownHost: WebSettings.OwnHost?) {
+        let proxmox = prepared.current.proxmox
+        guard proxmox.isOnThisHost, proxmox.pageUrl == nil else {
+            return (nil, proxmox.pageUrl ?? proxmox.urls.first, nil)
+        }
+        return (8006, nil, proxmox.ownHost)
     }
 
     // MARK: Who asks
 
     private func session(of user: RemoteUser) -> ServedResponse {
-        ServedResponse(
+        let page = proxmoxPage
+        return ServedResponse(
             json: Session(
                 user: user.name, mayLook: user.right != .nothing, mayChange: user.right == .change,
-                proxmoxUrl: proxmoxPage.url, proxmoxPort: proxmoxPage.port))
+                proxmoxUrl: page.url, proxmoxPort: page.port, ownHost: page.ownHost))
     }
 
     /// A token goes before cookies, and a link's session before a ticket.
@@ -146,7 +154,8 @@ struct WebResponder: Sendable {
         else {
             throw .forbidden(
                 "a change with a login cookie must come from pipam's own page",
-                remedy: "programs use an API token")
+                remedy:
+                    "programs use an API token, and a reverse proxy must pass on the header Host")
         }
     }
 

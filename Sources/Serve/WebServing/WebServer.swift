@@ -32,7 +32,7 @@ package struct WebServer: Service {
             files: try PageFiles(in: page), logins: Logins(asking: proxmox),
             sessions: LinkSessions(secret: try WebSettings.sessionSecret(in: directory)),
             visibility: proxmox.map { GuestVisibility(asking: $0) { await agent.guests() } },
-            agent: agent, proxmox: settings.proxmox)
+            agent: agent, prepared: prepared)
     }
 
     /// Serves requests until it is stopped. Throws if it cannot listen.

@@ -14,13 +14,33 @@ package struct WebSettings: Codable, Hashable, Sendable {
         /// Certificates that are accepted whoever issued them.
         package var fingerprints: [String] = []
         package var isInsecure = false
-        /// Proxmox's own page is on port 8006 of the host that the browser asked.
+        /// The API, and Proxmox's own page, are on this host.
         package var isOnThisHost = false
         /// The remedy if no URL is reached, where the cause is known beforehand.
         package var unreachableRemedy: String?
+        /// The value of `web.proxmox_url`.
+        package var pageUrl: String?
+        /// `nil` if Proxmox is on another host.
+        package var ownHost: OwnHost?
 
         package init(urls: [String]) {
             self.urls = urls
+        }
+    }
+
+    /// What lets a browser tell that it has come through a reverse proxy, and find Proxmox then.
+    /// The server cannot tell: a proxy may write any header.
+    package struct OwnHost: Codable, Hashable, Sendable {
+        private let names: [String]
+        private let pagePort: UInt16
+        private let proxmoxUrl: String
+
+        /// - `names`: the host's own names and addresses.
+        /// - `proxmoxURL`: Proxmox's page under one of them.
+        package init(names: [String], pagePort: UInt16, proxmoxURL: String) {
+            self.names = names
+            self.pagePort = pagePort
+            proxmoxUrl = proxmoxURL
         }
     }
 

@@ -118,7 +118,7 @@ import Testing
         "smart_proxy.networks.<network>.description",
         // NetworkDecodingTests
         "web.listen", "web.names", "web.certificate_file", "web.key_file", "web.socket",
-        "web.proxmox_certificate", "web.proxmox_access_list",
+        "web.proxmox_certificate", "web.proxmox_access_list", "web.proxmox_url",
         // TransferConfigurationTests
         "nameserver.transfer.keys", "nameserver.secondaries.<name>.address",
         "nameserver.secondaries.<name>.key", "nameserver.keys.<name>.algorithm",

@@ -41,6 +41,15 @@ import Testing
         #expect(web?.certificateFile == "/a.pem" && web?.keyFile == "/a.key")
     }
 
+    @Test func linksToProxmoxLeadOnlyToAWebServer() throws {
+        func url(_ text: String) throws -> String? {
+            try sample.load("web = { enabled = true, proxmox_url = '\(text)' }").configuration.web?
+                .proxmoxURL
+        }
+        #expect(try url("https://PVE.home.example/#v1:0:18") == "https://pve.home.example")
+        #expect(throws: (any Error).self) { try url("javascript:alert(1)") }
+    }
+
     @Test func thePageMayShowProxmoxsCertificate() throws {
         let line = "web = { enabled = true, proxmox_certificate = true }"
         #expect(try sample.load(line).configuration.web?.showsProxmoxCertificate == true)

@@ -59,13 +59,17 @@ class Services:
         return self.home.type(f"pipamctl {command} --dry-run 2>&1")
 
 
-def start_nginx(stack: Stack, server: str) -> None:
+def nginx_settings(server: str) -> str:
     kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
-    (stack.directory / "nginx.conf").write_text(
+    return (
         "daemon off; master_process off; pid nginx.pid; events {}\nhttp { access_log off;\n"
         + "".join(f"{kind}_temp_path {kind};\n" for kind in kinds)
         + f"{server}\n}}\n"
     )
+
+
+def start_nginx(stack: Stack, server: str) -> None:
+    (stack.directory / "nginx.conf").write_text(nginx_settings(server))
     stack.spawn("web", f"nginx -e stderr -p {stack.directory} -c nginx.conf")
 
 

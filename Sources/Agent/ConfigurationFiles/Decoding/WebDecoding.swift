@@ -25,6 +25,7 @@ extension ConfigurationDecoder {
                 report(section, "names", "found \"\(text)\", wanted a host name or an address")
             }
         }
+        web.proxmoxURL = decodeProxmoxPage(section)
         web.certificateFile = section.text("certificate_file").map(absolutePath)
         web.keyFile = section.text("key_file").map(absolutePath)
         if (web.certificateFile == nil) != (web.keyFile == nil) {
@@ -40,5 +41,12 @@ extension ConfigurationDecoder {
         }
         web.socket = absolutePath(section, "socket") ?? web.socket
         return section.boolean("enabled") ?? false ? web : nil
+    }
+
+    private mutating func decodeProxmoxPage(_ section: ConfigurationSection) -> String? {
+        guard let text = section.text("proxmox_url") else { return nil }
+        if let url = BaseURL(text) { return url.text }
+        report(section, "proxmox_url", BaseURL.wanted(text, example: "https://pve.home.example"))
+        return nil
     }
 }

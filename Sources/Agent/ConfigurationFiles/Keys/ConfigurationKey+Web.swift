@@ -19,6 +19,9 @@ extension ConfigurationKey {
                 default: "(true, unless set up before 0.5.0)",
                 "Bar the addresses that /etc/default/pveproxy bars."),
             Setting(
+                "web.proxmox_url", .text, default: "(proxmox.url, or this host's port 8006)",
+                "Where the page's links to Proxmox lead, such as \"https://pve.home.example\"."),
+            Setting(
                 "web.certificate_file", .text, default: "(issued by the cluster's CA)",
                 "Your own certificate (PEM); reloaded when it changes."),
             Setting("web.key_file", .text, default: "(none)", "Its private key (PEM)."),

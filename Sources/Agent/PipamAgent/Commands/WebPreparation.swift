@@ -73,6 +73,8 @@ package enum WebPreparation {
         var settings = WebSettings(
             address: web.address?.description, port: web.port, agentSocket: web.socket)
         settings.proxmox = try proxmox(configuration.proxmox, in: open)
+        settings.proxmox?.pageUrl = web.proxmoxURL
+        if configuration.proxmox.urls.isEmpty { settings.proxmox?.ownHost = web.ownHost }
         settings.configuration = loaded.path
         if web.followsAccessList ?? !isUpgraded(configuration) {
             settings.clients = .init(try PVEProxySettings.current().access)
@@ -192,61 +194,5 @@ package enum WebPreparation {
             services.append(PersistentService(service: renewal, report: { _ in }, logger: logger))
         }
         try await ServiceGroup.runUntilSignal(services)
-    }
-}
-
-extension Configuration.Web {
-    /// The page, by the name that people most likely use for Proxmox: only then does their browser
-    /// send its ticket here.
-    var url: String {
-        let certified = FileContent.text(
-            at: "\(PreparedPage.usualFolder)/\(PreparedPage.certifiedName)", maximumOctets: 255)
-        let name = names.first ?? (certified.isEmpty ? nil : certified)
-        let host = name ?? ownAddress ?? allNames.first { IPAddress($0) != nil } ?? LocalHost.name()
-        return "https://\(host.contains(":") ? "[\(host)]" : host):\(port)/"
-    }
-
-    /// The name in a custom certificate of Proxmox's that most likely leads to the page; `nil` for
-    /// other certificates, and if the page is at another address than Proxmox's.
-    fileprivate func name(in certificate: Certificate) -> String? {
-        let addresses = ((try? LocalHost.managementAddresses()) ?? []).map(\.description)
-        guard showsProxmoxCertificate, ownAddress.map(addresses.contains) ?? true,
-            WebPreparation.certificateFiles(self)?.certificate.hasSuffix("/pve-ssl.pem") == false
-        else { return nil }
-        let own = LocalHost.name().lowercased() + "."
-        let listed = ((try? certificate.hostNames) ?? []).map { $0.lowercased() }
-        let expanded = listed.filter { $0.hasPrefix("*.") }.map { own + $0.dropFirst(2) }
-        let usable = (listed + expanded).filter { name in
-            name != "localhost"
-                && name.split(separator: ".").allSatisfy { HostLabel(String($0)) != nil }
-        }
-        let known = allNames
-        return usable.first { $0.hasPrefix(own) && known.contains($0) }
-            ?? usable.first { $0.hasPrefix(own) } ?? usable.first
-    }
-
-    private var ownAddress: String? {
-        address.flatMap { $0.isWildcard ? nil : "\($0)" }
-    }
-
-    /// Every name and address by which this host may be asked for.
-    fileprivate var allNames: [String] {
-        let host = LocalHost.name()
-        let full = FileContent.text(at: "/etc/hosts", maximumOctets: 1 << 20).split(
-            whereSeparator: \.isWhitespace
-        )
-        .filter { $0.hasPrefix(host + ".") }.map(String.init)
-        let usable = (full + [host]).filter {
-            $0.split(separator: ".").allSatisfy { HostLabel(String($0)) != nil }
-        }
-        // Browsers send Proxmox's ticket only to the address that they got it from.
-        let proxy = [try? PVEProxySettings.current().listen].compactMap(\.self)
-        let addresses = (((try? LocalHost.managementAddresses()) ?? []) + proxy).map(\.description)
-        var seen: Set<String> = []
-        return
-            (names + usable + [ownAddress].compactMap(\.self) + addresses + [
-                "localhost", "127.0.0.1", "::1",
-            ])
-            .filter { seen.insert($0).inserted }
     }
 }

@@ -1,18 +1,19 @@
 // Requests to the server that the page came from.
 
+import { proxmoxOrigin } from './proxmox.js';
+
 /** An error of the control API, or no answer at all (status 0). */
 export class Failure extends Error {
   /**
    * @param {number} status
-   * @param {{error?: string, remedy?: string, login_url?: string, login_port?: number}} body
+   * @param {{error?: string, remedy?: string, login_url?: string, login_port?: number,
+   *   own_host?: import('./proxmox.js').OwnHost}} body
    */
   constructor(status, body) {
     super(body.error || `the server answered with status ${status}`);
     this.status = status;
     this.remedy = body.remedy || '';
-    this.login = body.login_port
-      ? `https://${location.hostname}:${body.login_port}/`
-      : body.login_url;
+    this.login = proxmoxOrigin(body.login_url, body.login_port, body.own_host);
   }
 
   /** The name that was refused, with one that would do. */

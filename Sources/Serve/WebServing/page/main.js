@@ -6,6 +6,7 @@ import { byId, element } from './dom.js';
 import { followEvents } from './events.js';
 import { listenToKeys } from './keys.js';
 import { clearOutcome, report } from './outcome.js';
+import { loginParts } from './parts/login.js';
 import { askWhichTabs } from './parts/tabs.js';
 import { patch } from './patch.js';
 import { currentPlace, linkTo } from './place.js';
@@ -87,28 +88,16 @@ function openFirstResult() {
 function showFailure(failure) {
   if (failure.status === 401) session = null;
   if (!session) showFrame();
-  const needsLogin = failure.status === 401;
   // Whoever is not let in may need a command.
   const remedy = session ? withoutCommands(failure.remedy) : failure.remedy;
-  put([
-    element(
-      'div',
-      { class: 'gate' },
-      element('h1', {}, needsLogin ? 'Log in' : sentence(failure.message)),
-      needsLogin && element('p', {}, `${sentence(failure.message)}.`),
-      remedy && element('p', { class: 'muted' }, `${sentence(remedy)}.`),
-      failure.login &&
-        element(
-          'p',
-          {},
-          element(
-            'a',
-            { class: 'button primary', href: failure.login, target: '_blank', rel: 'noopener' },
-            'Log in to Proxmox',
-          ),
-        ),
-    ),
-  ]);
+  const parts =
+    failure.status === 401
+      ? loginParts(failure)
+      : [
+          element('h1', {}, sentence(failure.message)),
+          remedy && element('p', { class: 'muted' }, `${sentence(remedy)}.`),
+        ];
+  put([element('div', { class: 'gate' }, ...parts)]);
 }
 
 function showFrame() {

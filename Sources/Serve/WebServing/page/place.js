@@ -7,6 +7,7 @@
  * @property {boolean} may_change
  * @property {string} [proxmox_url]
  * @property {number} [proxmox_port]
+ * @property {import('./proxmox.js').OwnHost} [own_host]
  *
  * @typedef {object} Place What a view gets.
  * @property {string} path

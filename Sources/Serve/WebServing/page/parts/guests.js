@@ -3,6 +3,7 @@
 import { badge, copyable, element, link, muted, state, table } from '../dom.js';
 import { bitsOf, prefixBits } from '../ip.js';
 import { linkTo } from '../place.js';
+import { proxmoxOrigin } from '../proxmox.js';
 import { guestName, sentence, undotted, withoutCommands } from '../words.js';
 import { awayLink, openLink } from './open.js';
 
@@ -52,8 +53,8 @@ export function guestLinks(guest, session, style) {
   const hosts = [...namesOf(guest), ...guest.addresses, ...(guest.unpublished_addresses || [])];
   // Its former name leads to its service, unless a link names a port of the machine itself.
   if (guest.ceded_name && !guest.link) hosts.unshift(undotted(guest.ceded_name.name));
-  const { proxmox_port: port, proxmox_url: url } = session;
-  const proxmox = guest.vmid > 0 && (port ? `https://${location.hostname}:${port}` : url);
+  const { proxmox_port: port, proxmox_url: url, own_host: host } = session;
+  const proxmox = guest.vmid > 0 && proxmoxOrigin(url, port, host);
   const query = new URLSearchParams({
     ...(guest.type === 'lxc' ? { console: 'lxc', xtermjs: '1' } : { console: 'kvm', novnc: '1' }),
     vmid: String(guest.vmid),
