@@ -174,6 +174,7 @@ SCENARIOS = [
     script("reverse_proxy", seconds=80),
     script("laptop_names-check", "check", seconds=90),
     script("laptop_names-watch", "watch", seconds=180),
+    script("laptop_names-others", "others", seconds=90),
     script("firewall_and_page", FOLDER, seconds=40),
     script("first_setup", FOLDER),
     script("manual_output", before=ISOLATED, seconds=40),

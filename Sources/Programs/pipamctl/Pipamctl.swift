@@ -53,6 +53,7 @@ struct Pipamctl: AsyncParsableCommand {
         var arguments = EarlyOptions(["--socket": true, "--json": false])
             .behindCommand(Array(CommandLine.arguments.dropFirst()))
         if arguments.first == "version" { arguments[0] = "--version" }
+        arguments = Resolver.spellingOutRecipe(in: arguments)
         if let complaint = CommandSuggestion.complaint(about: arguments, to: Self.self) {
             StandardStreams.complain(complaint)
             // The first line without "Error: " at its beginning.

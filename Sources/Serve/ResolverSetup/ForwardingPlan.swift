@@ -17,6 +17,12 @@ package struct ForwardingPlan: Hashable, Sendable {
         let isSecure: Bool
         /// pipam has a wildcard for the names directly below it.
         let hasWildcard: Bool
+
+        /// The domains above it, the nearest first, without the root.
+        var parents: [String] {
+            let labels = name.split(separator: ".")
+            return labels.indices.dropFirst().map { labels[$0...].joined(separator: ".") }
+        }
     }
 
     /// Forward zones first.

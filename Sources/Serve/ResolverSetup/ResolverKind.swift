@@ -1,3 +1,5 @@
+import TerminalText
+
 /// A resolver, VPN or computer that can send queries for our zones to the agents.
 package enum ResolverKind: String, Codable, Hashable, Sendable, CaseIterable {
     case adGuardHome = "adguard-home"
@@ -61,7 +63,7 @@ package enum ResolverKind: String, Codable, Hashable, Sendable, CaseIterable {
         case .openWrt: plan.openWrt
         case .opnSense: plan.opnSense
         case .pfSense: plan.pfSense
-        case .piHole: plan.piHole
+        case .piHole: TableLayout.current.isTerminal ? plan.piHoleByHand : plan.piHoleScript
         case .powerDNS: plan.powerDNS
         case .powerDNS4: plan.powerDNS4
         case .systemdResolved: plan.systemdResolved

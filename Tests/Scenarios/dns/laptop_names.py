@@ -1,18 +1,34 @@
 #!/usr/bin/env python3
 """From `pipamctl setup` to `getent hosts web1` on a laptop, through dnsmasq, Unbound, BIND and
 systemd-resolved, with only what pipam prints. Then the resolvers break, and the watch reports it.
-Needs root.
+All other names stay as they were, also while the host is off. Needs root.
 
-    laptop_names.py check|watch
+    laptop_names.py check|watch|others
 """
 
+import contextlib
+import itertools
 import json
 import re
 import sys
 
 import host_lab
 from cluster_scenario import NotYet
-from home_resolvers import BIND, PARENT, PROXY, Dnsmasq, Laptop, Resolver, Unbound, noted
+from home_resolvers import (
+    BIND,
+    NAS,
+    PARENT,
+    PROXY,
+    PUBLIC,
+    SPARE,
+    UPSTREAM,
+    Dnsmasq,
+    Laptop,
+    Resolver,
+    Unbound,
+    Upstream,
+    noted,
+)
 from installed_home import installed_lab
 from page_lab import check
 from problem_hosts import ROOT, write
@@ -30,6 +46,33 @@ class Home:
         self.resolvers = [kind(lab.new_host(kind.kind)) for kind in (Dnsmasq, Unbound, BIND)]
         self.dnsmasq, self.unbound, _ = self.resolvers
         self.laptop = Laptop(lab.new_host("laptop"))
+        self.upstreams = [Upstream(address, lab.directory) for address in (UPSTREAM, SPARE)]
+        self.numbers = itertools.count(1)
+
+    @contextlib.contextmanager
+    def host_off(self):
+        self.lab.network.deafen(self.host.node, [one.node for one in self.lab.machines[1:]])
+        yield
+        self.lab.network.heal()
+
+    def other_names(self, database: str = "hosts") -> dict:
+        """What the laptop gets for names that are not pipam's, and which upstreams were asked.
+        The number keeps caches out."""
+        number = next(self.numbers)
+        own = ("nas", "nas.lan", f"tv.{PARENT}")
+        found = {name: self.laptop.finds(name, database) for name in own}
+        for what, name, query in (
+            ("public", f"www{number}.public.example", None),
+            ("mistyped", f"www{number}.pubilc.example", None),
+            ("reverse", f"10.9.9.{number}", f"{number}.9.9.10.in-addr.arpa"),
+        ):
+            found[what] = self.laptop.finds(name, "hosts" if query else database)
+            asked = [one.address for one in self.upstreams if one.was_asked(query or name)]
+            found[f"{what} goes to"] = asked
+        return found
+
+    def await_guest(self, name: str = f"web1.{ZONE}") -> None:
+        wait(f"the laptop finds {name}", lambda: self.laptop.finds(name) == WEB1)
 
     def recipe(self, kind: str) -> str:
         return self.host.run(f"pipamctl resolver {kind}")
@@ -54,6 +97,9 @@ class Home:
                 self.lab.proxmox.api.seconds_ahead = self.seconds
                 self.host.set_clock(self.seconds)
             notices = [one for one in status["notices"] if one["code"] == "resolver_failing"]
+            text = self.host.run("pipamctl status")
+            if "failing:" in text and "Nothing needs" in text:
+                sys.exit(text)
             if [words in one["message"] for one in notices] != [True] * count:
                 raise NotYet(notices, status["resolvers"])
             return True
@@ -75,8 +121,110 @@ def short_names(home: Home) -> None:
     home.dnsmasq.start(f"{recipe}dhcp-range=10.77.0.100,10.77.0.110\n{noted(recipe, 'dhcp-')}")
     home.laptop.lease()
     check("with the search list of a lease", home.laptop.finds("web1"), WEB1)
-    home.laptop.start_resolved(home.recipe("systemd-resolved"))
-    wait("through systemd-resolved", lambda: home.laptop.finds("web1") == WEB1)
+
+
+BEFORE = {
+    "nas": NAS,
+    "nas.lan": NAS,
+    f"tv.{PARENT}": PROXY,
+    "public": PUBLIC,
+    "public goes to": [UPSTREAM],
+    "mistyped": "",
+    "mistyped goes to": [UPSTREAM],
+    "reverse": "",
+    "reverse goes to": [],
+}
+
+
+def compare_stages(home: Home, kind: str, paste, cost_while_off: dict) -> None:
+    """`paste` gives the resolver a recipe in place of the one before."""
+    paste("")
+    check(f"{kind}: before pipam", home.other_names(), BEFORE)
+    for stage, options in (("with the recipe", ""), ("pasted again", "--guests-only all")):
+        paste(home.recipe(f"{kind} {options}"))
+        home.await_guest()
+        check(f"{kind}: {stage}", home.other_names(), BEFORE)
+    home.await_guest(WEB1)
+    with home.host_off():
+        home.laptop.finds(f"new.{ZONE}")
+        check(f"{kind}: the host is off", home.other_names(), BEFORE | cost_while_off)
+    home.host.run(f"pipamctl record add {kind}.{ZONE} A {WEB1}")
+    home.await_guest(f"{kind}.{ZONE}")
+    check(f"{kind}: the host is back", home.other_names(), BEFORE)
+    paste("")
+    check(f"{kind}: taken out", home.other_names(), BEFORE)
+    check("the wildcard has the guest's name again", home.laptop.finds(f"web1.{ZONE}"), PROXY)
+
+
+def other_names_at_resolvers(home: Home) -> None:
+    for resolver in home.resolvers:
+        resolver.has_upstream = True
+        home.laptop.use(resolver.address, "search lan")
+        compare_stages(home, resolver.kind, resolver.start, {})
+        resolver.start(recipe := home.recipe(resolver.kind))
+        home.laptop.use(resolver.address, noted(recipe, "search "))
+        home.await_guest("web1")
+        check("with the search list", home.other_names(), BEFORE)
+        with home.host_off():
+            found = home.other_names("ahosts")
+        check("it costs only what the recipe says", found | {"mistyped": ""}, BEFORE)
+
+
+def other_names_at_resolved(home: Home) -> None:
+    laptop, router, recipe = home.laptop, home.dnsmasq, home.recipe("systemd-resolved")
+    router.start()
+    cost = {"mistyped": "hangs", "reverse": "hangs"}
+    compare_stages(
+        home, "systemd-resolved", lambda text: laptop.start_resolved(text, router.address), cost
+    )
+    check("the recipe names that cost", "does not exist then hangs" in prose(recipe), True)
+    laptop.start_resolved(recipe.replace(f"=~{ZONE}", f"={ZONE}"), router.address)
+    home.await_guest("web1")
+    with home.host_off():
+        check("searching pipam's domain first costs what it says", laptop.finds("nas"), "hangs")
+    # The other way to short names is for a domain that no wildcard covers.
+    router.start(f"local=/{ZONE}/")
+    search = noted(recipe, "nmcli").split()[-1].replace(",", " ")
+    laptop.start_resolved(recipe, router.address, search)
+    home.await_guest("web1")
+    with home.host_off():
+        check("the connection's search list keeps the NAS", laptop.finds("nas", "ahosts"), NAS)
+
+
+def prose(recipe: str) -> str:
+    return recipe.replace("\n# ", " ")
+
+
+def rate_limit(home: Home) -> None:
+    """setup asks for all guests, at a resolver that drops queries as AdGuard Home does."""
+    host, resolver = home.host, home.dnsmasq
+    resolver.start()
+    for number in range(110, 140):
+        home.lab.proxmox.add_container(host, number, f"app{number}", f"10.0.5.{number}")
+    wait("the guests", lambda: host.resolve(f"app139.{ZONE}"))
+    write(host.path("/etc/resolv.conf"), f"nameserver {resolver.address}\n")
+    rule = "udp dport 53 limit rate over 20/second burst 20 packets counter drop"
+    resolver.machine.run(f"nft add rule inet faults input {rule}")
+    said = host.run(f"pipamctl setup --domain pve.{PARENT} --dry-run 2>&1")
+    check("setup finds only the wildcard", "a wildcard of yours" in said or said, True)
+    check("it says to paste again", "resolver needs its configuration again" in said, True)
+    rules = resolver.machine.run("nft list ruleset")
+    check("no query is dropped", "counter packets 0 " in rules or rules, True)
+    for address, status in ((WEB1, 2), ("10.77.0.53", 1)):
+        done = host.attempt(f"pipamctl resolver check {address}")
+        told = [part in done.stderr for part in (f"({resolver.address})", f"--server {address}")]
+        check("an address is still a guest", (done.returncode, told), (status, [True, True]))
+
+
+def mac(home: Home) -> None:
+    machine = home.laptop.machine
+    write(machine.path("/run/pasted"), 'sudo() { "$@"; }\n' + (recipe := home.recipe("macos")))
+    said = machine.run("cd /run && setsid --wait zsh -f -i < pasted 2>&1")
+    check("zsh has no complaint", re.findall("sh: .*", said), [])
+    content = f"nameserver {home.host.address}\nport 53\n"
+    check("the Mac has its file", machine.run(f"cat /etc/resolver/{ZONE}"), content)
+    machine.run(noted(recipe, "sudo rm").removeprefix("sudo "))
+    check("it is taken out", machine.run("ls /etc/resolver"), "")
 
 
 def false_passes(home: Home) -> None:
@@ -124,6 +272,7 @@ def firewall(home: Home) -> None:
 
 def pi_hole(home: Home) -> None:
     machine, own = home.dnsmasq.machine, ["address=/shop.example/10.0.5.9", 'txt-record=a,"b c"']
+    own.append(f"rebind-domain-ok=/{ZONE}/plex.direct/")
     settings = {
         "dns.domain.name": ZONE,
         "dns.domain.local": True,
@@ -139,6 +288,8 @@ def pi_hole(home: Home) -> None:
     check("a write that Pi-hole loses is repeated", settings["dns.domain.local"], False)
     ours = [f"server=/{ZONE}/{home.host.address}#53", f"rebind-domain-ok=/{ZONE}/"]
     check("the owner's lines stay", settings["misc.dnsmasq_lines"], own + ours)
+    shown = home.host.type("pipamctl resolver pihole").splitlines()
+    check("a terminal gets the lines alone", [one for one in shown if one[:1] not in "#"], ours)
 
 
 def late_vpn(home: Home) -> None:
@@ -191,8 +342,9 @@ def new_address(home: Home) -> None:
 
 
 STEPS = {
-    "check": (short_names, false_passes, pi_hole, own_wildcards, firewall, late_vpn),
+    "check": (short_names, false_passes, pi_hole, mac, own_wildcards, firewall, late_vpn),
     "watch": (watching, new_domain, new_address),
+    "others": (other_names_at_resolvers, other_names_at_resolved, rate_limit),
 }
 
 if __name__ == "__main__":

@@ -166,6 +166,28 @@ import Testing
                 == .parentWildcard)
     }
 
+    @Test func droppedQueriesMakeNoUseOfAParentsWildcard() throws {
+        var survey = DomainSurvey("vm.example.com", guests: ["web1": []])
+        let (questions, proxy) = (survey.questions, try Self.reply([Self.address]).reply)
+        for dropped in 0..<(1 << questions.count) {
+            for (place, question) in questions.enumerated() {
+                survey.replies[question] = dropped >> place & 1 == 1 ? nil : proxy
+            }
+            try #require([nil, .parentWildcard].contains(survey.evidence(primaries: [])))
+        }
+    }
+
+    @Test(arguments: [(ResolverKind.unbound as ResolverKind?, true), (nil, true), (.bind, false)])
+    func unboundMayHaveGivenUpDuringAnOutage(kind: ResolverKind?, isNamed: Bool) throws {
+        let failure = try Self.reply(code: 2)
+        let findings = ResolverFindings(
+            probe: ZoneProbe(.init(name: "example.com.", isReverse: false)), wanted: Self.wanted,
+            outcome: failure, random: [failure], program: .init(kind: kind, hasAnswered: true))
+        let step = ResolverDiagnosis(server: .init(address: "10.0.0.53"), findings: findings).step()
+        #expect(step.message?.contains("while the host was off") == isNamed)
+        #expect(step.remedy?.contains("infra-keep-probing") == isNamed)
+    }
+
     @Test func aProvidersAnswerCounts() throws {
         let (right, bare) = (try Self.reply([Self.address]), try Self.reply(code: 3))
         let theirs = try Self.denial(by: "ns.example.net")

@@ -45,6 +45,45 @@ import Testing
         #expect(text.contains("Short names"))
     }
 
+    @Test(arguments: ResolverKind.allCases)
+    func aRecipeSetsNoSearchListAndCanBeTakenOut(kind: ResolverKind) throws {
+        let text = try recipe(kind)
+        #expect(text.contains("To take it out"))
+        #expect(!settings(text).contains { $0.contains(/(?i)search|Domains=[^~]|^DNS =.*,/) })
+        #expect(text.contains(/PRESENT-DOMAIN[", ]+lab\.internal/) == (kind != .noResolver))
+    }
+
+    @Test(arguments: [
+        (ResolverKind.dnsmasq, "all-servers"), (.dnsmasq, "no-negcache"), (.piHole, "all-servers"),
+        (.piHole, "no-negcache"), (.openWrt, "allservers"), (.openWrt, "nonegcache"),
+        (.unbound, "infra-keep-probing"), (.opnSense, "infra-keep-probing"),
+        (.pfSense, "infra-keep-probing"),
+    ])
+    func aLineThatReachesFurtherHasItsNote(kind: ResolverKind, option: String) throws {
+        var zone = ForwardedZone(name: "out.example.", isReverse: false)
+        zone.hasOutsideAlias = true
+        let text = try recipe(kind, adding: [zone])
+        #expect(settings(text).contains { $0.contains(option) })
+        let note = try #require(
+            text.split(separator: "\n\n").first { $0.hasPrefix("# \(option) ") })
+        #expect(note.replacing("\n# ", with: " ").contains("Without that line"))
+    }
+
+    @Test func unboundsWarningTellsTheWildcardsApart() throws {
+        let text = try recipe(.unbound)
+        #expect(text.contains("such as *.internal, keeps working"))
+        #expect(text.contains("exactly *.lab.internal ends"))
+    }
+
+    @Test func mikroTikLeavesASecondClustersEntries() throws {
+        let removals = settings(try recipe(.mikroTik, guestsOnly: [])).filter {
+            $0.contains("static remove")
+        }
+        #expect(
+            removals.contains(#"/ip dns static remove [find comment=pipam name="lab.internal"]"#))
+        #expect(removals.allSatisfy { $0.contains(/lab.internal|signed.example/) })
+    }
+
     @Test(arguments: [ResolverKind.mikroTik, .noResolver, .tailscale, .uniFi, .windows])
     func whatNeedsPort53SaysSoIfThatIsMissing(kind: ResolverKind) throws {
         let answer = ForwardingAnswer(index: 1, zones: zones, servers: [servers[0]])
@@ -111,8 +150,10 @@ import Testing
         #expect(unbound.contains("local-zone: \"0.10.in-addr.arpa\" transparent\n"))
         #expect(unbound.contains("local-zone: \"d.f.ip6.arpa\" nodefault\n"))
         #expect(unbound.contains("local-zone: \"lab.internal\" transparent\n"))
-        let bind = try recipe(.bind)
-        #expect(bind.contains("disable-empty-zone \"10.in-addr.arpa\";"))
+        // BIND would ask the internet for all other addresses of a zone around ours.
+        let bind = try recipe(.bind, adding: [.init(name: "172.in-addr.arpa.", isReverse: true)])
+        #expect(!bind.contains("disable-empty-zone \"10.in-addr.arpa\";"))
+        #expect(bind.contains("disable-empty-zone \"16.172.in-addr.arpa\";"))
         #expect(BuiltInZones.below("172.in-addr.arpa").count == 16)
     }
 

@@ -40,7 +40,8 @@ struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
             let plan = try ForwardingPlan(
                 try call.answer(from: octets),
                 guestsOnly: common.json ? CIDR.allAddresses : guestsOnly.flatMap(\.networks))
-            try StandardStreams.emit(common.json ? octets : Array(Kind.kind.recipe(plan).utf8))
+            let text = TableLayout.fitting { Kind.kind.recipe(plan) }
+            try StandardStreams.emit(common.json ? octets : Array(text.utf8))
         }
     }
 }

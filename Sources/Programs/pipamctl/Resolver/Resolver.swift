@@ -25,6 +25,14 @@ struct Resolver: AsyncParsableCommand {
         Recipe<Recipes.Windows>.self, Recipe<Recipes.WireGuard>.self,
     ]
 
+    /// Replaces a spelling that `setup --resolver` takes, such as "pihole", by the command's name.
+    static func spellingOutRecipe(in arguments: [String]) -> [String] {
+        guard arguments.count > 1, arguments[0] == _commandName, !arguments[1].hasPrefix("-"),
+            let name = try? ResolverRecipes().name(arguments[1])
+        else { return arguments }
+        return [_commandName, name] + arguments.dropFirst(2)
+    }
+
     /// `pipamctl resolver list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
@@ -76,6 +84,7 @@ struct Resolver: AsyncParsableCommand {
         var guest: String?
 
         func run() async throws {
+            defer { if let serverHint, !common.json { StandardStreams.complain(serverHint) } }
             let isAttentionNeeded = try await common.withClient { client in
                 let forwarding = try await client.answer(to: ZoneAPI.forwarding())
                 let number = try await client.publishedGuest(guest)
@@ -100,6 +109,20 @@ struct Resolver: AsyncParsableCommand {
                 return answer.needsAttention
             }
             if isAttentionNeeded { throw CommonOptions.attention }
+        }
+
+        /// For somebody who gives an address as the guest, and may mean a resolver.
+        private var serverHint: String? {
+            guard server == nil, let meant = guest.flatMap({ NameServerEndpoint($0) }),
+                let own = try? ResolverConfiguration.servers()
+            else { return nil }
+            return """
+
+                \(meant.shortText) was taken as the guest to look up at this host's resolver \
+                (\(own.map(\.shortText).joined(separator: ", "))).
+                To test a resolver at that address, run:
+                  pipamctl resolver check --server \(meant.shortText.shellWord)
+                """.printableLines
         }
     }
 }

@@ -24,13 +24,15 @@ struct DomainChange: Hashable {
 
     /// The explanation that is shown before the change.
     var text: String {
-        if isFormerInUse { return "\nOnly their guests keep names under \(former).\n" }
+        let again = "Afterwards, your resolver needs its configuration again: pipamctl resolver\n"
+        if isFormerInUse { return "\nOnly their guests keep names under \(former).\n" + again }
         guard keepsNames else {
-            return "\nNames under \(former) will no longer be answered.\n"
+            return "\nNames under \(former) will no longer be answered.\n" + again
         }
         return """
 
             Names under \(former) work until \(end): a DNAME record redirects them to \(domain).
+            \(again)Until it has that, the new names fail there, and the old ones can fail too.
 
             """
     }

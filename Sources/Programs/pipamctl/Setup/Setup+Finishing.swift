@@ -102,7 +102,7 @@ extension Setup {
         do {
             let forwarding = try await client.answer(to: ZoneAPI.forwarding())
             let plan = try ForwardingPlan(forwarding, guestsOnly: guestsOnly)
-            try StandardStreams.emit(resolver.recipe(plan))
+            try StandardStreams.emit(TableLayout.fitting { resolver.recipe(plan) })
         } catch {
             StandardStreams.complain("pipamctl: \(error)")
             throw CommonOptions.attention

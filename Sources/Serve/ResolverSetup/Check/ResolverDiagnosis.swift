@@ -11,6 +11,8 @@ struct ResolverDiagnosis {
     private var kind: ResolverKind? { findings.program.kind }
     private var record: String { findings.wanted?.text ?? "\(zone) SOA" }
     private var isShutOut: Bool { !opening.isEmpty }
+    /// Unbound stops asking a server that was silent for minutes. It often hides its version.
+    private var mayHaveGivenUp: Bool { kind ?? .unbound == .unbound }
 
     /// - `asked`: the guest's record, if the check is about one.
     func step(for asked: WantedRecord? = nil) -> ResolverCheckAnswer.Step {
@@ -52,6 +54,9 @@ struct ResolverDiagnosis {
         case .deniesParent: return denial.map { "it \($0)" }
         case .rebindingProtection: return "it removes private addresses (rebinding protection)"
         case .notValidated: return "it expects DNSSEC signatures in \(zone), which has none"
+        case .agentsUnreachable where mayHaveGivenUp:
+            return "it gets no answer about \(zone): it may have given up on pipam while the host "
+                + "was off, as Unbound does for up to 15 minutes, or have an old address of pipam"
         case .agentsUnreachable:
             return "it gets no answer about \(zone), and may have an old address of pipam"
         }
@@ -76,13 +81,14 @@ struct ResolverDiagnosis {
         case .notForwarded: recipe + (rival.map { "; if it has that already, \($0)" } ?? "")
         case .wildcard where findings.hasOurSOA: "remove its wildcard for \(zone)\(wildcardMove)"
         case .wildcard:
-            "forward the zone: \(recipe); if the wildcard is for \(zone) itself, remove it"
+            "forward the zone: \(recipe); if the wildcard is exactly *.\(zone), remove it"
                 + wildcardMove
         case .unreliable: "remove the other server for that domain, such as conditional forwarding"
         case .deniesParent, .notValidated: recipe
         case .rebindingProtection: "\(recipe); if it asks another resolver, that needs its own too"
         case .agentsUnreachable:
-            "\(recipe); if it has that already, open pipam's DNS port to it in Proxmox's firewall "
+            recipe + (mayHaveGivenUp ? ", and restart it (Unbound needs infra-keep-probing)" : "")
+                + "; if it has that already, open pipam's DNS port to it in Proxmox's firewall "
                 + "and in any between them, for UDP and TCP"
         }
     }

@@ -6,19 +6,22 @@ extension ForwardingPlan {
         let line = { (zone: Zone) in "[/\(zone.name)/]\(servers)" }
         let usable = zonesWithoutSlash
         let reverse = usable.filter { BuiltInZones.isLocallyServed($0.name) }
-        let open = reverse.isEmpty ? [] : endpoints.prefix(1).map { "#\($0)" }
         let others = usable.filter { !BuiltInZones.isLocallyServed($0.name) }
         let lines =
             Self.remarked(
-                "# Settings > DNS settings > Upstream DNS servers: add these lines, and Apply.",
+                """
+                # Settings > DNS settings > Upstream DNS servers: add these lines in place of any
+                # earlier ones for these zones, and Apply.
+                """,
                 others.map(line))
             + Self.remarked(
                 """
 
                 # Private reverse DNS servers, on the same page: add these lines, tick
                 # "Use private reverse DNS resolvers", and Apply. One line there has to
-                # be without [/ /]: leave yours, or take the # off the last one.
-                """, reverse.map(line) + open)
+                # be without [/ /]: leave yours, or add your router's address. That
+                # server gets the reverse lookups of all other private addresses.
+                """, reverse.map(line))
         let exceptions = forwardZones.flatMap { ["*.\($0.name)", $0.name] }.map {
             "\n  - {domain: '\($0)', answer: '\($0)', enabled: true}"
         }
@@ -31,6 +34,8 @@ extension ForwardingPlan {
                 + "(dhcp.local_domain_name, usually lan). If \(mainDomain) is there, move the "
                 + "guests:\n  pipamctl setup --domain \(OtherDomain.apart(from: mainDomain))",
         ]
-        return Recipe(lines: lines, notes: forwardZones.isEmpty ? [] : notes)
+        return Recipe(
+            lines: lines, removal: "delete these lines there, and Apply.",
+            notes: forwardZones.isEmpty ? [] : notes)
     }
 }

@@ -1,16 +1,21 @@
 extension ForwardingPlan {
     var bind: Recipe {
         Recipe(
-            lines: ["// 1. Into options { } of /etc/bind/named.conf.options."] + bindOptions
+            lines: [
+                "// 1. Into options { } of /etc/bind/named.conf.options, in place of what",
+                "// you pasted before. If you have a validate-except of your own, extend that.",
+            ] + bindOptions
                 + [
-                    "", "// 2. Into /etc/bind/named.conf.local, then:",
+                    "",
+                    "// 2. Into /etc/bind/named.conf.local, likewise, then:",
                     "//   named-checkconf && rndc reconfig && rndc flush",
-                ] + bindZones)
+                ] + bindZones,
+            removal: "delete both parts, and run the same commands.")
     }
 
     private var bindOptions: [String] {
         let insecure = insecureZones.map { "    \"\($0.name)\";" }
-        let empty = Set(zones.flatMap { BuiltInZones.below($0.name) + around($0) }).sorted()
+        let empty = Set(zones.flatMap { BuiltInZones.below($0.name) }).sorted()
         let names = forwardZones.map { "\"\($0.name)\";" }.joined(separator: " ")
         return Self.remarked(
             "// Do not validate these zones: they have no DS record (DNSSEC).",
@@ -23,12 +28,8 @@ extension ForwardingPlan {
                 names.isEmpty ? [] : ["//   except-from { \(names) };"])
     }
 
-    private func around(_ zone: Zone) -> [String] {
-        BuiltInZones.around(zone.name).map { [$0] } ?? []
-    }
-
-    /// A zone of the type `forward` would lose against a parent zone that BIND serves itself. The
-    /// forwarders are still needed: `server-addresses` takes no port.
+    /// A zone of the type `forward` would lose against a parent zone that BIND serves itself, even
+    /// a built-in empty one. The forwarders are still needed: `server-addresses` takes no port.
     private var bindZones: [String] {
         let forwarders = endpoints.map { "\($0.address) port \($0.port);" }.joined(separator: " ")
         let addresses = Set(endpoints.map { "\($0.address);" }).sorted().joined(separator: " ")

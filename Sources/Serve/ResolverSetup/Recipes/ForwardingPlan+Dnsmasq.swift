@@ -6,8 +6,9 @@ extension ForwardingPlan {
                 "# Write this to /etc/dnsmasq.d/pipam.conf, then:",
                 "#   dnsmasq --test && systemctl restart dnsmasq",
             ] + dnsmasqLines,
+            removal: "delete that file, and restart dnsmasq.",
             shortNames: shortNames(adding: "this line", "dhcp-option=\(searchOption)"),
-            notes: leftOut.isEmpty ? [] : ["dnsmasq cannot name \(leftOut)."])
+            notes: dnsmasqCosts + (leftOut.isEmpty ? [] : ["dnsmasq cannot name \(leftOut)."]))
     }
 
     /// OpenWrt makes the lines of its dnsmasq from these options.
@@ -16,52 +17,77 @@ extension ForwardingPlan {
             endpoints.map { "server='/\(zone.name)/\($0.text(separator: "#"))'" }
         }
         let exempt = zonesWithoutSlash.filter { !$0.isReverse }.map { "rebind_domain='\($0.name)'" }
-        var lines = ["# Run this in a shell on the router."]
+        var lines = ["# Run this in a shell on the router. It replaces what it added before."]
+        lines += openWrtCleanup
         for option in servers + exempt {
             lines += ["-q del_list", "add_list"].map { "uci \($0) dhcp.@dnsmasq[0].\(option)" }
         }
-        if endpoints.count > 1 { lines.append("uci set dhcp.@dnsmasq[0].allservers=1") }
-        if hasOutsideAlias { lines.append("uci set dhcp.@dnsmasq[0].nonegcache=1") }
+        let options = globalOptions.map { $0.name.replacing("-", with: "") }
+        lines += options.map { "uci set dhcp.@dnsmasq[0].\($0)=1" }
+        let added = (["these zones' lines"] + options).joined(separator: " and ")
         return Recipe(
             lines: lines + ["uci commit dhcp", "/etc/init.d/dnsmasq restart"],
+            removal: "delete \(added) from /etc/config/dhcp, and restart dnsmasq.",
             shortNames: shortNames(
                 adding: "this before the commit",
                 "uci add_list dhcp.lan.dhcp_option='\(searchOption)'"),
-            notes: [
+            notes: zip(options, globalOptions).map { "\($0) \($1.cost)" } + [
                 "The router does not forward its own domain (Network > DHCP and DNS > Resolve "
                     + "these locally). If that is \(mainDomain), move the guests:\n"
                     + "  pipamctl setup --domain \(OtherDomain.below(mainDomain))"
             ])
     }
 
+    /// Removes the agents' former addresses. A line that names several domains is the owner's.
+    private var openWrtCleanup: [String] {
+        ["for old in $(uci -q get dhcp.@dnsmasq[0].server); do", "  case ${old%/*#*} in"]
+            + zonesWithoutSlash.map {
+                #"    /\#($0.name)) uci del_list dhcp.@dnsmasq[0].server="$old" ;;"#
+            } + ["  esac", "done"]
+    }
+
     /// DHCP option 119, as dnsmasq writes it.
-    var searchOption: String { "option:domain-search," + searchDomains.joined(separator: ",") }
+    var searchOption: String { "option:domain-search," + wholeSearchList(separator: ",") }
 
     /// How to get short names from a resolver that may be the DHCP server too.
     func shortNames(adding place: String, _ line: String) -> String {
-        """
-        if this is your DHCP server, add \(place). Put your present search domain at the end of \
-        the list:
-          \(line)
-        Otherwise set it on each computer, on Linux in /etc/resolv.conf:
-          search \(searchList)
-        """
+        shortNames(
+            """
+            If this is your DHCP server, add \(place), or extend the search list that it has:
+              \(line)
+            Otherwise set it on each computer, on Linux in /etc/resolv.conf:
+              search \(wholeSearchList(separator: " "))
+            """)
     }
 
     /// dnsmasq's settings, with comments.
     var dnsmasqLines: [String] {
-        var lines = zonesWithoutSlash.flatMap { zone in
+        let servers = zonesWithoutSlash.flatMap { zone in
             endpoints.map { "server=/\(zone.name)/\($0.text(separator: "#"))" }
         }
-        lines += Self.remarked(
+        let exempt = Self.remarked(
             "# Allow private addresses in these zones (rebinding protection).",
             zonesWithoutSlash.filter { !$0.isReverse }.map { "rebind-domain-ok=/\($0.name)/" })
-        lines += Self.remarked(
-            "# Without this, names are missing for a minute when a host dies.",
-            endpoints.count > 1 ? ["all-servers"] : [])
-        return lines
-            + Self.remarked(
-                "# Without this, your CNAME out of pipam's zones makes dnsmasq deny its target.",
-                hasOutsideAlias ? ["no-negcache"] : [])
+        return servers + exempt
+            + Self.remarked("# This affects other names too: see below.", globalOptions.map(\.name))
+    }
+
+    /// A note for each line of `dnsmasqLines` that affects other names than ours.
+    var dnsmasqCosts: [String] { globalOptions.map { "\($0.name) \($0.cost)" } }
+
+    /// The options that dnsmasq cannot limit to a zone.
+    private var globalOptions: [(name: String, cost: String)] {
+        let allServers = """
+            sends every query of your network to all upstream servers at once, even with \
+            strict-order. A spare upstream then sees every name, and can answer before one that \
+            filters. Without that line, guests' names can fail for a minute when a host dies.
+            """
+        let noNegativeCache = """
+            makes dnsmasq forget every "no such name" at once, so it asks its upstream more \
+            often. Without that line, your CNAME out of pipam's zones makes dnsmasq deny the \
+            CNAME's target for five minutes.
+            """
+        return (endpoints.count > 1 ? [("all-servers", allServers)] : [])
+            + (hasOutsideAlias ? [("no-negcache", noNegativeCache)] : [])
     }
 }

@@ -1,22 +1,26 @@
 extension ForwardingPlan {
     /// A file in /etc/resolver takes three servers, and one port for all (resolver(5)).
+    /// Terminal's zsh takes `#` for a command, so `sh` gets the text.
     var macOS: Recipe {
         let port = endpoints.first?.port ?? NameServerEndpoint.usualPort
         let servers = endpoints.filter { $0.port == port }.prefix(3).map {
             "'nameserver \($0.address)'"
         }
         let content = (servers + ["'port \(port)'"]).joined(separator: " ")
-        let files = zonesWithoutSlash.map {
-            #"printf '%s\n' \#(content) | sudo tee /etc/resolver/\#($0.name)"#
-        }
+        let files = zonesWithoutSlash.map { "/etc/resolver/\($0.name)" }
         return Recipe(
             lines: [
-                "# Paste these commands into Terminal on each Mac.", "sudo mkdir -p /etc/resolver",
-            ]
-                + files,
-            shortNames: "add \(searchList) to System Settings > Network > Details > DNS > Search "
-                + "Domains.",
+                "# Paste all of this, from sudo down to END, into Terminal on each Mac.",
+                "mkdir -p /etc/resolver",
+            ] + files.map { #"printf '%s\n' \#(content) > \#($0)"# },
+            removal: "run:\n  sudo rm \(files.joined(separator: " "))",
+            shortNames: shortNames(
+                """
+                Enter these in System Settings > Network > Details > DNS > Search Domains. They \
+                replace the domain from DHCP, also away from home:
+                  \(wholeSearchList(separator: " "))
+                """),
             notes: ["Test it with ping. dig and nslookup do not read these files."],
-            isCheckable: false)
+            isCheckable: false, interpreter: "sudo sh")
     }
 }

@@ -8,7 +8,8 @@ extension ForwardingPlan {
                  pipamctl resolver macos
                  pipamctl resolver windows
                  pipamctl resolver systemd-resolved
-               While the Proxmox host is down, only pipam's names fail.
+               While the Proxmox host is down, only pipam's names fail. With systemd before 258,
+               mistyped names hang too, also away from home.
 
             2. Use Tailscale. Every device that runs it gets the names, also away from home.
                  pipamctl resolver tailscale
@@ -23,15 +24,18 @@ extension ForwardingPlan {
                  printf '%s\\n' bind-dynamic listen-address=NEW no-resolv server=ROUTER \\
                    > /etc/dnsmasq.d/lan.conf
                  apt install dnsmasq
+                 systemctl enable dnsmasq && systemctl restart dnsmasq
                  pipamctl resolver check --server NEW
                To keep the address, add the first command to vmbr0 in /etc/network/interfaces,
                after the word post-up. Then let the router's DHCP hand out NEW as the DNS server,
                and stop the router from announcing itself as one over IPv6.
+               To take it out, undo the router's settings, and stop dnsmasq once leases are renewed.
             """
         let port = "Windows and Tailscale ask port 53 only, and pipam has another port here."
         let warning = "Never enter pipam as a second DNS server: names would fail at random."
         return Recipe(
-            lines: [choices], shortNames: "each pipamctl resolver command above says how.",
+            lines: [choices], removal: nil,
+            shortNames: "Each pipamctl resolver command above says how.",
             notes: (usualAddresses.isEmpty ? [port] : []) + [warning])
     }
 }

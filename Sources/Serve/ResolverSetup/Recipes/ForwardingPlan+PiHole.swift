@@ -1,12 +1,33 @@
 extension ForwardingPlan {
-    /// Pi-hole's resolver is dnsmasq. Its own setting `dns.revServers` accepts only networks, with
-    /// one server for each.
-    var piHole: Recipe {
-        let settings = dnsmasqLines.filter { !$0.hasPrefix("#") }
+    /// For a person: the lines, and their place in Pi-hole's web page.
+    var piHoleByHand: Recipe {
+        let place = """
+            # In Pi-hole's web page, switch Settings from Basic to Expert, and open All settings >
+            # Miscellaneous. Add these lines to misc.dnsmasq_lines, in place of any earlier ones for
+            # these zones, then Save & Apply:
+            """
+        let ownDomain = """
+            If Pi-hole's own domain (dns.domain.name) is one of these zones, also turn \
+            dns.domain.local off.
+            """
+        let script =
+            "For a script that does all this, run this with the same options:\n"
+            + "  pipamctl resolver pi-hole | cat"
+        return piHoleRecipe(
+            [place] + piHoleSettings
+                + Self.remarked(
+                    "\n# Under All settings > DNS, add this to dns.revServers:",
+                    piHoleReservedZones.map(\.entry)),
+            notes: [ownDomain, script])
+    }
+
+    /// For a shell on the Pi-hole.
+    var piHoleScript: Recipe {
+        let settings = piHoleSettings
         // Our former lines: those for these zones, and those that lead to these agents.
         let replaced =
             [
-                "^(server|rebind-domain-ok)=/\(Self.pattern(zonesWithoutSlash.map(\.name)))/",
+                "^(server|rebind-domain-ok)=/\(Self.pattern(zonesWithoutSlash.map(\.name)))/[^/]*$",
                 "^server=.*/\(Self.pattern(endpoints.map { $0.text(separator: "#") }))$",
             ] + settings.filter { !$0.contains("=") }.map { "^\($0)$" }
         let list = """
@@ -14,14 +35,26 @@ extension ForwardingPlan {
             \(settings.map { "  \"\($0)\"" }.joined(separator: ",\n"))
             ]'
             """
+        return piHoleRecipe([Self.piHoleFunctions] + piHoleExceptions + [list], notes: [])
+    }
+
+    /// Pi-hole's resolver is dnsmasq. Its own setting `dns.revServers` accepts only networks, with
+    /// one server for each.
+    private var piHoleSettings: [String] { dnsmasqLines.filter { !$0.hasPrefix("#") } }
+
+    private func piHoleRecipe(_ lines: [String], notes: [String]) -> Recipe {
+        let docker = """
+            If Docker sets FTLCONF_misc_dnsmasq_lines, add the lines for misc.dnsmasq_lines there \
+            instead, separated by semicolons.
+            """
+        let lists =
+            "misc.dnsmasq_lines" + (piHoleReservedZones.isEmpty ? "" : " and dns.revServers")
         return Recipe(
-            lines: [Self.piHoleFunctions] + piHoleExceptions + [list],
+            lines: lines,
+            removal: "delete the lines from \(lists), and turn dns.domain.local on if it was.",
             shortNames: shortNames(
                 adding: "this to misc.dnsmasq_lines", "dhcp-option=\(searchOption)"),
-            notes: [
-                "If Docker sets FTLCONF_misc_dnsmasq_lines, add the quoted lines there instead, "
-                    + "separated by semicolons."
-            ])
+            notes: dnsmasqCosts + notes + [docker])
     }
 
     /// Each write restarts FTL, which then saves the settings that it has read. A second write in
@@ -36,7 +69,7 @@ extension ForwardingPlan {
             kept=$(pihole-FTL --config "$1" | tr -d ' "\n')
             [ "$kept" = "$wanted" ] && return
           done
-          echo "Pi-hole did not keep $1" >&2; false
+          echo "Pi-hole did not keep $1; set it in its web page, under All settings" >&2; false
         }
         ftl_add() {
           old=$(pihole-FTL --config "$1") || return
@@ -46,23 +79,30 @@ extension ForwardingPlan {
         }
         """#
 
-    /// Pi-hole forwards its own domain only with `dns.domain.local` off. Since 6.2 it forwards
-    /// `home.arpa` and `internal` only if an entry of `dns.revServers` has that domain. The entry
-    /// needs a network too, and an agent's own address takes no other reverse name away.
+    /// Pi-hole forwards its own domain only with `dns.domain.local` off.
     private var piHoleExceptions: [String] {
         let names = forwardZones.map(\.name)
-        guard let agent = endpoints.first, !names.isEmpty else { return [] }
+        guard !names.isEmpty else { return [] }
         let own = """
             case $(pihole-FTL --config dns.domain.name) in
               \(names.joined(separator: "|"))) ftl_set dns.domain.local false ;;
             esac
             """
         return [own]
-            + names.filter(["home.arpa", "internal"].contains).map { zone in
-                let network = "\(agent.address)/\(agent.isIPv6 ? 128 : 32)"
-                let entry = "true,\(network),\(agent.text(separator: "#")),\(zone)"
-                return "ftl_add dns.revServers '/(32|128),.*,\(zone)$' '[\"\(entry)\"]'"
+            + piHoleReservedZones.map { zone, entry in
+                "ftl_add dns.revServers '/(32|128),.*,\(zone)$' '[\"\(entry)\"]'"
             }
+    }
+
+    /// Since 6.2, Pi-hole forwards `home.arpa` and `internal` only if an entry of `dns.revServers`
+    /// has that domain. The entry needs a network too, and an agent's own address takes no other
+    /// reverse name away.
+    private var piHoleReservedZones: [(zone: String, entry: String)] {
+        guard let agent = endpoints.first else { return [] }
+        let network = "\(agent.address)/\(agent.isIPv6 ? 128 : 32)"
+        return forwardZones.map(\.name).filter(["home.arpa", "internal"].contains).map { zone in
+            (zone, "true,\(network),\(agent.text(separator: "#")),\(zone)")
+        }
     }
 
     /// An extended regular expression for any of these names or addresses.

@@ -9,7 +9,8 @@ extension ForwardingPlan {
         for zone in zones {
             lines += ["    - zone: '\(zone.name)'", "      forwarders: [\(forwarders)]"]
         }
-        guard !insecureZones.isEmpty else { return Recipe(lines: lines) }
+        let removal = "delete that file, and restart pdns-recursor."
+        guard !insecureZones.isEmpty else { return Recipe(lines: lines, removal: removal) }
         lines += [
             "# Do not validate these zones: they have no DS record.", "dnssec:",
             "  negative_trustanchors:",
@@ -17,7 +18,7 @@ extension ForwardingPlan {
         for zone in insecureZones {
             lines += ["    - name: '\(zone.name)'", "      reason: pipam"]
         }
-        return Recipe(lines: lines)
+        return Recipe(lines: lines, removal: removal)
     }
 
     /// The settings as `name=value` lines; those for DNSSEC have to be in Lua.
@@ -36,6 +37,7 @@ extension ForwardingPlan {
         return Recipe(
             lines: lines
                 + Self.remarked(remark, insecureZones.map { "addNTA('\($0.name)', 'pipam')" })
-                + ["", "# Then: systemctl restart pdns-recursor"])
+                + ["", "# Then: systemctl restart pdns-recursor"],
+            removal: "delete that file and any addNTA lines for pipam, and restart pdns-recursor.")
     }
 }

@@ -2,19 +2,60 @@ extension ForwardingPlan {
     /// A static entry of RouterOS forwards to one address, or to a named list of them.
     var mikroTik: Recipe {
         atUsualPort("RouterOS") { addresses in
-            Recipe(
-                lines: [
-                    "# Paste this into the router's terminal. It replaces what it added before.",
-                    "/ip dns static remove [find comment=pipam]",
-                    "/ip dns forwarders remove [find name=pipam]",
-                    "/ip dns forwarders add name=pipam dns-servers="
-                        + addresses.joined(separator: ","),
-                ]
-                    + zones.map {
-                        "/ip dns static add name=\"\($0.name)\" type=FWD match-subdomain=yes "
-                            + "forward-to=pipam comment=pipam"
-                    } + ["/ip dns cache flush"])
+            let list = Self.forwarderList(for: zones[0])
+            var lines = [
+                "# Paste this into the router's terminal. It replaces what it added before."
+            ]
+            lines += mikroTikCleanup
+            lines.append(
+                "/ip dns forwarders add name=\(list) dns-servers="
+                    + addresses.joined(separator: ","))
+            lines += zones.map {
+                "/ip dns static add name=\"\($0.name)\" type=FWD match-subdomain=yes "
+                    + "forward-to=\(list) comment=pipam"
+            }
+            lines += Self.remarked(
+                "# The first entry that matches counts, so get ahead of a parent's wildcard.",
+                forwardZones.compactMap(Self.moveAheadOfParents))
+            let wildcard = """
+                A wildcard with regexp= goes before all these entries. If one covers \
+                \(mainDomain), write it with name= and match-subdomain=yes, and paste this again.
+                """
+            return Recipe(
+                lines: lines + ["/ip dns cache flush"],
+                removal: "run:\n  /ip dns static remove [find comment=pipam forward-to=\(list)]; "
+                    + "/ip dns forwarders remove [find name=\(list)]",
+                notes: [wildcard])
         }
+    }
+
+    /// The list of agents is named after the first zone, so a second cluster has another.
+    private static func forwarderList(for zone: Zone) -> String {
+        "pipam-" + zone.name.replacing(".", with: "-").replacing("/", with: "-")
+    }
+
+    /// Any of the zones may have been the first before. Up to 0.6.0, the list was named `pipam`.
+    private var mikroTikCleanup: [String] {
+        zones.flatMap { zone in
+            let list = Self.forwarderList(for: zone)
+            return [
+                "/ip dns static remove [find comment=pipam name=\"\(zone.name)\"]",
+                "/ip dns static remove [find comment=pipam forward-to=\(list)]",
+                "/ip dns forwarders remove [find name=\(list)]",
+            ]
+        } + [
+            ":if ([:len [/ip dns static find forward-to=pipam]] = 0) "
+                + "do={ /ip dns forwarders remove [find name=pipam] }"
+        ]
+    }
+
+    /// The top of the list would also be ahead of the owner's own entries within the zone.
+    private static func moveAheadOfParents(_ zone: Zone) -> String? {
+        guard !zone.parents.isEmpty else { return nil }
+        let names = zone.parents.map { "name=\"\($0)\"" }.joined(separator: " or ")
+        return ":foreach parent in=[:pick [/ip dns static find where \(names)] 0 1] "
+            + "do={ /ip dns static move [find comment=pipam name=\"\(zone.name)\"] "
+            + "destination=$parent }"
     }
 
     /// UniFi has only its web pages for this.
@@ -23,8 +64,9 @@ extension ForwardingPlan {
             Recipe(
                 lines: [
                     "# In the gateway's settings, create a DNS record of the type Forward Domain",
-                    "# for each line: its domain name, and its DNS server.",
-                ] + zones.flatMap { zone in addresses.map { "\(zone.name)  \($0)" } })
+                    "# for each line: its domain name, and its DNS server. Delete earlier ones.",
+                ] + zones.flatMap { zone in addresses.map { "\(zone.name)  \($0)" } },
+                removal: "delete these records.")
         }
     }
 }

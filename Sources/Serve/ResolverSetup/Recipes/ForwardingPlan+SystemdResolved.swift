@@ -5,8 +5,7 @@ extension ForwardingPlan {
     var systemdResolved: Recipe {
         let servers = endpoints.map(\.description).joined(separator: " ")
         // With a tilde, a domain is not searched for short names.
-        let routed = zones.map(\.name).filter { !searchDomains.contains($0) }.map { "~\($0)" }
-        let domains = (searchDomains + routed).joined(separator: " ")
+        let domains = zones.map { "~\($0.name)" }.joined(separator: " ")
         let files = """
             # systemd 258 and later: write this to /etc/systemd/dns-delegate.d/pipam.dns-delegate,
             # then: systemctl restart systemd-resolved
@@ -15,9 +14,16 @@ extension ForwardingPlan {
             Domains=\(domains)
 
             # Before 258: write this to /etc/systemd/resolved.conf.d/pipam.conf, then the same.
+            # This form affects other names too: see below.
             [Resolve]
             DNS=\(servers)
             Domains=\(domains)
+            """
+        let cost = """
+            With the second form, pipam's address also gets a copy of all queries for public \
+            names, in any network. While the host is off or you are away from home, a name that \
+            does not exist then hangs for 10 seconds or more. Names that exist are as quick as \
+            before. To avoid this, leave that file out, and let your resolver forward the zones.
             """
         let links = """
             Before 258 this works only if your other DNS servers belong to a link, as with DHCP. \
@@ -29,7 +35,22 @@ extension ForwardingPlan {
             built-in list of private reverse zones, internal, lan and home.arpa.
             """
         return Recipe(
-            lines: [files], shortNames: "the line Domains makes it search \(searchList).",
-            notes: [links] + (insecureZones.isEmpty ? [] : [anchors]), isCheckable: false)
+            lines: [files],
+            removal: "delete the files that you wrote, and restart systemd-resolved.",
+            shortNames: resolvedShortNames,
+            notes: [cost, links] + (insecureZones.isEmpty ? [] : [anchors]), isCheckable: false)
+    }
+
+    /// The system's search domains go before those of links. A link's search domain also sends the
+    /// domain's queries to that link's servers.
+    private var resolvedShortNames: String {
+        """
+        Give your home connection these search domains, with its present domain, such as lan, \
+        first:
+          nmcli connection modify CONNECTION ipv4.dns-search \(wholeSearchList(separator: ","))
+        If a wildcard covers either domain, it would then answer for guests. Use full names \
+        instead, or write \(searchList) without its ~ in the line Domains, which searches it \
+        first. \(Self.costOfSearchingFirst) Away from home they always do.
+        """
     }
 }

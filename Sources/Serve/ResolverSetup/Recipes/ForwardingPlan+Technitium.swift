@@ -25,6 +25,7 @@ extension ForwardingPlan {
             had. By hand: Zones > Add Zone > Conditional Forwarder Zone for each zone, without \
             DNSSEC validation, then an FWD record for each further address.
             """
-        return Recipe(lines: [script], notes: [note])
+        return Recipe(
+            lines: [script], removal: "delete these forwarder zones under Zones.", notes: [note])
     }
 }

@@ -2,15 +2,17 @@ extension ForwardingPlan {
     var unbound: Recipe {
         unboundRecipe(
             "# Write this to /etc/unbound/unbound.conf.d/pipam.conf, then:",
-            "#   unbound-checkconf && systemctl restart unbound")
+            "#   unbound-checkconf && systemctl restart unbound",
+            removal: "delete that file, and restart Unbound.")
     }
 
     /// OPNsense reads Unbound's own files in addition to the settings of its web pages.
     var opnSense: Recipe {
         var recipe = unboundRecipe(
             "# Write this to /usr/local/etc/unbound.opnsense.d/pipam.conf, then:",
-            "#   configctl unbound check && configctl unbound restart")
-        recipe.notes = [
+            "#   configctl unbound check && configctl unbound restart",
+            removal: "delete that file, and restart Unbound.")
+        recipe.notes += [
             "OPNsense forwards its own domain to its Dnsmasq (Unbound DNS > Query Forwarding), "
                 + "and that goes first. If its domain is \(mainDomain), move the guests:\n"
                 + "  pipamctl setup --domain \(OtherDomain.below(mainDomain))"
@@ -21,21 +23,47 @@ extension ForwardingPlan {
     /// The DNS Resolver of pfSense is Unbound.
     var pfSense: Recipe {
         unboundRecipe(
-            "# Services > DNS Resolver > Display Custom Options: add this, Save and Apply Changes.")
+            "# Services > DNS Resolver > Display Custom Options: add this at the end, in place of",
+            "# what you pasted before. Then Save and Apply Changes.",
+            removal: "delete these lines there, Save and Apply Changes.")
     }
 
-    /// Of two `local-zone` lines for one name the last counts, so ours may end an owner's wildcard.
-    private func unboundRecipe(_ place: String...) -> Recipe {
-        let warning = Self.remarked(
-            "# If Unbound has a wildcard for the domain, this disables it. To keep it, run:",
-            forwardZones.filter { !$0.hasWildcard }.map {
-                "#   pipamctl record add '*.\($0.name)' A PROXY-ADDRESS"
-            })
-        return Recipe(lines: warning + place + unboundClauses)
+    private func unboundRecipe(_ place: String..., removal: String) -> Recipe {
+        let probing = """
+            infra-keep-probing applies to all servers: Unbound keeps sending a query now and then \
+            to any that is down. Without that line, guests' names can fail for 15 more minutes \
+            after the host was off.
+            """
+        // Of two `local-zone` lines for one name the last counts, so ours may end a wildcard.
+        let exposed = forwardZones.filter { !$0.hasWildcard }
+        guard !exposed.isEmpty else {
+            return Recipe(lines: place + unboundClauses, removal: removal, notes: [probing])
+        }
+        let wildcards = exposed.map { "*.\($0.name)" }.joined(separator: " or ")
+        let warning = "# If Unbound has a wildcard for exactly \(wildcards), first see below."
+        return Recipe(
+            lines: [warning] + place + unboundClauses, removal: removal,
+            notes: [wildcardNote(about: exposed), probing])
+    }
+
+    private func wildcardNote(about exposed: [Zone]) -> String {
+        let ours = zones.map(\.name)
+        let parent = exposed.flatMap(\.parents).first { !ours.contains($0) }
+        let harmless = parent.map {
+            "A wildcard further up, such as *.\($0), keeps working: do nothing.\n"
+        }
+        return (harmless ?? "")
+            + exposed.map { zone in
+                "Only a wildcard for exactly *.\(zone.name) ends. If you have that, move it "
+                    + "to pipam:\n  pipamctl record add '*.\(zone.name)' A PROXY-ADDRESS\n"
+            }.joined()
     }
 
     private var unboundClauses: [String] {
-        var lines = ["server:"]
+        var lines = [
+            "server:", "    # Notice that a host is back. This affects other names too: see below.",
+            "    infra-keep-probing: yes",
+        ]
         lines += Self.remarked(
             "    # Allow private addresses in these zones (rebinding protection).",
             forwardZones.map { "    private-domain: \"\($0.name)\"" })

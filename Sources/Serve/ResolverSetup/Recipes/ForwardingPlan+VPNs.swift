@@ -14,11 +14,14 @@ extension ForwardingPlan {
                 "  nameservers:", "    split:",
             ]
             lines += zones.map { "      \($0): [\(list(addresses))]" }
-            lines.append("  search_domains: [\(list(searchDomains))]")
             return Recipe(
-                lines: lines,
-                shortNames: "in the admin console, add \(searchList) to DNS > Search domains. "
-                    + "Headscale's lines do that already.",
+                lines: lines, removal: "delete these name servers there.",
+                shortNames: shortNames(
+                    """
+                    Enter these under DNS > Search domains, or in Headscale's dns.search_domains. \
+                    Devices search them before the domain of the network that they are in:
+                      \(wholeSearchList(separator: " "))
+                    """),
                 notes: Self.tailscaleNotes, isCheckable: false)
         }
     }
@@ -29,8 +32,9 @@ extension ForwardingPlan {
         home that forwards IP, run this with the networks from pipamctl network list. Keep any \
         routes that it has. Then approve them in the admin console:
           tailscale set --advertise-routes=NETWORK,NETWORK
-        Linux clients also need:
+        Only Linux clients that travel, such as laptops, also need:
           tailscale set --accept-routes
+        Do not run that on a machine that stays at home: it would stop answering on your LAN.
         """,
         """
         Proxmox's firewall has to admit that machine, or 100.64.0.0/10 if Tailscale runs on the \
@@ -43,9 +47,16 @@ extension ForwardingPlan {
         Recipe(
             lines: [
                 "# Add this to [Interface] on each device, with the address of your resolver.",
-                "DNS = " + (["RESOLVER-ADDRESS"] + searchDomains).joined(separator: ", "),
-            ], shortNames: "the domain in that line is the search domain.",
+                "# If a line DNS names that resolver already, keep it as it is.",
+                "DNS = RESOLVER-ADDRESS",
+            ], removal: "delete that line, or put back the one that you had.",
+            shortNames: shortNames(
+                "Add a search list to that line:\n"
+                    + "  DNS = RESOLVER-ADDRESS, \(wholeSearchList(separator: ", "))"),
             notes: [
+                "While the tunnel is up, that resolver gets all queries. The local names of a "
+                    + "network that you visit then fail, and all names do if your home is offline. "
+                    + "Without the line, you reach guests only by their addresses.",
                 "Do not enter pipam's address: WireGuard sends all queries there, and pipam "
                     + "answers only for its own zones. Your resolver has to forward them to pipam, "
                     + "and to listen at port 53. To set that up:\n  pipamctl resolver",

@@ -2,34 +2,40 @@ import Control
 import TerminalText
 
 /// What to paste into one kind of resolver, and the notes that follow it as comments.
+///
+/// The lines change only how pipam's zones resolve. If one has to reach further, a note says what
+/// it costs, and what happens without it.
 struct Recipe {
     private static let width = 88
 
     /// With comments that say where they belong.
     let lines: [String]
-    /// How to get short names; `nil` if that is up to the DHCP server.
+    /// How to undo the lines, as the end of a sentence; `nil` if they change nothing.
+    let removal: String?
+    /// How to get short names, and what that costs; `nil` if it is up to the DHCP server.
     var shortNames: String?
     /// Paragraphs, which are wrapped. A line that begins with a blank stays whole, to be copied.
     var notes: [String] = []
     /// The names reach clients through a resolver that pipam can check.
     var isCheckable = true
+    /// A shell command that gets all of the text, notes included, as a here-document.
+    var interpreter: String?
 
     func text(for kind: ResolverKind, _ plan: ForwardingPlan) -> String {
-        let short =
-            shortNames ?? "let your DHCP server hand out the search list \(plan.searchList) "
-            + "(option 119). Or set it on each computer, on Linux in /etc/resolv.conf:\n"
-            + "  search \(plan.searchList)"
+        let short = "Short names (ssh web1) are optional. " + (shortNames ?? plan.shortNamesByDHCP)
         let check =
             isCheckable
             ? "Then test it on a Proxmox host:\n  pipamctl resolver check --server RESOLVER-ADDRESS"
             : "pipam cannot test this for you. To hide its reminder:\n  pipamctl resolver dismiss"
         let comment = { (line: String) in "\(kind == .bind ? "//" : "#") \(line.printable)" }
+        let undoing = removal.map { ["To take it out, \($0)"] } ?? []
         let closing = kind == .noResolver ? [] : plan.omissions(for: kind) + [check]
-        let paragraphs = (["Short names (ssh web1): \(short)"] + notes + closing).map { paragraph in
+        let paragraphs = (notes + undoing + [short] + closing).map { paragraph in
             paragraph.split(separator: "\n").flatMap(Self.wrapped).map(comment)
         }
         let title = kind == .noResolver ? [] : [comment("\(kind.title): \(plan.summary).")]
-        return ([title + lines] + paragraphs).joined(separator: [""]).map { $0 + "\n" }.joined()
+        let all = ([title + lines] + paragraphs).joined(separator: [""]).map { $0 + "\n" }.joined()
+        return interpreter.map { "\($0) <<'END'\n\(all)END\n" } ?? all
     }
 
     private static func wrapped(_ line: Substring) -> [String] {
@@ -86,12 +92,13 @@ extension ForwardingPlan {
     /// The recipe for a program that asks port 53 only, or why there is none.
     func atUsualPort(_ program: String, _ recipe: (_ addresses: [String]) -> Recipe) -> Recipe {
         guard usualAddresses.isEmpty else { return recipe(usualAddresses) }
-        return Recipe(lines: [
-            "# \(program) asks port 53 only, and pipam answers at "
-                + endpoints.map(\.description).joined(separator: ", ") + ".",
-            "# Give pipam an address whose port 53 is free: pipamctl setup --listen ADDRESS",
-            "# Or point \(program) at a resolver that forwards to pipam: pipamctl resolver",
-        ])
+        return Recipe(
+            lines: [
+                "# \(program) asks port 53 only, and pipam answers at "
+                    + endpoints.map(\.description).joined(separator: ", ") + ".",
+                "# Give pipam an address whose port 53 is free: pipamctl setup --listen ADDRESS",
+                "# Or point \(program) at a resolver that forwards to pipam: pipamctl resolver",
+            ], removal: nil)
     }
 
     /// The lines below a remark; empty if there are no lines.
