@@ -165,7 +165,9 @@ let platform: [Target] = [
     part("Platform/Sockets"),
     part("Platform/GuardedFiles", "CSystemCalls"),
     part("Platform/InternationalNames", "CIDN2"),
-    part("Platform/Workbooks", "CMinizip", "CExpat"),
+    part("Platform/Workbooks", "CMinizip", "XMLReading"),
+    part("Platform/XMLReading", "CExpat"),
+    part("Platform/HardwareDatabase", "CSystemd"),
     .target(
         name: "DNSWire", dependencies: ["OpenSSL"], path: "Sources/Platform/DNSWire",
         swiftSettings: strict),
@@ -187,7 +189,7 @@ func library(_ name: String) -> Target {
 
 let system: [Target] = [
     library("CLDNS"), library("CIDN2"), library("COpenSSL"), library("CYAML"), library("CJansson"),
-    library("CMinizip"), library("CExpat"), library("CEtcdRaft"),
+    library("CMinizip"), library("CExpat"), library("CSystemd"), library("CEtcdRaft"),
     .plugin(name: "BuildEngine", capability: .buildTool()),
     .target(name: "CCurl", path: "Sources/System/CCurl", linkerSettings: [.linkedLibrary("curl")]),
     .target(name: "CSystemCalls", path: "Sources/System/CSystemCalls"),
@@ -243,7 +245,7 @@ let agent: [Target] = [
         "Planning", "SmartProxy", "HTTPServer", "OpenSSL", "Threads", "Sockets", log, lifecycle),
     part(
         "Agent/Imports", "Inventory", "Records", "Zones", "ClusterState", "Nameserver", "Control",
-        "InternationalNames", "TerminalText", "Documents", "Workbooks"),
+        "InternationalNames", "TerminalText", "Documents", "Workbooks", "XMLReading"),
     part(
         "Agent/Operations", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles",
@@ -257,7 +259,8 @@ let agent: [Target] = [
         "GuestObservation", "Provisioning", "Operations", "GuardedFiles", "Inventory", "Records",
         "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox",
         "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire", "WebServing",
-        "OpenSSL", "TerminalText", "Threads", "AddressTags", log, lifecycle, unixSignals),
+        "OpenSSL", "TerminalText", "Threads", "AddressTags", "HardwareDatabase", log, lifecycle,
+        unixSignals),
 ]
 
 let programs: [Target] = [

@@ -127,7 +127,9 @@ enum ImportRules {
         Target(.platform, "Sockets"),
         Target(.platform, "GuardedFiles", ["CSystemCalls"]),
         Target(.platform, "InternationalNames", ["CIDN2"]),
-        Target(.platform, "Workbooks", ["CMinizip", "CExpat"]),
+        Target(.platform, "Workbooks", ["CMinizip", "XMLReading"]),
+        Target(.platform, "XMLReading", ["CExpat"]),
+        Target(.platform, "HardwareDatabase", ["CSystemd"]),
         Target(.platform, "DnstapMessages", ["SwiftProtobuf"]),
         Target(.platform, "HTTPClient", ["OpenSSL", "Threads", "CCurl", "CJansson"]),
         Target(
@@ -137,6 +139,7 @@ enum ImportRules {
             ])),
         Target(.system, "CLDNS"),
         Target(.system, "CIDN2"),
+        Target(.system, "CSystemd"),
         Target(.system, "COpenSSL"),
         Target(.system, "CEtcdRaft"),
         Target(.system, "CCurl"),
@@ -227,7 +230,7 @@ enum ImportRules {
             .agent, "Imports",
             [
                 "Inventory", "Records", "Zones", "ClusterState", "Nameserver", "Control",
-                "InternationalNames", "TerminalText", "Documents", "Workbooks",
+                "InternationalNames", "TerminalText", "Documents", "Workbooks", "XMLReading",
             ]),
         Target(
             .agent, "Operations",
@@ -249,7 +252,7 @@ enum ImportRules {
                 "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox",
                 "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire",
                 "WebServing", "OpenSSL", "TerminalText", "Threads", "Logging", "ServiceLifecycle",
-                "UnixSignals", "AddressTags",
+                "UnixSignals", "AddressTags", "HardwareDatabase",
             ]),
         Target(
             .programs, "pipam",

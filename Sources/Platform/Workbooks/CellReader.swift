@@ -1,3 +1,5 @@
+import XMLReading
+
 /// Collects the shared strings of a workbook, and then the cells of its sheets.
 final class CellReader {
     private let styles: CellStyles

@@ -1,3 +1,5 @@
+import XMLReading
+
 /// Collects the number formats of a workbook's styles, and the day from which its dates count.
 final class CellStyles {
     private var formats = CellStyles.builtIn.mapValues(NumberFormat.init)

@@ -1,3 +1,5 @@
+import XMLReading
+
 /// The cells of an .xlsx file (ECMA-376), as a spreadsheet shows them. A formula counts with its
 /// stored result.
 package struct Workbook: Sendable {

@@ -2,19 +2,21 @@ import CExpat
 import Glibc
 
 /// Reads an XML document with expat. Names lose the prefixes of their namespaces.
-final class XMLReader {
-    enum Event {
+package final class XMLReader {
+    /// A tag.
+    package enum Event {
         case start(String, Attributes)
         /// The end of an element, with the text since the tag before.
         case end(String, text: String)
     }
 
     /// The attributes of a tag. They can be read only while its event is handled.
-    struct Attributes {
+    package struct Attributes {
         /// Names and values in turn, up to a null pointer.
         fileprivate let pairs: UnsafeMutablePointer<UnsafePointer<CChar>?>
 
-        subscript(name: String) -> String? {
+        /// The value of an attribute; `nil` if the tag does not have it.
+        package subscript(name: String) -> String? {
             var pair = pairs
             while let key = pair[0], let value = pair[1] {
                 if XMLReader.localName(key) == name { return String(cString: value) }
@@ -24,18 +26,32 @@ final class XMLReader {
         }
     }
 
+    /// The document is malformed, nested too deeply, or has a DTD, whose entities could make it
+    /// larger than it is.
+    package struct Mistake: Error {
+        /// Where reading stopped; the first line is 1.
+        package let line: Int
+    }
+
     private let parser: XML_Parser
-    private let handle: (Event) -> Void
+    private let handle: (Event, _ line: Int) -> Void
     private var text: [UInt8] = []
     private var depth = 0
 
     private static let depthLimit = 64
 
-    /// Passes each tag to `handle`. Returns false if the document is malformed, nested too deeply,
-    /// or has a DTD, whose entities could make it larger than it is.
-    static func read(_ octets: [UInt8], handle: @escaping (Event) -> Void) -> Bool {
+    private var line: Int { Int(clamping: XML_GetCurrentLineNumber(parser)) }
+
+    /// Passes each tag to `handle`. Returns false if the document has a `Mistake`.
+    package static func read(_ octets: [UInt8], handle: @escaping (Event) -> Void) -> Bool {
+        (try? readWithLines(octets) { event, _ in handle(event) }) != nil
+    }
+
+    static func readWithLines(_ octets: [UInt8], handle: @escaping (Event, _ line: Int) -> Void)
+        throws(Mistake)
+    {
         guard let count = Int32(exactly: octets.count), let parser = XML_ParserCreate(nil) else {
-            return false
+            throw Mistake(line: 1)
         }
         let reader = XMLReader(parser, handle: handle)
         defer { withExtendedLifetime(reader) { XML_ParserFree(parser) } }
@@ -46,12 +62,13 @@ final class XMLReader {
             XMLReader.at($0)?.text += UnsafeRawBufferPointer(start: $1, count: Int($2))
         }
         XML_SetStartDoctypeDeclHandler(parser) { data, _, _, _, _ in XMLReader.at(data)?.stop() }
-        return octets.withUnsafeBytes {
+        let status = octets.withUnsafeBytes {
             XML_Parse(parser, $0.baseAddress?.assumingMemoryBound(to: CChar.self), count, 1)
-        } == XML_STATUS_OK
+        }
+        guard status == XML_STATUS_OK else { throw Mistake(line: reader.line) }
     }
 
-    private init(_ parser: XML_Parser, handle: @escaping (Event) -> Void) {
+    private init(_ parser: XML_Parser, handle: @escaping (Event, Int) -> Void) {
         (self.parser, self.handle) = (parser, handle)
     }
 
@@ -67,13 +84,13 @@ final class XMLReader {
         depth += 1
         guard depth <= Self.depthLimit, let name, let pairs else { return stop() }
         text.removeAll(keepingCapacity: true)
-        handle(.start(Self.localName(name), Attributes(pairs: pairs)))
+        handle(.start(Self.localName(name), Attributes(pairs: pairs)), line)
     }
 
     private func end(_ name: UnsafePointer<CChar>?) {
         depth -= 1
         guard let name else { return }
-        handle(.end(Self.localName(name), text: String(decoding: text, as: UTF8.self)))
+        handle(.end(Self.localName(name), text: String(decoding: text, as: UTF8.self)), line)
         text.removeAll(keepingCapacity: true)
     }
 
