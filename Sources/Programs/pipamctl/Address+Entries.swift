@@ -134,12 +134,12 @@ extension Address {
             commandName: "import",
             abstract: "Add and update address entries from a spreadsheet or hosts file.",
             discussion: """
-                It reads hosts files, Pi-hole's lists, static leases of OpenWrt and MikroTik, \
-                Markdown tables, .xlsx workbooks, and CSV, also as phpIPAM and NetBox export it. A \
-                device's further names become its aliases, and names at a guest's or host's \
-                address become records. A row with an entry's name and MAC address moves it. \
-                Nothing is removed, and each address that is left out is listed. On a terminal it \
-                shows what would change, and asks.
+                It reads hosts files, Pi-hole's lists, static leases of OPNsense, pfSense, \
+                OpenWrt, MikroTik, Kea and ISC dhcpd, Markdown tables, .xlsx workbooks, and CSV, \
+                also as phpIPAM and NetBox export it. A device's further names become its aliases, \
+                and names at a guest's or host's address become records. A row with an entry's \
+                name and MAC address moves it. Nothing is removed, and each address that is left \
+                out is listed. On a terminal it shows what would change, and asks.
                 """)
 
         @OptionGroup var common: CommonOptions

@@ -10,7 +10,12 @@ extension EditAnswer {
         let entry =
             outcome == .unchanged ? address.map { "The entry has the address \($0).\n" } : nil
         return start + (tables ?? []).text + report.text + (entry ?? "")
-            + section("Warnings", warnings + (report.warnings ?? [])) + differingText
+            + section("Warnings", shownWarnings + (report.warnings ?? [])) + differingText
+    }
+
+    private var shownWarnings: [String] {
+        guard TableLayout.current.isTerminal, let warningSummary else { return warnings }
+        return warningSummary + ["to list each line, add: --dry-run | less"]
     }
 
     /// The same for a problem that is muted or unmuted, whose code and subject only scripts need.

@@ -11,20 +11,18 @@ extension HostList {
     /// - `columns`: the user's roles for columns, such as "Service=name,3=unused".
     package init(addressesIn octets: [UInt8], columns: String? = nil) throws(ControlError) {
         let format = OtherFileFormat(of: try PlainText.octets(of: octets))
+        if columns == nil, let leases = try HostList(leasesIn: octets, format) {
+            self = leases
+            return
+        }
         if let format, columns == nil, let settings = try Self.settings(in: octets, format) {
             self.init()
             records = settings.records + settings.furtherRecords
-            for remark in settings.omissions { report.add(remark.reason, line: remark.line) }
+            report = settings.omissions
             if records.isEmpty { return }
         } else {
             try self.init(octets, columns: columns)
-            if let format, [.json, .dhcpServer, .firewall, .webPage].contains(format),
-                !hasHeader || hosts.isEmpty
-            {
-                throw .invalid(
-                    "the file is \(format.rawValue), and no list of addresses",
-                    remedy: OtherFileFormat.sheetRemedy)
-            }
+            try checkIsList(octets, format)
         }
         if let (line, problem, remedy) = mistakes.first {
             throw .invalid("\(report.place(of: line)): \(problem)", remedy: remedy)
@@ -63,10 +61,34 @@ extension HostList {
             return read
         }
         guard read.isRecognised else { return nil }
-        throw .invalid(
+        throw noHosts(remark: read.omissions.warnings.first)
+    }
+
+    /// The refusal of settings without hosts, with the first remark about them.
+    static func noHosts(remark: String?) -> ControlError {
+        .invalid(
             "these settings have no static lease or name that pipam reads"
-                + (read.omissions.first.map { "; line \($0.line): \($0.reason)" } ?? ""),
+                + (remark.map { "; \($0)" } ?? ""),
             remedy: "write the hosts into a list, with lines like: 192.168.1.10 nas")
+    }
+
+    /// Refuses what is not meant as a list, although some of it may read as one.
+    private func checkIsList(_ octets: [UInt8], _ format: OtherFileFormat?) throws(ControlError) {
+        if let format, [.json, .dhcpServer, .firewall, .webPage].contains(format),
+            !hasHeader || hosts.isEmpty
+        {
+            if format == .dhcpServer { throw Self.noHosts(remark: nil) }
+            throw .invalid(
+                "the file is \(format.rawValue), and no list of addresses",
+                remedy: OtherFileFormat.sheetRemedy)
+        }
+        if report.tables.isEmpty,
+            format == .routerList && hosts.isEmpty || RouterExport.isLeaseTable(octets)
+        {
+            throw .invalid(
+                "the file is \(OtherFileFormat.routerList.rawValue), where names may be cut off",
+                remedy: "run /export on the router, and import its output")
+        }
     }
 
     /// Makes hosts of A and AAAA records, and further names of the CNAMEs that lead to them.
@@ -143,6 +165,6 @@ extension ListedHost {
         self.init(
             line: record.line, addresses: addresses,
             names: [CellText.oneLine(record.name)].filter { !$0.isEmpty },
-            mac: CellText.oneLine(record.mac), note: record.note)
+            mac: CellText.oneLine(record.mac), note: record.note, spareNote: record.spareNote)
     }
 }

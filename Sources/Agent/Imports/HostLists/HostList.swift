@@ -32,6 +32,11 @@ package struct HostList: Sendable {
 
     /// - `columns`: the user's roles for columns, see `ColumnChoices`.
     init(_ octets: [UInt8], columns: String?) throws(ControlError) {
+        guard !FirewallSettings.matches(octets) else {
+            throw .invalid(
+                "the file is \(OtherFileFormat.firewall.rawValue), and has no columns",
+                remedy: "run pipamctl address import without --column")
+        }
         var choices = try ColumnChoices(columns)
         if let workbook = try Workbook.read(octets) {
             try read(workbook, &choices)
@@ -136,7 +141,7 @@ package struct HostList: Sendable {
         guard !text.allSatisfy(\.isWhitespace), !HostsLine.isComment(text) else { return }
         let line = HostsLine(text, number: number)
         if text.hasPrefix("|"), let remark = RecordDocument.remark(onRule: text) {
-            report.add(remark, line: number)
+            report.add(remark, line: number, kind: .filteringRule)
         }
         if let line { add(line.host, at: [line.address]) }
         if line?.isRegular != true {
@@ -211,7 +216,14 @@ package struct HostList: Sendable {
             let filled = cells.filter {
                 !CellText.isBlank($0, isUsed: true) || CellText.isError($0)
             }
-            add(ListedHost(row, columns), at: filled.map { address(in: $0, line: row.line) })
+            var host = ListedHost(row, columns)
+            // A named row with a wrong address refuses the file. A fallback never causes that.
+            if !columns.fallbacks.isEmpty,
+                !host.names.isEmpty || filled.allSatisfy(AddressCell.isHost)
+            {
+                host.readFallbacks(row, columns)
+            }
+            add(host, at: filled.map { address(in: $0, line: row.line) })
             for (column, cell) in row.cells.enumerated() where CellText.isError(cell) {
                 guard ![.unused, .address].contains(columns.roles[column] ?? .unused) else {
                     continue

@@ -2,11 +2,22 @@ package import Control
 
 /// How a list was read: the roles of its columns, and what was left out or changed.
 package struct ListReport: Sendable {
+    /// What remarks have in common that are counted together in `summary`.
+    package enum Kind: Hashable, Sendable {
+        case leftOut(reason: String)
+        case keptInNote(reason: String)
+        case disabled, unreadLine, otherDomain
+        /// AdGuard Home's rules, and its rewrites that let another server's answer pass.
+        case filteringRule, passedAnswer
+    }
+
     private struct Remark {
         let line: Int
         let text: String
+        var kind: Kind?
+
         /// Why an address is left out; `nil` for other remarks.
-        var reason: String?
+        var reason: String? { if case .leftOut(let reason) = kind { reason } else { nil } }
     }
 
     package internal(set) var tables: [ImportedTable] = []
@@ -22,19 +33,20 @@ package struct ListReport: Sendable {
     private static let quoteLimit = 255
 
     /// Adds a remark about a line.
-    package mutating func add(_ text: String, line: Int) {
-        remarks.append(Remark(line: line, text: text))
+    package mutating func add(_ text: String, line: Int, kind: Kind? = nil) {
+        remarks.append(Remark(line: line, text: text, kind: kind))
     }
 
     /// Records that an address is not imported. `reason` follows "since".
     package mutating func leaveOut(_ address: String, line: Int, since reason: String) {
-        remarks.append(
-            Remark(line: line, text: "\(address) is left out, since \(reason)", reason: reason))
+        add("\(address) is left out, since \(reason)", line: line, kind: .leftOut(reason: reason))
     }
 
     /// Records that a text which was meant as a name only goes into its entry's note.
     package mutating func keepInNote(_ text: String, line: Int, since reason: String) {
-        add("\(text) is not added to DNS, since \(reason); it is only kept in the note", line: line)
+        add(
+            "\(text) is not added to DNS, since \(reason); it is only kept in the note", line: line,
+            kind: .keptInNote(reason: reason))
     }
 
     /// Adds the same remark about several lines; for many, it stands once with their number.
@@ -54,6 +66,21 @@ package struct ListReport: Sendable {
 
     /// The remarks in the order of the file, each with its place.
     package var warnings: [String] { listed.map { "\(place(of: $0.line)): \($0.text)" } }
+
+    /// The warnings, where the first of a frequent kind stands for all; `nil` if no shorter.
+    package var summary: [String]? {
+        let counts = Dictionary(remarks.compactMap(\.kind).map { ($0, 1) }, uniquingKeysWith: +)
+        var seen: Set<Kind> = []
+        var short = self
+        short.remarks = remarks.sorted { $0.line < $1.line }.compactMap { remark in
+            guard let kind = remark.kind, let count = counts[kind], count >= Self.runLength else {
+                return remark
+            }
+            guard seen.insert(kind).inserted else { return nil }
+            return Remark(line: remark.line, text: "\(remark.text) (\(count) like this in all)")
+        }
+        return short.listed.count < listed.count ? short.warnings : nil
+    }
 
     /// "line 3", or "sheet LAN, line 3".
     package func place(of line: Int) -> String {

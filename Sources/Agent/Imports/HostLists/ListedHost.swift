@@ -9,6 +9,8 @@ package struct ListedHost: Sendable {
     package var names: [String] = []
     package var mac = ""
     package var note = ""
+    /// A description that becomes the note only of a device that has none.
+    package var spareNote = ""
     package var link: String?
     package var routingDomain: String?
     /// Its name is that of a CNAME record, which leads to the addresses.
@@ -31,7 +33,8 @@ package struct ListedHost: Sendable {
     }
 
     var isUsed: Bool {
-        !names.isEmpty || !mac.isEmpty || !note.isEmpty || link != nil || isMarkedUsed
+        !names.isEmpty || !mac.isEmpty || !note.isEmpty || !spareNote.isEmpty || link != nil
+            || isMarkedUsed
     }
 }
 
@@ -66,6 +69,17 @@ extension ListedHost {
         var seen = Set(main.prefix(1).map { CellText.oneLine(row[$0]) })
         note = (phrases + texts(.note) + texts(.mac).dropFirst())
             .filter { seen.insert($0).inserted }.joined(separator: "; ")
+    }
+
+    /// Reads the columns that count only where the others say nothing.
+    mutating func readFallbacks(_ row: Table.Row, _ columns: TableColumns) {
+        let texts = columns.fallbacks.mapValues { CellText.oneLine(row[$0]) }.filter {
+            !CellText.isBlank($0.value)
+        }
+        spareNote = texts[.note] ?? ""
+        if names.isEmpty, secondName == nil, let name = texts[.name], CellText.isName(name) {
+            names = [name]
+        }
     }
 
     private mutating func readSecondName(

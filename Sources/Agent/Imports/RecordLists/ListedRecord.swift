@@ -24,6 +24,7 @@ struct ListedRecord: Equatable {
     /// What an entry keeps beside the address; a zone has no place for them.
     var mac = ""
     var note = ""
+    var spareNote = ""
 
     /// Parses the name, type, TTL and data into a record of the zone.
     ///

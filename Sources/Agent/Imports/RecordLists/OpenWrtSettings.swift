@@ -69,7 +69,8 @@ struct OpenWrtSettings {
         for address in addresses {
             var record = ListedRecord(
                 line: section.line, name: "", data: address, mac: macs.first ?? "",
-                note: CellText.oneLine(macs.dropFirst().joined(separator: "; ")))
+                note: CellText.oneLine(macs.dropFirst().joined(separator: "; ")),
+                spareNote: CellText.oneLine(section["tag"].joined(separator: " ")))
             if names.isEmpty { namelessLeases.append(record) }
             for name in names {
                 record.name = name

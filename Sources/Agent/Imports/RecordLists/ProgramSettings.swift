@@ -18,6 +18,7 @@ struct ProgramSettings {
     private let lines: [String]
     /// The hosts that the program's reader has left out.
     private var skipped: [ZoneText.Remark] = []
+    private var kinds: [Int: ListReport.Kind] = [:]
     /// Whether an address on a line that was not read may be one of the owner's hosts.
     private var mayBeHost: (_ line: Int, _ address: String) -> Bool = { _, _ in false }
 
@@ -33,21 +34,26 @@ struct ProgramSettings {
     }
 
     /// What `address import` leaves out.
-    var omissions: [ZoneText.Remark] {
+    var omissions: ListReport {
+        var report = ListReport()
+        for remark in skipped {
+            report.add(remark.reason, line: remark.line, kind: kinds[remark.line])
+        }
         let known = Set(records.map(\.line) + skipped.map(\.line))
-        return skipped
-            + zip(1..., lines).compactMap { number, line in
-                guard !known.contains(number), let address = AddressCell.firstAddress(in: line),
-                    mayBeHost(number, address)
-                else { return nil }
-                let reason = "\(address) is left out, since the line names no host that pipam reads"
-                return ZoneText.Remark(line: number, reason: reason)
-            }
+        for (number, line) in zip(1..., lines) where !known.contains(number) {
+            guard let address = AddressCell.firstAddress(in: line), mayBeHost(number, address)
+            else { continue }
+            report.add(
+                "\(address) is left out, since the line names no host that pipam reads",
+                line: number, kind: .unreadLine)
+        }
+        return report
     }
 
     private mutating func adopt(_ document: RecordDocument) {
         (records, warnings) = (document.records, document.warnings)
         (skipped, isRecognised) = (warnings + document.omissions, document.clientLines != nil)
+        kinds = document.kinds
         let (read, clients) = (Set(records.map(\.data)), document.clientLines)
         mayBeHost = { clients?.contains($0) != false && !read.contains($1) }
     }

@@ -11,6 +11,8 @@ struct RecordDocument {
     private(set) var warnings: [ZoneText.Remark] = []
     /// The records that are switched off.
     private(set) var omissions: [ZoneText.Remark] = []
+    /// The kinds of the remarks that a file may have many of, by line.
+    private(set) var kinds: [Int: ListReport.Kind] = [:]
     /// The lines with the owner's clients, if the file has all of AdGuard Home's settings.
     private(set) var clientLines: Range<Int>?
 
@@ -63,10 +65,12 @@ struct RecordDocument {
             }
             guard !fields.isDisabled else {
                 let reason = "\(ListReport.quoted(name)) is left out, since it is disabled"
+                kinds[node.line] = .disabled
                 return omissions.append(ZoneText.Remark(line: node.line, reason: reason))
             }
             // With this answer, AdGuard Home lets the addresses of other servers pass.
             if type.isEmpty, let answer = fields.text(["answer"]), ["A", "AAAA"].contains(answer) {
+                kinds[node.line] = .passedAnswer
                 warn(
                     "\(name): the answer \(answer) is not a record and is left out", line: node.line
                 )
@@ -75,6 +79,7 @@ struct RecordDocument {
             add(Self.owner(name, fields), type, fields, line: node.line)
         case .string:
             if name == "user_rules", let remark = node.text.flatMap(Self.remark) {
+                kinds[node.line] = .filteringRule
                 warn(remark, line: node.line)
             }
         case .integer, .boolean, .null, .unsupported: break
@@ -130,7 +135,7 @@ struct RecordDocument {
         var record = ListedRecord(
             line: line, name: isOctal ? Self.withDecimalEscapes(name) : name, type: type,
             ttl: isAutomatic ? "" : ttl, numbers: DocumentData.numbers(of: type, in: fields),
-            data: "")
+            data: "", mac: fields.text(["hwaddress"]) ?? "")
         guard let values = fields.node(DocumentData.keys) else {
             record.data = DocumentData.text(of: type, in: fields) ?? ""
             record.problem = Self.problem(in: fields)

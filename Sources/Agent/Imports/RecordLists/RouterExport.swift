@@ -14,6 +14,8 @@ struct RouterExport {
     /// Disabled entries, and leases without an address.
     private(set) var omissions: [ZoneText.Remark] = []
 
+    /// How much of a file is searched for the titles of a printed table.
+    private static let headOctets = 2_048
     private static let leaseMenus = ["/ip dhcp-server lease", "/ip/dhcp-server/lease"]
     private static let menus = ["/ip dns static", "/ip/dns/static"] + leaseMenus
     /// The settings that hold the data, in the order of a zone file. Old versions write no type.
@@ -46,6 +48,16 @@ struct RouterExport {
             }
         }
         nameLeases()
+    }
+
+    /// Whether a file is the usual table of `/ip dhcp-server lease print`. Read as a hosts file, it
+    /// would give each device its server and status as names.
+    static func isLeaseTable(_ octets: [UInt8]) -> Bool {
+        RecordList.lines(of: Array(octets.prefix(headOctets))).contains { line in
+            let titles = line.split(separator: " ")
+            return titles.starts(with: ["#", "ADDRESS", "MAC-ADDRESS"])
+                && titles.contains { $0.hasPrefix("SER") || $0.hasPrefix("STA") }
+        }
     }
 
     private mutating func addLease(_ settings: [String: String], line: Int) {

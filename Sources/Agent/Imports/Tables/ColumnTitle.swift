@@ -85,6 +85,10 @@ extension ColumnTitle {
         (.domain, list("domain domainname zone zonename")), (.ttl, list("ttl timetolive")),
         (.enabled, list("enabled configurefordns")), (.disabled, ["disabled"]),
     ]
+    /// Titles of OPNsense and UniFi, for `TableColumns.fallbacks`.
+    static let fallbacks: [(role: ColumnRole, title: String)] = [
+        (.note, "descr"), (.name, "localdnsrecord"),
+    ]
     private static let macs = list(
         """
         mac macaddress macadresse macaddr hwaddress hardwareaddress hwaddr physicaladdress

@@ -11,6 +11,8 @@ struct TableColumns {
     /// A second column of names for a zone, such as "Name" beside "Hostname". If it `isShared`, it
     /// rather says where the hosts run.
     private(set) var secondNames: (column: Int, isShared: Bool)?
+    /// The columns that give a name or note only to a row without one.
+    private(set) var fallbacks: [ColumnRole: Int] = [:]
     /// An unused column of prefix lengths, such as "/30". They tell networks from hosts.
     private(set) var prefixLengths: Int?
     /// The columns of each role, the most specific first.
@@ -43,6 +45,7 @@ struct TableColumns {
         prefixLengths = open.first { mostly($0) { $0.hasPrefix("/") } }
         if table.titles.isEmpty { findUntitledColumns() } else { findNames(in: table) }
         if !chosen.values.contains(.name) { findSecondNames(besides: chosen) }
+        findFallbacks()
     }
 
     subscript(role: ColumnRole) -> [Int] { places[role] ?? [] }
@@ -124,6 +127,14 @@ struct TableColumns {
                 }
             })
         assignFirst(.mac, open.filter { titles[$0].mentions(["mac"]) && hasMACs($0) })
+    }
+
+    private mutating func findFallbacks() {
+        for (role, title) in ColumnTitle.fallbacks where self[.type].isEmpty {
+            guard let column = titled([title]).first else { continue }
+            roles[column] = role
+            fallbacks[role] = column
+        }
     }
 
     /// The column that would name records gives names also where another one names the hosts.

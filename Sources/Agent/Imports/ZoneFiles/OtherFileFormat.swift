@@ -224,8 +224,10 @@ enum OtherFileFormat: String {
             case .compressed: "unpack it first"
             case .document: Self.sheetRemedy
             case .hosts, .samba: "write its lines like: nas A 192.168.1.10"
-            case .dhcpServer: "write its hosts like those of /etc/hosts: 192.168.1.10 nas"
-            case .firewall: "give its file /var/unbound/host_entries.conf"
+            case .dhcpServer:
+                "use pipamctl address import, or write its hosts like: 192.168.1.10 nas"
+            case .firewall:
+                "use pipamctl address import, or give its file /var/unbound/host_entries.conf"
             case .routerList: "give the output of: /ip dns static export"
             case .lookup: "have the whole zone written: dig @SERVER ZONE axfr > FILE"
             case .configuration: "give the zone file that it names, or write: nas A 192.168.1.10"

@@ -20,6 +20,7 @@ struct EntryImport {
         /// Texts of names, which begin the note.
         var keptNames: [(line: Int, text: String)] = []
         var notes: [(line: Int, text: String)] = []
+        var spareNotes: [(line: Int, text: String)] = []
         var hasListedMAC = false
         /// The lines that give the address a name, other than by a CNAME.
         var namingLines: Set<Int> = []
@@ -72,7 +73,12 @@ struct EntryImport {
     }
 
     /// The remarks about single lines, then the addresses at which rows were joined.
-    var warnings: [String] {
+    var warnings: [String] { report.warnings + joiningWarnings }
+
+    /// `warnings` with one line for each frequent kind; `nil` if there is none.
+    var warningSummary: [String]? { report.summary.map { $0 + joiningWarnings } }
+
+    private var joiningWarnings: [String] {
         let joined = drafts.filter { draft in
             let main = draft.names.first { $0.name == draft.entry.name }?.line
             let new = Set(draft.entry.aliases).subtracting(draft.former?.aliases ?? [])
@@ -82,8 +88,8 @@ struct EntryImport {
                         && $0.name.map(new.contains) == true
                 }
         }.map(\.entry.address)
-        guard !joined.isEmpty else { return report.warnings }
-        return report.warnings + [
+        guard !joined.isEmpty else { return [] }
+        return [
             "rows with the same address count as one device with aliases: \(joined.sample(20)); "
                 + "if they are different devices, give each its own address"
         ]
@@ -115,6 +121,7 @@ struct EntryImport {
         let address = drafts[place].entry.address
         if !host.names.isEmpty, !host.isCNAME { drafts[place].namingLines.insert(host.line) }
         drafts[place].notes.append((host.line, host.note))
+        drafts[place].spareNotes.append((host.line, host.spareNote))
         do throws(ControlError) {
             let link = try WebLink.checked(host.link ?? "", under: state.rules)
             drafts[place].entry.link = link ?? drafts[place].entry.link
@@ -166,9 +173,11 @@ struct EntryImport {
     private mutating func writeNote(at place: Int) {
         let draft = drafts[place]
         // Only a note of the list replaces that of the entry.
-        var note = draft.notes.allSatisfy(\.text.isEmpty) ? draft.entry.note : ""
+        let hasNote = draft.notes.contains { !$0.text.isEmpty }
+        var note = hasNote ? "" : draft.entry.note
+        let notes = hasNote || !note.isEmpty || !draft.isDevice ? draft.notes : draft.spareNotes
         var seen = Set(["", note] + note.split(separator: "; ").map(String.init))
-        for (line, text) in draft.keptNames + draft.notes where seen.insert(text).inserted {
+        for (line, text) in draft.keptNames + notes where seen.insert(text).inserted {
             let longer = note.isEmpty ? text : "\(note); \(text)"
             if longer.utf8.count <= OwnEntry.noteLimitOctets {
                 note = longer
@@ -277,7 +286,9 @@ extension EntryImport {
         guard !name.isExact, let new = name.name else { return }
         if name.written != nil {
             let text = ListReport.quoted(name.text)
-            report.add("\(text) is in none of pipam's zones, and becomes \(new)", line: name.line)
+            report.add(
+                "\(text) is in none of pipam's zones, and becomes \(new)", line: name.line,
+                kind: .otherDomain)
         }
         if name.written == nil || new == drafts[place].entry.name {
             drafts[place].keptNames.append((name.line, name.text))

@@ -19,9 +19,12 @@ extension EntryOperations {
             _, state throws(ControlError) in
             let plan = try EntryImport(list, into: state)
             let advice = RangeAdvice(state, file: claims.files.networkFile)
-            let (edit, warnings) = (plan.edit, plan.warnings + advice.warnings(about: list.ranges))
-            return try PlannedEdit(.entries(edit), in: state) { answer, state in
+            let ranges = advice.warnings(about: list.ranges)
+            let warnings = plan.warnings + ranges
+            let summary = plan.warningSummary.map { $0 + ranges }
+            return try PlannedEdit(.entries(plan.edit), in: state) { answer, state in
                 answer.warnings = warnings
+                answer.warningSummary = summary
                 answer.tables = list.report.tables
                 ListAnswers(list, in: state).report(to: &answer)
             }

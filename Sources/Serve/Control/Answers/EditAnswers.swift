@@ -72,6 +72,9 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
     package let furtherChanges: Int
     /// What the operator should know.
     package var warnings: [String] = []
+    /// The warnings of an imported list, with one line for each frequent kind; missing if there is
+    /// no such kind.
+    package var warningSummary: [String]?
     /// The address of an entry that was added or moved.
     package var address: String?
     /// The network settings for a guest at a new entry's address; missing if that is in use.

@@ -109,7 +109,7 @@ export function askToImport() {
     'Import addresses',
     [
       element('p', { class: 'muted' }, about),
-      labelled('Paste rows', text, 'A table with its headings, a hosts file or a Pi-hole list.'),
+      labelled('Paste rows', text, 'A table with its headings, a hosts file or a router’s list.'),
       labelled('Or choose a file', file, 'Also .xlsx, Markdown, or CSV from phpIPAM and NetBox.'),
       roles.box,
     ],

@@ -1,0 +1,87 @@
+import Control
+
+/// Reads the `host` blocks in the settings of ISC's DHCP server, dhcpd.conf(5).
+struct DhcpdSettings {
+    private var list = LeaseList()
+    /// The statement that has begun.
+    private var words: [String] = []
+    private var firstLine = 0
+    private var host: StaticLease?
+    /// How many blocks are open within `host`.
+    private var depth = 0
+    private var hasDDNSName = false
+    private var isRecognised = false
+
+    /// `nil` for the file of another program.
+    static func read(_ lines: [String]) throws(ControlError) -> LeaseList? {
+        var settings = Self()
+        for (number, line) in zip(1..., lines) { settings.read(line, number: number) }
+        guard settings.isRecognised else { return nil }
+        if let open = settings.host {
+            throw .invalid(
+                "line \(open.line): the host block is not closed",
+                remedy: "add its }; nothing was imported")
+        }
+        return settings.list
+    }
+
+    private mutating func read(_ line: String, number: Int) {
+        var rest = Array(line.utf8)[...]
+        while !rest.isEmpty {
+            if words.isEmpty { firstLine = number }
+            let word = rest.prefix { !" \t,;{}#\"".utf8.contains($0) }
+            if !word.isEmpty { words.append(RecordList.decoded(word)) }
+            rest = rest[word.endIndex...]
+            switch rest.popFirst().map({ Unicode.Scalar($0) }) {
+            case "#": return
+            case "\"": words.append(RecordList.decoded(rest.removeQuotedText()))
+            case ";": endStatement()
+            case "{": openBlock()
+            case "}": closeBlock()
+            default: break
+            }
+        }
+    }
+
+    private mutating func openBlock() {
+        let keywords = words.suffix(4).map { $0.lowercased() }
+        let isHost = keywords.dropLast().last == "host"
+        if host != nil {
+            // No host lies in another, so the open one stays open, and is reported.
+            depth += isHost ? 2 : 1
+        } else if isHost {
+            host = StaticLease(line: firstLine, names: words.suffix(1))
+            hasDDNSName = false
+        } else if keywords.first == "subnet", keywords.dropLast().last == "netmask" {
+            isRecognised = true
+        }
+        words = []
+    }
+
+    private mutating func closeBlock() {
+        endStatement()
+        if depth > 0 {
+            depth -= 1
+        } else if let lease = host.take() {
+            list.leases.append(lease)
+        }
+    }
+
+    private mutating func endStatement() {
+        defer { words = [] }
+        let keyword = words.first?.lowercased()
+        if keyword == "include" { list.inclusions.append(firstLine) }
+        guard host != nil, depth == 0 else { return }
+        switch keyword {
+        case "hardware": host?.macs += words.dropFirst(2)
+        case "fixed-address", "fixed-address6": host?.addresses += words.dropFirst()
+        case "ddns-hostname" where words.count == 2:
+            host?.names = [words[1]]
+            hasDDNSName = true
+        case "option" where words.count == 3 && words[1] == "host-name" && !hasDDNSName:
+            host?.names = [words[2]]
+        default: return
+        }
+        isRecognised = true
+    }
+}

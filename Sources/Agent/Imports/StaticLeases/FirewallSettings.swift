@@ -1,0 +1,157 @@
+import Control
+import Documents
+import Inventory
+import XMLReading
+
+/// Reads the static leases and host overrides in the config.xml of OPNsense or pfSense.
+///
+/// The file also holds passwords and keys. So only the fields that are named here leave this
+/// reader, and no error quotes the file.
+enum FirewallSettings {
+    /// The hosts of one DHCP or DNS server.
+    private typealias Server = (leases: [StaticLease], isOn: Bool)
+
+    /// pfSense also saves each of its sections as a file of its own.
+    private static let sections: Set = [
+        "dhcpd", "dhcpdv6", "Kea", "dnsmasq", "unbound", "unboundplus",
+    ]
+    private static let encryptedMark = "---- BEGIN config.xml ----"
+    /// How much of a file is searched for its first tags.
+    private static let headOctets = 16 << 10
+
+    static func matches(_ octets: [UInt8]) -> Bool {
+        let head = head(of: octets)
+        guard head.hasPrefix("<") else { return head.hasPrefix(encryptedMark) }
+        return head.split(separator: "<").contains { tag in
+            let name = String(tag.prefix { $0 != ">" && !$0.isWhitespace })
+            return sections.contains(name) || ["opnsense", "pfsense"].contains(name)
+        }
+    }
+
+    static func read(_ octets: [UInt8]) throws(ControlError) -> LeaseList {
+        let all = try trees(in: octets).flatMap(servers)
+        let current = all.filter(\.isOn).flatMap(\.leases)
+        // After a move to another server, the former one keeps its outdated list.
+        var places: [String: Set<String>] = [:]
+        for lease in current where lease.objection == nil && !lease.addresses.isEmpty {
+            for key in lease.identities { places[key, default: []].formUnion(lease.addresses) }
+        }
+        let former = all.filter { !$0.isOn }.flatMap(\.leases).map { lease in
+            var lease = lease
+            if lease.identities.contains(where: {
+                places[$0]?.isDisjoint(with: lease.addresses) == true
+            }) {
+                lease.objection = "its server is off, and another gives it a different address"
+            }
+            return lease
+        }
+        return LeaseList(leases: current + former)
+    }
+
+    private static func head(of octets: [UInt8]) -> Substring {
+        String(decoding: SavedText.utf8(Array(octets.prefix(headOctets))), as: UTF8.self).drop(
+            while: \.isWhitespace)
+    }
+
+    private static func trees(in octets: [UInt8]) throws(ControlError) -> [XMLTree] {
+        let remedy = "download the configuration from the firewall again, without encryption"
+        guard !head(of: octets).hasPrefix(encryptedMark) else {
+            throw .invalid("this config.xml is encrypted", remedy: remedy)
+        }
+        var lines = RecordList.lines(of: octets)
+        // The text is UTF-8 by now, whatever its declaration says.
+        if let first = lines.firstIndex(where: { $0.contains("<") }),
+            lines[first].contains("<?xml"),
+            let end = lines[first].firstRange(of: "?>")
+        {
+            lines[first].removeSubrange(..<end.upperBound)
+        }
+        do throws(XMLReader.Mistake) {
+            let text = Array(lines.joined(separator: "\n").utf8)
+            if let trees = try XMLTree.sections(named: sections, in: text, idAttribute: "uuid") {
+                return trees
+            }
+        } catch {
+            throw .invalid(
+                "this config.xml is cut off or damaged in line \(error.line)", remedy: remedy)
+        }
+        throw .tooLarge(
+            "this config.xml has more than \(XMLTree.elementLimit) settings for DHCP and DNS",
+            remedy: "export its static leases as CSV")
+    }
+
+    private static func servers(in section: XMLTree) -> [Server] {
+        switch section.name {
+        case "dhcpd", "dhcpdv6":
+            section.children.map { ($0["staticmap"].map(lease), $0.isOn) }
+        case "Kea":
+            section.children.map { ($0["reservations", "reservation"].map(lease), $0.isOn) }
+        case "unboundplus": [(unboundHosts(in: section), section.isOn)]
+        default:
+            [(section["hosts"].filter { !$0.children.isEmpty }.map(hostOverride), section.isOn)]
+        }
+    }
+
+    /// A lease of ISC's server or of Kea. pfSense stores both alike.
+    private static func lease(_ node: XMLTree) -> StaticLease {
+        StaticLease(
+            line: node.line, names: [node.field("hostname")],
+            addresses: node.list("ipaddr", "ipaddrv6", "ip_address"),
+            macs: node.list("mac", "hw_address"),
+            note: node.note)
+    }
+
+    /// A host of Dnsmasq, or of Unbound in pfSense and in OPNsense before 22.1.
+    private static func hostOverride(_ node: XMLTree) -> StaticLease {
+        let names = ([node] + node["aliases", "item"]).map { $0.name(in: "host") }
+        return StaticLease(
+            line: node.line, names: names + node.list("aliases", "cnames"),
+            addresses: node.list("ip"),
+            macs: node.list("hwaddr"), note: node.note)
+    }
+
+    private static func unboundHosts(in section: XMLTree) -> [StaticLease] {
+        let enabled = section["aliases", "alias"].filter { $0.field("enabled") != "0" }
+        var aliases = Dictionary(grouping: enabled) { $0.field("host") }
+        return section["hosts", "host"].map { node in
+            let own = node.id.flatMap { aliases.removeValue(forKey: $0) } ?? []
+            return StaticLease(
+                line: node.line,
+                names: ([node] + own).map { $0.name(in: "hostname", domain: node.field("domain")) },
+                addresses: node.list("server"), note: node.note,
+                objection: node.field("enabled") == "0" ? "it is disabled" : nil)
+        }
+    }
+}
+
+extension StaticLease {
+    /// What shows that two leases are for one device.
+    fileprivate var identities: [String] {
+        (macs + names.prefix(1)).filter { !$0.isEmpty }.map { $0.lowercased() }
+    }
+}
+
+extension XMLTree {
+    fileprivate func field(_ name: String) -> String {
+        self[name].first.map { CellText.oneLine($0.text) } ?? ""
+    }
+
+    /// The items of these fields, which commas separate.
+    fileprivate func list(_ names: String...) -> [String] {
+        names.flatMap { field($0).split(separator: ",") }.map { String($0).withoutBlanksAround }
+    }
+
+    /// The host name in a field, with the element's domain, or else the given one.
+    fileprivate func name(in key: String, domain: String = "") -> String {
+        let own = field("domain")
+        return [field(key), own.isEmpty ? domain : own].filter { !$0.isEmpty }.joined(
+            separator: ".")
+    }
+
+    /// Older sections have an empty `<enable/>` while they are on.
+    fileprivate var isOn: Bool {
+        (self["enable"] + self["general", "enabled"]).contains { $0.text != "0" }
+    }
+
+    fileprivate var note: String { HTMLEntities.decoded(field("descr")) + field("description") }
+}

@@ -1,0 +1,57 @@
+import Control
+import Inventory
+
+extension HostList {
+    /// Reads the settings of OPNsense, pfSense, Kea or ISC dhcpd; `nil` for any other file. Throws
+    /// if they are malformed, or have no static lease.
+    init?(leasesIn octets: [UInt8], _ format: OtherFileFormat?) throws(ControlError) {
+        guard let list = try Self.leases(in: octets, format) else { return nil }
+        self.init()
+        for lease in list.leases { add(lease) }
+        report.add("an included file is not read; import it by itself", lines: list.inclusions)
+        guard !hosts.isEmpty else { throw Self.noHosts(remark: report.warnings.first) }
+        try checkSize()
+    }
+
+    private static func leases(in octets: [UInt8], _ format: OtherFileFormat?) throws(ControlError)
+        -> LeaseList?
+    {
+        if FirewallSettings.matches(octets) { return try FirewallSettings.read(octets) }
+        guard ![.hosts, .document, .compressed].contains(format), octets.contains(UInt8(ascii: "{"))
+        else { return nil }
+        let lines = RecordList.lines(of: octets)
+        if let list = try KeaSettings.read(lines) { return list }
+        // A document may quote a host block beside its tables.
+        return format != .json && MarkdownText(lines) == nil ? try DhcpdSettings.read(lines) : nil
+    }
+
+    private mutating func add(_ lease: StaticLease) {
+        let names = lease.names.map(CellText.oneLine).filter { !$0.isEmpty }
+        let macs = lease.macs.map(Self.withLeadingZeros)
+        if let reason = lease.objection ?? (lease.addresses.isEmpty ? "it has no IP address" : nil)
+        {
+            let subject = (names + lease.addresses + macs).joined(separator: " ")
+            return report.leaveOut(
+                subject.isEmpty ? "a lease" : ListReport.quoted(subject), line: lease.line,
+                since: reason)
+        }
+        var host = ListedHost(line: lease.line, names: names, mac: macs.first ?? "")
+        host.spareNote = CellText.oneLine(
+            ([lease.note] + macs.dropFirst()).filter { !$0.isEmpty }.joined(separator: "; "))
+        for text in lease.addresses {
+            if let address = IPAddress(text), AddressClass.rejection(of: address) == nil {
+                host.addresses.append(address)
+            } else {
+                let subject = ListReport.quoted((names.prefix(1) + [text]).joined(separator: " "))
+                report.leaveOut(subject, line: lease.line, since: "it has no usable IP address")
+            }
+        }
+        if !host.addresses.isEmpty { hosts.append(host) }
+    }
+
+    /// DHCP servers also take "0:0:5e:0:53:1", and Kea takes blanks for the colons.
+    private static func withLeadingZeros(_ mac: String) -> String {
+        let groups = mac.split { $0 == ":" || $0 == " " }.map { $0.count == 1 ? "0\($0)" : "\($0)" }
+        return MACAddress(groups.joined(separator: ":"))?.description ?? CellText.oneLine(mac)
+    }
+}

@@ -1,0 +1,110 @@
+import Control
+import Documents
+
+/// Reads the host reservations in Kea's settings, or in a part of them that they include.
+enum KeaSettings {
+    /// `nil` for the file of another program.
+    static func read(_ lines: [String]) throws(ControlError) -> LeaseList? {
+        let json = KeaJSON(lines)
+        let has = { (key: String) in json.octets.contains("\"\(key)\"".utf8) }
+        let start = json.octets.drop { $0 <= UInt8(ascii: " ") }
+        guard
+            ["{", "[", "\"reservations\"", "\"subnet4\"", "\"Dhcp"].contains(where: {
+                start.starts(with: $0.utf8)
+            }),
+            ["Dhcp4", "Dhcp6", "hw-address"].contains(where: has)
+        else { return nil }
+        // An included file may hold several items of a list.
+        let whole = Array("[".utf8) + json.octets + "]".utf8
+        do throws(DocumentError) {
+            let documents = try YAMLDocument.readTexts(
+                whole, maximumNodes: RecordDocument.maximumValues)
+            return LeaseList(
+                leases: documents.flatMap { leases(in: $0, isReservation: false) },
+                inclusions: json.inclusions)
+        } catch {
+            throw .invalid(
+                "Kea's settings have a mistake in line \(error.line): \(error.reason)",
+                remedy: "correct it; nothing was imported")
+        }
+    }
+
+    /// Relays and other servers have an "ip-address" too.
+    private static func leases(in node: DocumentNode, isReservation: Bool) -> [StaticLease] {
+        switch node.value {
+        case .list(let items): items.flatMap { leases(in: $0, isReservation: isReservation) }
+        case .table
+        where isReservation || node["hw-address"] != nil
+            || node["hostname"] != nil && node["ip-address"] != nil:
+            [lease(node)]
+        case .table(let entries):
+            entries.flatMap { leases(in: $0.node, isReservation: $0.key == "reservations") }
+        case .string, .integer, .boolean, .null, .unsupported: []
+        }
+    }
+
+    private static func lease(_ node: DocumentNode) -> StaticLease {
+        let option = items(node["option-data"]).first { $0["name"]?.text == "host-name" }
+        let context = node["user-context"]
+        return StaticLease(
+            line: node.line, names: Array(texts([node["hostname"], option?["data"]]).prefix(1)),
+            addresses: texts([node["ip-address"]] + items(node["ip-addresses"])),
+            macs: texts([node["hw-address"]]),
+            note: texts([node["comment"], context?["comment"], context?["description"]]).first ?? ""
+        )
+    }
+
+    private static func items(_ node: DocumentNode?) -> [DocumentNode] {
+        if case .list(let items)? = node?.value { items } else { [] }
+    }
+
+    private static func texts(_ nodes: [DocumentNode?]) -> [String] {
+        nodes.compactMap { $0?.text }.filter { !$0.isEmpty }
+    }
+}
+
+/// Kea's JSON without its three kinds of comments and `<?include "file"?>`. Line numbers stay.
+private struct KeaJSON {
+    private(set) var octets: [UInt8] = []
+    private(set) var inclusions: [Int] = []
+    /// What ends the comment or inclusion that has begun.
+    private var closing: String?
+    private var isAfterInclusion = false
+
+    init(_ lines: [String]) {
+        for (number, line) in zip(1..., lines) {
+            var rest = Array(line.utf8)[...]
+            while !rest.isEmpty { advance(&rest, line: number) }
+            octets.append(UInt8(ascii: "\n"))
+        }
+    }
+
+    private mutating func advance(_ rest: inout ArraySlice<UInt8>, line: Int) {
+        if let end = closing {
+            let found = rest.firstRange(of: end.utf8)
+            rest = rest[(found?.upperBound ?? rest.endIndex)...]
+            if found != nil { closing = nil }
+            return
+        }
+        let octet = rest.removeFirst()
+        switch (Unicode.Scalar(octet), rest.first.map { Unicode.Scalar($0) }) {
+        case ("#", _), ("/", "/"): rest = []
+        case ("/", "*"):
+            rest.removeFirst()
+            closing = "*/"
+        case ("<", "?"):
+            // YAML takes a lone text for a value, an item and a key alike. The comma after it may
+            // stand in either file.
+            octets += "\"included \(octets.count)\",".utf8
+            inclusions.append(line)
+            closing = "?>"
+            isAfterInclusion = true
+        case (" ", _), ("\t", _): octets.append(UInt8(ascii: " "))
+        case (",", _) where isAfterInclusion: isAfterInclusion = false
+        default:
+            octets.append(octet)
+            if octet == UInt8(ascii: "\"") { octets += rest.removeQuotedText() + [octet] }
+            isAfterInclusion = false
+        }
+    }
+}

@@ -1,0 +1,18 @@
+/// A fixed address in the settings of a DHCP server or firewall, with its texts as written.
+struct StaticLease {
+    let line: Int
+    /// The main one first.
+    var names: [String] = []
+    var addresses: [String] = []
+    var macs: [String] = []
+    var note = ""
+    /// Why it is not imported, as a phrase to follow "since".
+    var objection: String?
+}
+
+/// The static leases of one file.
+struct LeaseList {
+    var leases: [StaticLease] = []
+    /// The lines that include other files, which the agent never opens.
+    var inclusions: [Int] = []
+}
