@@ -78,16 +78,16 @@ package struct Subjects: Sendable {
             stateStore: store.stateStore, servers: addressServers, clock: store.clock)
         return .init(store: store, files: files, addressClaims: claims, network: network)
     }
-    var addresses: AddressListOperations { .init(store: store) }
+    var addresses: AddressListOperations { .init(store: store, hints: network.hints) }
     var networks: NetworkOperations {
-        .init(store: store, files: files, memberList: memberList)
+        .init(store: store, files: files, memberList: memberList, hints: network.hints)
     }
     var networkEdits: NetworkEditOperations {
         .init(editor: editor, files: files, newDomains: newDomains)
     }
     var scans: ScanOperations { .init(store: store, peers: peers, network: network) }
     var search: SearchOperations {
-        .init(store: store, hosts: hosts, files: files)
+        .init(store: store, hosts: hosts, files: files, hints: network.hints)
     }
     var zones: ZoneOperations { .init(store: store, parts: parts) }
     var zoneEdits: ZoneEditOperations {
@@ -138,7 +138,7 @@ package struct Subjects: Sendable {
         .init(
             store: store, peers: peers, cluster: cluster, files: files, parts: parts,
             reconcilers: reconcilers, counters: counters, signing: signing, comparison: comparison,
-            diagnosis: diagnosis, clusterCheck: clusterCheck)
+            diagnosis: diagnosis, clusterCheck: clusterCheck, hints: network.hints)
     }
     var clusterCheck: ClusterCheck {
         .init(store: store, cluster: cluster, files: files, parts: parts, onlineHosts: onlineHosts)

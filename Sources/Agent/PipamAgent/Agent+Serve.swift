@@ -51,6 +51,7 @@ extension Agent {
         subjects.network.scan = { await devices.scan($0, of: $1) }
         subjects.network.zoneOfVNet = { host.zone(of: $0) }
         subjects.network.asksResolvers = true
+        subjects.network.hints = hints
         return subjects
     }
 

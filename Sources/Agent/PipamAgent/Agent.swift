@@ -41,6 +41,7 @@ package struct Agent: Sendable {
     /// Sent when a restored backup made another cluster's marks at providers ours.
     let marks = Signal()
     let proxyLog = RequestLog()
+    let hints = DeviceHints.ofThisHost()
     let reservationsChanged = (forFiles: Signal(), forLeases: Signal())
     let addressServers: AddressServers
     /// Sent when claims of addresses may have ended.

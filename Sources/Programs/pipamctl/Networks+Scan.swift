@@ -10,15 +10,20 @@ extension Networks {
             abstract: "Scan a network with ARP, and record the devices that answer.",
             discussion: """
                 A host that has an address in the network sends about 100 ARP requests a second. \
-                The network must be IPv4, and a /22 or smaller. Progress goes to standard error.
+                The network must be IPv4, and a /22 or smaller. Progress goes to standard error. \
+                The host also asks your watched resolvers, or else the gateway, what they call \
+                the devices.
                 """)
 
         @OptionGroup var common: CommonOptions
+        @OptionGroup var table: TableOptions
 
         @Argument(
             help: "The network's name, or its prefix such as 10.0.0.0/24.",
             completion: AgentCompletion.networks)
         var network: String
+
+        func validate() throws { try table.check(NetworkScanAnswer.self, common) }
 
         func run() async throws {
             try await common.withClient { client in
@@ -31,9 +36,7 @@ extension Networks {
                     (all, request.from) = (found, step.next)
                 } while request.from != nil
                 guard let all else { return }
-                try StandardStreams.emit(
-                    common.json
-                        ? try JSONText.encode(all) : Array(TableLayout.fitting { all.text }.utf8))
+                try common.print(all, as: try JSONText.encode(all), text: \.text, in: table)
             }
         }
     }

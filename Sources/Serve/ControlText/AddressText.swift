@@ -20,25 +20,27 @@ extension AddressAnswer {
 }
 
 extension AddressListAnswer: TabularAnswer {
-    package static let headings = AddressClaim.headings + ["KIND", "HOLDER"]
+    package static let headings = usualHeadings + HintColumns.headings
+    static let usualHeadings = AddressClaim.headings + ["KIND", "HOLDER"]
 
     /// A line for each address in use; a claim's columns are empty for the others.
     package var text: String {
         var table = TextTable(
-            Self.headings, minor: AddressClaim.minor + ["STATE", "KEY"],
+            Self.usualHeadings + HintColumns.added, minor: AddressClaim.minor + ["STATE", "KEY"],
             whole: ["ADDRESS", "HOLDER"])
         table.onRequest = ["FENCE", "SUBNET", "KEY"]
         let claimed = claimsByAddress
         for row in rows {
             let none = Wording.nothing
             let use = row.holder ?? row.others.first
-            table.append(
-                (claimed[[row.routingDomain, row.address]]?.cells(now: time)
-                    ?? [row.address, none, row.routingDomain, none, none, none, none])
-                    + [
-                        use.map { Wording.words($0.kind) } ?? "claim",
-                        (use?.label ?? none) + (row.isConflict ? ", in conflict" : ""),
-                    ])
+            let claim =
+                claimed[[row.routingDomain, row.address]]?.cells(now: time)
+                ?? [row.address, none, row.routingDomain, none, none, none, none]
+            let kind = use.map { Wording.words($0.kind) } ?? "claim"
+            let holder =
+                (use?.label ?? none) + HintColumns.remark(on: row.hintedUse)
+                + (row.isConflict ? ", in conflict" : "")
+            table.append(claim + [kind, holder] + HintColumns.cells(of: row.hintedUse))
         }
         return rows.isEmpty ? "No address is known to be in use.\n" : table.text
     }

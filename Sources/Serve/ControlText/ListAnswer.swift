@@ -5,6 +5,8 @@ package import TerminalText
 package protocol ListAnswer: TabularAnswer, Codable, Sendable {
     /// The names of an item's values: those of the table's columns, and more.
     static var fields: [String] { get }
+    /// The fields that CSV has unless others are chosen.
+    static var usualFields: [String] { get }
     /// The values of each item. Several values of one field have spaces between them.
     var values: [[String]] { get }
     /// The list as a table.
@@ -14,6 +16,8 @@ package protocol ListAnswer: TabularAnswer, Codable, Sendable {
 }
 
 extension ListAnswer {
+    package static var usualFields: [String] { fields }
+
     /// The list in the order of these fields, or else in its own. Equal items keep their order.
     package func sorted(by fields: [String], isReversed: Bool) -> Self {
         let columns = fields.compactMap(Self.fields.firstIndex)
@@ -30,9 +34,9 @@ extension ListAnswer {
 
     /// A line with the names of the fields, and one for each item.
     ///
-    /// - `chosen`: the fields to print; `nil` for all.
+    /// - `chosen`: the fields to print; `nil` for the usual ones.
     package func csv(_ chosen: [String]?) -> String {
-        let columns = (chosen ?? Self.fields).compactMap(Self.fields.firstIndex)
+        let columns = (chosen ?? Self.usualFields).compactMap(Self.fields.firstIndex)
         return ([Self.fields] + values).map { row in
             CSVText.line(columns.map { row[$0].printable })
         }.joined()
@@ -65,8 +69,9 @@ extension GuestListAnswer: ListAnswer {
 }
 
 extension AddressListAnswer: ListAnswer {
-    package static let fields =
-        headings.map(TableLayout.columnName) + [
+    package static let fields = usualFields + HintColumns.headings.map(TableLayout.columnName)
+    package static let usualFields =
+        usualHeadings.map(TableLayout.columnName) + [
             "vmid", "status", "mac", "dns-name", "conflict", "note",
         ]
 
@@ -81,6 +86,7 @@ extension AddressListAnswer: ListAnswer {
                 use?.kind.rawValue ?? "claim", use?.name, use?.vmid?.description, use?.status,
                 use?.mac, use?.dnsName, Wording.yesOrNo(row.isConflict),
                 use?.note ?? row.others.lazy.compactMap(\.note).first,
+                row.hintedUse?.vendor, row.hintedUse?.reportedName,
             ]
             return texts.map { $0 ?? "" }
         }

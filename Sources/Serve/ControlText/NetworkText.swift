@@ -72,7 +72,7 @@ extension NetworkSummary {
 }
 
 extension NetworkAnswer: TabularAnswer {
-    package static let headings = ["ADDRESS", "KIND", "HOLDER", "SINCE", "KNOWN FROM"]
+    package static let headings = AddressRow.headings + HintColumns.headings
 
     package var text: String {
         let gaps = (unheard ?? []).map { "pipam cannot hear devices \($0.printable)\n" }
@@ -144,6 +144,7 @@ extension NetworkChangeAnswer {
 }
 
 extension AddressRow {
+    fileprivate static let headings = ["ADDRESS", "KIND", "HOLDER", "SINCE", "KNOWN FROM"]
     /// We do not see printers, so no address is ever called free.
     private static let unused = "not known to be in use"
 
@@ -166,7 +167,8 @@ extension AddressRow {
     /// A line for each use. Ranges are named in gaps alone.
     static func table(_ rows: [AddressRow], now: UInt64) -> String {
         var table = TextTable(
-            NetworkAnswer.headings, minor: ["KNOWN FROM", "SINCE"], whole: ["ADDRESS", "HOLDER"])
+            headings + HintColumns.added, minor: ["KNOWN FROM", "SINCE"],
+            whole: ["ADDRESS", "HOLDER"])
         for row in rows {
             let uses = [row.holder].compactMap(\.self) + row.others.filter { !$0.isRange }
             if row.last != nil || uses.isEmpty {
@@ -174,17 +176,25 @@ extension AddressRow {
                     row.count == 1
                     ? "1 address"
                     : "\(amount(row.count))\(row.count > 1 << 32 ? " of" : "") addresses"
+                let none = Wording.nothing
+                let kind = row.holder.map { Wording.words($0.kind) } ?? none
                 table.append(
-                    row.place, row.holder.map { Wording.words($0.kind) }, "\(count), \(unused)",
-                    Wording.nothing, Wording.nothing)
+                    [row.place, kind, "\(count), \(unused)", none, none]
+                        + HintColumns.cells(of: nil))
                 continue
             }
             for (line, use) in uses.enumerated() {
-                table.append(
+                let isRepeated = uses[(line + 1)...].contains {
+                    $0.kind == .device && $0.mac == use.mac
+                }
+                let cells: [String] = [
                     line == 0 ? row.place : row.isConflict ? "  conflict" : "  also",
-                    Wording.words(use.kind), use.label,
+                    Wording.words(use.kind),
+                    use.label + HintColumns.remark(on: isRepeated ? nil : use),
                     use.since == nil ? Wording.nothing : Wording.past(use.since, now: now),
-                    use.evidence)
+                    use.evidence,
+                ]
+                table.append(cells + HintColumns.cells(of: use))
             }
         }
         return table.text

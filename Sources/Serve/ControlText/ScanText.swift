@@ -1,15 +1,22 @@
 package import Control
 import TerminalText
 
-extension NetworkScanAnswer {
+extension NetworkScanAnswer: TabularAnswer {
+    package static let headings = ["ADDRESS", "MAC"] + HintColumns.headings
+
     /// The progress line that is printed for this step of a scan.
     package var progress: String {
         "\(asked) of \(total) addresses probed, \(Wording.count(devices.count, "device")) so far"
     }
 
     package var text: String {
-        var table = TextTable("ADDRESS", "MAC")
-        for device in devices { table.append(device.address, device.mac) }
+        let head =
+            TableLayout.current.isTerminal ? Self.headings : ["ADDRESS", "MAC"] + HintColumns.added
+        var table = TextTable(head, whole: head)
+        for device in devices {
+            let cells = [device.address, device.mac, device.vendor, device.reportedName]
+            table.append(cells.prefix(head.count).map { $0 ?? Wording.nothing })
+        }
         let summary =
             """
             \(host) probed the \(total) addresses of \(prefix) from \(sender). \

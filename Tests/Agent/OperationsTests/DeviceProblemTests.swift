@@ -44,6 +44,21 @@ import Testing
         #expect(notices(after: 600).isEmpty)
     }
 
+    @Test mutating func theNoticeOfADuplicateHasTheDevicesHints() throws {
+        var twin = try device(at: 250)
+        let guest = try #require(MACAddress(bits: 0xBC24_1100_0000 + 101))
+        twin.conflict = Device.Conflict(holderMAC: guest, seconds: cluster.seconds)
+        try apply(.reportDevices(DeviceReport([twin], in: pool)))
+        let hints = DeviceHints(registry: { _ in "Brother" })
+        hints.names.record("BRN1", of: twin.mac, at: twin.address)
+        let hinted = DeviceProblems(
+            state: state, isListening: true, nowSeconds: cluster.seconds, hints: hints
+        ).notices
+        #expect(hinted.map(\.message) == notices().map { $0.message + " (Brother, BRN1)" })
+        // A mute outlasts the hints.
+        #expect(hinted.map(\.items) == notices().map(\.items))
+    }
+
     @Test mutating func aFloodIsOneNotice() throws {
         for range in [1...100, 101...200] {
             try apply(.reportDevices(DeviceReport(try range.map(device), in: pool)))

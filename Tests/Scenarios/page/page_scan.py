@@ -1,12 +1,15 @@
 #!/usr/bin/env python3
 """A scan from the page, in Chromium, finds a silent device, which is then named and moved.
+The hardware database and a router with dnsmasq tell which device is the printer.
 
     page_scan.py
 
 All in network namespaces of its own. Ends with 1 if a check fails.
 """
 
+import json
 import pathlib
+import signal
 import subprocess
 import sys
 import tempfile
@@ -18,7 +21,7 @@ from host_devices import Device  # noqa: E402
 from host_lab import ip  # noqa: E402
 from page_lab import PROGRAMS, check, wait_for  # noqa: E402
 from page_visit import expect_outcome, press, submit  # noqa: E402
-from playwright.sync_api import expect  # noqa: E402
+from playwright.sync_api import Page, expect  # noqa: E402
 
 PORT = 8053
 CONFIGURATION = """\
@@ -51,6 +54,7 @@ def start_host(folder: pathlib.Path) -> tuple[host_lab.Host, subprocess.Popen]:
         "link set eth0 master vmbr0 up",
         "link set port master br0 up",
         "address add 10.20.0.2/24 dev vmbr0",
+        "route add default via 10.20.0.1",
     )
     host = host_lab.Host("pve1", folder / "pve1", None)
     host.configure(CONFIGURATION.format(folder=folder, port=PORT))
@@ -67,21 +71,79 @@ def start_host(folder: pathlib.Path) -> tuple[host_lab.Host, subprocess.Popen]:
     return host, server
 
 
+def start_router(folder: pathlib.Path) -> subprocess.Popen:
+    """Its leases name the printer and a phone. A third device has markup for a name."""
+    router = Device("10.20.0.1/24")
+    leases = ""
+    for address, mac, name in (
+        ("10.20.0.57", "30:05:5c:12:34:56", "BRN30055C123456"),
+        ("10.20.0.133", "da:11:22:33:44:55", "pixel-8"),
+        ("10.20.0.134", "da:11:22:33:44:56", "*"),
+    ):
+        Device(f"{address}/24", own=mac)
+        leases += f"0 {mac} {address} {name} *\n"
+    (folder / "leases").write_text(leases)
+    command = (
+        f"ip netns exec {router.name} dnsmasq -k -C /dev/null --user=root --pid-file= --no-resolv "
+        f"--no-hosts --bogus-priv --domain=lan --dhcp-range=10.20.0.50,10.20.0.150 --log-queries "
+        f"--dhcp-leasefile={folder}/leases --log-facility={folder}/router.log "
+        "--ptr-record=134.0.20.10.in-addr.arpa,<b>bold.lan"
+    )
+    (folder / "router.log").touch()
+    process = subprocess.Popen(command.split())
+    wait_for(lambda: "started" in (folder / "router.log").read_text(), "the router")
+    return process
+
+
+def resolve(name: str) -> str:
+    command = ["dig", "+short", "-p", "5300", "@127.0.0.1", f"{name}.lab.example"]
+    return subprocess.check_output(command, text=True).strip()
+
+
+def name_by_maker(page: Page) -> None:
+    expect_outcome(page, "private address", "pixel-8", "<b>bold")
+    expect(page.locator("main")).to_contain_text("private address · pixel-8")
+    check("the router's name is not published", resolve("brn30055c123456"), "")
+    page.locator("#outcome tr", has_text="Brother").get_by_role("button", name="Name it").click()
+    submit(page, "Add device", {})
+    wait_for(lambda: resolve("brn30055c123456") == "10.20.0.57", "two clicks name the printer")
+
+
+def hints_in_commands(host: host_lab.Host, router: subprocess.Popen) -> None:
+    for text, address in (("brother", "10.20.0.57"), ("PIXEL", "10.20.0.133")):
+        rows = json.loads(host.ctl("search", text, "--json"))["addresses"]
+        check(f"search finds {text}", [row["address"] for row in rows], [address])
+    router.send_signal(signal.SIGSTOP)
+    for command in (
+        "network scan 10.20.0.0/24",
+        "network show 10.20.0.0/24",
+        "address list",
+        "address list --csv",
+    ):
+        usual = host.ctl(*command.split())
+        chosen = host.ctl(*command.split(), "--columns", "vendor,reported-name")
+        found = ["Brother" in usual, "Brother" in chosen, "BRN30055C123456" in chosen]
+        check(f"{command}: a pipe gets hints on request", found, [False, True, True])
+
+
 def main() -> None:
     host_lab.enter()
     expect.set_options(timeout=page_lab.DEADLINE * 1000)
     folder = tempfile.TemporaryDirectory(prefix="pipam-scan-")
     host, server = start_host(pathlib.Path(folder.name))
     printer = Device("10.20.0.180/24")
+    router, log = start_router(pathlib.Path(folder.name)), pathlib.Path(folder.name, "router.log")
     with folder, page_lab.chromium() as browser:
         page = browser.new_page(ignore_https_errors=True)
         page.set_default_timeout(page_lab.DEADLINE * 1000)
         page.goto(host.ctl("web").strip())
         page.get_by_role("link", name="Networks").click()
         page.get_by_role("link", name="10.20.0.0/24").click()
+        check("the router is not asked unprompted", "query[" in log.read_text(), False)
         press(page, "Scan")
         submit(page, "Scan", {})
         expect_outcome(page, "254 of 254", printer.mac)
+        name_by_maker(page)
         press(page, f"10.20.0.180: Seen {printer.mac}")
         submit(page, "Add device", {"Name": "printer"})
         expect_outcome(page, "printer.lab.example A")
@@ -98,6 +160,8 @@ def main() -> None:
         press(page, "Move it")
         submit(page, "Move", {})
         expect_outcome(page, "It is at 10.20.0.180")
+        hints_in_commands(host, router)
+        router.kill()
         for process in (server, host.agent, host.observer):
             host_lab.end(process)
 

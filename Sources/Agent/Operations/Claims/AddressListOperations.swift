@@ -6,6 +6,7 @@ import Inventory
 /// Lists the addresses in use and the claims.
 struct AddressListOperations: Sendable {
     let store: ControlStore
+    let hints: DeviceHints
 
     var routes: [Route] { [Route(ClaimAPI.list, list)] }
 
@@ -33,7 +34,7 @@ struct AddressListOperations: Sendable {
             answer.addresses = state.usedAddresses { address in
                 subnet?.contains(address.address) ?? true
                     && address.routingDomain == domain ?? address.routingDomain
-            }.map { AddressRow(state.addressTable.entry(of: $0), in: state) }
+            }.map { hints.adding(to: AddressRow(state.addressTable.entry(of: $0), in: state)) }
         }
         return select(
             from: query.kind.map(answer.only) ?? answer, by: query.filter, pool: filterPool,

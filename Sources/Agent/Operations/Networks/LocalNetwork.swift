@@ -20,8 +20,10 @@ package struct LocalNetwork: Sendable {
     }
     /// The SDN zone of a vnet, as this host's files have it.
     package var zoneOfVNet: @Sendable (String) -> String? = { _ in nil }
-    /// Whether this host's resolvers are asked about new domains.
+    /// Whether this host's resolvers are asked about new domains, and routers about devices.
     package var asksResolvers = false
+    package var hints = DeviceHints()
+    let inquiry = RouterInquiry()
 }
 
 extension SettingsProposer? {

@@ -12,6 +12,7 @@ struct NetworkOperations: Sendable {
     let store: ControlStore
     let files: SettingsProposer?
     let memberList: MemberListOperations
+    let hints: DeviceHints
 
     var routes: [Route] { [Route(NetworkAPI.list, list), Route(NetworkAPI.show, show)] }
 
@@ -41,9 +42,9 @@ struct NetworkOperations: Sendable {
                 index: state.index, time: store.clock(),
                 network: NetworkSummary(known, usage, conflicts: conflicts.count),
                 conflicts: conflicts.prefix(query.limit).map {
-                    AddressRow(table.entry(of: $0.address), in: state)
+                    hints.adding(to: AddressRow(table.entry(of: $0.address), in: state))
                 },
-                rows: rows.map { AddressRow($0, of: known.network, in: state) },
+                rows: rows.map { hints.adding(to: AddressRow($0, of: known.network, in: state)) },
                 next: next?.description,
                 unheard: HearingGaps(of: known, in: state, down: down).phrases)
             answer.origins = known.originList(path: files.settingsPath)

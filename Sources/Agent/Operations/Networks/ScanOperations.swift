@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import ResolverSetup
 
 /// Scans networks for devices in steps, so that the caller can show the progress and no host has to
 /// remember a scan.
@@ -23,8 +24,16 @@ struct ScanOperations: Sendable {
         try await store.require(.scanning)
         switch pool.routingDomain == .global ? await network.scan(range, pool) : .noAddress {
         case .answers(let devices, let sender):
-            return await answer(devices, from: sender, in: range, of: pool)
-        case .noAddress: return try await scanElsewhere(request, pool)
+            let found = await answer(devices, from: sender, in: range, of: pool)
+            await askForNames(of: found, in: pool, isFirstStep: request.from == nil)
+            return addingHints(to: found)
+        case .noAddress:
+            let found = try await scanElsewhere(request, pool)
+            for device in found.devices {
+                guard let (mac, address) = device.place else { continue }
+                network.hints.names.record(device.reportedName, of: mac, at: address)
+            }
+            return addingHints(to: found)
         case .busy:
             throw .conflict(
                 "\(peers.nodeName) is scanning already", remedy: "try again when that is over")
@@ -89,6 +98,43 @@ struct ScanOperations: Sendable {
         return answer
     }
 
+    private func askForNames(of found: NetworkScanAnswer, in pool: ClaimPool, isFirstStep: Bool)
+        async
+    {
+        guard network.asksResolvers else { return }
+        let places = found.devices.compactMap(\.place)
+        let routers = network.routers().filter(pool.subnet.contains)
+        let (servers, given) = await store.read { state in
+            let gateways = NetworkResolver(state, file: NetworkFile())[pool].network.gateways
+            return (
+                RouterInquiry.servers(
+                    watched: state.resolvers.all.map(\.endpoint), gateways: gateways + routers),
+                places.map { state.ownEntry(at: ScopedAddress($0.address))?.name }
+            )
+        }
+        let answers = await network.inquiry.ask(
+            servers, about: places.map(\.address), isFirstStep: isFirstStep)
+        for ((mac, address), entryName) in zip(places, given) {
+            switch answers[address] {
+            // A resolver that forwards the reverse zone repeats our own name for the address.
+            case .name(let name) where entryName == nil || DomainName(name) != entryName:
+                network.hints.names.record(ReportedNames.label(of: name), of: mac, at: address)
+            case .nameless: network.hints.names.record(nil, of: mac, at: address)
+            case .name, nil: break
+            }
+        }
+    }
+
+    private func addingHints(to found: NetworkScanAnswer) -> NetworkScanAnswer {
+        var answer = found
+        for (index, device) in found.devices.enumerated() {
+            guard let (mac, address) = device.place else { continue }
+            answer.devices[index].vendor = network.hints.vendor(of: mac) ?? device.vendor
+            answer.devices[index].reportedName = network.hints.names.name(of: mac, at: address)
+        }
+        return answer
+    }
+
     /// Passes the step to the first member that has an address in the network and can scan.
     private func scanElsewhere(
         _ request: NetworkScanRequest, _ pool: ClaimPool
@@ -125,5 +171,15 @@ struct ScanOperations: Sendable {
             }
         }
         throw failure
+    }
+}
+
+extension NetworkScanAnswer.Device {
+    /// `nil` behind a guest, whose MAC address tells nothing about it.
+    fileprivate var place: (mac: MACAddress, address: IPAddress)? {
+        guard behind == nil, let mac = MACAddress(mac), let address = IPAddress(address) else {
+            return nil
+        }
+        return (mac, address)
     }
 }

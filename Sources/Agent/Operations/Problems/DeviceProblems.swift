@@ -8,6 +8,7 @@ struct DeviceProblems {
     /// Whether `listening.devices` is on.
     let isListening: Bool
     let nowSeconds: UInt64
+    var hints = DeviceHints()
 
     var notices: [Problem] {
         var pairs: Set<[String]> = []
@@ -39,13 +40,22 @@ struct DeviceProblems {
         case nil: (subject, holder) = (.agent, "a device")
         }
         let purpose = conflict.holder == nil ? conflict.purpose.map { "; it \($0.phrase)" } : nil
+        let first =
+            conflict.holder == nil
+            ? described(conflict.holderMAC, in: conflict) : "\(conflict.holderMAC)"
         return Problem(
             .addressUsedByDevice, subject,
             "\(conflict.address) is used twice: by \(holder) with MAC address "
-                + "\(conflict.holderMAC), and by a device with \(conflict.deviceMAC)"
+                + "\(first), and by a device with \(described(conflict.deviceMAC, in: conflict))"
                 + (purpose ?? ""),
             remedy: "give one of the two another address; then wait ten minutes"
                 + scanAdvice(conflict.pool))
+    }
+
+    /// "30:05:5c:12:34:56 (Brother industries, BRN30055C123456)"
+    private func described(_ mac: MACAddress, in conflict: DeviceConflict) -> String {
+        let known = hints.all(of: mac, at: conflict.address.address)
+        return known.isEmpty ? "\(mac)" : "\(mac) (\(known.joined(separator: ", ")))"
     }
 
     private func notice(_ overflow: DeviceTable.Overflow) -> Problem {

@@ -64,6 +64,7 @@ package struct ProblemSurvey: Sendable {
     let comparison: ComparisonResults
     let diagnosis: GuestDiagnosis
     let clusterCheck: ClusterCheck
+    let hints: DeviceHints
 
     /// Updates the problem registry, and returns a snapshot of it.
     ///
@@ -86,7 +87,8 @@ package struct ProblemSurvey: Sendable {
         let isListening = files?.loaded.configuration.hearsDevices ?? false
         parts.set(
             await store.read {
-                DeviceProblems(state: $0, isListening: isListening, nowSeconds: now).notices
+                DeviceProblems(state: $0, isListening: isListening, nowSeconds: now, hints: hints)
+                    .notices
             },
             of: .devices)
         let reported = await providers

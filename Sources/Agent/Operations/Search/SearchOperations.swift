@@ -11,6 +11,7 @@ struct SearchOperations: Sendable {
     let store: ControlStore
     let hosts: HostOperations
     let files: SettingsProposer?
+    let hints: DeviceHints
 
     var routes: [Route] { [Route(SearchAPI.search, search)] }
 
@@ -29,7 +30,7 @@ struct SearchOperations: Sendable {
         let search = Search(
             pattern: SearchPattern(query.text), limit: query.isUnlimited ? .max : query.limit,
             state: state,
-            aliases: AliasIndex(state), nowSeconds: store.clock())
+            aliases: AliasIndex(state), hints: hints, nowSeconds: store.clock())
         guard !query.isForRecords else { return (search.recordAnswer, []) }
         guard !query.isForDevices else { return (search.deviceAnswer, []) }
         return (search.answer(files.networkFile), search.hosts.prefix(search.limit).map(\.item))
@@ -45,6 +46,7 @@ private struct Search {
     let limit: Int
     let state: ReplicatedState
     let aliases: AliasIndex
+    let hints: DeviceHints
     let nowSeconds: UInt64
 
     func answer(_ file: NetworkFile) -> SearchAnswer {
@@ -63,7 +65,7 @@ private struct Search {
         let (addresses, networks) = (addresses, networks(file))
         let records = records.filter { $0.item.type != .ptr || matchesTarget(of: $0.item) }
         answer.addresses = addresses.prefix(limit).map {
-            AddressRow(state.addressTable.entry(of: $0.item), in: state)
+            hints.adding(to: AddressRow(state.addressTable.entry(of: $0.item), in: state))
         }
         answer.networks = state.summaries(of: networks.prefix(limit).map(\.item))
         answer.records = shown(records.map(\.item))
@@ -96,7 +98,7 @@ private struct Search {
         let devices = found.filter { state.ownEntry(at: $0)?.name != nil }
             .map { state.addressTable.entry(of: $0) }
             .filter { $0.holder?.guest == nil || $0.isConflict }
-        answer.addresses = devices.prefix(limit).map { AddressRow($0, in: state) }
+        answer.addresses = devices.prefix(limit).map { hints.adding(to: AddressRow($0, in: state)) }
         answer.isCut = devices.count > limit
         return answer
     }
@@ -235,7 +237,9 @@ private struct Search {
             let name = ([entry.name] + entry.aliases).compactMap {
                 $0.flatMap { pattern.match($0) }
             }.min()
-            let match = name ?? entry.mac.flatMap { pattern.match($0) } ?? pattern.match(entry.note)
+            let match =
+                name ?? entry.mac.flatMap { pattern.match($0) } ?? pattern.match(entry.note)
+                ?? entry.mac.flatMap { matchHints(of: $0, at: entry.address) }
             if match != nil { found.append((match, entry.address)) }
         }
         found += state.reservations.map { reservation in
@@ -254,7 +258,20 @@ private struct Search {
                 (matches[host.name].map { max($0, .whole) }, ScopedAddress($0))
             }
         }
-        return Self.ranked(found)
+        return Self.ranked(found + devicesByHints)
+    }
+
+    private var devicesByHints: [(SearchPattern.Match?, ScopedAddress)] {
+        state.devices.addresses { _ in true }.flatMap { address in
+            state.devices.at(address).map { (matchHints(of: $0.mac, at: address), address) }
+        }
+    }
+
+    /// A device chooses its own name, so a hint never ranks as a whole match.
+    private func matchHints(of mac: MACAddress, at address: ScopedAddress) -> SearchPattern.Match? {
+        guard pattern.address == nil, pattern.network == nil else { return nil }
+        return hints.all(of: mac, at: address.address).contains { pattern.match($0) != nil }
+            ? .part : nil
     }
 
     private func networks(_ file: NetworkFile) -> Found<KnownNetwork> {

@@ -40,6 +40,12 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     package var interface: String?
     /// The MAC address.
     package var mac: String?
+    /// The maker that has registered the MAC address of a device or entry, or "private address";
+    /// missing if that is not known.
+    package var vendor: String?
+    /// The router's name for it at the last scan, which anybody may have chosen; missing if
+    /// this host knows none.
+    package var reportedName: String?
     /// The name that a guest has for the address in DNS; missing if it has none.
     package var dnsName: String?
     /// The note of an entry; missing if it has none.

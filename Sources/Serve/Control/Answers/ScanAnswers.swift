@@ -9,6 +9,12 @@ package struct NetworkScanAnswer: Codable, Hashable, Sendable {
         package let mac: String
         /// The guest that has this MAC address, such as "apps (VM 101)"; missing if none has.
         package let behind: String?
+        /// The maker that has registered the MAC address of a device, or "private address";
+        /// missing if that is not known.
+        package var vendor: String?
+        /// The router's name for it at the last scan, which anybody may have chosen; missing if
+        /// this host knows none.
+        package var reportedName: String?
 
         package init(address: String, mac: String, behind: String? = nil) {
             self.address = address

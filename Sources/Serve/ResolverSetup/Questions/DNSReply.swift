@@ -18,6 +18,8 @@ struct DNSReply: Hashable, Sendable {
         let ttlSeconds: UInt32
         /// The address, the first name, or the first string; empty for other types.
         let data: String
+        /// The name in a PTR record, in the case that the server gave it.
+        var spelling: String?
     }
 
     private(set) var code: UInt8
@@ -77,8 +79,10 @@ struct DNSReply: Hashable, Sendable {
             explanations += reader.explanations(from: data, to: end)
         } else if section < 2 {
             guard let text = reader.data(of: type, from: data, to: end) else { return nil }
+            let isPointer = type == Int(DNSQuestion.RecordType.ptr.rawValue)
             let record = Record(
-                owner: owner, type: UInt16(type), ttlSeconds: UInt32(high << 16 | low), data: text)
+                owner: owner, type: UInt16(type), ttlSeconds: UInt32(high << 16 | low), data: text,
+                spelling: isPointer ? reader.spelling(at: data)?.text : nil)
             if section == 0 { answers.append(record) } else { authorities.append(record) }
         }
         return end
@@ -94,11 +98,16 @@ struct DNSReply: Hashable, Sendable {
 
         /// A name in lower case, and the offset after it.
         func name(at offset: Int) -> (text: String, end: Int)? {
+            spelling(at: offset).map { ($0.text.lowercased(), $0.end) }
+        }
+
+        /// A name as a zone file would have it, with escapes, and the offset after it.
+        func spelling(at offset: Int) -> (text: String, end: Int)? {
             var text = [CChar](repeating: 0, count: 1025)
             let octets = pipam_dns_name(message, message.count, offset, &text, text.count)
             guard octets >= 0 else { return nil }
             let letters = text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }
-            return (String(decoding: letters, as: UTF8.self).lowercased(), offset + Int(octets))
+            return (String(decoding: letters, as: UTF8.self), offset + Int(octets))
         }
 
         func data(of type: Int, from start: Int, to end: Int) -> String? {

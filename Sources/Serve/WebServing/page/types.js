@@ -8,8 +8,8 @@
  *   is_id?: boolean, name?: string, vmid?: number}} AddressClaim
  * @typedef {{kind: string, name: string, evidence: string, since?: number, last_seen?: number,
  *   key?: string, last_written?: number, vmid?: number, status?: string, interface?: string,
- *   mac?: string, dns_name?: string, note?: string, link?: string, aliases?: string[],
- *   fingerprint?: number, fence?: number}} AddressHolder
+ *   mac?: string, vendor?: string, reported_name?: string, dns_name?: string, note?: string,
+ *   link?: string, aliases?: string[], fingerprint?: number, fence?: number}} AddressHolder
  * @typedef {{index: number, time: number, claims: AddressClaim[],
  *   addresses?: AddressRow[]}} AddressListAnswer
  * @typedef {{first: string, last: string}} AddressRange
@@ -40,9 +40,9 @@
  *   records: KeepingRecord[]}} DifferingName
  * @typedef {{index: number, is_equal: boolean, nodes: NodeDigest[]}} DigestComparison
  * @typedef {{index: number, outcome: string, changes: EditChange[], further_changes: number,
- *   warnings: string[], address?: string, guest?: GuestNetworkSettings, undoes?: UndoneChange,
- *   tables?: ImportedTable[], differing_names?: DifferingName[], further_differing_names?: number,
- *   edit?: EditReport}} EditAnswer
+ *   warnings: string[], warning_summary?: string[], address?: string, guest?: GuestNetworkSettings,
+ *   undoes?: UndoneChange, tables?: ImportedTable[], differing_names?: DifferingName[],
+ *   further_differing_names?: number, edit?: EditReport}} EditAnswer
  * @typedef {{kind: string, subject: string, from: string[], to: string[]}} EditChange
  * @typedef {{outcome: string, lines: string[], further_changes: number, undo?: number,
  *   is_final?: boolean, warnings?: string[], fingerprint?: number}} EditReport
@@ -164,7 +164,8 @@
  * @typedef {{name: string, title: string, text: string}} ResolverRecipe
  * @typedef {{address: string, checked_at?: number, zones: ResolverZone[]}} ResolverStatus
  * @typedef {{name: string, state: string, message?: string}} ResolverZone
- * @typedef {{address: string, mac: string, behind?: string}} ScannedDevice
+ * @typedef {{address: string, mac: string, behind?: string, vendor?: string,
+ *   reported_name?: string}} ScannedDevice
  * @typedef {{index: number, time: number, guests: GuestSummary[], addresses: AddressRow[],
  *   networks: NetworkSummary[], records: FoundRecord[], hosts?: HostSummary[], order?: string[],
  *   guest_count: number, is_cut: boolean}} SearchAnswer

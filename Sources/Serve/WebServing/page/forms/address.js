@@ -195,10 +195,16 @@ export function askToUseAddress(network, chosen) {
 
 /**
  * @param {Address} place
- * @param {Holder} device One that was seen.
+ * @param {{mac?: string, vendor?: string, reported_name?: string}} device One that was seen.
  */
-export function askToNameDevice(place, { mac = '' }) {
-  ask(`Name the device at ${place.address}`, entryFields({ mac }), [
+export function askToNameDevice(place, { mac = '', vendor, reported_name: reported = '' }) {
+  const name = (reported.toLowerCase().match(/[\p{L}\p{N}]+/gu) || []).join('-');
+  const hints = facts([
+    ['Maker', vendor],
+    ['Your router calls it', reported],
+  ]);
+  const fields = [(vendor || reported) && hints, ...entryFields({ name, mac })];
+  ask(`Name the device at ${place.address}`, fields, [
     { text: 'Add device', act: (values) => addEntry(place, values, NO_ENTRY) },
   ]);
 }

@@ -58,6 +58,9 @@ const usesOf = (row) => [
   ...row.others.filter((use) => !['dhcp', 'reserved'].includes(use.kind)),
 ];
 
+/** @param {Holder} use */
+const hintsOf = ({ vendor, reported_name: name }) => [vendor, name].filter(Boolean).join(' · ');
+
 /**
  * @param {Holder} use
  * @param {number} rank An entry without a name behind the holder is a note on that one's address.
@@ -67,6 +70,7 @@ function holderLine(use, rank, address) {
   const name = undotted(use.name);
   const aliases = use.aliases && `also ${use.aliases.map(undotted).join(', ')}`;
   const details = [aliases, use.kind === 'entry' && use.mac, use.note].filter(Boolean).join(' · ');
+  const hints = hintsOf(use);
   return line(
     badge(rank && use.kind === 'entry' && !name ? 'Note' : wordsOf(use)[0], use.kind),
     ' ',
@@ -74,6 +78,7 @@ function holderLine(use, rank, address) {
     use.status && use.status !== 'running' && muted(` ${use.status}`),
     use.link && [' ', openLink([name, address], use.link, 'away')],
     details && aside(folded(details, (text) => text)),
+    hints && aside(hints),
   );
 }
 
@@ -218,7 +223,7 @@ export function addressGrid(rows, choose) {
           class: kind ? `cell is-${kind}${row.last ? '' : ' is-used'}` : 'cell',
           'data-key': address,
           tabindex: '-1',
-          title: label,
+          title: [label, ...new Set(usesOf(row).map(hintsOf))].filter(Boolean).join('\n'),
           'aria-label': label,
           click: () => choose(address, row),
         },

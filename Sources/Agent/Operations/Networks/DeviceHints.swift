@@ -1,0 +1,44 @@
+import Control
+package import Inventory
+
+/// What helps the owner to tell devices apart: the maker, and the router's name. Hints are only
+/// shown. They are not replicated, and never published.
+package struct DeviceHints: Sendable {
+    private let registry: (@Sendable (MACAddress) -> String?)?
+    let names = ReportedNames()
+
+    /// The bit of an address that a device has made up itself, as phones do (IEEE 802, U/L).
+    private static let locallyAdministered: UInt64 = 0x0200_0000_0000
+
+    /// - `registry`: looks up who has registered a MAC address; `nil` without such a database.
+    package init(registry: (@Sendable (MACAddress) -> String?)? = nil) { self.registry = registry }
+
+    func vendor(of mac: MACAddress) -> String? {
+        guard let registry else { return nil }
+        return registry(mac) ?? (mac.bits & Self.locallyAdministered == 0 ? nil : "private address")
+    }
+
+    /// Those of the two hints that are known.
+    func all(of mac: MACAddress, at address: IPAddress) -> [String] {
+        [vendor(of: mac), names.name(of: mac, at: address)].compactMap(\.self)
+    }
+
+    /// The row with the hints of its devices and entries.
+    func adding(to row: AddressRow) -> AddressRow {
+        var hinted = row
+        hinted.holder = row.holder.map { adding(to: $0, at: row.address) }
+        hinted.others = row.others.map { adding(to: $0, at: row.address) }
+        return hinted
+    }
+
+    /// An address behind a guest has the guest's MAC address, which tells nothing about it.
+    private func adding(to use: AddressHolder, at text: String) -> AddressHolder {
+        guard use.kind == .device || use.kind == .entry, use.vmid == nil,
+            let mac = use.mac.flatMap({ MACAddress($0) }), let address = IPAddress(text)
+        else { return use }
+        var hinted = use
+        hinted.vendor = vendor(of: mac)
+        hinted.reportedName = names.name(of: mac, at: address)
+        return hinted
+    }
+}
