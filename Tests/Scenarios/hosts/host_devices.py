@@ -253,7 +253,7 @@ def scan(lab: Lab) -> None:
     listener.setblocking(False)
     answer = lab.ctl("network", "scan", "lan", host=lab.hosts[2])
     check("a host with an address scans", (answer["host"], answer["asked"]), ("pve1", 254))
-    found = {"address": "10.20.0.180", "mac": silent.mac}
+    found = {"address": "10.20.0.180", "mac": silent.mac, "vendor": "private address"}
     check("it finds a silent device", found in answer["devices"], True)
     senders = set()
     try:
