@@ -55,11 +55,13 @@ class Guest:
         self.path = lab.proxmox.files.path(vmid, kind, host.name)
 
     def tags(self):
-        """Also announces the file's change, as pmxcfs does by itself."""
+        """Also announces the file's change, as pmxcfs does by itself. It reads first, so that
+        what it returns has been announced."""
+        tags = tags_in(self.path.read_text())
         files = self.lab.proxmox.files
         files.guests[self.vmid]["version"] = files.version + 1
         files.tell()
-        return tags_in(self.path.read_text())
+        return tags
 
     def gets(self, *tags):
         wait(f"{self.vmid} gets {tags}", lambda: self.tags() == set(tags) or backdate(self.path))
