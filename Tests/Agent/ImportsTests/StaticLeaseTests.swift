@@ -133,6 +133,17 @@ import Testing
         #expect("\(error)".contains(words))
     }
 
+    @Test(arguments: [
+        ("name", "ip"), ("name", "ip-address"), ("hostname", "ip"), ("hostname", "ip-address"),
+    ])
+    func aListWithSomeOfKeasKeysKeepsAllHosts(name: String, address: String) throws {
+        let text = """
+            [{"\(name)": "nas", "\(address)": "10.0.0.2", "hw-address": "00:00:5e:00:53:01"},
+             {"\(name)": "tv", "\(address)": "10.0.0.3"}]
+            """
+        #expect(lines(try read(text)) == ["10.0.0.2 nas 00:00:5e:00:53:01", "10.0.0.3 tv"])
+    }
+
     @Test func furtherColumnsOnlyFillGaps() throws {
         let table = """
             ip,name,local_dns_record,descr

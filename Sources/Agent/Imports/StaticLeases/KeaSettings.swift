@@ -12,7 +12,9 @@ enum KeaSettings {
             ["{", "[", "\"reservations\"", "\"subnet4\"", "\"Dhcp"].contains(where: {
                 start.starts(with: $0.utf8)
             }),
-            ["Dhcp4", "Dhcp6", "hw-address"].contains(where: has)
+            // Other lists have an "hw-address" too, and `RecordDocument` knows their keys.
+            has("Dhcp4") || has("Dhcp6")
+                || ["hw-address", "ip-address", "hostname"].allSatisfy(has)
         else { return nil }
         // An included file may hold several items of a list.
         let whole = Array("[".utf8) + json.octets + "]".utf8
