@@ -50,9 +50,12 @@ update-test: ## Dynamic updates at three agents, also from Kea, certbot and Trae
 	@$(MAKE) --no-print-directory test-system ONLY="cluster_updates cluster_update_clients"
 
 .PHONY: reference
-reference: ## Write openapi.yaml, the page's types, and the keys, codes and commands of the manual
+reference: ## Write openapi.yaml, the page's types, the manual's lists, and the transcripts
 	@PIPAM_WRITE_REFERENCE=1 PIPAM_PROGRAMS=.build/debug $(MAKE) --no-print-directory check \
-	    ONLY="api_reference PipamAgentTests.ReferencePageTests SetupTests.ManPageTests"
+	    ONLY="api_reference PipamAgentTests.ReferencePageTests SetupTests.ManPageTests \
+	    OperationsTests.ProblemTranscriptTests"
+	@PIPAM_WRITE_REFERENCE=1 PIPAM_PROGRAMS=.build/debug $(MAKE) --no-print-directory check \
+	    ONLY=page_problems
 
 .PHONY: layout-test
 layout-test: BUILD_PACKAGES += debhelper user-mode-linux

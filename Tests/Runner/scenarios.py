@@ -164,6 +164,7 @@ SCENARIOS = [
     script("page_browser", seconds=60, computes=True),
     script("page_jobs", seconds=50, computes=True),
     script("page_modules"),
+    script("page_problems"),
     script("page_proxy"),
     script("page_scan"),
     # problems
