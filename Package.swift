@@ -51,7 +51,7 @@ let core: [Target] = [
     .target(name: "Problems", path: "Sources/Core/Problems", swiftSettings: pure),
     .target(name: "Inventory", path: "Sources/Core/Inventory", swiftSettings: pure),
     .target(
-        name: "Planning", dependencies: ["Inventory"], path: "Sources/Core/Planning",
+        name: "Planning", dependencies: ["Problems", "Inventory"], path: "Sources/Core/Planning",
         swiftSettings: pure),
     .target(
         name: "Records", dependencies: ["Inventory", "Planning"], path: "Sources/Core/Records",
@@ -98,9 +98,10 @@ let edges: [Target] = [
     // and no library that is slow to load.
     part(
         "Serve/Control", "TerminalText", "Threads", "CSystemCalls", "Inventory"),
-    part("Serve/ControlText", "Control", "TerminalText"),
+    part("Serve/ControlText", "Problems", "Control", "TerminalText"),
     part(
-        "Serve/ResolverSetup", "Control", "Inventory", "TerminalText", "Threads", "Sockets",
+        "Serve/ResolverSetup", "Problems", "Control", "Inventory", "TerminalText", "Threads",
+        "Sockets",
         "CSystemCalls"),
     .target(
         name: "ControlServing",
@@ -123,7 +124,8 @@ let edges: [Target] = [
     // What providers have in common that speak HTTP.
     part("Publish/ProviderHTTP", "Planning", "HTTPClient"),
     part(
-        "Publish/PowerDNS", "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records",
+        "Publish/PowerDNS", "Problems", "ForeignZones", "ProviderHTTP", "Inventory", "Planning",
+        "Records",
         "HTTPClient", "Threads"),
     part(
         "Publish/DynamicUpdate", "ForeignZones", "Inventory", "Planning", "Records", "DNSWire",
@@ -134,11 +136,12 @@ let edges: [Target] = [
     // What providers of IPAM have in common, as ForeignZones is for DNS.
     part("Publish/ForeignInventory", "Inventory", "Planning"),
     part(
-        "Publish/NetBox", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
+        "Publish/NetBox", "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
         "HTTPClient"
     ),
     part(
-        "Publish/PHPIPAM", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning", "Records",
+        "Publish/PHPIPAM", "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
+        "Records",
         "HTTPClient"),
     .target(
         name: "Consensus",
@@ -201,11 +204,13 @@ let system: [Target] = [
 let agent: [Target] = [
     part("Agent/Documents", "Inventory", "CYAML", "TOMLKit"),
     part(
-        "Agent/ConfigurationFiles", "Documents", "Nameserver", "GuardedFiles", "Inventory",
+        "Agent/ConfigurationFiles", "Problems", "Documents", "Nameserver", "GuardedFiles",
+        "Inventory",
         "Records", "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads", "Sockets",
         "CSystemCalls"),
     part(
-        "Agent/NodeEnrolment", "ConfigurationFiles", "GuardedFiles", "ClusterState", "Inventory",
+        "Agent/NodeEnrolment", "Problems", "ConfigurationFiles", "GuardedFiles", "ClusterState",
+        "Inventory",
         "Control", "OpenSSL", "Threads", "CSystemCalls"),
     part(
         "Agent/StateStorage", "NodeEnrolment", "GuardedFiles", "Inventory", "Planning", "Records",
@@ -276,7 +281,7 @@ let programs: [Target] = [
         name: "pipamctl",
         dependencies: [
             "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles", "Sockets",
-            "ProxmoxGuests", "TerminalText", argumentParser,
+            "Problems", "ProxmoxGuests", "TerminalText", argumentParser,
         ],
         path: "Sources/Programs/pipamctl", swiftSettings: small),
     // Runs as root beside the agent: as little as possible.
@@ -320,7 +325,7 @@ let tests: [Target] = [
         "Agent/ConfigurationFilesTests", "Documents", "ConfigurationFiles",
         "Inventory", "DNSWire", "TestSupport", "AgentTestSupport"),
     suite(
-        "Agent/NodeEnrolmentTests", "Documents", "ConfigurationFiles", "NodeEnrolment",
+        "Agent/NodeEnrolmentTests", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
         "GuardedFiles",
         "Inventory", "ClusterState", "OpenSSL", "AgentTestSupport"),
     suite(
@@ -362,7 +367,8 @@ let tests: [Target] = [
         "Operations", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Signing",
         "Control", "ControlText", "ControlServing", "OpenSSL", "Threads", "AgentTestSupport",
         "TestServers", "Consensus", "Nameserver", "Proxmox", "TerminalText", "TestSupport",
-        "HTTPClient", "ClusterMembership", "ConfigurationFiles", "NodeEnrolment", log),
+        "HTTPClient", "ClusterMembership", "ConfigurationFiles", "NodeEnrolment",
+        "PeerConnections", log),
     suite(
         "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationFiles",
         "StateStorage", "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent",

@@ -79,7 +79,7 @@ class Text:
         assert words in self.text, f'"{words}" is not in: {self.text}'
 
     def type(self, command, host, answers=None, status=(0,), paste='', **placeholders):
-        """Types a command of the advice on a host. Only `placeholders`, such as VMID, are filled
+        """Types a command of the advice on a host. Only `placeholders`, such as ZONE, are filled
         in. Returns what it printed."""
         assert re.search(rf'(?<![\w-]){re.escape(command)}(?![\w-]| --)', self.text), (
             f'"{command}" is not in: {self.text}')

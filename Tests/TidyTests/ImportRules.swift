@@ -36,7 +36,7 @@ enum ImportRules {
     static let targets = [
         Target(.core, "Problems"),
         Target(.core, "Inventory"),
-        Target(.core, "Planning", ["Inventory"]),
+        Target(.core, "Planning", ["Problems", "Inventory"]),
         Target(.core, "Records", ["Inventory", "Planning"]),
         Target(.core, "Zones", ["Inventory", "Planning", "Records"]),
         Target(.core, "ClusterMessages", ["SwiftProtobuf"]),
@@ -67,10 +67,13 @@ enum ImportRules {
             [
                 "TerminalText", "Threads", "CSystemCalls", "Inventory",
             ]),
-        Target(.serve, "ControlText", ["Control", "TerminalText"]),
+        Target(.serve, "ControlText", ["Problems", "Control", "TerminalText"]),
         Target(
             .serve, "ResolverSetup",
-            ["Control", "Inventory", "TerminalText", "Threads", "Sockets", "CSystemCalls"]),
+            [
+                "Problems", "Control", "Inventory", "TerminalText", "Threads", "Sockets",
+                "CSystemCalls",
+            ]),
         Target(
             .serve, "ControlServing",
             [
@@ -91,7 +94,8 @@ enum ImportRules {
         Target(
             .publish, "PowerDNS",
             [
-                "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records", "HTTPClient",
+                "Problems", "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records",
+                "HTTPClient",
                 "Threads",
             ]),
         Target(
@@ -100,11 +104,14 @@ enum ImportRules {
         Target(.publish, "ForeignInventory", ["Inventory", "Planning"]),
         Target(
             .publish, "NetBox",
-            ["ForeignInventory", "ProviderHTTP", "Inventory", "Planning", "HTTPClient"]),
+            [
+                "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
+                "HTTPClient",
+            ]),
         Target(
             .publish, "PHPIPAM",
             [
-                "ForeignInventory", "ProviderHTTP", "Inventory", "Planning", "Records",
+                "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning", "Records",
                 "HTTPClient",
             ]),
         Target(
@@ -154,13 +161,15 @@ enum ImportRules {
         Target(
             .agent, "ConfigurationFiles",
             [
-                "Documents", "Nameserver", "GuardedFiles", "Inventory", "Records", "Zones",
+                "Problems", "Documents", "Nameserver", "GuardedFiles", "Inventory", "Records",
+                "Zones",
                 "InternationalNames", "OpenSSL", "DNSWire", "Threads", "Sockets", "CSystemCalls",
             ]),
         Target(
             .agent, "NodeEnrolment",
             [
-                "ConfigurationFiles", "GuardedFiles", "ClusterState", "Inventory", "Control",
+                "Problems", "ConfigurationFiles", "GuardedFiles", "ClusterState", "Inventory",
+                "Control",
                 "OpenSSL", "Threads", "CSystemCalls",
             ]),
         Target(
@@ -264,7 +273,8 @@ enum ImportRules {
         Target(
             .programs, "pipamctl",
             [
-                "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles", "Sockets",
+                "Problems", "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles",
+                "Sockets",
                 "ProxmoxGuests", "TerminalText", "ArgumentParser",
             ]),
         Target(.programs, "pipam-observer", ["HostNetwork"]),

@@ -21,8 +21,11 @@ package enum NameServerCheck {
         guard hasNamedHosts(state) else {
             return Problem(
                 .nameServersUnreachable, .agent,
-                "the NS records name a server without an address, so resolvers that follow them "
-                    + "get no answer", remedy: "upgrade pipam on all hosts, or \(remedy(example))")
+                """
+                the NS records name a server without an address, so resolvers that follow them get \
+                no answer
+                """,
+                remedies: [remedy(example).prefixed("upgrade pipam on all hosts, or ")])
         }
         guard let host else { return nil }
         return problem(places, host.addresses, host: host.name)
@@ -38,15 +41,18 @@ package enum NameServerCheck {
         return problem(places, host.addresses, host: host.name)
     }
 
-    private static func problem(
+    static func problem(
         _ places: [IPAddress], _ addresses: [IPAddress], host: String
     ) -> Problem? {
         guard !places.isEmpty, !addresses.isEmpty, Set(places).isDisjoint(with: addresses)
         else { return nil }
         return Problem(
             .nameServersUnreachable, .agent,
-            "the NS records name \(host) at \(text(addresses)), but its name server listens at "
-                + "\(text(places)) only", remedy: remedy(places.first))
+            """
+            the NS records name \(host) at \(text(addresses)), but its name server listens at \
+            \(text(places)) only
+            """,
+            remedies: [remedy(places.first)])
     }
 
     private static func hasNamedHosts(_ state: borrowing ReplicatedState) -> Bool {
@@ -64,10 +70,12 @@ package enum NameServerCheck {
         return reachable.isEmpty ? nil : reachable
     }
 
-    private static func remedy(_ example: IPAddress?) -> String {
+    private static func remedy(_ example: IPAddress?) -> Remedy {
         let address = example.map { "\($0)" } ?? "192.0.2.1"
-        return "list the servers with the addresses where they answer, in dns.name_servers, such "
-            + "as ns1 = [\"\(address)\"]"
+        return """
+            list the servers with the addresses where they answer, in dns.name_servers, such as \
+            ns1 = [\"\(address)\"]
+            """
     }
 
     private static func text(_ addresses: [IPAddress]) -> String {

@@ -1,16 +1,16 @@
 import Control
 import Nameserver
-import Planning
+package import Planning
 package import Problems
 
 /// An error that carries its remedy separately from its reason.
 package protocol RemediableError: Error {
     var reason: String { get }
-    /// Empty if there is no better remedy than that of the problem's code.
+    /// Empty if there is no better remedy than that of the problem's code. It begins with an
+    /// ordinary word, and not with a command.
     var remedy: String { get }
 }
 
-extension ProviderError: RemediableError {}
 extension NameserverError: RemediableError {}
 extension ServerCertificateFiles.Failure: RemediableError {}
 
@@ -19,11 +19,24 @@ extension ControlError: RemediableError {
 }
 
 extension Problem {
-    /// The problem that an error causes, on one line.
+    /// The problem that an error causes. Its summary begins with what the code means.
     package init(_ code: ProblemCode, _ subject: Subject = .agent, error: any Error) {
-        let remediable = error as? any RemediableError
-        let message = remediable?.reason ?? "\(error)"
+        guard let error = error as? any RemediableError else {
+            let text = "\(error)".replacing("\n", with: ", ")
+            self.init(code, subject, "\(code.meaning)", details: "\(verbatim: text)", message: text)
+            return
+        }
+        let reason = error.reason.replacing("\n", with: ", ")
         self.init(
-            code, subject, message.replacing("\n", with: ", "), remedy: remediable?.remedy ?? "")
+            code, subject, "\(code.meaning.dropLast()): \(reason)", message: reason,
+            remedies: [Remedy](unstructured: error.remedy))
+    }
+
+    /// The problem that a provider's error causes.
+    package init(_ code: ProblemCode, _ subject: Subject, error: ProviderError) {
+        let reason = error.reason.replacing("\n", with: ", ")
+        self.init(
+            code, subject, "\(subject.phrase): \(error.cause ?? reason)", message: reason,
+            remedies: error.remedies)
     }
 }

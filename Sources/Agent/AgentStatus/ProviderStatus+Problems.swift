@@ -16,11 +16,7 @@ extension ProviderStatus {
 
     private var permissionProblem: Problem? {
         guard !missingPermissions.isEmpty else { return nil }
-        return Problem(
-            .providerLacksPermission, .provider(name),
-            "the token lacks \(missingPermissions.joined(separator: ", ")), so pipam cannot read "
-                + "those objects: it may leave fields empty and skip deletions",
-            items: missingPermissions.map { "\(name) \($0)" })
+        return .providerLacksPermission(name, missingPermissions)
     }
 
     private func problems(of zone: Zone, _ subject: Problem.Subject, held: [OpenEntry]) -> [Problem]
@@ -34,14 +30,12 @@ extension ProviderStatus {
         if let obstacle = zone.obstacle {
             problems.append(Problem(.providerZoneBlocked, subject, error: obstacle))
         } else if !zone.isApproved {
-            problems.append(
-                Problem(
-                    .providerZoneUnapproved, subject,
-                    "the zone waits for its first approval, nothing was written yet"))
+            problems.append(.providerZoneUnapproved(subject))
         }
         if let first = held.first {
             let count = Wording.count(held.count, openObjects.isEmpty ? "record set" : "object")
-            problems.append(Problem(.providerBrake, subject, "\(count) \(first.reason)"))
+            problems.append(
+                .providerBrake(subject, count: count, reason: first.reason, brake: zone.brake))
         }
         return problems
     }
@@ -50,19 +44,85 @@ extension ProviderStatus {
     private var conflictProblem: Problem? {
         let conflicts = entries(.conflict)
         guard let first = conflicts.first else { return nil }
-        let others = conflicts.count > 1 ? " (and \(conflicts.count - 1) more)" : ""
-        let error = "\(first.description)\(others) cannot be written: \(first.open.reason)"
-        return Problem(.providerConflict, .provider(name), relaying: error)
-            .listing(conflicts.map { "\(name) \($0.description)" })
+        // At an IPAM server, the reason has the whole command.
+        let zone = first.open.isAdoptable && openObjects.isEmpty ? first.open.zone : nil
+        return .providerConflict(
+            name, entries: conflicts.map(\.description), reason: first.open.reason,
+            adoptableZone: zone)
     }
 
     private var driftProblem: Problem? {
         let drifted = entries(.drifted)
-        guard let first = drifted.first?.description else { return nil }
-        let others = drifted.count > 1 ? " and \(drifted.count - 1) more" : ""
+        return drifted.isEmpty ? nil : .providerDrift(name, entries: drifted.map(\.description))
+    }
+}
+
+extension Problem {
+    static func providerLacksPermission(_ name: String, _ permissions: [String]) -> Problem {
+        let lack =
+            """
+            lacks \(permissions.joined(separator: ", ")), so pipam cannot read those objects: it \
+            may leave fields empty and skip deletions
+            """
+        return Problem(
+            .providerLacksPermission, .provider(name), "the token for \(name) \(lack)",
+            message: "the token \(lack)",
+            items: permissions.map { "\(name) \($0)" }, namesAllItems: true)
+    }
+
+    static func providerZoneUnapproved(_ zone: Subject) -> Problem {
+        Problem(
+            .providerZoneUnapproved, zone,
+            "\(zone.phrase) waits for its first approval, so nothing was written yet",
+            message: "the zone waits for its first approval, nothing was written yet")
+    }
+
+    /// - `count`: what is held back, such as "8 record sets".
+    static func providerBrake(_ zone: Subject, count: String, reason: String, brake: Brake.Reason?)
+        -> Problem
+    {
+        let cause = brake?.description ?? reason
+        return Problem(
+            .providerBrake, zone,
+            "pipam holds back changes in \(zone.phrase), as a precaution: \(cause)",
+            message: "\(count) \(reason)")
+    }
+
+    /// - `entries`: all that cannot be written; not empty.
+    /// - `reason`: that of the first, with its own advice.
+    /// - `adoptableZone`: the zone of the first, if a person made a record with the same data.
+    static func providerConflict(
+        _ name: String, entries: [String], reason: String, adoptableZone: String?
+    ) -> Problem {
+        let rest = entries.count > 1 ? " (and \(entries.count - 1) more)" : ""
+        let fault: Phrase = "\(phrase(entry: entries[0]))\(rest) cannot be written"
+        var details: Phrase = "reason: \(unstructured: reason)"
+        var remedies = ProblemCode.providerConflict.remedies
+        if let adoptableZone {
+            details = "a record made by hand has the same data"
+            remedies.insert(
+                "take it over with `pipamctl adopt \(adoptableZone)`, or leave it", at: 0)
+        }
+        return Problem(
+            .providerConflict, .provider(name), "\(fault) at provider \(name)", details: details,
+            message: "\(fault): \(adoptableZone == nil ? reason : details.description)",
+            remedies: remedies, items: entries.map { "\(name) \($0)" })
+    }
+
+    /// The key of a record set begins with a domain name, as in a zone file.
+    private static func phrase(entry key: String) -> Phrase {
+        let owner = key.prefix { $0 != " " }
+        return "\(domain: owner)\(key[owner.endIndex...])"
+    }
+
+    /// - `entries`: all that were changed; not empty.
+    static func providerDrift(_ name: String, entries: [String]) -> Problem {
+        let rest = entries.count > 1 ? " and \(entries.count - 1) more" : ""
+        let what: Phrase = "\(phrase(entry: entries[0]))\(rest)"
         return Problem(
             .providerDrift, .provider(name),
-            "pipam's entries were changed there by somebody else: \(first)\(others)",
-            items: drifted.map { "\(name) \($0.description)" })
+            "somebody else changed pipam's entries at provider \(name): \(what)",
+            message: "pipam's entries were changed there by somebody else: \(what)",
+            items: entries.map { "\(name) \($0)" })
     }
 }

@@ -19,6 +19,44 @@ extension ReportedProblem {
     }
 }
 
+extension ReportedProblem.Explanation {
+    /// A problem in sentences.
+    ///
+    /// - `summary`: what to say in place of the problem's own summary.
+    /// - `label`: what to call the guest with a VMID.
+    package init(
+        _ problem: Problem, summary: Phrase? = nil, guest: String?, label: (UInt32) -> String?
+    ) {
+        let remedies = problem.remedies.map { remedy in
+            ProblemRemedy(
+                steps: remedy.steps.map { ProblemSentence($0.sentence(label: label)) },
+                action: remedy.action.map { ReportedProblem.Action($0) })
+        }
+        self.init(
+            summary: (summary ?? problem.summary).sentence(label: label).description,
+            advice: remedies.first?.steps.map(\.text) ?? [], guest: guest)
+        details = problem.details.map { ProblemSentence($0.sentence(label: label)) }
+        self.remedies = remedies
+    }
+}
+
+extension ProblemSentence {
+    /// A phrase as the API shows it. Neighbouring parts that can wrap become one.
+    package init(_ phrase: Phrase) {
+        var parts: [Part] = []
+        for part in phrase.parts {
+            if case .command(let command) = part {
+                parts.append(Part(text: part.text, command: command.words, isUnbroken: true))
+            } else if part.canWrap, let last = parts.indices.last, parts[last].isUnbroken == nil {
+                parts[last].text += part.text
+            } else {
+                parts.append(Part(text: part.text, isUnbroken: part.canWrap ? nil : true))
+            }
+        }
+        self.init(parts: parts)
+    }
+}
+
 extension ReportedProblem.Action {
     fileprivate init(_ action: Problem.Action) {
         switch action {
@@ -35,6 +73,9 @@ extension ReportedProblem.Action {
         case .moveEntry(let from, let to, let domain):
             self.init(kind: "move_entry")
             (address, newAddress, routingDomain) = (from, to, domain)
+        case .configureResolver(let name):
+            self.init(kind: "configure_resolver")
+            recipe = name
         }
     }
 }
@@ -56,22 +97,6 @@ extension ReportedProblem.Subject {
 }
 
 extension Problem {
-    /// A problem that the leader reported; `nil` if this version does not know its code.
-    package init?(_ reported: ReportedProblem) {
-        guard let code = reported.code.flatMap(ProblemCode.init(named:)) else { return nil }
-        let reportedSubject = reported.subject ?? .init()
-        let subject: Subject? =
-            reportedSubject.provider.map { .provider($0, zone: reportedSubject.zone ?? "") }
-            ?? reportedSubject.zone.map(
-                Subject.zone)
-            ?? reportedSubject.host.map(Subject.host)
-        self.init(code, subject ?? .agent, reported.message, remedy: reported.remedy)
-        sinceSeconds = reported.since
-        items = reported.subjects ?? []
-        // Without its subjects, only the leader can tell.
-        isMuted = items.isEmpty && reported.isMuted == true
-    }
-
     /// The label before the message in `pipamctl status`, which scripts may match.
     package var about: String {
         switch code.part {

@@ -34,6 +34,15 @@ extension SecondaryStatus {
     }
 
     private func problem(_ message: String, remedy: String) -> Problem {
-        Problem(.secondaryBehind, .secondary("\(endpoint)"), message, remedy: remedy)
+        .secondaryBehind("\(endpoint)", message, remedy: remedy)
+    }
+}
+
+extension Problem {
+    /// - `fault`: what the secondary does, such as "does not answer NOTIFY".
+    static func secondaryBehind(_ endpoint: String, _ fault: String, remedy: String) -> Problem {
+        Problem(
+            .secondaryBehind, .secondary(endpoint), "secondary \(endpoint) \(fault)",
+            message: fault, remedies: ["\(prose: remedy)"])
     }
 }

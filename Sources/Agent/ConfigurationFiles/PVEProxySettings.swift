@@ -1,5 +1,6 @@
 package import GuardedFiles
 package import Inventory
+package import Problems
 import Synchronization
 
 /// What `/etc/default/pveproxy` says about Proxmox's web server on this host (pveproxy(8)).
@@ -122,7 +123,7 @@ extension PVEProxySettings {
     }
 
     /// The remedy if the access list bars this host from its own API at all `urls`; else `nil`.
-    package func remedy(forBarred urls: [String]) -> String? {
+    package func remedy(forBarred urls: [String]) -> Remedy? {
         guard access.isRestrictive else { return nil }
         let addresses = urls.flatMap { url -> [IPAddress] in
             let place = String(url.trimmingPrefix("https://"))
@@ -134,7 +135,9 @@ extension PVEProxySettings {
         // A connection to an address of this host comes from that address.
         let sources = addresses.filter { listen ?? $0 == $0 && !LocalHost.lacks($0) }
         guard let first = sources.first, !sources.contains(where: access.admits) else { return nil }
-        return "\(Self.path) bars this host itself: allow \(first) there with ALLOW_FROM, and run "
-            + "systemctl restart pveproxy"
+        return """
+            \(Self.path) bars this host itself: allow \(first) there with ALLOW_FROM, and run \
+            `systemctl restart pveproxy`
+            """
     }
 }

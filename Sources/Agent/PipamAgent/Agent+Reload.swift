@@ -118,12 +118,6 @@ extension ConfigurationFile.Loaded {
     /// What is wrong with a configuration that can be used.
     var problems: [Problem] {
         guard sourceProblem != nil else { return [] }
-        return [
-            Problem(
-                .apiNotConfigured, .file(path),
-                "no guests are read yet, since no Proxmox API is configured",
-                remedy: "run pipamctl setup, or write [proxmox] and [mapping] to \(path), see "
-                    + "pipam.toml(5)")
-        ]
+        return [.apiNotConfigured(path: path)]
     }
 }

@@ -19,27 +19,16 @@ extension SigningHealth {
     private func keyProblem(of zone: Zone, _ knows: (UInt64) -> Bool) -> Problem? {
         let unsafe = zone.secrets.compactMap { spreads[$0] }.filter { !$0.isSafe }
         if let spread = unsafe.min(by: { $0.holders < $1.holders }) {
-            return Problem(
-                .keysOnTooFewHosts, .zone("\(zone.apex)"),
-                "the zone's DNSSEC keys can be decrypted on only \(spread.holders) of "
-                    + "\(spread.members) hosts: if those are lost, so are the keys")
+            return .keysOnTooFewHosts(zone.apex, holders: spread.holders, members: spread.members)
         }
         guard !zone.secrets.allSatisfy(knows) else { return nil }
-        return Problem(
-            .keysNotReadable, .zone("\(zone.apex)"),
-            "this host cannot decrypt the zone's DNSSEC keys, so it could not sign the "
-                + "zone as leader")
+        return .keysNotReadable(zone.apex)
     }
 }
 
 extension SigningHealth.Zone {
     fileprivate var parentTask: Problem? {
-        parentTag.map { tag in
-            Problem(
-                .keyWaitsForParent, .zone("\(apex)"),
-                "a new key waits for its DS record in the parent zone",
-                remedy: KeyPlan.parentTask(of: tag, in: apex))
-        }
+        parentTag.map { .keyWaitsForParent(apex, tag: $0) }
     }
 
     fileprivate func ending(nowSeconds: UInt64) -> Problem? {
@@ -47,39 +36,97 @@ extension SigningHealth.Zone {
         guard isServed, let expires = expiresSeconds,
             expires < nowSeconds + UInt64(policy.refreshSeconds) / 2
         else { return nil }
-        return Problem(
-            .signaturesEnding, .zone("\(apex)"),
-            expires <= nowSeconds
-                ? "signatures have expired: validating resolvers get no answer"
-                : "signatures expire on \(UTCText.minute(expires)), and no host renews them",
-            remedy: "signing needs a majority of pipam's hosts: if pipamctl cluster status "
-                + "names no leader, start the hosts that are down; otherwise look for the "
-                + "cause in pipamctl zone dnssec status \(apex)")
+        return .signaturesEnding(apex, atSeconds: expires, nowSeconds: nowSeconds)
     }
 }
 
 extension ComparisonResults.ZoneResult {
     /// The problems to report if the zone's content differs between hosts.
     package func problems(of apex: DomainName) -> [Problem] {
-        let zone = Problem.Subject.zone("\(apex)")
-        let withheld = withheldSerial.map { serial in
-            Problem(
-                .zoneWithheld, zone,
-                "differs from what most voters have at serial \(serial.number), so this host does "
-                    + "not give it to secondaries")
-        }
-        let disputed = disputedSerial.map { serial in
-            Problem(
-                .zoneDisputed, zone,
-                "hosts have different content at serial \(serial.number), and no majority says "
-                    + "what is right",
-                remedy: ProblemCode.zoneDisputed.remedy.replacing("ZONE", with: "\(apex)"))
-        }
-        let hosts = divergentNodes.joined(separator: ", ")
-        let elsewhere = Problem(
-            .zoneDiffersElsewhere, zone,
-            "differs on \(hosts) from what most voters have, so secondaries get it from the others",
-            remedy: "run pipamctl status on \(hosts)")
-        return [withheld, disputed, divergentNodes.isEmpty ? nil : elsewhere].compactMap(\.self)
+        [
+            withheldSerial.map { .zoneWithheld(apex, serial: $0.number) },
+            disputedSerial.map { .zoneDisputed(apex, serial: $0.number) },
+            divergentNodes.isEmpty ? nil : Problem.zoneDiffers(apex, on: divergentNodes),
+        ].compactMap(\.self)
+    }
+}
+
+extension Problem {
+    static func keysOnTooFewHosts(_ apex: DomainName, holders: Int, members: Int) -> Problem {
+        let risk =
+            """
+            can be decrypted on only \(holders) of \(members) hosts: if those are lost, so are the \
+            keys
+            """
+        return Problem(
+            .keysOnTooFewHosts, .zone("\(apex)"), "the DNSSEC keys of \(domain: apex) \(risk)",
+            message: "the zone's DNSSEC keys \(risk)")
+    }
+
+    static func keysNotReadable(_ apex: DomainName) -> Problem {
+        Problem(
+            .keysNotReadable, in: apex,
+            """
+            this host cannot decrypt the zone's DNSSEC keys, so it could not sign the zone as leader
+            """
+        )
+    }
+
+    static func keyWaitsForParent(_ apex: DomainName, tag: UInt16) -> Problem {
+        Problem(
+            .keyWaitsForParent, in: apex, "a new key waits for its DS record in the parent zone",
+            remedies: [Remedy(KeyPlan.parentTask(of: tag, in: apex))])
+    }
+
+    static func signaturesEnding(_ apex: DomainName, atSeconds end: UInt64, nowSeconds: UInt64)
+        -> Problem
+    {
+        let remedy = Remedy(
+            """
+            signing needs a majority of pipam's hosts: if `pipamctl cluster status` names no \
+            leader, start the hosts that are down
+            """,
+            "otherwise look for the cause in `pipamctl zone dnssec status \(apex)`")
+        return Problem(
+            .signaturesEnding, in: apex,
+            end <= nowSeconds
+                ? "signatures have expired: validating resolvers get no answer"
+                : "signatures expire on \(UTCText.minute(end)), and no host renews them",
+            remedies: [remedy])
+    }
+
+    static func zoneWithheld(_ apex: DomainName, serial: UInt32) -> Problem {
+        let fault =
+            """
+            differs from what most voters have at serial \(serial), so this host does not give it \
+            to secondaries
+            """
+        return Problem(
+            .zoneWithheld, .zone("\(apex)"), "zone \(domain: apex) \(fault)", message: fault)
+    }
+
+    static func zoneDisputed(_ apex: DomainName, serial: UInt32) -> Problem {
+        Problem(
+            .zoneDisputed, in: apex,
+            "hosts have different content at serial \(serial), and no majority says what is right",
+            remedies: [.compareCopies(of: "\(apex)"), .leaveIfItStays])
+    }
+
+    static func zoneDiffers(_ apex: DomainName, on hosts: [String]) -> Problem {
+        let hosts = hosts.joined(separator: ", ")
+        let fault =
+            "differs on \(hosts) from what most voters have, so secondaries get it from the others"
+        return Problem(
+            .zoneDiffersElsewhere, .zone("\(apex)"), "zone \(domain: apex) \(fault)",
+            message: fault, remedies: ["run `pipamctl status` on \(hosts)"])
+    }
+
+    /// A problem whose summary is the zone's name and the message.
+    private init(
+        _ code: ProblemCode, in apex: DomainName, _ message: String, remedies: [Remedy] = []
+    ) {
+        self.init(
+            code, .zone("\(apex)"), "zone \(domain: apex): \(message)", message: message,
+            remedies: remedies)
     }
 }

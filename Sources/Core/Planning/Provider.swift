@@ -1,3 +1,5 @@
+package import Problems
+
 /// A DNS server or service that pipam writes record sets to. A provider reads and writes; `Planner`
 /// decides what is written, and the agent when.
 package protocol Provider: Sendable {
@@ -150,19 +152,29 @@ package struct ProviderError: Error, Hashable, Sendable, CustomStringConvertible
     package let kind: Kind
     /// The request, the server and what went wrong. Holds no secrets.
     package let reason: String
+    /// A shorter reason without the request, if there is one.
+    package var cause: String?
     /// What a person can do; empty when nothing needs to be done.
-    package let remedy: String
+    package let remedies: [Remedy]
 
-    package init(_ kind: Kind, reason: String, remedy: String = "") {
+    package init(_ kind: Kind, reason: String, remedies: [Remedy]) {
         self.kind = kind
         self.reason = reason
-        self.remedy = remedy
+        self.remedies = remedies
+    }
+
+    /// Makes an error whose remedy has no command.
+    package init(_ kind: Kind, reason: String, remedy: String = "") {
+        self.init(kind, reason: reason, remedies: remedy.isEmpty ? [] : ["\(prose: remedy)"])
     }
 
     /// Makes a permanent error, which lasts until the operator acts.
     package init(_ reason: String, remedy: String = "") {
         self.init(.permanent, reason: reason, remedy: remedy)
     }
+
+    /// The remedies in one line.
+    package var remedy: String { remedies.line }
 
     /// Whether the same request may succeed later without a person's help.
     package var isTransient: Bool { kind == .transient }

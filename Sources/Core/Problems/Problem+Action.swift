@@ -1,5 +1,5 @@
 extension Problem {
-    /// The operation that fixes a problem. The web page shows it as a button.
+    /// An operation that carries out a remedy. The web page shows it as a button.
     package enum Action: Hashable, Sendable {
         /// Give a network a domain, or no names on purpose.
         case nameNetwork(ProposedNetwork)
@@ -17,6 +17,8 @@ extension Problem {
         case forgetMissing
         /// Move an entry to the address at which its device was seen.
         case moveEntry(from: String, to: String, routingDomain: String)
+        /// Show a resolver's configuration. `recipe` names its program, if that is known.
+        case configureResolver(recipe: String?)
     }
 
     /// A network as it could be declared.
@@ -32,23 +34,6 @@ extension Problem {
             self.prefix = prefix
             self.routingDomain = routingDomain
             self.domain = domain
-        }
-    }
-}
-
-extension ProblemCode {
-    /// The action of problems that need nothing but their subject for it.
-    var action: Problem.Action? {
-        switch self {
-        case .guestNoAgent, .guestAgentNotRunning, .guestNoAddress, .guestLocked,
-            .guestAddressDoubted, .guestAddressRefused, .guestAddressContradicted:
-            .setAddress
-        case .guestNoUsableName, .guestNameTaken: .rename
-        case .guestNameWithheld: .hide
-        case .guestsNotBack: .forgetMissing
-        case .providerZoneUnapproved: .approve
-        case .providerBrake, .zoneBrake, .settingsWaiting: .reviewPlan
-        default: nil
         }
     }
 }

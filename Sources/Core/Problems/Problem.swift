@@ -22,16 +22,24 @@ package struct Problem: Hashable, Sendable {
 
     package let code: ProblemCode
     package let subject: Subject
-    /// What is wrong, in words for the operator.
+    /// What is wrong, in words that stand alone. It has no command, since views wrap it.
+    package let summary: Phrase
+    /// What to show below the summary, such as an error in its own words.
+    package let details: Phrase?
+    /// What is wrong, in one line for the log and for pipes, where it follows a label.
     package let message: String
-    /// What a person can do.
-    package let remedy: String
-    /// The control API operation that fixes the problem; `nil` if there is none.
-    package var action: Action?
+    /// What a person can do, the best first.
+    package let remedies: [Remedy]
+    /// All remedies in one line.
+    package var remedy: String
+    /// Tells apart problems with the same code and subject; if `nil`, their remedies do.
+    package var variant: String?
     /// How many further guests have the same problem.
     package var others = 0
     /// The subjects of its `keys`, where `subject` does not tell them: all guests of a list.
     package var items: [String]
+    /// Whether the summary names each of the `items`.
+    package let namesAllItems: Bool
     /// The hosts whose absence causes the problem.
     package var absentHosts: [String]
     /// The host that has the problem, if each can have its own. A `ProblemRegistry` sets this.
@@ -41,29 +49,29 @@ package struct Problem: Hashable, Sendable {
     /// When the problem was raised, in seconds since 1970; `nil` outside a `ProblemRegistry`.
     package var sinceSeconds: UInt64?
 
-    /// Makes a problem. An empty `remedy` and a `nil` `action` default to those that the code
-    /// declares.
+    /// Makes a problem.
+    ///
+    /// - `message`: by default, the summary and the details.
+    /// - `remedies`: if empty, those that the code declares.
     package init(
-        _ code: ProblemCode, _ subject: Subject = .agent, _ message: String, remedy: String = "",
-        action: Action? = nil, items: [String] = [], absentHosts: [String] = []
+        _ code: ProblemCode, _ subject: Subject = .agent, _ summary: Phrase, details: Phrase? = nil,
+        message: String? = nil, remedies: [Remedy] = [], items: [String] = [],
+        namesAllItems: Bool = false, absentHosts: [String] = []
     ) {
         self.code = code
         self.subject = subject
-        self.message = message
-        self.remedy = remedy.isEmpty ? code.remedy : remedy
-        self.action = action ?? code.action
+        self.summary = summary
+        self.details = details
+        self.message = message ?? details.map { "\(summary): \($0)" } ?? summary.description
+        self.remedies = remedies.isEmpty ? code.remedies : remedies
+        remedy = self.remedies.line
         self.items = items
+        self.namesAllItems = namesAllItems
         self.absentHosts = absentHosts
     }
 
-    /// Makes a problem from the text of an error, which may give remedies after semicolons. They
-    /// leave the message, and come before those that the code declares.
-    package init(_ code: ProblemCode, _ subject: Subject, relaying error: String) {
-        let clauses = error.split(separator: "; ").map(String.init)
-        self.init(
-            code, subject, clauses.first ?? error,
-            remedy: (clauses.dropFirst() + [code.remedy]).joined(separator: "; "))
-    }
+    /// The operation of the best remedy that has one.
+    package var action: Action? { remedies.compactMap(\.action).first }
 
     /// The problem with these `items`.
     package func listing(_ items: [String]) -> Problem {
@@ -104,17 +112,34 @@ extension Problem.Subject: CustomStringConvertible {
     }
 }
 
+extension Problem.Subject {
+    /// The subject inside a sentence: "host pve2", "zone example.com at provider powerdns".
+    package var phrase: Phrase {
+        switch self {
+        case .agent, .api, .guests, .secondary: "\(prose: description)"
+        case .host(let name): "host \(name)"
+        case .guest(let vmid): "\(guest: vmid)"
+        case .zone(let name): "zone \(domain: name)"
+        case .provider(let name, let zone) where zone.isEmpty || zone == name: "provider \(name)"
+        case .provider(let name, let zone): "zone \(domain: zone) at provider \(name)"
+        case .file(let path): "\(path)"
+        }
+    }
+}
+
 extension [Problem] {
     /// The list with identical problems of several guests merged, so that others stay visible.
     package var joiningGuests: [Problem] {
         var joined: [Problem] = []
-        var places: [Problem: Int] = [:]
+        var places: [[String]: Int] = [:]
         for problem in self {
             guard case .guest = problem.subject else {
                 joined.append(problem)
                 continue
             }
-            let alike = Problem(problem.code, .guests, problem.message, remedy: problem.remedy)
+            // The commands may differ, since each names its own guest.
+            let advice = problem.remedies.flatMap(\.steps).flatMap(\.parts).filter(\.canWrap)
+            let alike = [problem.code.name, problem.message] + advice.map(\.text)
             if let place = places[alike] {
                 joined[place].others += 1
                 joined[place].items += problem.allItems

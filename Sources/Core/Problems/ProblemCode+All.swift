@@ -40,20 +40,20 @@ extension ProblemCode {
     package static let agentStopped = Self(
         "agent_stopped", .error, .agent, title: "Agent stopped",
         "No agent runs on this host.",
-        remedy: "run systemctl start pipam; journalctl -u pipam says why it stopped",
+        remedies: "run `systemctl start pipam`", "`journalctl -u pipam` says why it stopped",
         see: "The agent is dead")
     package static let nameServerDown = Self(
         "name_server_down", .error, .nameServer, title: "Name server down",
         "The name server cannot listen.",
-        remedy: "free the port, or correct nameserver.listen", see: "The port is taken")
+        remedies: "free the port, or correct nameserver.listen", see: "The port is taken")
     package static let firewallBlocks = Self(
         "firewall_blocks", .error, .network, title: "Firewall blocks a port",
         "Proxmox's firewall blocks a port of this host.",
-        remedy: "run the pvesh commands that pipamctl status prints")
+        remedies: "run the pvesh commands that `pipamctl status` prints")
     package static let clockOff = Self(
         "clock_off", .error, .clock, title: "Clock is wrong",
         "The clock differs from the cluster's or Proxmox's.",
-        remedy: "set the clocks by NTP; chronyc tracking or timedatectl shows their state",
+        remedies: "set the clocks by NTP", "`chronyc tracking` or timedatectl shows their state",
         see: "The clock is off")
 }
 
@@ -63,99 +63,101 @@ extension ProblemCode {
     package static let memberCertificateEnded = Self(
         "member_certificate_ended", .error, .cluster, title: "Member certificate expired",
         "This host's member certificate has expired.",
-        remedy: "run pipam enroll as root", see: "A member certificate ends")
+        remedies: "run `pipam enroll` as root", see: "A member certificate ends")
     package static let zonesNotServed = Self(
         "zones_not_served", .error, .cluster, title: "Outdated zones served",
         "The name server serves outdated zones.",
-        remedy: "run systemctl restart pipam")
+        remedies: "run `systemctl restart pipam`")
     package static let noCluster = Self(
         "no_cluster", .error, .cluster, title: "No cluster yet",
         "This host belongs to no cluster yet.",
-        remedy: "run pipam enroll as root; outside Proxmox, run pipamctl cluster join - and "
-            + "paste what pipamctl cluster token prints on a member",
+        remedies: "run `pipam enroll` as root",
+        """
+        outside Proxmox, run `pipamctl cluster join -` and paste what `pipamctl cluster token` \
+        prints on a member
+        """,
         see: "A host cannot join")
     package static let hostRemoved = Self(
         "host_removed", .error, .cluster, title: "This host was removed",
         "This host was removed from the cluster.",
-        remedy: "to let it join again, run systemctl stop pipam && find DATA_DIR -mindepth 1 "
-            + "-delete && systemctl start pipam", see: "A host cannot join")
+        remedies: .joinAgain(dataDirectory: "DATA_DIR"), see: "A host cannot join")
     package static let logNotWritable = Self(
         "log_not_writable", .error, .cluster, title: "Log cannot be written",
         "The replicated log cannot be written.",
-        remedy:
-            "free space on the disk that holds data_dir; if it has room, check dmesg for disk "
-            + "errors",
+        remedies: "free space on the disk that holds data_dir",
+        "if it has room, check dmesg for disk errors",
         see: "The disk is full")
     package static let memberPortClosed = Self(
         "member_port_closed", .error, .cluster, title: "Cluster port closed",
         "This host cannot listen for the other members.",
-        remedy: "free the port, or correct cluster.listen")
+        remedies: "free the port, or correct cluster.listen")
     package static let joinRefused = Self(
         "join_refused", .error, .cluster, title: "Join refused",
         "The members do not let this host in.",
-        remedy: "check the clocks, then run pipam enroll as root", see: "A host cannot join")
+        remedies: "check the clocks, then run `pipam enroll` as root", see: "A host cannot join")
     package static let noQuorum = Self(
         "no_quorum", .error, .cluster, title: "No quorum",
         "No majority of the voters answers.",
-        remedy: "pipamctl cluster members --stale lists the members", see: "No majority")
+        remedies: "`pipamctl cluster members --stale` lists the members", see: "No majority")
     package static let voterDead = Self(
         "voter_dead", .error, .cluster, title: "Voter does not answer",
         "A voter has not answered for 30 seconds.",
-        remedy: "start it; if it is gone for good, run pipamctl cluster remove NAME",
+        remedies: "start it", "if it is gone for good, run `pipamctl cluster remove NAME`",
         see: "No majority")
     package static let removedHostBack = Self(
         "removed_host_back", .error, .cluster, title: "Removed host still runs",
         "A removed host still runs with its old data.",
-        remedy: "run systemctl stop pipam on NAME; to let it join again, empty its data_dir and "
-            + "start it")
+        remedies: "run `systemctl stop pipam` on NAME",
+        "to let it join again, empty its data_dir and start it")
     package static let statesDiffer = Self(
         "states_differ", .error, .cluster, title: "Members' data differs",
         "Members have different data at the same log index.",
-        remedy: "report this bug, with the logs of all hosts; pipamctl cluster status shows which "
-            + "hosts differ",
+        remedies: "report this bug, with the logs of all hosts",
+        "`pipamctl cluster status` shows which hosts differ",
         see: "A zone is withheld")
     package static let sharedSettingsUnusable = Self(
         "shared_settings_unusable", .error, .settings, title: "Shared settings unusable",
         "The shared settings are unreadable or invalid.",
-        remedy: "correct the file, and test it with pipam check-config; if /etc/pve is not "
-            + "mounted, see systemctl status pve-cluster",
+        remedies: "correct the file, and test it with `pipam check-config`",
+        "if /etc/pve is not mounted, see `systemctl status pve-cluster`",
         see: "The shared settings cannot be seen")
     package static let providersDiffer = Self(
         "providers_differ", .error, .settings, title: "Provider settings differ",
         "A host's provider settings differ from the leader's, and would apply if it became leader.",
-        remedy:
+        remedies:
             "move these settings to /etc/pve/pipam/cluster.toml, or make them equal on all hosts")
     package static let memberCertificateEnding = Self(
         "member_certificate_ending", .error, .cluster, title: "Member certificate expires soon",
         "This host's member certificate expires within 14 days.",
-        remedy: "run pipam enroll as root",
+        remedies: "run `pipam enroll` as root",
         see: "A member certificate ends")
     package static let settingsWaiting = Self(
         "settings_waiting", .error, .cluster, title: "Settings wait for approval",
         "New settings would remove names, and wait for approval.",
-        remedy: "see pipamctl plan show; if it is right, run pipamctl plan apply --provider "
-            + "settings; if not, run pipamctl config withdraw",
+        remedies: Remedy(
+            "see `pipamctl plan show`",
+            "if it is right, run `pipamctl plan apply --provider settings`",
+            "if not, run `pipamctl config withdraw`", action: .reviewPlan),
         see: "Settings wait")
     package static let joinWaiting = Self(
         "join_waiting", .error, .cluster, title: "Host waits to join",
         "A host wants to join under a member's name.",
-        remedy: "if it was reinstalled, run pipamctl cluster replace NAME",
+        remedies: "if it was reinstalled, run `pipamctl cluster replace NAME`",
         see: "A host cannot join")
     package static let zoneWithheld = Self(
         "zone_withheld", .error, .zones, title: "Zone withheld",
         "This host's copy of a zone differs from the majority's.",
-        remedy: "run systemctl restart pipam; if it stays, run pipamctl cluster leave, and "
-            + "pipamctl status says how to join again", see: "A zone is withheld")
+        remedies: "run `systemctl restart pipam`",
+        "if it stays, run `pipamctl cluster leave`, and `pipamctl status` says how to join again",
+        see: "A zone is withheld")
     package static let zoneDisputed = Self(
         "zone_disputed", .error, .zones, title: "Copies of a zone differ",
         "Copies of a zone differ, and none has a majority.",
-        remedy: "compare pipamctl zone show --zonefile ZONE on the hosts; on the one that is "
-            + "wrong, run systemctl restart pipam; if it stays, run pipamctl cluster leave there, "
-            + "and pipamctl status says how to join again", see: "A zone is withheld")
+        remedies: .compareCopies(of: "ZONE"), .leaveIfItStays, see: "A zone is withheld")
     package static let zoneDiffersElsewhere = Self(
         "zone_differs_elsewhere", .error, .zones, title: "Zone differs on another host",
         "Another host's copy of a zone differs from the majority's.",
-        remedy: "run pipamctl status on that host", see: "A zone is withheld")
+        remedies: "run `pipamctl status` on that host", see: "A zone is withheld")
 }
 
 // MARK: - Configuration and sources
@@ -164,64 +166,64 @@ extension ProblemCode {
     package static let configurationUnusable = Self(
         "configuration_unusable", .error, .configuration, title: "Configuration invalid",
         "The configuration file is invalid.",
-        remedy: "correct the file, then run systemctl reload pipam")
+        remedies: "correct the file, then run `systemctl reload pipam`")
     package static let apiNotConfigured = Self(
         "api_not_configured", .error, .configuration, title: "No Proxmox API set",
         "No Proxmox API is configured.",
-        remedy: "run pipamctl setup, or write [proxmox] and [mapping], see pipam.toml(5)")
+        remedies: "run `pipamctl setup`, or write [proxmox] and [mapping], see pipam.toml(5)")
     package static let apiFailing = Self(
         "api_failing", .error, .proxmox, title: "Proxmox API fails",
         "Proxmox's API does not answer, or refuses.",
-        remedy: "check systemctl status pveproxy; pipam tries again by itself",
+        remedies: "check `systemctl status pveproxy`", "pipam tries again by itself",
         see: "Guests are not read")
     package static let apiNotReadYet = Self(
         "api_not_read_yet", .error, .proxmox, title: "Guests not read yet",
         "The first poll of Proxmox has not finished.",
-        remedy: "wait until the first poll has finished")
+        remedies: "wait until the first poll has finished")
     package static let tokenLacksPrivilege = Self(
         "token_lacks_privilege", .error, .proxmox, title: "Token lacks a privilege",
         "The API token lacks a privilege.",
-        remedy: "run pipamctl setup, or grant the privilege", see: "Guests are not read")
+        remedies: "run `pipamctl setup`, or grant the privilege", see: "Guests are not read")
     package static let apiCallFailed = Self(
         "api_call_failed", .error, .proxmox, title: "Request to Proxmox failed",
         "A request to Proxmox failed or timed out.",
-        remedy: "pipam tries again by itself; if it stays, see journalctl -u pveproxy",
+        remedies: Remedy(
+            "pipam tries again by itself", "if it stays, see `journalctl -u pveproxy`"),
         see: "Guests are not read")
     package static let proxmoxNoQuorum = Self(
         "proxmox_no_quorum", .error, .proxmox, title: "Proxmox has no quorum",
         "Proxmox's own cluster has no quorum, so no guest is removed.",
-        remedy: "start more of its hosts; pvecm status shows them")
+        remedies: "start more of its hosts", "`pvecm status` shows them")
     package static let proxmoxHostOffline = Self(
         "proxmox_host_offline", .error, .proxmox, title: "Host offline",
         "A Proxmox host is offline or does not answer.",
-        remedy: "start the host")
+        remedies: "start the host")
     package static let guestNotListed = Self(
         "guest_not_listed", .error, .proxmox, title: "Guest not listed",
         "Proxmox does not list a guest that may still exist.",
-        remedy: "check that the token has VM.Audit on it")
+        remedies: "check that the token has VM.Audit on it")
     package static let guestTooLarge = Self(
         "guest_too_large", .error, .proxmox, title: "Guest's data too large",
         "A guest has more addresses or longer notes than pipam keeps.",
-        remedy: "shorten its notes, or see why it has so many addresses")
+        remedies: "shorten its notes, or see why it has so many addresses")
     package static let noDomain = Self(
         "no_domain", .error, .guests, title: "No domain set",
         "No domain is set, so no guest has a name.",
-        remedy: "run pipamctl setup")
+        remedies: "run `pipamctl setup`")
     package static let observerDown = Self(
         "observer_down", .error, .host, title: "Observer down",
         "pipam-observer does not report this host's guests.",
-        remedy:
-            "run systemctl restart pipam-observer; journalctl -u pipam-observer says why it "
-            + "stopped",
+        remedies: "run `systemctl restart pipam-observer`",
+        "`journalctl -u pipam-observer` says why it stopped",
         see: "Guests are not read")
     package static let pageUnusable = Self(
         "page_unusable", .error, .agent, title: "Web page unusable",
         "The page's certificate or access list is missing or unusable.",
-        remedy: "after correcting it, run systemctl restart pipam pipam-web")
+        remedies: "after correcting it, run `systemctl restart pipam pipam-web`")
     package static let unitDown = Self(
         "unit_down", .error, .agent, title: "Service stopped",
         "One of pipam's systemd units has stopped or failed.",
-        remedy: "run systemctl restart UNIT; journalctl -u UNIT says why it stopped")
+        remedies: "run `systemctl restart UNIT`", "`journalctl -u UNIT` says why it stopped")
 }
 
 // MARK: - Servers of the agent
@@ -230,54 +232,58 @@ extension ProblemCode {
     package static let nameServersUnreachable = Self(
         "name_servers_unreachable", .error, .nameServers, title: "NS records lead nowhere",
         "The NS records point to an address where nothing answers.",
-        remedy: "list the servers and their addresses in dns.name_servers")
+        remedies: "list the servers and their addresses in dns.name_servers")
     package static let sdnGatewayTaken = Self(
         "sdn_gateway_taken", .error, .nameServers, title: "SDN's DHCP blocked",
         "The name server blocks SDN's dnsmasq, so DHCP fails.",
-        remedy: "take that address out of nameserver.listen, restart pipam, and apply the SDN "
-            + "configuration again")
+        remedies: """
+            take that address out of nameserver.listen, restart pipam, and apply the SDN \
+            configuration again
+            """
+    )
     package static let tlsCertificateUnusable = Self(
         "tls_certificate_unusable", .error, .dnsOverTLS, title: "TLS certificate unusable",
         "The certificate or key for DNS over TLS is unusable.",
-        remedy: "correct the files; the agent reloads them",
+        remedies: "correct the files", "the agent reloads them",
         see: "The certificate for DNS over TLS")
     package static let tlsCertificateDates = Self(
         "tls_certificate_dates", .error, .dnsOverTLS, title: "TLS certificate needs renewal",
         "The certificate expires soon, has expired, or is not valid yet.",
-        remedy: "renew its files; the agent reloads them",
+        remedies: "renew its files", "the agent reloads them",
         see: "The certificate for DNS over TLS")
     package static let metricsDown = Self(
         "metrics_down", .error, .metrics, title: "Metrics down",
         "The metrics cannot be served.",
-        remedy: "free the port, or correct metrics.listen")
+        remedies: "free the port, or correct metrics.listen")
     package static let smartProxyDown = Self(
         "smart_proxy_down", .error, .smartProxy, title: "Smart Proxy down",
         "The Smart Proxy cannot listen.",
-        remedy: "free the port, or correct smart_proxy.listen")
+        remedies: "free the port, or correct smart_proxy.listen")
     package static let smartProxyFiles = Self(
         "smart_proxy_files", .error, .smartProxy, title: "Smart Proxy files unusable",
         "The Smart Proxy cannot use its certificates or write the DHCP server's files.",
-        remedy: "correct the file; the agent tries again by itself")
+        remedies: "correct the file", "the agent tries again by itself")
     package static let secondaryBehind = Self(
         "secondary_behind", .error, .secondaries, title: "Secondary is behind",
         "A secondary name server misses changes.",
-        remedy: "start it, and let it accept NOTIFY from this host")
+        remedies: "start it, and let it accept NOTIFY from this host")
     package static let updateRefused = Self(
         "update_refused", .notice, .zones, title: "Update refused",
         "A host refused a signed dynamic update within the last hour.",
-        remedy: "correct the client, or extend its key's rights with pipamctl key set NAME --add")
+        remedies:
+            "correct the client, or extend its key's rights with `pipamctl key set NAME --add`")
     package static let signatureRefused = Self(
         "signature_refused", .notice, .nameServer, title: "Signature refused",
         "Within the last hour, a request had a wrong TSIG key, secret, algorithm or time.",
-        remedy: "if the sender is yours, give it the settings from pipamctl key set NAME")
+        remedies: "if the sender is yours, give it the settings from `pipamctl key set NAME`")
     package static let updateCovered = Self(
         "update_covered", .notice, .zones, title: "Update not published",
         "A key wrote an address for a name, but your record there has another.",
-        remedy: "remove one of the two with pipamctl record remove")
+        remedies: "remove one of the two with `pipamctl record remove`")
     package static let controlSocketDown = Self(
         "control_socket_down", .error, .controlSocket, title: "Control socket down",
         "The control socket cannot be opened.",
-        remedy: "check the path in control.socket")
+        remedies: "check the path in control.socket")
 }
 
 // MARK: - Providers and zones
@@ -286,75 +292,75 @@ extension ProblemCode {
     package static let providerFailing = Self(
         "provider_failing", .error, .provider, title: "Provider fails",
         "A provider does not answer, or refuses.",
-        remedy: "check that it runs; pipam tries again by itself", see: "A provider refuses")
+        remedies: "check that it runs", "pipam tries again by itself", see: "A provider refuses")
     package static let providerZoneBlocked = Self(
         "provider_zone_blocked", .error, .provider, title: "Zone cannot be written",
-        "A zone at a provider cannot be written.", remedy: "pipamctl plan show says why",
+        "A zone at a provider cannot be written.", remedies: "`pipamctl plan show` says why",
         see: "A provider refuses")
     package static let providerZoneUnapproved = Self(
         "provider_zone_unapproved", .error, .provider, title: "Zone waits for approval",
         "A zone at a provider waits for its first approval.",
-        remedy: "see pipamctl plan show, then run pipamctl plan apply")
+        remedies: Remedy(
+            "see `pipamctl plan show`, then run `pipamctl plan apply`", action: .approve))
     package static let providerBrake = Self(
         "provider_brake", .error, .provider, title: "Brake holds at a provider",
         "The brake holds back changes at a provider.",
-        remedy: "see pipamctl plan show; if it is right, run pipamctl plan apply --force",
+        remedies: .reviewBrake,
         see: "The brake holds")
     package static let providerZoneWarning = Self(
         "provider_zone_warning", .error, .provider, title: "Zone has a warning",
         "A zone at a provider has a warning.",
-        remedy: "see pipamctl plan show")
+        remedies: "see `pipamctl plan show`")
     package static let providerConflict = Self(
         "provider_conflict", .error, .provider, title: "Conflict at a provider",
         "Somebody else's entry conflicts with pipam's.",
-        remedy: "pipamctl conflicts lists every conflict", see: "Conflicts")
+        remedies: "`pipamctl conflicts` lists every conflict", see: "Conflicts")
     package static let providerDrift = Self(
         "provider_drift", .error, .provider, title: "Entries changed at a provider",
         "Somebody else changed pipam's entries.",
-        remedy: "see pipamctl plan show; pipam reconcile corrects it")
+        remedies: Remedy("see `pipamctl plan show`", "`pipam reconcile` corrects it"))
     package static let providerZoneLeft = Self(
         "provider_zone_left", .error, .provider, title: "Records left in a former zone",
         "A zone removed from dns.zones still has pipam's records.",
-        remedy: "add it to dns.zones again; or run pipam clean --provider NAME, take the provider "
-            + "out of the settings, run pipam clean --provider NAME --forget, put it back, and run "
-            + "pipamctl publish resume and pipamctl plan apply")
+        remedies: "add it to dns.zones again", .cleanFormerZone(at: "NAME"))
     package static let providerAbandoned = Self(
         "provider_abandoned", .error, .provider, title: "Records left at a provider",
         "A provider that is no longer configured still has pipam's records.",
-        remedy: "run pipam clean --provider NAME, or add --forget to leave them")
+        remedies: "run `pipam clean --provider NAME`, or add --forget to leave them")
     package static let leaderProblem = Self(
         "leader_problem", .error, .cluster, title: "Problem on the leader",
         "The leader has a problem that this host's version does not know.",
-        remedy: "run pipamctl status on the leader")
+        remedies: "run `pipamctl status` on the leader")
     package static let zoneBrake = Self(
         "zone_brake", .error, .brake, title: "Brake holds changes",
         "The brake holds back changes in pipam's own zones.",
-        remedy: "see pipamctl plan show; if it is right, run pipamctl plan apply --force",
+        remedies: .reviewBrake,
         see: "The brake holds")
     package static let zoneNotSigned = Self(
         "zone_not_signed", .error, .signing, title: "Zone cannot be signed",
         "The leader cannot sign a zone.",
-        remedy: "see pipamctl zone dnssec status ZONE", see: "Signatures end")
+        remedies: "see `pipamctl zone dnssec status ZONE`", see: "Signatures end")
     package static let keyWaitsForParent = Self(
         "key_waits_for_parent", .error, .signing, title: "Key waits for its DS record",
         "A new key waits for its DS record in the parent zone.",
-        remedy: "give the DS record to the parent zone, then run pipamctl zone dnssec ds-seen "
-            + "ZONE TAG")
+        remedies: """
+            give the DS record to the parent zone, then run `pipamctl zone dnssec ds-seen ZONE TAG`
+            """
+    )
     package static let signaturesEnding = Self(
         "signatures_ending", .error, .signing, title: "Signatures not renewed",
         "A zone's signatures were not renewed in time.",
-        remedy: "see pipamctl cluster status, then pipamctl zone dnssec status ZONE",
+        remedies: "see `pipamctl cluster status`, then `pipamctl zone dnssec status ZONE`",
         see: "Signatures end")
     package static let keysOnTooFewHosts = Self(
         "keys_on_too_few_hosts", .error, .signing, title: "Keys on too few hosts",
         "Too few hosts can decrypt a zone's keys.",
-        remedy: "start the other hosts; pipamctl cluster members shows which are down")
+        remedies: "start the other hosts", "`pipamctl cluster members` shows which are down")
     package static let keysNotReadable = Self(
         "keys_not_readable", .error, .signing, title: "Keys not readable",
         "This host cannot decrypt a zone's keys.",
-        remedy:
-            "wait a few seconds for another host to send the secret; if it stays, run systemctl "
-            + "restart pipam"
+        remedies: "wait a few seconds for another host to send the secret",
+        "if it stays, run `systemctl restart pipam`"
     )
 }
 
@@ -364,33 +370,33 @@ extension ProblemCode {
     package static let networkNotApplied = Self(
         "network_not_applied", .error, .network, title: "Network changes not applied",
         "A host has pending network changes in Proxmox.",
-        remedy:
+        remedies:
             "open the host's System > Network in Proxmox, and click Apply Configuration or Revert")
     package static let networkDrift = Self(
         "network_drift", .error, .network, title: "NIC not connected as set",
         "A guest's NIC is not connected as configured.",
-        remedy: "pipamctl topology lists the differences")
+        remedies: "`pipamctl topology` lists the differences")
     package static let addressInUseTwice = Self(
         "address_in_use_twice", .error, .network, title: "Address in use twice",
         "A running guest has another guest's or a host's address.",
-        remedy: "give one of them another address; pipamctl topology shows both")
+        remedies: "give one of them another address", "`pipamctl topology` shows both")
     package static let tokenMissing = Self(
         "token_missing", .error, .network, title: "No API token",
         "pipam has no API token to query guest agents.",
-        remedy: "run pipamctl setup")
+        remedies: "run `pipamctl setup`")
     package static let listeningFailed = Self(
         "listening_failed", .error, .network, title: "Listening failed",
         "This host cannot listen on a VM's port or a bridge.",
-        remedy:
-            "pipam-observer needs CAP_NET_RAW, AF_PACKET and a file descriptor for each port; see "
-            + "systemctl cat pipam-observer")
+        remedies: Remedy(
+            "pipam-observer needs CAP_NET_RAW, AF_PACKET and a file descriptor for each port",
+            "see `systemctl cat pipam-observer`"))
     package static let publishingPaused = Self(
         "publishing_paused", .error, .publishing, title: "Publishing paused",
         "Somebody paused writing to providers.",
-        remedy: "run pipamctl publish resume")
+        remedies: "run `pipamctl publish resume`")
     package static let guestsNotRecorded = Self(
         "guests_not_recorded", .error, .state, title: "Guests not recorded",
         "The cluster did not accept this host's report of guests.",
-        remedy: "start the hosts that are down; pipamctl cluster status shows them",
+        remedies: "start the hosts that are down", "`pipamctl cluster status` shows them",
         see: "No majority")
 }

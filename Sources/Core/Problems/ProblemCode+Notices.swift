@@ -4,137 +4,146 @@ extension ProblemCode {
     package static let resolverFailing = Self(
         "resolver_failing", .notice, .network, title: "Names fail at your resolver",
         "A watched resolver no longer gives the names of a zone.",
-        remedy: "run pipamctl resolver check --server ADDRESS, which names the cause")
+        remedies: Remedy(
+            "run `pipamctl resolver check --server ADDRESS`, which names the cause",
+            action: .configureResolver(recipe: nil)))
     package static let firewallLimits = Self(
         "firewall_limits", .notice, .network, title: "Firewall limits a port",
         "Proxmox's firewall opens a port to others, but not to your resolver or network.",
-        remedy: "run the pvesh commands that pipamctl status prints")
+        remedies: "run the pvesh commands that `pipamctl status` prints")
     package static let addressContested = Self(
         "address_contested", .notice, .guests, title: "Address contested",
         "A running guest's address is reserved, or is also a stopped or isolated guest's.",
-        remedy: "give one of them another address before both use it")
+        remedies: "give one of them another address before both use it")
     package static let guestsNotBack = Self(
         "guests_not_back", .notice, .guests, title: "Guests not back",
         "Guests in the restored backup are missing in Proxmox.",
-        remedy: "restore them in Proxmox; for those that will not come back, run pipamctl guest "
-            + "forget")
+        remedies: "restore them in Proxmox",
+        Remedy(
+            "for those that will not come back, run `pipamctl guest forget`", action: .forgetMissing
+        ))
     package static let addressUsedByDevice = Self(
         "address_used_by_device", .notice, .network, title: "Address used by a device",
         "A device uses the address of a running guest, a host, a claim or another device.",
-        remedy: "give one of the two another address")
+        remedies: "give one of the two another address")
     package static let tooManyDevices = Self(
         "too_many_devices", .notice, .network, title: "Too many devices",
         "An ARP flood or proxy ARP keeps devices from being recorded.",
-        remedy: "stop the sender, or turn off proxy ARP at the router")
+        remedies: "stop the sender, or turn off proxy ARP at the router")
     package static let guestAddressContradicted = Self(
         "guest_address_contradicted", .notice, .guests, title: "Has another address than you set",
         "A running guest's address differs from the one you set.",
-        remedy: "run pipamctl guest unset VMID --address, or correct the address in the guest")
+        remedies: "run `pipamctl guest unset VMID --address`, or correct the address in the guest")
     package static let guestAddressDoubted = Self(
         "guest_address_doubted", .notice, .guests, title: "Heard with another address",
         "For a minute, a VM has used only an address other than its published one.",
-        remedy: "if it still has the published address, ping that; if not, install the QEMU guest "
-            + "agent in it", see: "A name is not answered")
+        remedies: Remedy(
+            "if it still has the published address, ping that",
+            "if not, install the QEMU guest agent in it"), see: "A name is not answered")
     package static let guestAddressRefused = Self(
         "guest_address_refused", .notice, .guests, title: "Address does not count",
         "A VM uses an address that pipam rejects, such as another guest's.",
-        remedy: "pipamctl guest show VMID says why, and what to do", see: "A name is not answered")
+        remedies: "`pipamctl guest show VMID` says why, and what to do",
+        see: "A name is not answered")
     package static let guestAddressSilent = Self(
         "guest_address_silent", .notice, .guests, title: "Address not in use",
         "A running VM does not use its published address, or has let its lease run out.",
-        remedy: "check the network settings inside the VM; if it has the address, ping that")
+        remedies: "check the network settings inside the VM", "if it has the address, ping that")
     package static let guestDHCPUnanswered = Self(
         "guest_dhcp_unanswered", .notice, .guests, title: "No DHCP answer",
         "A guest asks for a lease, and no DHCP server answers.",
-        remedy: "check the NIC's bridge and VLAN, and that the DHCP server has a free address")
+        remedies: "check the NIC's bridge and VLAN, and that the DHCP server has a free address")
     package static let guestAddressReused = Self(
         "guest_address_reused", .notice, .guests, title: "Name leads to another device",
         "The name of a stopped guest leads to another device.",
-        remedy: "start the guest, so that it gets another lease, or run pipamctl guest hide VMID")
+        remedies:
+            "start the guest, so that it gets another lease, or run `pipamctl guest hide VMID`")
     package static let guestPrefixEnded = Self(
         "guest_prefix_ended", .notice, .guests, title: "IPv6 prefix ended",
         "A guest is configured with an IPv6 address whose prefix has ended.",
-        remedy: "give it an address in the present prefix, or let it use SLAAC")
+        remedies: "give it an address in the present prefix, or let it use SLAAC")
     package static let networkUnmapped = Self(
         "network_unmapped", .notice, .guests, title: "No domain",
         "Running guests have no name or no A record, since their network has no domain.",
-        remedy: "run pipamctl network set PREFIX with --domain DOMAIN or --no-names",
+        remedies: "run `pipamctl network set PREFIX` with --domain DOMAIN or --no-names",
         see: "A name is not answered")
     package static let networkSplit = Self(
         "network_split", .notice, .network, title: "Two domains on one network",
         "Guests have their A records in one domain, and their AAAA records in another.",
-        remedy: "give both prefixes the same domain, with pipamctl network set")
+        remedies: "give both prefixes the same domain, with `pipamctl network set`")
     package static let guestNoAgent = Self(
         "guest_no_agent", .notice, .guests, title: "No guest agent",
         "A running VM has no guest agent, and so no name.",
-        remedy: "install the QEMU guest agent in it, run qm set VMID --agent 1, and stop and "
-            + "start it", see: "A name is not answered")
+        remedies: .installGuestAgent(in: "VMID"), see: "A name is not answered")
     package static let guestAgentNotRunning = Self(
         "guest_agent_not_running", .notice, .guests, title: "Guest agent not running",
         "A running VM has no name, since its guest agent does not answer.",
-        remedy: "install and start qemu-guest-agent in it", see: "A name is not answered")
+        remedies: "install and start qemu-guest-agent in it", see: "A name is not answered")
     package static let guestLocked = Self(
         "guest_locked", .notice, .guests, title: "Locked by Proxmox",
         "A running guest has no name while Proxmox has it locked.",
-        remedy: "if no task runs for it, run qm unlock VMID or pct unlock VMID",
+        remedies: "if no task runs for it, run `qm unlock VMID` or `pct unlock VMID`",
         see: "A name is not answered")
     package static let guestNoAddress = Self(
         "guest_no_address", .notice, .guests, title: "No address known",
         "A running guest has no name or no A record, since its address is unknown.",
-        remedy: "wait if it is starting; otherwise check its network settings",
+        remedies: Remedy("wait if it is starting", "otherwise check its network settings"),
         see: "A name is not answered")
     package static let guestNoUsableName = Self(
         "guest_no_usable_name", .notice, .guests, title: "No usable name",
         "A running guest's name cannot be used in DNS.",
-        remedy: "rename it in Proxmox, with letters, digits and hyphens",
+        remedies: "rename it in Proxmox, with letters, digits and hyphens",
         see: "A name is not answered")
     package static let guestNameTaken = Self(
         "guest_name_taken", .notice, .guests, title: "Name or address taken",
         "Another guest or your own record has this guest's name or address.",
-        remedy: "rename one of the two, or give it another address", see: "A name is not answered")
+        remedies: "rename one of the two, or give it another address", see: "A name is not answered"
+    )
     package static let guestAliasTaken = Self(
         "guest_alias_taken", .notice, .guests, title: "Alias taken",
         "Another guest or your own record has an alias that you set for this guest.",
-        remedy: "run pipamctl guest unset VMID --alias ALIAS, or take the name from the other")
+        remedies: "run `pipamctl guest unset VMID --alias ALIAS`, or take the name from the other")
     package static let guestNameWithheld = Self(
         "guest_name_withheld", .notice, .guests, title: "Name withheld",
         "A running guest has no name for another reason.",
-        remedy: "pipamctl guest show VMID says why", see: "A name is not answered")
+        remedies: "`pipamctl guest show VMID` says why", see: "A name is not answered")
     package static let memberSilent = Self(
         "member_silent", .notice, .cluster, title: "Member does not answer",
         "A member without a vote does not answer.",
-        remedy: "start it; if it is gone for good, run pipamctl cluster remove NAME")
+        remedies: "start it", "if it is gone for good, run `pipamctl cluster remove NAME`")
     package static let leaderSilent = Self(
         "leader_silent", .notice, .cluster, title: "Leader does not answer",
         "The leader did not report its problems in time.",
-        remedy: "run pipamctl status on the leader")
+        remedies: "run `pipamctl status` on the leader")
     package static let versionsDiffer = Self(
         "versions_differ", .notice, .cluster, title: "Versions differ",
         "The members run different versions, so newer features wait.",
-        remedy: "upgrade the rest of the hosts")
+        remedies: "upgrade the rest of the hosts")
     package static let twoHosts = Self(
         "two_hosts", .notice, .cluster, title: "Only two hosts",
         "With two members, nothing can be changed if one crashes.",
-        remedy: "add a witness on any third computer, see /usr/share/doc/pipam/CLUSTER.md; a "
-            + "QDevice does not count"
+        remedies: "add a witness on any third computer, see /usr/share/doc/pipam/CLUSTER.md",
+        "a QDevice does not count"
     )
     package static let recordsLeftBehind = Self(
         "records_left_behind", .notice, .cluster, title: "Records left behind",
         "This host had records of your own before it joined its Proxmox cluster.",
-        remedy: "import those that you need, then delete the file that lists them")
+        remedies: "import those that you need, then delete the file that lists them")
     package static let accessListIgnored = Self(
         "access_list_ignored", .notice, .agent, title: "Access list ignored",
         "After an upgrade, the page is open to addresses that Proxmox bars.",
-        remedy: "check that the list admits your scripts, then run pipamctl setup "
-            + "--proxmox-access-list; to keep the page open, use --no-proxmox-access-list")
+        remedies: """
+            check that the list admits your scripts, then run `pipamctl setup --proxmox-access-list`
+            """,
+        "to keep the page open, use --no-proxmox-access-list")
     package static let apiCaution = Self(
         "api_caution", .notice, .proxmox, title: "Check a Proxmox setting",
         "A Proxmox setting works, but may not be what you want.",
-        remedy: "check the setting; man pipam.toml describes it")
+        remedies: "check the setting", "`man pipam.toml` describes it")
     package static let providerLacksPermission = Self(
         "provider_lacks_permission", .notice, .provider, title: "Token lacks permissions",
         "The token for an IPAM server lacks view permissions.",
-        remedy: "grant these permissions to the token's user")
+        remedies: "grant these permissions to the token's user")
 }
 
 // MARK: - Entries and own records
@@ -143,19 +152,19 @@ extension ProblemCode {
     package static let entryMoved = Self(
         "entry_moved", .notice, .network, title: "Device has moved",
         "A named device was seen at another address, or its whole network has moved.",
-        remedy: "run pipamctl address set ADDRESS --address NEW")
+        remedies: "run `pipamctl address set ADDRESS --address NEW`")
     package static let entrySplit = Self(
         "entry_split", .notice, .network, title: "Name and address apart",
         "An entry or a PTR record of yours is at an address that its name does not lead to.",
-        remedy: "move the entry, or remove the PTR record, as pipamctl status says")
+        remedies: "move the entry, or remove the PTR record, as `pipamctl status` says")
     package static let recordOutsideZones = Self(
         "record_outside_zones", .notice, .network, title: "Record outside the zones",
         "A record of yours is in none of the zones, so DNS does not answer with it.",
-        remedy: "rename its entry, remove it, or add its zone")
+        remedies: "rename its entry, remove it, or add its zone")
     package static let recordTargetMissing = Self(
         "record_target_missing", .notice, .zones, title: "Record leads nowhere",
         "An alias, or a CNAME, MX or SRV record of yours, leads nowhere in pipam's zones.",
-        remedy: "change it with pipamctl record set, or remove it")
+        remedies: "change it with `pipamctl record set`, or remove it")
 }
 
 // MARK: - Address tags
@@ -164,9 +173,9 @@ extension ProblemCode {
     package static let addressTagRemoved = Self(
         "address_tag_removed", .notice, .guests, title: "Address tag keeps being removed",
         "Something removed a guest's address tag twice in a week, so pipam no longer writes it.",
-        remedy: "give Terraform ignore_changes = [tags], then add the tag once by hand")
+        remedies: "give Terraform ignore_changes = [tags], then add the tag once by hand")
     package static let addressTagsFailing = Self(
         "address_tags_failing", .notice, .host, title: "Address tags not written",
         "This host cannot write the address tags of its guests.",
-        remedy: "see journalctl -u pipam-tags; pipam keeps trying")
+        remedies: Remedy("see `journalctl -u pipam-tags`", "pipam keeps trying"))
 }

@@ -30,21 +30,22 @@ package struct ProblemCode: Sendable {
     package let title: String
     /// What the code means, in one sentence.
     package let meaning: String
-    /// The default remedy, for problems that give none of their own.
-    package let remedy: String
+    /// The remedies in the manual, and of problems that give none of their own. If they have a
+    /// placeholder such as VMID, a problem gives its own, with the real value.
+    package let remedies: [Remedy]
     /// The heading in docs/TROUBLESHOOTING.md that says more; `nil` if none does.
     package let section: String?
 
     init(
         _ name: String, _ severity: Severity, _ part: Part, title: String, _ meaning: String,
-        remedy: String, see section: String? = nil
+        remedies: Remedy..., see section: String? = nil
     ) {
         self.name = name
         self.severity = severity
         self.part = part
         self.title = title
         self.meaning = meaning
-        self.remedy = remedy
+        self.remedies = remedies
         self.section = section
     }
 

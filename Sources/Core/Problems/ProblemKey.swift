@@ -37,6 +37,18 @@ extension Problem {
     /// `items`, or else the subject as the only one.
     package var allItems: [String] { items.isEmpty ? [subject.words] : items }
 
+    /// The VMIDs of the guests that the problem is about.
+    package var guests: [UInt32] { guests(in: allItems) }
+
+    /// The VMIDs of the guests that some of its items, or subjects of its keys, are about.
+    package func guests(in items: some Sequence<String>) -> [UInt32] {
+        guard code.keyHead == .guest else {
+            if case .guest(let vmid) = subject { return [vmid] }
+            return []
+        }
+        return items.compactMap { UInt32(ProblemKey(code, $0).head) }
+    }
+
     func key(of item: String) -> ProblemKey {
         ProblemKey(code, host.map { "\($0) \(item)" } ?? item)
     }

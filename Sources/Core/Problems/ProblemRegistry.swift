@@ -41,10 +41,12 @@ package struct ProblemRegistry: Sendable {
     private struct Identity: Hashable {
         let code: ProblemCode
         let subject: Problem.Subject
-        let remedy: String
+        let variant: String
 
         init(_ problem: Problem) {
-            (code, subject, remedy) = (problem.code, problem.subject, problem.remedy)
+            code = problem.code
+            subject = problem.subject
+            variant = problem.variant ?? problem.remedy
         }
     }
 

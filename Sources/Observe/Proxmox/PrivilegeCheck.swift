@@ -44,14 +44,15 @@ package struct PrivilegeCheck: Hashable, Sendable {
 
     private func problem(_ gap: Gap) -> Problem {
         let wanted = gap.privileges.joined(separator: " or ")
-        let grant =
-            "grant \(gap.privileges[0]) on \(gap.path) to the token and to its user, with "
-            + "propagation"
+        var grant: Remedy =
+            """
+            grant \(gap.privileges[0]) on \(gap.path) to the token and to its user, with propagation
+            """
+        if let objection = gap.objection { grant.steps.append("\(prose: objection)") }
         return Problem(
             gap.objection == nil ? .tokenLacksPrivilege : .apiCaution, .api,
             "the token lacks \(wanted) on \(gap.path): \(gap.unseen)",
-            remedy: (isTokenOfSetup ? "run pipamctl setup, or " : "") + grant
-                + (gap.objection.map { "; \($0)" } ?? ""),
+            remedies: [isTokenOfSetup ? grant.prefixed("run `pipamctl setup`, or ") : grant],
             items: ["\(gap.privileges[0]) \(gap.path)"])
     }
 }

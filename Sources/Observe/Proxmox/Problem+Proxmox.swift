@@ -1,4 +1,5 @@
 package import Problems
+import ProxmoxGuests
 
 extension Problem {
     /// A larger difference between clocks is reported, since hosts compare grace times, serials,
@@ -14,23 +15,58 @@ extension Problem {
         let minutes = max(1, (abs(offset) + 30) / 60)
         self.init(
             .clockOff, .api,
-            "the clock of this host is about \(minutes) min "
-                + "\(offset > 0 ? "behind" : "ahead of") that of the Proxmox host")
+            """
+            the clock of this host is about \(minutes) min \(offset > 0 ? "behind" : "ahead of") \
+            that of the Proxmox host
+            """
+        )
     }
 
     /// Creates the problem for one failed API request; the others go on.
     init(_ subject: Subject, _ error: ProxmoxError) {
-        let code: ProblemCode =
+        let about: Phrase = subject == .api ? "" : " about \(subject.phrase)"
+        let failure: Phrase = "a request to Proxmox\(about) failed: \(error.summary)"
+        let (code, summary): (ProblemCode, Phrase) =
             switch error {
-            case .nodeUnreachable: .proxmoxHostOffline
-            case .forbidden: .tokenLacksPrivilege
-            default: .apiCallFailed
+            case .nodeUnreachable: (.proxmoxHostOffline, error.summary)
+            case .forbidden: (.tokenLacksPrivilege, failure)
+            default: (.apiCallFailed, failure)
             }
-        self.init(code, subject, "\(error)", remedy: error.remedy)
+        self.init(code, subject, summary, message: "\(error)", remedies: error.remedies)
     }
 
     /// Creates the problem for a poll of the Proxmox API that failed as a whole.
     package init(failure error: ProxmoxError) {
-        self.init(.apiFailing, .agent, "\(error)", remedy: error.remedy)
+        self.init(.apiFailing, .agent, error.summary, message: "\(error)", remedies: error.remedies)
+    }
+
+    static func proxmoxNoQuorum(offline hosts: [String]) -> Problem {
+        Problem(
+            .proxmoxNoQuorum, .api, "Proxmox's cluster has no quorum, so no guest is removed",
+            absentHosts: hosts)
+    }
+
+    static func hostOffline(_ name: String) -> Problem {
+        let state = "offline: its guests' state is unknown"
+        return Problem(.proxmoxHostOffline, .host(name), "host \(name) is \(state)", message: state)
+    }
+
+    /// - `doubt`: why the guest may still exist, such as "but its configuration is there".
+    static func guestNotListed(
+        _ vmid: UInt32, doubt: String, remedies: [Remedy] = [], absentHosts: [String] = []
+    ) -> Problem {
+        Problem(
+            .guestNotListed, .guest(vmid),
+            "Proxmox does not list \(guest: vmid), \(doubt): it is kept",
+            message: "Proxmox does not list it, \(doubt): it is kept", remedies: remedies,
+            absentHosts: absentHosts)
+    }
+
+    /// The message is the same for all guests, so that `pipamctl status` shows them in one line.
+    static func tooManyAddresses(_ vmid: UInt32) -> Problem {
+        let fact = "reports more than \(Bounds.guestAddresses) addresses; only the first are used"
+        return Problem(
+            .guestTooLarge, .guest(vmid), "\(guest: vmid) \(fact)", message: "it \(fact)",
+            remedies: ["see what its agent reports: `qm agent \(vmid) network-get-interfaces`"])
     }
 }

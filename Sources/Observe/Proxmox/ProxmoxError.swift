@@ -1,13 +1,14 @@
 import HTTPClient
+package import Problems
 
 /// Why Proxmox did not answer a request. `call` is the API path of the request.
 package enum ProxmoxError: Error, Hashable, Sendable {
     /// The settings cannot be used as they stand.
     case unusableSettings(reason: String)
-    /// None of the API's hosts can be reached.
+    /// None of the API's hosts can be reached. `cause` is a shorter reason, without URLs.
     case unreachable(
-        reason: String,
-        remedy: String = "check the API's URLs, the network and pveproxy on these hosts")
+        reason: String, cause: String? = nil,
+        remedies: [Remedy] = ["check the API's URLs, the network and pveproxy on these hosts"])
     /// The API's host shows a certificate that is not trusted; `fingerprint` is what it showed.
     case untrusted(reason: String, fingerprint: String?)
     /// The token is unknown, expired or revoked.
@@ -38,7 +39,7 @@ extension ProxmoxError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .unusableSettings(let reason): "the settings for Proxmox cannot be used: \(reason)"
-        case .unreachable(let reason, _): "the Proxmox API cannot be reached: \(reason)"
+        case .unreachable(let reason, _, _): "the Proxmox API cannot be reached: \(reason)"
         case .untrusted(let reason, let fingerprint?):
             "the Proxmox API's certificate is refused: \(reason); its fingerprint is \(fingerprint)"
         case .untrusted(let reason, nil): "the Proxmox API's certificate is refused: \(reason)"
@@ -61,26 +62,46 @@ extension ProxmoxError: CustomStringConvertible {
     /// The token that `pipamctl setup` makes for the whole cluster.
     static let tokenOfSetup = "pipam@pve!cluster"
 
-    /// What an operator can do about it; empty if only waiting helps.
-    package var remedy: String {
+    /// The description, without the requests that all failed for want of a connection.
+    var summary: Phrase {
         switch self {
-        case .unusableSettings: "correct the setting named"
-        case .unreachable(_, let remedy): remedy
+        case .unreachable(_, let cause?, _): "the Proxmox API cannot be reached: \(cause)"
+        default: "\(prose: description)"
+        }
+    }
+
+    /// The remedies in one line.
+    package var remedy: String { remedies.line }
+
+    /// What an operator can do about it; empty if only waiting helps.
+    var remedies: [Remedy] {
+        switch self {
+        case .unusableSettings: ["correct the setting named"]
+        case .unreachable(_, _, let remedies): remedies
         case .untrusted(let reason, let fingerprint):
-            Self.remedy(CertificateProblem(reason: reason), fingerprint)
+            [Self.remedy(CertificateProblem(reason: reason), fingerprint)]
         case .tokenRefused(token: Self.tokenOfSetup):
-            "run pipamctl setup --new-token, which replaces it"
+            ["run `pipamctl setup --new-token`, which replaces it"]
         case .tokenRefused(let token):
-            "check that \(token) exists, has not expired, and has the secret configured here"
+            ["check that \(token) exists, has not expired, and has the secret configured here"]
         case .refusedByNode(let node, _):
-            "check the clock of \(node) (timedatectl), and that it has the cluster's files "
-                + "(pvecm status)"
+            [
+                """
+                check the clock of \(node) (`timedatectl`), and that it has the cluster's files \
+                (`pvecm status`)
+                """
+            ]
         case .seesNothing(let token):
-            "pveum acl modify / --tokens '\(token)' --users '\(Self.user(of: token))' "
-                + "--roles PVEAuditor; if /vms has the role NoAccess, take it away"
-        case .forbidden: "grant the privilege named to the token and to its user"
-        case .nodeUnreachable(let node, _): "check that \(node) is up and pveproxy runs there"
-        case .missing, .refused, .timedOut, .malformed, .busy, .cancelled: ""
+            [
+                """
+                run `pveum acl modify / --tokens \(token) --users \(Self.user(of: token)) --roles \
+                PVEAuditor`
+                """,
+                "if /vms has the role NoAccess, take it away",
+            ]
+        case .forbidden: ["grant the privilege named to the token and to its user"]
+        case .nodeUnreachable(let node, _): ["check that \(node) is up and pveproxy runs there"]
+        case .missing, .refused, .timedOut, .malformed, .busy, .cancelled: []
         }
     }
 
@@ -88,12 +109,16 @@ extension ProxmoxError: CustomStringConvertible {
         token.prefix { $0 != "!" }
     }
 
-    private static func remedy(_ problem: CertificateProblem, _ fingerprint: String?) -> String {
+    private static func remedy(_ problem: CertificateProblem, _ fingerprint: String?) -> Remedy {
         let pin = fingerprint.map { ", or pin \($0) if it is the node's" } ?? ""
         return switch problem {
         case .expired:
-            "renew it on that host (pvecm updatecerts --force, then systemctl restart pveproxy); "
-                + "if it has not expired, check this host's clock"
+            Remedy(
+                """
+                renew it on that host (`pvecm updatecerts --force`, then `systemctl restart \
+                pveproxy`)
+                """,
+                "if it has not expired, check this host's clock")
         case .notYetValid: "check the clocks of this host and of that one (timedatectl)"
         case .otherName: "use a URL with a name or address of the certificate\(pin)"
         case .notTrusted: "set proxmox.ca_file to the cluster's pve-root-ca.pem\(pin)"

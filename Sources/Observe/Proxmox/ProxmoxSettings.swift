@@ -1,5 +1,6 @@
 package import HTTPClient
 package import Inventory
+package import Problems
 
 /// How `ProxmoxSource` reaches a cluster, and how often it may ask.
 package struct ProxmoxSettings: Sendable {
@@ -13,7 +14,7 @@ package struct ProxmoxSettings: Sendable {
     /// Whether `trust` tracks this host's certificate automatically, so errors advise no pinning.
     package var isCertificateFollowed = false
     /// The remedy to show if no URL can be reached, where the caller knows the likely cause.
-    package var unreachableRemedy: String?
+    package var unreachableRemedy: Remedy?
 
     /// How often a full collection reads hosts, networks and guests. Default 30 s.
     package var collectInterval: Duration = .seconds(30)

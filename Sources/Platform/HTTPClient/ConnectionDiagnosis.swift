@@ -9,6 +9,8 @@ struct ConnectionDiagnosis {
     let reason: String
     /// What a person can do about it; empty if they can only wait.
     private(set) var remedy = ""
+    /// The TCP port at which the host refused the connection.
+    private(set) var closedPort: Int?
 
     /// - `text`: libcurl's description of the error.
     /// - `systemError`: the `errno` of the last attempt to connect, 0 if there was none.
@@ -23,6 +25,7 @@ struct ConnectionDiagnosis {
         case CURLE_COULDNT_CONNECT where systemError == ECONNREFUSED:
             reason = "nothing listens at \(place)"
             remedy = "check the port, and that the server runs"
+            closedPort = unixSocket == nil ? Int(url.port) : nil
         case CURLE_COULDNT_CONNECT:
             reason =
                 "\(place) is unreachable"

@@ -81,7 +81,8 @@ final class CurlTransfer {
         let (reason, remedy) = (diagnosis.reason, diagnosis.remedy)
         return diagnosis.isConnected
             ? .broken(subject, reason: reason, remedy: remedy)
-            : .unreachable(subject, reason: reason, remedy: remedy)
+            : .unreachable(
+                subject, reason: reason, remedy: remedy, closedPort: diagnosis.closedPort)
     }
 }
 

@@ -4,7 +4,8 @@ package enum HTTPError: Error, Hashable, Sendable {
     /// The request cannot be sent as it stands, or the client cannot be made.
     case invalidRequest(String, reason: String)
     /// No connection: the name is unknown, nothing listens, the network is gone.
-    case unreachable(String, reason: String, remedy: String = "")
+    /// `closedPort` is the port at which the host refused it, if so.
+    case unreachable(String, reason: String, remedy: String = "", closedPort: Int? = nil)
     /// No complete answer within the deadline.
     case timedOut(String, after: Duration)
     /// The server's certificate is not trusted. The fingerprint is that of the certificate,
@@ -30,7 +31,7 @@ extension HTTPError: CustomStringConvertible {
         switch self {
         case .invalidRequest(let request, let reason):
             "\(request) cannot be sent: \(reason)"
-        case .unreachable(let request, let reason, _):
+        case .unreachable(let request, let reason, _, _):
             "\(request): no connection: \(reason)"
         case .timedOut(let request, let deadline):
             "\(request): no answer within \(deadline.roundedText)"
@@ -47,10 +48,20 @@ extension HTTPError: CustomStringConvertible {
         }
     }
 
+    /// The problem without the request, if the connection failed; otherwise all of it.
+    package var cause: String {
+        switch self {
+        case .unreachable(_, let reason, _, _): reason
+        case .timedOut(_, let deadline): "no answer within \(deadline.roundedText)"
+        case .broken(_, let reason, _): "the connection broke: \(reason)"
+        case .invalidRequest, .untrusted, .tooLarge, .busy, .cancelled: problem
+        }
+    }
+
     /// What a person can do about it; empty if they can only wait.
     package var remedy: String {
         switch self {
-        case .unreachable(_, _, let remedy), .broken(_, _, let remedy): remedy
+        case .unreachable(_, _, let remedy, _), .broken(_, _, let remedy): remedy
         case .untrusted(_, let reason, let fingerprint):
             CertificateProblem(reason: reason).remedy(fingerprint: fingerprint)
         case .invalidRequest, .timedOut, .tooLarge, .busy, .cancelled: ""

@@ -32,15 +32,17 @@ package enum StandardStreams {
     /// Writes a message to standard error. It may quote text from others, so everything in a line
     /// that could control a terminal is shown as an escape.
     package static func complain(_ message: String) {
-        let width = TableLayout.width(of: STDERR_FILENO)
-        let octets = message.split(separator: "\n", omittingEmptySubsequences: false).flatMap {
-            line in
-            let margin = line.prefix { $0 == " " }.count
-            return Prose.paragraph(
-                String(line.dropFirst(margin)), indentation: margin, hanging: 2, width: width
-            ).utf8
-        }
+        let octets = Array((message.printableLines + "\n").utf8)
         // If standard error is closed, there is nowhere to report that.
         _ = octets.withUnsafeBytes { write(STDERR_FILENO, $0.baseAddress, $0.count) }
+    }
+
+    /// Writes an error to standard error. On a terminal, the remedy begins a new line if both do
+    /// not fit into one.
+    package static func complain(_ problem: String, remedy: String) {
+        guard !remedy.isEmpty else { return complain(problem) }
+        let line = "\(problem); \(remedy)"
+        let fits = line.count <= TableLayout.width(of: STDERR_FILENO) ?? .max
+        complain(fits ? line : "\(problem);\n  \(remedy)")
     }
 }

@@ -65,8 +65,19 @@ package enum Wording {
     }
 }
 
-/// A title with indented lines below it; empty if there are no lines.
+/// A title with indented lines below it; empty if there are no lines. A line may have a command,
+/// so it is left to the terminal to wrap it.
 package func section(_ title: String, _ lines: [String]) -> String {
-    guard !lines.isEmpty else { return "" }
-    return "\n\(title):\n" + lines.map { Prose.paragraph($0, indentation: 2, hanging: 2) }.joined()
+    section(title, body: lines.map { "  \($0.printable)\n" }.joined())
+}
+
+/// A title with wrapped paragraphs below it, which have no commands.
+package func section(_ title: String, prose paragraphs: [String]) -> String {
+    section(
+        title, body: paragraphs.map { Prose.paragraph($0, indentation: 2, hanging: 2) }.joined())
+}
+
+/// A title above text that is laid out already; empty if that is.
+package func section(_ title: String, body: String) -> String {
+    body.isEmpty ? "" : "\n\(title):\n\(body)"
 }

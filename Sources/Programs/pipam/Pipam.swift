@@ -33,7 +33,7 @@ struct Pipam: AsyncParsableCommand {
         if let word = arguments.first, !word.hasPrefix("-"), word != "help", !names.contains(word) {
             StandardStreams.complain(
                 """
-                Error: There is no command 'pipam \(word)'. There are \
+                Error: There is no command 'pipam \(word)'. The commands are: \
                 \(names.joined(separator: ", ")).
                   'pipamctl --help' lists the commands for a running agent.
                 """)

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Inventory
+import Problems
 import TerminalText
 
 /// Suggests the right command for a misspelt or guessed one.
@@ -25,6 +26,10 @@ struct CommandSuggestion {
         "dns": ["record"],
         "device list": ["address list --kind device"], "device scan": ["network scan"],
         "tags": ["setup --address-tags"], "log": ["history"], "health": ["status"],
+        "lookup": ["search"], "whois": ["search"], "resolve": ["search"], "why": ["guest show"],
+        "explain": ["guest show"], "host": ["address"], "notify on": ["setup --notify"],
+        "notify enable": ["setup --notify"], "notify off": ["setup --no-notify"],
+        "notify disable": ["setup --no-notify"],
     ]
     private static let reserving = ["address add", "network set NETWORK --reserved"]
     /// Options that people guess, after their command.
@@ -49,14 +54,16 @@ struct CommandSuggestion {
             let commands = command.configuration.subcommands
             guard !commands.isEmpty, !word.hasPrefix("-"), word != "help" else { return nil }
             guard let next = commands.first(where: { $0._commandName == word }) else {
-                let names = commands.map { $0._commandName }
                 let place = path.joined(separator: " ")
                 let meant = meant(by: arguments, at: path.count - 1, among: commands)
                     .map { "'\(path[0]) \($0)'" }.joined(separator: " or ")
+                let names = commands.map { $0._commandName }.joined(separator: ", ")
                 let remedy =
                     meant.isEmpty
-                    ? "There are \(names.joined(separator: ", "))." : "Did you mean \(meant)?"
-                return "Error: There is no command '\(place) \(word)'. \(remedy)\n"
+                    ? "\n"
+                        + Prose.paragraph("The commands are: \(names).", indentation: 2, width: 80)
+                    : " Did you mean \(meant)?\n"
+                return "Error: There is no command '\(place) \(word)'.\(remedy)"
                     + "  See '\(place) --help' for more information."
             }
             command = next
@@ -70,6 +77,7 @@ struct CommandSuggestion {
         by arguments: [String], at place: Int, among commands: [any ParsableCommand.Type]
     ) -> [String] {
         let word = arguments[place].lowercased()
+        if let adding = addingEntry(arguments) { return [adding] }
         for count in [place + 2, place + 1] where count <= arguments.count {
             let typed = arguments[..<count].joined(separator: " ").replacing(
                 "devices", with: "device")
@@ -83,10 +91,19 @@ struct CommandSuggestion {
         }
         let found =
             if let other = synonyms[word], names.contains(other) { [other] } else if !below.isEmpty
-            { below.map { "\($0._commandName) \(word)" } } else {
+            { below.map { "\($0._commandName) \(word)" } } else if names.count == 1 { names } else {
                 [nearest(to: word, of: names)].compactMap(\.self)
             }
         return found.map { (arguments[..<place] + [$0]).joined(separator: " ") }
+    }
+
+    /// The command for `host add printer 10.0.5.30`, with name and address in either order.
+    private static func addingEntry(_ arguments: [String]) -> String? {
+        guard arguments.count == 4, guesses[arguments[0]] == ["address"], arguments[1] == "add",
+            let address = arguments[2...].first(where: { IPAddress($0) != nil }),
+            let name = arguments[2...].first(where: { IPAddress($0) == nil && !$0.hasPrefix("-") })
+        else { return nil }
+        return "address add \(address) --name \(name.shellWord)"
     }
 
     private static func filled(_ command: String, with typed: ArraySlice<String>) -> String {

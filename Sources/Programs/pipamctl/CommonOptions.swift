@@ -89,11 +89,9 @@ struct CommonOptions: ParsableArguments {
         do {
             return try await body(ControlClient(socketPath: Self.socketPath(socket)))
         } catch {
-            StandardStreams.complain("pipamctl: \(error)")
-            if json {
-                let answer = error as? ControlError ?? .broken("\(error)", remedy: "")
-                try? StandardStreams.emit(answer.octets)
-            }
+            let answer = error as? ControlError ?? .broken("\(error)", remedy: "")
+            StandardStreams.complain("pipamctl: \(answer.problem)", remedy: answer.remedy)
+            if json { try? StandardStreams.emit(answer.octets) }
             if case ControlError.unknownOutcome = error { throw Self.unknownOutcome }
             throw ExitCode.failure
         }

@@ -64,7 +64,11 @@ struct ListOptions: ParsableArguments {
         let names = sortFields(of: type) + (csv ? table.columns?.names ?? [] : [])
         if let name = names.first(where: { !type.fields.contains($0) }) {
             throw ValidationError(
-                "There is no column '\(name)'. There are \(type.fields.joined(separator: ", ")).")
+                """
+                There is no column '\(name)'. The columns are: \
+                \(type.fields.joined(separator: ", ")).
+                """
+            )
         }
     }
 

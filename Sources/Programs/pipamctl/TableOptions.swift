@@ -22,7 +22,7 @@ struct TableOptions: ParsableArguments {
         let known = type.headings.map(TableLayout.columnName)
         if let name = columns.names.first(where: { !known.contains($0) }) {
             throw ValidationError(
-                "There is no column '\(name)'. There are \(known.joined(separator: ", ")).")
+                "There is no column '\(name)'. The columns are: \(known.joined(separator: ", ")).")
         }
     }
 }

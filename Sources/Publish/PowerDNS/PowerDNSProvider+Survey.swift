@@ -2,6 +2,7 @@ import ForeignZones
 import HTTPClient
 package import Inventory
 package import Planning
+import Problems
 package import Records
 
 extension PowerDNSProvider {
@@ -102,10 +103,15 @@ extension PowerDNSProvider {
             try await client.get("\(path)/metadata", deadline: settings.readDeadline), of: path)
         guard metadata.isPresigned else { return }
         zones["\(name)"]?.obstacle = ProviderError(
-            "\(name) has signatures that were made elsewhere (PRESIGNED), so resolvers would "
-                + "reject a changed record",
-            remedy: "write to the server that signs the zone, or have PowerDNS sign it: pdnsutil "
-                + "unset-presigned \(name), then pdnsutil secure-zone \(name)")
+            .permanent,
+            reason: "\(name) has signatures that were made elsewhere (PRESIGNED), so "
+                + "resolvers would reject a changed record",
+            remedies: [
+                """
+                write to the server that signs the zone, or have PowerDNS sign it: `pdnsutil \
+                unset-presigned \(name)`, then `pdnsutil secure-zone \(name)`
+                """
+            ])
     }
 
     private func plan(creationOf zone: DomainName) -> Survey<RecordSetKey>.Zone {

@@ -74,9 +74,7 @@ package struct ProviderServer: Sendable {
     package func error(_ error: HTTPError) -> ProviderError {
         switch error {
         case .unreachable, .timedOut, .busy, .broken:
-            ProviderError(
-                .transient, reason: "\(product) does not answer: \(error)",
-                remedy: "check that it runs and that \(section).url points to it")
+            silence(error)
         case .untrusted:
             ProviderError(
                 "the certificate of \(product) is not trusted: \(error)",
@@ -89,5 +87,13 @@ package struct ProviderServer: Sendable {
         case .cancelled:
             ProviderError(.cancelled, reason: "\(error)")
         }
+    }
+
+    private func silence(_ error: HTTPError) -> ProviderError {
+        var silence = ProviderError(
+            .transient, reason: "\(product) does not answer: \(error)",
+            remedy: "check that it runs and that \(section).url points to it")
+        silence.cause = "\(product) does not answer: \(error.cause)"
+        return silence
     }
 }

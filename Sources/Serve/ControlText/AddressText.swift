@@ -1,21 +1,32 @@
 package import Control
+import Problems
 import TerminalText
 
 extension AddressAnswer {
     /// The claim, and below it what a new guest needs.
     package var text: String {
         let claimed = AddressClaim.table([claim], now: time)
-        guard let guest else { return claimed }
+        guard let guest else { return claimed + expiryText }
         var lines = [
             "qm set VMID --ipconfig0 \(guest.ipconfig)", "pct set VMID --net0 \(guest.net)",
         ]
         if !guest.nameServers.isEmpty {
             lines.append("name servers: \(guest.nameServers.joined(separator: " "))")
         }
-        let isDue = TableLayout.current.isTerminal && claim.expiresAt != nil
-        let step = claim.followsGuest == true ? "a guest has the address" : "you confirm it"
-        return claimed + section("For a new guest", lines)
-            + (isDue ? "\nThe claim expires unless \(step) by then.\n" : "")
+        return claimed + section("For a new guest", lines) + expiryText
+    }
+
+    private var expiryText: String {
+        guard TableLayout.current.isTerminal, claim.expiresAt != nil else { return "" }
+        let start = "\nThe claim expires \(Wording.future(claim.expiresAt, now: time))"
+        guard claim.followsGuest != true else {
+            return start + ", unless a guest has the address by then.\n"
+        }
+        var options = [claim.isId == true ? "--id" : "--key", claim.key]
+        if let user = claim.user, claim.isId != true { options += ["--user", user] }
+        if claim.routingDomain != "global" { options += ["--routing-domain", claim.routingDomain] }
+        let confirm: ShellCommand = "pipamctl address confirm \(claim.subnet) \(words: options)"
+        return start + ". To keep the address, run:\n  \(confirm.description.printable)\n"
     }
 }
 
@@ -47,7 +58,8 @@ extension AddressListAnswer: TabularAnswer {
 
     /// The addresses that are in conflict, a sentence each; empty if there are none.
     package var conflictText: String {
-        let list = section("Addresses in conflict", rows.filter(\.isConflict).map(\.sentence))
+        let list = section(
+            "Addresses in conflict", prose: rows.filter(\.isConflict).map(\.sentence))
         return list.isEmpty ? "" : list.dropFirst() + "What to do: pipamctl problem list\n"
     }
 

@@ -1,4 +1,5 @@
 package import Control
+import Problems
 import TerminalText
 
 extension EditAnswer {
@@ -49,7 +50,7 @@ extension EditAnswer {
         return section(
             "Keep these in your resolver, since they are outside pipam's zones",
             others.map { "\($0.name) is \(list($0.listed)) in the list" })
-            + section("pipam answers these names differently from the list", answers)
+            + section("pipam answers these names differently from the list", prose: answers)
             + section("To keep the list's answers, run", commands) + (rest ?? "")
     }
 }

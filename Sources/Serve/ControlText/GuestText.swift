@@ -56,16 +56,16 @@ extension GuestAnswer {
             isTerminal
             ? section(
                 "Other remedies",
-                problems.flatMap(\.remedies).filter { !problems.advice.contains($0) })
+                body: problems.flatMap(\.explained).flatMap(\.furtherSentences).paragraphs())
             : section("To do", problems.map { "\($0.message); \($0.remedy)" })
         return lead.compactMap(\.self).map { Prose.paragraph($0, hanging: 2) }.joined()
             + (isTerminal ? problems.paragraphs(pointsOn: false) : "") + "\n" + interfaceTable
             + items("NAME", names, withInterface: false)
             + items("ADDRESS", addresses, withInterface: true)
             + recordTable + section("Set with pipamctl guest set", overrides?.lines ?? [])
-            + driftSection(drifts) + section("Seen in its network traffic", heard)
-            + section("ARP probes sent to it", questions)
-            + section("Other guests have the same address", (duplicates ?? []).map(\.line))
+            + driftSection(drifts) + section("Seen in its network traffic", prose: heard)
+            + section("ARP probes sent to it", prose: questions)
+            + section("Other guests have the same address", prose: (duplicates ?? []).map(\.line))
             + section(
                 "Not published",
                 (names + addresses).filter { !$0.isPublished }.map {

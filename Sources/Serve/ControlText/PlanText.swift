@@ -61,7 +61,7 @@ extension ZonePlan {
     }
 
     private func note(_ word: String, _ message: String?) -> String {
-        message.map { Prose.paragraph("\(word): \($0)", indentation: 2, hanging: 2) } ?? ""
+        message.map { "  \(word): \($0)".printable + "\n" } ?? ""
     }
 
     private static func table(_ steps: [Step]) -> String {

@@ -1,10 +1,12 @@
 package import Control
+import Problems
 import TerminalText
 
 extension StatusAnswer {
     /// On a terminal, how many guests have a name and what needs a person; otherwise `wholeText`.
     package var text: String {
         guard TableLayout.current.isTerminal else { return wholeText }
+        guard !awaitsSetup else { return setupText }
         let open = problems.filter { $0.isMuted != true } + (notices ?? [])
         let head = guests?.line(in: guests?.domain) ?? "pipam \(version) runs on \(host)."
         let written = providers.map { provider in
@@ -24,13 +26,32 @@ extension StatusAnswer {
                 ? nil
                 : "Muted: \(accepted[0])"
                     + (accepted.count > 1 ? " (and \(accepted.count - 1) more)" : ""),
-            open.isEmpty && accepted.isEmpty
-                ? nil : "Other remedies, and muting: pipamctl problem list",
-            "Details: pipamctl status --all",
         ]
+        let hasProblems = !open.isEmpty || !accepted.isEmpty
         return Prose.paragraph(head) + resolverLines + written.joined() + open.paragraphs()
             + nextStep + "\n"
             + ends.compactMap(\.self).map { Prose.paragraph($0) }.joined()
+            + (hasProblems ? "Other remedies, and muting: pipamctl problem list\n" : "")
+            + "Details: pipamctl status --all\n"
+    }
+
+    /// The errors that only say that setup has not run.
+    private static let setupCodes = [ProblemCode.noDomain, .apiNotConfigured, .tokenMissing].map(
+        \.name)
+
+    /// Nothing is configured, and the operator has not accepted that.
+    private var awaitsSetup: Bool {
+        let codes = problems.filter { $0.isMuted != true }.map(\.code)
+        let isEmpty =
+            codes.contains(ProblemCode.noDomain.name)
+            || codes.contains(ProblemCode.apiNotConfigured.name) && nameServer?.zones ?? 0 == 0
+        return isEmpty && providers.isEmpty
+    }
+
+    private var setupText: String {
+        let others = problems.count { !Self.setupCodes.contains($0.code ?? "") }
+        let rest = "\nTo see \(Wording.count(others, "other error")): pipamctl problem list\n"
+        return "pipam is not set up yet. Run pipamctl setup\n" + (others > 0 ? rest : "")
     }
 
     /// The whole state. How many guests have a name comes first, and in a pipe the first error.

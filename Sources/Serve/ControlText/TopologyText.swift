@@ -8,14 +8,14 @@ extension TopologyAnswer {
         return hosts.map(\.tree.text).joined(separator: "\n")
             + section("Not applied on the host", hosts.filter(\.hasPendingChanges).map(\.pending))
             + driftSection(hosts.flatMap(\.drifts))
-            + section("Addresses that several guests have", duplicates.map(\.line))
+            + section("Addresses that several guests have", prose: duplicates.map(\.line))
     }
 }
 
 /// Differences between hosts' networks and guests' configurations, and how to correct them.
 func driftSection(_ lines: [String]) -> String {
     guard !lines.isEmpty else { return "" }
-    return section("Not as configured", lines) + """
+    return section("Not as configured", prose: lines) + """
 
           Stop and start a guest to connect it as configured, or change its network
           device in Proxmox. A missing bridge has to be made on the host first.

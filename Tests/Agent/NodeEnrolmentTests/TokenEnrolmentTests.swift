@@ -5,6 +5,7 @@ import GuardedFiles
 import Inventory
 import NodeEnrolment
 import OpenSSL
+import Problems
 import Testing
 
 @testable import AgentTestSupport
@@ -233,13 +234,15 @@ import Testing
         }
         #expect(issuer("a") == .agent && issuer("b") == .otherMember)
         #expect(issuer("b", .path(lab.place.path)) == .root)
-        #expect(issuer("b").remedy(hasEnded: false).contains("run pipam enroll there"))
-        let remedies = [issuer("b").remedy(hasEnded: true), issuer("b").refusalRemedy]
+        #expect([issuer("b").remedy(hasEnded: false)].line.contains("run pipam enroll there"))
+        let remedies = [
+            [issuer("b").remedy(hasEnded: true)].line, issuer("b").refusalRemedies.line,
+        ]
         for remedy in remedies {
             #expect(remedy.contains("pipamctl cluster join") && !remedy.contains("pipam enroll"))
         }
         for other in [issuer("a"), issuer("b", .path(lab.place.path))] {
-            #expect(other.remedy(hasEnded: true).hasPrefix("run pipam enroll as root"))
+            #expect([other.remedy(hasEnded: true)].line.hasPrefix("run pipam enroll as root"))
         }
     }
 

@@ -116,7 +116,7 @@ import Testing
         agent.parts.updateSource { source in
             source.problems =
                 (100..<130).map { Problem(.guestNotListed, .guest($0), "not listed") }
-                + [Problem(.guestNotListed, .guest(7), "not listed", remedy: "another")]
+                + [Problem(.guestNotListed, .guest(7), "not listed", remedies: ["another"])]
         }
         let abouts = try await agent.problems.map(\.about)
         #expect(abouts == ["proxmox guest 100 and 29 more", "proxmox guest 7"])

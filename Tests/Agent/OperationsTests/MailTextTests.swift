@@ -11,11 +11,12 @@ import Testing
 
     @Test func aMessageIsBoundedAndHasErrorsFirst() {
         let notice = Problem(
-            .guestLocked, .guests, name + String(repeating: "\u{301}", count: 3000))
-        let problems = Array(repeating: notice, count: 999) + [Problem(.noQuorum, .agent, name)]
+            .guestLocked, .guests, "\(name)\(String(repeating: "\u{301}", count: 3000))")
+        let problems =
+            Array(repeating: notice, count: 999) + [Problem(.noQuorum, .agent, "\(prose: name)")]
         let text = MailText(
             .init(new: problems.map { ($0, $0.keys) }), host: "pve1", page: nil,
-            wording: ProblemWording(state: ReplicatedState()))
+            explainer: ProblemExplainer(state: ReplicatedState()))
         #expect(text.subject == "pipam on pve1: Error: \(ProblemCode.noQuorum.title), and 999 more")
         #expect(text.lines[1] == #"  Küche\r\nBcc: x@example.com\r\n\r\n.\r\nQUIT\0."#)
         #expect(text.lines.contains("950 more are new."))
@@ -26,7 +27,7 @@ import Testing
         let ports = ["pve1 53/udp", "pve1 8053/tcp"].map { ProblemKey(.firewallBlocks, $0) }
         let text = MailText(
             .init(ended: ports + [ProblemKey(.voterDead, "pve2")]), host: "pve1", page: nil,
-            wording: ProblemWording(state: ReplicatedState()))
+            explainer: ProblemExplainer(state: ReplicatedState()))
         #expect(text.subject == "pipam on pve1: Ended: Firewall blocks a port, and 1 more")
         #expect(
             text.lines.prefix(3) == [
@@ -38,11 +39,11 @@ import Testing
     @Test func aListIsRepeatedOnlyIfPartOfItIsNew() {
         let problem = Problem(
             .providerLacksPermission, .provider("netbox"), "the token lacks a.view, b.view",
-            items: ["netbox a.view", "netbox b.view"])
+            items: ["netbox a.view", "netbox b.view"], namesAllItems: true)
         let listed = { (keys: [ProblemKey]) in
             MailText(
                 .init(new: [(problem, keys)]), host: "pve1", page: nil,
-                wording: ProblemWording(state: ReplicatedState())
+                explainer: ProblemExplainer(state: ReplicatedState())
             ).lines.filter { $0.contains("New in this mail") }
         }
         #expect(listed(problem.keys) == [])

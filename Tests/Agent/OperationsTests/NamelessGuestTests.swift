@@ -1,8 +1,9 @@
+import AgentStatus
 import ClusterState
 import Control
 import ControlText
 import Inventory
-import TerminalText
+import Problems
 import TerminalText
 import Testing
 
@@ -44,12 +45,27 @@ import Testing
             ])
         #expect(
             notices[0].message == "2 without a name, no guest agent: g101 (VM 101), g102 (VM 102)")
-        #expect(notices.allSatisfy { $0.remedy.hasSuffix("pipamctl guest hide VMID") })
+        for (notice, vmid) in zip(notices, [101, 103, 104, 105, 106, 107]) {
+            #expect(notice.remedy.hasSuffix("pipamctl guest hide \(vmid)"))
+        }
         #expect(
             try await agent.control.guests.show(104).text.hasSuffix("pipamctl guest hide 104\n"))
         #expect(try await agent.control.guests.show(104).text.contains("qm unlock 104"))
         #expect(
             try await agent.control.guests.list(GuestQuery()).text.contains("  no guest agent\n"))
+    }
+
+    @Test func aListStaysOneProblemWhenItsFirstGuestLeaves() async throws {
+        var registry = ProblemRegistry()
+        try await agent.apply(
+            .reportGuests([silent(101, .agentDisabled), silent(102, .agentDisabled)]))
+        _ = try await agent.control.status.status()
+        _ = registry.set(agent.parts.current.problems.all, of: .guests, atSeconds: 1)
+        try await agent.apply(.reportGuests([agent.cluster.report(101, "g101", ["10.0.0.9/24"])]))
+        _ = try await agent.control.status.status()
+        let changes = registry.set(agent.parts.current.problems.all, of: .guests, atSeconds: 2)
+        #expect(changes.raised.isEmpty && changes.cleared.isEmpty)
+        #expect(registry.all.map(\.guests) == [[102]])
     }
 
     @Test func aTerminalNamesEachGuestAndOneRemedy() async throws {
@@ -71,7 +87,8 @@ import Testing
                   More: pipamctl guest show g101
 
                 web (VM 107) has no name: web (VM 100) already has web.example.com.
-                  Rename it in Proxmox, or run pipamctl guest set 107 --name NEW-NAME
+                  Rename it in Proxmox.
+                  Or run pipamctl guest set 107 --name NEW-NAME
                   More: pipamctl guest show 107
 
                 Other remedies, and muting: pipamctl problem list

@@ -39,7 +39,7 @@ import Testing
     }
 
     private let hidden = Problem(
-        .apiCallFailed, .host("pve2"), "node pve2 does not answer", remedy: "start it")
+        .apiCallFailed, .host("pve2"), "node pve2 does not answer", remedies: ["start it"])
 
     // MARK: Text
 
@@ -85,7 +85,7 @@ import Testing
         ("\u{202E}x", #"\u{202E}x"#), ("\u{7F}", #"\u{7F}"#), ("\u{2028}", #"\u{2028}"#),
     ])
     func namesDoNotDriveTheTerminal(name: String, shown: String) throws {
-        let problem = Problem(.apiCallFailed, .guest(101), name, remedy: name)
+        let problem = Problem(.apiCallFailed, .guest(101), "\(name)", remedies: ["\(name)"])
         let text = try report([try cluster.report(101, name, ["10.0.0.1/24"])], problems: [problem])
             .text()
         #expect(text.contains(" \(shown) "))

@@ -25,7 +25,7 @@ import Testing
                 "1 without a name until every host is upgraded: 100",
                 "1 without a name, no usable name: web_1 (VM 101)",
             ])
-        let shown = Problem(nameless: reports[0].guest, in: state, listening: .declined)
+        let shown = NamelessGuest(reports[0].guest, in: state, listening: .declined)?.notice
         #expect(shown?.remedy.hasPrefix("upgrade the other hosts") == true)
     }
 }

@@ -42,6 +42,6 @@ import Testing
     @Test func aSemicolonInAMessageIsOnlyText() {
         let problem = Problem(.configurationUnusable, .file("c.toml"), "found \"a;b\"")
         #expect(problem.message == "found \"a;b\"")
-        #expect(problem.remedy == ProblemCode.configurationUnusable.remedy)
+        #expect(problem.remedies == ProblemCode.configurationUnusable.remedies)
     }
 }

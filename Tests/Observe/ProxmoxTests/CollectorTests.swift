@@ -214,7 +214,8 @@ import Testing
         cluster.now += .seconds(400)
         let collection = try cluster.collect(.changes, list: Self.list)
         #expect(collection.problems.map(\.subject) == [.guest(100)])
-        #expect(collection.problems.first?.remedy.contains("100") == false)
+        #expect(collection.problems.first?.message.contains("100") == false)
+        #expect(collection.problems.first?.remedy.contains("qm agent 100 ") == true)
     }
 
     @Test func anAgentThatIsSwitchedOffIsNotAsked() throws {

@@ -209,7 +209,7 @@ extension HTTPClientTests {
             error
                 == .unreachable(
                     "GET http://127.0.0.1:1/x", reason: "nothing listens at port 1 of 127.0.0.1",
-                    remedy: "check the port, and that the server runs"))
+                    remedy: "check the port, and that the server runs", closedPort: 1))
         #expect("\(String(describing: error))".contains("s3cret") == false)
     }
 

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Control
 import Foundation
 import TestServers
 import Testing
@@ -20,6 +21,25 @@ import Testing
             }
         }
         #expect(count > 200)
+    }
+
+    @Test func everyCommandOfAProblemIsAccepted() throws {
+        let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
+            path: "../../Transcripts/problems.jsonl")
+        let explanations = try Data(contentsOf: file).split(separator: UInt8(ascii: "\n")).flatMap {
+            try JSONText.decode(ReportedProblem.self, from: Array($0)).explained
+        }
+        let steps = explanations.flatMap { $0.remedies ?? [] }.flatMap(\.steps)
+        let parts = (steps + explanations.compactMap(\.details)).flatMap(\.parts)
+        let commands = Set(parts.compactMap(\.command).filter { $0[0] == "pipamctl" })
+        #expect(commands.count > 60)
+        for command in commands {
+            let words = command.dropFirst().map { $0.hasSuffix("ADDRESS") ? "10.0.5.9" : $0 }
+            #expect(
+                Self.mistake(in: Resolver.spellingOutRecipe(in: words), isWhole: true) == nil,
+                "\(command)")
+        }
+        #expect(parts.filter { $0.command == nil && $0.text.contains("pipamctl") } == [])
     }
 
     @Test(arguments: [

@@ -9,6 +9,7 @@ VMs, and the router is replaced. Prints a line for each check.
 """
 
 import re
+import subprocess
 import sys
 import time
 
@@ -212,6 +213,13 @@ def scan(home: Home, vmid: int) -> None:
     becomes("the offered command does", lambda: state(guest), ([guest.address], []))
 
 
+def advised_scan(home: Home, guest: Guest) -> None:
+    home.type(home.remedy("guest_no_agent", r"pipamctl network scan [^;]*"))
+    ping = home.remedy("guest_address_refused", r"ping -c 1 \S+")
+    subprocess.run(["busybox", *ping.split()], check=True, stdout=subprocess.DEVNULL)
+    becomes("the advised scan and ping name a quiet VM", guest.answer, [guest.address])
+
+
 def new_router(home: Home) -> None:
     guests = [leasing(home, vmid, "lxc" if vmid < 118 else "qemu") for vmid in range(110, 120)]
     home.router.ip("address flush dev eth0", "address add 192.168.178.1/24 dev eth0")
@@ -227,8 +235,11 @@ def new_router(home: Home) -> None:
 def owners(home: Home) -> None:
     home.start_pipam("[listening]\nenabled = false\n")
     scan(home, 104)
+    # A VM that pipam sees starting raises no notice for a while.
     home.stop_pipam()
+    quiet = static(home, 106)
     home.start_pipam()
+    advised_scan(home, quiet)
     scan(home, 105)
     for step in (rebuilt, successor, new_router):
         step(home)

@@ -173,7 +173,7 @@ def misleading(lab: Lab) -> None:
     named = [vmid for vmid in sent if lab.answer(vmid) or lab.answer(vmid, AAAA)]
     check("what misleads names nothing", named, [])
     check("guest show has the reason", "ARP replies" in heard(lab, PROXY)["10.20.7.1"], True)
-    check("silence is a notice", "ping it" in " ".join(lab.host.ctl("status").split()), True)
+    check("silence is a notice", "no guest agent" in lab.host.ctl("status"), True)
     for vmid in (PROXY, ROUTER, MACVLAN, PROBING, BOOTING):
         speak(lab, vmid)
         lab.named(f"machine {vmid} gets its own address", vmid, own(vmid))

@@ -158,7 +158,7 @@ import control_fixture
             #expect(unknown.status == 64)
             #expect(
                 unknown.errors.contains(
-                    "no column 'colour'. There are zone, serial, records, kind, providers."))
+                    "no column 'colour'. The columns are: zone, serial, records, kind, providers."))
             #expect(try await run("zone list --columns zone --json").status == 64)
             #expect(try await run("zone list --columns zone,").status == 64)
         }

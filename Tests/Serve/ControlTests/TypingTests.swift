@@ -31,6 +31,10 @@ import control_fixture
         ("setup --tags", "'--address-tags'?"),
         ("address add nas 10.0.0.1", "'pipamctl address add 10.0.0.1 --name nas'?"),
         ("plan show example.com", "'--zone example.com'?"),
+        ("lookup nas", "'pipamctl search nas'?"), ("whois 10.0.0.1", "'pipamctl search 10.0.0.1'?"),
+        ("why web", "'pipamctl guest show web'?"), ("notify send", "'pipamctl notify test'?"),
+        ("notify on", "'pipamctl setup --notify'?"), ("host add", "'pipamctl address add'?"),
+        ("host add nas 10.0.0.1", "'pipamctl address add 10.0.0.1 --name nas'?"),
     ])
     func aMisspeltWordIsCorrected(words: String, correction: String) async throws {
         let result = try await pipamctl(words.split(separator: " ").map(String.init))
@@ -62,8 +66,8 @@ import control_fixture
         #expect(result.status == 64)
         #expect(
             result.errors == """
-                Error: There is no command 'pipamctl guest frobnicate'. There are list, show, \
-                set, unset, hide, unhide, forget.
+                Error: There is no command 'pipamctl guest frobnicate'.
+                  The commands are: list, show, set, unset, hide, unhide, forget.
                   See 'pipamctl guest --help' for more information.
 
                 """)

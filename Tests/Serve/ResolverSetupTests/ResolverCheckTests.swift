@@ -159,7 +159,7 @@ import Testing
         #expect(evidence(try Self.denial(by: "localhost")) == nil)
         #expect(
             evidence(try Self.denial(by: "ns.test"))
-                == .names(["all that its name server ns.test has"]))
+                == .names(["any other name in example.com (now answered by ns.test)"]))
         let alias: Record = ("example.com", .cname, Self.name("com"))
         #expect(
             evidence(try Self.reply([alias, Self.authority("ns.test", of: "com")]))

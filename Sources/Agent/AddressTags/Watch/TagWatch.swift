@@ -148,7 +148,8 @@ package actor TagWatch {
         }
         ledger[vmid].compare(with: present.texts, at: now)
         guard !ledger[vmid].isStopped || request.tags.isEmpty else {
-            return ("something removed its tag twice in a week; \(Self.remedy(request.tags))", nil)
+            let remedy = [Remedy.restoreTags(request.tags.texts)].line
+            return ("something removed its tag twice in a week; \(remedy)", nil)
         }
         return ("pipam is about to write them", attempt)
     }
@@ -173,25 +174,14 @@ package actor TagWatch {
     private func problems(of guest: HostGuest, wanted: Set<AddressTag>) -> [Problem] {
         let name = choices.all[guest.vmid]?.label ?? "guest \(guest.vmid)"
         if ledger[guest.vmid].isStopped, !wanted.isEmpty {
-            let message =
-                "something removed the address tag of \(name) twice in a week, so pipam no "
-                + "longer writes it"
-            return [
-                Problem(
-                    .addressTagRemoved, .guest(guest.vmid), message, remedy: Self.remedy(wanted))
-            ]
+            return [.addressTagRemoved(from: guest.vmid, label: name, tags: wanted.texts)]
         }
         guard let last = attempts[guest.vmid], last.failures > 1,
             case .failed(let reason) = last.reply
         else { return [] }
-        let remedy = last.reply == .unreachable ? "run systemctl restart pipam-tags.socket" : ""
-        let message = "the address tag of \(name) is not written: \(reason)"
-        return [Problem(.addressTagsFailing, .agent, message, remedy: remedy)]
-    }
-
-    private static func remedy(_ tags: Set<AddressTag>) -> String {
-        "if Terraform manages it, set ignore_changes = [tags]; then add "
-            + "\(tags.texts.joined(separator: " and ")) to its tags once, and pipam goes on"
+        return [
+            .addressTagsFailing(of: name, reason: reason, isHelperDown: last.reply == .unreachable)
+        ]
     }
 
     private func show(_ answers: [UInt32: AddressTagsAnswer], problems: [Problem]) {

@@ -38,18 +38,22 @@ package struct CertificateDates: Equatable, Sendable {
         let left = notAfterSeconds - seconds
         let notice = min(Self.longestNoticeSeconds, (notAfterSeconds - notBeforeSeconds) / 5)
         if seconds < notBeforeSeconds {
-            return Problem(
-                .tlsCertificateDates, .agent,
-                "\(name) is not valid before \(UTCText.minute(notBeforeSeconds)), so clients "
-                    + "refuse it", remedy: "check this host's clock with timedatectl")
+            return problem(
+                of: name,
+                "is not valid before \(UTCText.minute(notBeforeSeconds)), so clients refuse it",
+                remedies: ["check this host's clock with `timedatectl`"])
         }
         guard left < notice else { return nil }
         let end = UTCText.minute(notAfterSeconds)
         let rest = left < 86_400 ? "less than a day" : Wording.count(Int(left / 86_400), "day")
-        return Problem(
-            .tlsCertificateDates, .agent,
-            left < 0
-                ? "\(name) expired on \(end), so clients refuse it"
-                : "\(name) expires on \(end), in \(rest)")
+        return problem(
+            of: name,
+            left < 0 ? "expired on \(end), so clients refuse it" : "expires on \(end), in \(rest)")
+    }
+
+    private func problem(of name: String, _ state: String, remedies: [Remedy] = []) -> Problem {
+        Problem(
+            .tlsCertificateDates, .agent, "the certificate for DNS over TLS \(state)",
+            message: "\(name) \(state)", remedies: remedies)
     }
 }

@@ -62,11 +62,8 @@ package struct CertificateService: Service {
                     "until": "\(UTCText.minute(dates.notAfterSeconds))",
                 ])
         case .refused(let failure):
-            let start =
-                served.current == nil ? "not served" : "the previous certificate is still used"
-            let problem = Problem(
-                .tlsCertificateUnusable, .file(files.certificate), "\(start): \(failure.reason)",
-                remedy: failure.remedy)
+            let problem = Problem.tlsCertificateUnusable(
+                failure, path: files.certificate, hasFormer: served.current != nil)
             parts.set([problem], of: .certificateFiles)
             logger.error("the certificate of DNS over TLS: \(problem)")
         }

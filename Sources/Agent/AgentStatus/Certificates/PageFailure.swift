@@ -49,7 +49,7 @@ package enum PageFailure {
     package static func problem(_ web: Configuration.Web) -> Problem? {
         (ofOwnFiles(web)
             ?? read(in: PreparedPage.usualFolder).map { String(decoding: $0, as: UTF8.self) })
-            .map { Problem(.pageUnusable, .agent, relaying: $0) }
+            .map(Problem.pageUnusable)
     }
 
     private static func read(in folder: String) -> [UInt8]? {

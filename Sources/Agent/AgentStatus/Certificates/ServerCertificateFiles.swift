@@ -60,8 +60,8 @@ package struct ServerCertificateFiles: Equatable, Sendable {
         guard key.mode & 0o027 == 0 || !checksKeyMode else {
             throw Failure(
                 "\(self.key) is accessible to other users, who could impersonate this server",
-                remedy: "chmod o=,g-w \(self.key), and have a new key made if others use this "
-                    + "host")
+                remedy: "run chmod o=,g-w \(self.key), and have a new key made if others use "
+                    + "this host")
         }
         return Content(certificate: try read(certificate).octets, key: key.octets)
     }
@@ -134,7 +134,7 @@ package struct ServerCertificateFiles: Equatable, Sendable {
         case .certificate: "it is a certificate; name the file with its private key"
         case .publicKey: "it is the public half of a key; name the file with the private one"
         case .request: "it is a signing request; name the certificate that the CA issued for it"
-        case .lockedKey, .bundle, .envelope: form.conversion(of: path)
+        case .lockedKey, .bundle, .envelope: form.conversion(of: path).map { "the command \($0)" }
         }
     }
 }

@@ -1,5 +1,6 @@
 import ConfigurationFiles
 package import Inventory
+import Problems
 
 /// Whether the owner's resolver gets through to the name server.
 extension FirewallCheck {
@@ -21,7 +22,8 @@ extension FirewallCheck {
             else { return [] }
             return check.commands(
                 "--type in --proto \(transport) --dport \(port) --source", [source],
-                isForHost: verdict.stoppedByHost.contains(resolver.number))
+                isForHost: verdict.stoppedByHost.contains(resolver.number)
+            ).map(\.description)
         }
     }
 
@@ -43,9 +45,7 @@ extension FirewallCheck {
             let guess = host.routers.contains(address) ? "the router" : "this host's resolver"
             return "\(watched.isEmpty ? guess : "the watched resolver") \(address)"
         }
-        let hint = " (if your resolver is admitted, pipamctl resolver watch ADDRESS ends this)"
         return "to \(admitted(endpoints, transport)), but not to \(names.joined(separator: " or "))"
-            + (watched.isEmpty ? hint : "")
     }
 
     private var likelyResolvers: [IPAddress] {

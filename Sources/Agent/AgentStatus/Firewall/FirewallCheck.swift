@@ -9,7 +9,7 @@ package struct FirewallCheck {
     private struct Gap {
         let code: ProblemCode
         let name: String
-        let commands: [String]
+        let commands: [ShellCommand]
         /// Who is admitted and who is not, where that is known.
         var detail: String?
     }
@@ -68,23 +68,24 @@ package struct FirewallCheck {
         }
         all += [outboundGap].compactMap(\.self)
         return Dictionary(grouping: all, by: \.code).map { code, gaps in
-            Problem(
-                code, .agent, Self.message(code, gaps),
-                remedy: "run " + gaps.flatMap(\.commands).joined(separator: " && "),
-                items: gaps.map { String($0.name.prefix { $0 != " " }) })
+            Problem.firewall(
+                code, Self.reasons(code, gaps),
+                ports: gaps.map { String($0.name.prefix { $0 != " " }) },
+                rules: gaps.flatMap(\.commands),
+                guessesResolver: watched.isEmpty && gaps.contains { $0.detail != nil })
         }.sorted()
     }
 
-    private static func message(_ code: ProblemCode, _ gaps: [Gap]) -> String {
+    private static func reasons(_ code: ProblemCode, _ gaps: [Gap]) -> String {
         let names = gaps.filter { $0.detail == nil }.map(\.name).joined(separator: ", ")
         guard code != .firewallBlocks else {
-            return "Proxmox's firewall is on, and blocks \(names)"
+            return "is on, and blocks \(names)"
         }
         let general = "lets others reach \(names), but neither this host's network nor its resolver"
         let clauses =
             gaps.compactMap { gap in gap.detail.map { "opens \(gap.name) \($0)" } }
             + (names.isEmpty ? [] : [general])
-        return "Proxmox's firewall " + clauses.joined(separator: "; it ")
+        return clauses.joined(separator: "; it ")
     }
 
     // MARK: Who is blocked
@@ -201,15 +202,18 @@ package struct FirewallCheck {
 
     private var peerNetworks: [CIDR] { peers.joined().compactMap { host.network(of: $0.address) } }
 
-    private func commands(opening port: FirewallPort, _ transport: String) -> [String] {
-        var seen: Set<String> = []
+    private func commands(opening port: FirewallPort, _ transport: String) -> [ShellCommand] {
+        var seen: Set<ShellCommand> = []
         return host.reachable(port.endpoints).flatMap { endpoint in
             let stopped = interfaces.map { verdict(transport, endpoint, on: $0).stoppedByHost }
             return sources(for: port.clients, at: endpoint).flatMap { interface, networks in
                 let wanted = AddressSet(numbers: networks.map(\.numbers))
+                let inlet = interface.map { ["--iface", $0] } ?? []
                 return commands(
-                    "--type in \(interface.map { "--iface \($0) " } ?? "")--proto \(transport) "
-                        + "--dport \(endpoint.port) --source", networks,
+                    """
+                    --type in \(words: inlet) --proto \(transport) --dport \(endpoint.port) --source
+                    """,
+                    networks,
                     isForHost: stopped.contains { !$0.isDisjoint(wanted) }
                         || port.clients == .operators && !firewall.host.rules.isEmpty)
             }
@@ -251,7 +255,7 @@ package struct FirewallCheck {
     /// A new rule comes first in its file, and has addresses of one family.
     ///
     /// - `options`: they end with the one that takes the networks.
-    func commands(_ options: String, _ networks: [CIDR], isForHost: Bool) -> [String] {
+    func commands(_ options: ShellCommand, _ networks: [CIDR], isForHost: Bool) -> [ShellCommand] {
         let place = isForHost ? "/nodes/\(node)" : "/cluster"
         return [32, 128].flatMap { width in
             var list: [CIDR] = []
@@ -259,10 +263,14 @@ package struct FirewallCheck {
             where network.network.bitWidth == width && list.count < Self.networkLimit {
                 if !list.contains(where: { $0.contains(network) }) { list.append(network) }
             }
-            return stride(from: 0, to: list.count, by: Self.networksPerRule).map { start in
-                "pvesh create \(place)/firewall/rules --action ACCEPT --enable 1 \(options) "
-                    + list[start...].prefix(Self.networksPerRule).map(\.description).joined(
-                        separator: ",")
+            return stride(from: 0, to: list.count, by: Self.networksPerRule).map {
+                start -> ShellCommand in
+                let sources = list[start...].prefix(Self.networksPerRule).map(\.description).joined(
+                    separator: ",")
+                return """
+                    pvesh create \(place)/firewall/rules --action ACCEPT --enable 1 \(options) \
+                    \(sources)
+                    """
             }
         }
     }

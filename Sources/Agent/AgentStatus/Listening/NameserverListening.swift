@@ -27,9 +27,9 @@ package struct NameserverListening {
             return
         }
         let key = transport == .tls ? "nameserver.tls.listen" : "nameserver.listen"
-        problem = Problem(
-            .nameServerDown, .agent, "\(endpoint) \(transport) is taken by \(holder)",
-            remedy: "stop that program, or set another address in \(key)")
+        problem = Self.portTaken(
+            "\(endpoint) \(transport) is taken by \(holder)",
+            remedies: ["stop that program, or set another address in \(key)"])
     }
 
     /// Explains that the endpoint is left to the program that had it first.
@@ -40,26 +40,40 @@ package struct NameserverListening {
         let holder =
             PortHolder.name(of: endpoint, over: .udp) ?? PortHolder.name(of: endpoint, over: .tcp)
         if holder == nil { taken = .init(endpoint: "\(endpoint)", transport: "udp") }
-        problem = Problem(
-            .nameServerDown, .agent,
+        problem = Self.portTaken(
             "\(endpoint) " + (holder.map { "is taken by \($0)" } ?? "was taken by another program")
                 + ", which had it first, so pipam leaves it alone even while it is free",
-            remedy: "while that program runs, choose another port with pipamctl setup; if pipam "
-                + "should have this one, stop that program for good and run rm \(record)")
+            remedies: [
+                "while that program runs, choose another port with `pipamctl setup`",
+                "if pipam should have this one, stop that program for good and run `rm \(record)`",
+            ])
     }
 
     /// Explains that no interface of this host has the listen address.
     ///
     /// - `followsHost`: `nameserver.listen` is not set.
     package init(lacking endpoint: Endpoint, followsHost: Bool) {
-        let correction =
+        let correction: Phrase =
             followsHost
             ? "write the new address of \(LocalHost.name()) into /etc/hosts, which pipam follows"
-            : "correct nameserver.listen and run systemctl restart pipam"
+            : "correct nameserver.listen and run `systemctl restart pipam`"
         problem = Problem(
             .nameServerDown, .agent,
             "DNS is not answered at \(endpoint): no interface of this host has the address",
-            remedy: "bring the interface up; if the address has changed, \(correction), or run "
-                + "pipamctl setup --listen ADDRESS")
+            remedies: [
+                Remedy(
+                    "bring the interface up",
+                    """
+                    if the address has changed, \(correction), or run `pipamctl setup --listen \
+                    ADDRESS`
+                    """
+                )
+            ])
+    }
+
+    private static func portTaken(_ reason: String, remedies: [Remedy]) -> Problem {
+        Problem(
+            .nameServerDown, .agent, "the name server cannot listen: \(reason)", message: reason,
+            remedies: remedies)
     }
 }

@@ -10,22 +10,26 @@ package enum PeerListening {
         if case .addressNotHere(let address) = error {
             return Problem(
                 .memberPortClosed, .agent,
-                "members cannot reach this host at \(address): no interface of this host has the "
-                    + "address", remedy: "correct cluster.listen, or bring the interface up")
+                """
+                members cannot reach this host at \(address): no interface of this host has the \
+                address
+                """,
+                remedies: ["correct cluster.listen, or bring the interface up"])
         }
         guard case .cannotListen(let address, let reason) = error else {
             return Problem(.memberPortClosed, error: error)
         }
         let port = address.split(separator: ":").last.flatMap { UInt16($0) }
-        let place = "members cannot reach this host at \(address): \(reason)"
+        let place: Phrase = "members cannot reach this host at \(address): \(reason)"
         if let port, let holder = holder(port) {
             return Problem(
                 .memberPortClosed, .agent, "\(place), by \(holder)",
-                remedy: "stop that program, or set another port in cluster.listen")
+                remedies: ["stop that program, or set another port in cluster.listen"])
         }
         return Problem(
             .memberPortClosed, .agent, place,
-            remedy: "stop what listens there (ss -ltnp, as root, names it), or correct "
-                + "cluster.listen")
+            remedies: [
+                "stop what listens there (`ss -ltnp`, as root, names it), or correct cluster.listen"
+            ])
     }
 }

@@ -19,10 +19,7 @@ package enum SDNGatewayCheck {
         for zone in FolderListing.names(in: root) ?? [] {
             for gateway in gateways(in: "\(root)/\(zone)")
             where taken.contains(gateway) || taken.contains("0.0.0.0") {
-                return Problem(
-                    .sdnGatewayTaken, .agent,
-                    "the name server listens at \(gateway), a gateway of the SDN zone \(zone), so "
-                        + "dnsmasq@\(zone) cannot start")
+                return .sdnGatewayTaken(gateway, zone: zone)
             }
         }
         return nil

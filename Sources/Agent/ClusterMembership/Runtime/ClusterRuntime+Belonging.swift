@@ -7,6 +7,7 @@ import Logging
 import NodeEnrolment
 import OpenSSL
 import PeerConnections
+import Problems
 import StateStorage
 import Synchronization
 import Threads
@@ -128,7 +129,7 @@ extension ClusterRuntime {
     }
 
     /// What to do when members refuse this node's certificate.
-    package var obstacleRemedy: String { CertificateIssuer(configuration).refusalRemedy }
+    private var obstacleRemedy: String { CertificateIssuer(configuration).refusalRemedies.line }
 
     /// The nodes that may know whether this one is a member: those of its enrolment and those in
     /// its state. The founder needs the latter, since it was enrolled alone.

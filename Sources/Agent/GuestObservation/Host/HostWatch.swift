@@ -210,13 +210,11 @@ package struct HostWatch: Sendable {
     /// Updates the observer's status, and logs changes of it.
     private func updateStatus(heardAny: Bool) {
         let reason = view.problem
-        let rest = parts.current.source.isOff ? "are not read" : "are read through the API alone"
-        let problems = reason.map {
-            [Problem(.observerDown, .agent, "\($0), so this host's guests \(rest)")]
-        }
+        let hasAPI = !parts.current.source.isOff
+        let problems = reason.map { [Problem.observerDown(reason: $0, hasAPI: hasAPI)] }
         let isChanged = parts.set(problems ?? [], of: .observer)
         let deafness = view.withValues { $0.picture.listeningProblem }
-        parts.set(deafness.map { [Problem(.listeningFailed, .agent, $0)] } ?? [], of: .listening)
+        parts.set(deafness.map { [.listeningFailed(reason: $0)] } ?? [], of: .listening)
         if let reason {
             guard isChanged else { return }
             logger.warning(

@@ -92,14 +92,18 @@ private struct SizedPiece {
         guard let guest else {
             return Problem(
                 .guestTooLarge, .api,
-                "the list of hosts or of Proxmox's own zones takes \(size), more than the limit of "
-                    + "\(most) for one change; it stays as it was",
-                remedy: "see which host has so many addresses")
+                """
+                the list of hosts or of Proxmox's own zones takes \(size), more than the limit of \
+                \(most) for one change; it stays as it was
+                """,
+                remedies: ["see which host has so many addresses"])
         }
         return Problem(
             .guestTooLarge, .guest(guest.vmid),
-            "the data of guest \(guest.vmid) takes \(size), more than the limit of \(most) for one "
-                + "change; its records stay as they were"
+            """
+            the data of \(guest: guest.vmid) takes \(size), more than the limit of \(most) for one \
+            change; its records stay as they were
+            """
         )
     }
 }

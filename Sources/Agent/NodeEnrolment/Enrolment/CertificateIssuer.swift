@@ -1,5 +1,6 @@
 package import ConfigurationFiles
 import GuardedFiles
+package import Problems
 
 /// Who issues this host's member certificate, and so what an operator can do about it.
 package enum CertificateIssuer: Equatable, Sendable {
@@ -21,37 +22,39 @@ package enum CertificateIssuer: Equatable, Sendable {
     }
 
     /// What to do on a host that belongs to no cluster.
-    package var joiningRemedy: String {
+    package var joiningRemedy: Remedy {
         switch self {
-        case .root, .agent: "run pipam enroll as root"
+        case .root, .agent: "run `pipam enroll` as root"
         case .otherMember:
-            "run pipamctl cluster token on a member; then run pipamctl cluster join - here, and "
-                + "paste the token"
+            Remedy(
+                "run `pipamctl cluster token` on a member",
+                "then run `pipamctl cluster join -` here, and paste the token")
         }
     }
 
     /// What to do about a certificate that was not renewed in time.
-    package func remedy(hasEnded: Bool) -> String {
+    package func remedy(hasEnded: Bool) -> Remedy {
         switch self {
-        case .root: "run pipam enroll as root, and see systemctl status pipam-enroll.timer"
-        case .agent: "run pipam enroll as root, and see journalctl -u pipam"
+        case .root: "run `pipam enroll` as root, and see `systemctl status pipam-enroll.timer`"
+        case .agent: "run `pipam enroll` as root, and see `journalctl -u pipam`"
+        case .otherMember where hasEnded:
+            """
+            stop the agent, empty data_dir, start it, and run `pipamctl cluster join -` with a new \
+            token
+            """
         case .otherMember:
-            hasEnded
-                ? "stop the agent, empty data_dir, start it, and run pipamctl cluster join with a "
-                    + "new token"
-                : """
-                check whether other members can be reached; if they are Proxmox hosts, run pipam \
-                enroll there as root, which signs it
-                """
+            Remedy(
+                "check whether other members can be reached",
+                "if they are Proxmox hosts, run `pipam enroll` there as root, which signs it")
         }
     }
 
     /// What to do when members refuse the certificate.
-    package var refusalRemedy: String {
-        let clocks = "check whether the clocks of both hosts are right (timedatectl)"
+    package var refusalRemedies: [Remedy] {
+        let clocks: Phrase = "check whether the clocks of both hosts are right (`timedatectl`)"
         return switch self {
-        case .root, .agent: "\(clocks), then run pipam enroll"
-        case .otherMember: "\(clocks); if they are, \(remedy(hasEnded: true))"
+        case .root, .agent: ["\(clocks), then run `pipam enroll`"]
+        case .otherMember: [Remedy(clocks), remedy(hasEnded: true).prefixed("if they are, ")]
         }
     }
 }

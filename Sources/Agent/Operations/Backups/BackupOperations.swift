@@ -171,19 +171,22 @@ struct BackupOperations: Sendable {
         let notes =
             noted == 0
             ? "" : ", the notes of \(Wording.count(noted, "guest")) with any passwords in them"
+        let counts = [
+            (state.zones.zones.count, "zone", ""),
+            (state.zones.statics.count, "own record set", ""),
+            (state.claims.count, "claim", ""), (state.zones.signed.count, "signed zone", ""),
+            (state.zones.provisioned.count, "record set", " of Foreman's"),
+            (state.guests.count, "guest", ""),
+        ]
+        let contents = counts.compactMap { count, noun, owner in
+            count > 0 ? Wording.count(count, noun) + owner : nil
+        }
         return [
             "Cluster": "\(state.cluster.map(\.description) ?? "")",
             "Members": state.memberList.map(\.name).joined(separator: ", "),
             "Made": "\(Wording.time(now)) on \(peers.nodeName)"
                 + " by pipam \(PipamVersion.text), up to change \(state.index)\(age)",
-            "Holds": [
-                Wording.count(state.zones.zones.count, "zone"),
-                Wording.count(state.zones.statics.count, "own record set"),
-                Wording.count(state.claims.count, "claim"),
-                Wording.count(state.zones.signed.count, "signed zone"),
-                Wording.count(state.zones.provisioned.count, "record set") + " of Foreman's",
-                Wording.count(state.guests.count, "guest"), "the settings",
-            ].filter { !$0.hasPrefix("0 ") }.joined(separator: ", ") + keys + notes,
+            "Holds": (contents + ["the settings"]).joined(separator: ", ") + keys + notes,
         ]
     }
 }

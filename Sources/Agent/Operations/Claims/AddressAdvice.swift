@@ -1,6 +1,7 @@
 package import ClusterState
 package import Control
 package import Inventory
+import Problems
 
 /// Host-local advice for claims in one network: addresses to avoid that the replicated state does
 /// not know of, warnings for the operator, and the network settings for a new guest.
@@ -74,8 +75,13 @@ package struct AddressAdvice: Sendable {
         if gateway == nil, hasRoom, pool.ends.contains(claim.address) {
             parts.append(
                 "many networks have their router at \(claim.address), and this host knows none "
-                    + "in \(pool): if it is there, free the address with pipamctl address release "
-                    + "\(pool.subnet) --key KEY, and claim another one with --range"
+                    + "in \(pool): if it is there, free the address"
+                    + commandHint(
+                        """
+                         with pipamctl address release \(pool.subnet) --key KEY, and claim another \
+                        one with --range
+                        """
+                    )
             )
         }
         if !hasRange, network.ranges.isEmpty, network.dhcpRanges.isEmpty {
@@ -92,7 +98,9 @@ package struct AddressAdvice: Sendable {
         }
         let remedy =
             if canAmend || known.source == .command {
-                "declare it with \(known.setCommand) and --range or --dhcp"
+                commandAdvice(
+                    onPage: "enter it under Edit network",
+                    "declare it with \(known.setCommand) and --range or --dhcp")
             } else if known.isDeclared {
                 "set ranges or dhcp in [network.NAME]"
             } else {

@@ -22,7 +22,8 @@ extension ZoneSet {
         }
         let rest = broken.count - Self.namedLinks
         return broken.prefix(Self.namedLinks).map {
-            "\($0.key) loses its target \($0.target); pipamctl record set changes it"
+            "\($0.key) loses its target \($0.target)"
+                + commandHint("; pipamctl record set changes it")
         } + (rest > 0 ? ["and \(rest) more records lose their targets"] : [])
     }
 }

@@ -5,7 +5,7 @@ extension GivenName {
     /// Validates a host name, and returns it in lower case without a trailing dot.
     static func checked(_ text: String) throws(ControlError) -> String {
         if case .failure(let reason) = read(text) {
-            throw .invalid("\(reason)", remedy: "use only letters, digits and hyphens in a name")
+            throw ControlError(unusableName: reason)
         }
         return (text.hasSuffix(".") ? String(text.dropLast()) : text).lowercased()
     }
@@ -50,9 +50,12 @@ extension IPAddress {
     }
 }
 
+extension RoutingDomain {
+    /// The option that names it in a command; none for the global one.
+    var option: [String] { self == .global ? [] : ["--routing-domain", name] }
+}
+
 extension ScopedAddress {
-    /// What a command needs behind the address to find it; empty in the global routing domain.
-    var domainOption: String {
-        routingDomain == .global ? "" : " --routing-domain \(routingDomain)"
-    }
+    /// The words that name it in a command.
+    var arguments: [String] { ["\(address)"] + routingDomain.option }
 }

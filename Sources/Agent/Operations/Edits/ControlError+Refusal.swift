@@ -1,7 +1,7 @@
 import ClusterState
 import Control
+import Problems
 import Records
-import TerminalText
 
 extension ControlError {
     /// The error for a refused edit of guests, entries, records, zones, networks or keys.
@@ -25,37 +25,49 @@ extension ControlError {
 extension Refusal {
     fileprivate var remedy: String {
         switch self {
-        case .heldByOther, .nameOfGuest: "use --replace to take it"
-        case .addressTaken(.address(_, let use)): "choose another address; \(use.remedy)"
+        case .heldByOther, .nameOfGuest: commandHint("use --replace to take it")
+        case .addressTaken(.address(_, let use)):
+            "choose another address" + commandHint("; \(use.remedy)")
         case .nameTaken(.otherData):
-            "choose another name; pipamctl address set moves an entry to another address, and "
-                + "pipamctl record remove removes a record"
+            "choose another name"
+                + commandHint(
+                    """
+                    ; pipamctl address set moves an entry to another address, and pipamctl record \
+                    remove removes a record
+                    """
+                )
         case .nameTaken: "choose another name"
-        case .changedSince, .heldSince: "pipamctl history shows what happened"
-        case .noEntry: "pipamctl address list shows the entries"
-        case .unknownGuest: "pipamctl guest list shows the guests and their VMIDs"
+        case .changedSince, .heldSince: commandHint("pipamctl history shows what happened")
+        case .noEntry: commandHint("pipamctl address list shows the entries")
+        case .unknownGuest: commandHint("pipamctl guest list shows the guests and their VMIDs")
         case .recordsExist, .recordsChanged:
-            "check the current records with pipamctl record list; then try again"
-        case .importLost: "run pipamctl zone import again"
+            "check the current records" + commandHint(" with pipamctl record list; then try again")
+        case .importLost: commandHint("run pipamctl zone import again")
         case .nothingToUndo:
-            "change the zone with pipamctl zone import or pipamctl record add instead"
-        case .unknownZone: "pipamctl zone list shows them"
-        case .networkChanged, .settingsConflict: "see pipamctl network list, and try again"
-        case .settingsUnusable: "check the prefix against those in pipamctl network list"
+            commandHint("change the zone with pipamctl zone import or pipamctl record add instead")
+        case .unknownZone: commandHint("pipamctl zone list shows them")
+        case .networkChanged, .settingsConflict:
+            commandHint("see pipamctl network list, and ") + "try again"
+        case .settingsUnusable:
+            "check the prefix" + commandHint(" against those in pipamctl network list")
         case .keyExists(let name):
-            "pipamctl key set \(name) changes it, and prints its settings again"
-        case .unknownKey: "pipamctl key list shows the keys"
+            commandHint("pipamctl key set \(name) changes it, and prints its settings again")
+        case .unknownKey: commandHint("pipamctl key list shows the keys")
         case .beyondRights(.setQuota), .beyondRights(.dataQuota):
             "import fewer leases, or make room: pipamctl record remove --key KEY --older-than 30d"
-        case .recordsFull: "remove some with pipamctl record remove"
-        case .tooMany(.entries): "remove some with pipamctl address remove"
-        case .tooMany(.aliases): "use a wildcard, or add CNAME records with pipamctl record add"
-        case .tooMany(.overrides): "give fewer, or remove some with pipamctl guest unset"
-        case .tooMany(.networks): "remove one with pipamctl network remove"
-        case .tooMany(.mutes): "name fewer, or end some with pipamctl problem unmute"
-        case .tooMany(.resolvers): "remove one with pipamctl resolver unwatch ADDRESS"
-        case .tooMany(.keys): "remove one with pipamctl key remove"
-        case .levelUnsupported: "pipamctl cluster members shows each host's version"
+        case .recordsFull: "remove some" + commandHint(" with pipamctl record remove")
+        case .tooMany(.entries): "remove some" + commandHint(" with pipamctl address remove")
+        case .tooMany(.aliases):
+            "use a wildcard, or add CNAME records" + commandHint(" with pipamctl record add")
+        case .tooMany(.overrides):
+            "give fewer, or remove some" + commandHint(" with pipamctl guest unset")
+        case .tooMany(.networks): "remove one" + commandHint(" with pipamctl network remove")
+        case .tooMany(.mutes):
+            "name fewer, or end some" + commandHint(" with pipamctl problem unmute")
+        case .tooMany(.resolvers):
+            "remove one" + commandHint(" with pipamctl resolver unwatch ADDRESS")
+        case .tooMany(.keys): "remove one" + commandHint(" with pipamctl key remove")
+        case .levelUnsupported: commandHint("pipamctl cluster members shows each host's version")
         case .unusableEdit(let flaw), .unusableRecord(let flaw): flaw.remedy
         default: "nothing was changed"
         }
@@ -65,17 +77,20 @@ extension Refusal {
 extension Refusal.Flaw {
     fileprivate var remedy: String {
         switch self {
-        case .outsideZones: "pipamctl zone list shows the zones, and pipamctl zone add adds one"
-        case .outsideGuestZones: "choose a name in a network's domain; see pipamctl network list"
+        case .outsideZones:
+            commandHint("pipamctl zone list shows the zones, and pipamctl zone add adds one")
+        case .outsideGuestZones:
+            "choose a name in a network's domain" + commandHint("; see pipamctl network list")
         case .delegated(_, let cut): "choose another name, or add it at the name servers of \(cut)"
         case .zoneWildcard: "put the wildcard below the guest's or device's own name"
         case .duplicateOrLongEntry:
             "give each address once, with a note of at most \(OwnEntry.noteLimitOctets) bytes"
         case .duplicateName, .duplicateSet: "give it only once"
         case .commentTooLong: "shorten the comment"
-        case .revisionExpired: "pipamctl history names the changes that can be undone"
+        case .revisionExpired: commandHint("pipamctl history names the changes that can be undone")
         case .rootZone: "name a domain, such as example.com"
-        default: "correct the records; pipamctl record list shows those that are there"
+        default:
+            "correct the records" + commandHint("; pipamctl record list shows those that are there")
         }
     }
 }

@@ -169,7 +169,7 @@ extension PlannedEdit {
         return [
             "the entry for \(first) stays without a name"
                 + (kept.count > 1 ? ", like \(kept.count - 1) more" : "")
-                + "; pipamctl address remove frees its address"
+                + commandHint("; pipamctl address remove frees its address")
         ]
     }
 }

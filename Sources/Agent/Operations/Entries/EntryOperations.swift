@@ -79,7 +79,7 @@ struct EntryOperations: Sendable {
         if let former, !former.isKept(in: new) {
             throw .conflict(
                 "\(address) has an entry already: \(former.phrases.joined(separator: ", "))",
-                remedy: "change it with pipamctl address set \(address.address)")
+                remedy: commandHint("change it with pipamctl address set \(address.address)"))
         }
         try state.checkPlace(of: new, after: former, writtenAs: request.address)
         return try plan(.init(from: former?.address, to: new), request, in: state)
@@ -283,15 +283,20 @@ extension ReplicatedState {
         }
         if text.contains(where: \.isLetter), !text.contains(where: { $0 == ":" }) {
             throw .notFound(
-                "no entry has the name \(text)", remedy: "pipamctl address list shows the entries")
+                "no entry has the name \(text)",
+                remedy: commandHint("pipamctl address list shows the entries"))
         }
         let address = try entryAddress(text, request.routingDomain)
         guard let entry = editableEntry(at: address) else {
             throw .notFound(
                 "there is no entry for \(address)",
                 remedy:
-                    "pipamctl address add makes one; "
-                    + "pipamctl search \(address.address) shows who has the address"
+                    commandHint(
+                        """
+                        pipamctl address add makes one; pipamctl search \(address.address) shows \
+                        who has the address
+                        """
+                    )
             )
         }
         return entry
@@ -333,8 +338,8 @@ extension ReplicatedState {
                 \(name)
                 """,
                 remedy:
-                    "give the whole name, or give the network a domain with "
-                    + "pipamctl network add or network set"
+                    "give the whole name, or give the network a domain"
+                    + commandHint(" with pipamctl network add or network set")
             )
         }
         return full
@@ -346,7 +351,9 @@ extension ReplicatedState {
         if let left = change.former, left != change.new?.address,
             let other = editableEntry(at: left)?.name
         {
-            warnings.append("\(other) still points to \(left); pipamctl record set changes it")
+            warnings.append(
+                "\(other) still points to \(left)" + commandHint("; pipamctl record set changes it")
+            )
         }
         guard let new = change.new, new.address != change.former else { return warnings }
         if let mac = new.mac, let other = otherAddress(withMACOf: new) {

@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import Imports
 import Inventory
+import Problems
 
 /// Decides which rows of a list count for each address, and which entries they move. Rows are left
 /// out where they would put one device's name, MAC address or note on another.
@@ -25,8 +26,13 @@ struct ImportPlacement {
         func advice(isBlocked: Bool) -> String {
             "\(entry.name ?? .root) has its entry at \(entry.address); to move it, "
                 + (isBlocked ? "move or remove what is at \(target), then " : "")
-                + "run pipamctl address set \(entry.address.address) --address \(target.address)"
-                + target.domainOption
+                + commandAdvice(
+                    onPage: "edit that entry",
+                    """
+                    run `pipamctl address set \(entry.address.address) --address \
+                    \(words: target.arguments)`
+                    """
+                )
         }
     }
 
@@ -141,7 +147,9 @@ struct ImportPlacement {
             else { continue }
             report.add(
                 "\(mac) also has the entry for \(twin), which stays; if the device has left it, "
-                    + "run pipamctl address remove \(twin.address)\(twin.domainOption)",
+                    + commandAdvice(
+                        onPage: "release that entry",
+                        "run `pipamctl address remove \(words: twin.arguments)`"),
                 line: host.line)
         }
     }

@@ -15,7 +15,7 @@ extension OwnEntry {
             guard let meant else {
                 throw .notFound(
                     "the entry for \(address) has no alias \(text)",
-                    remedy: "pipamctl search \(address.address) shows its aliases")
+                    remedy: commandHint("pipamctl search \(address.address) shows its aliases"))
             }
             aliases.removeAll { $0 == meant }
         }

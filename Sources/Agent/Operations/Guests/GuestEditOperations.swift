@@ -73,7 +73,8 @@ struct GuestEditOperations: Sendable {
             guard entry.guest.overrides.aliases.contains(where: texts.contains) else {
                 throw .notFound(
                     "no alias \(alias) is set for guest \(request.vmid)",
-                    remedy: "pipamctl guest show \(request.vmid) says where each name is from")
+                    remedy: commandHint(
+                        "pipamctl guest show \(request.vmid) says where each name is from"))
             }
             new.aliases.removeAll(where: texts.contains)
         }
@@ -114,7 +115,7 @@ struct GuestEditOperations: Sendable {
         guard let id = state.guests.keys.filter({ $0.vmid == vmid }).max() else {
             throw .notFound(
                 "no guest \(vmid) is known",
-                remedy: "pipamctl guest list shows the guests and their VMIDs")
+                remedy: commandHint("pipamctl guest list shows the guests and their VMIDs"))
         }
         let isSo = state.guests[id]?.hiding?.comment == (isHidden ? comment : nil)
         let (hiding, before) = (
@@ -164,7 +165,7 @@ extension ReplicatedState {
         else {
             throw .notFound(
                 "no guest \(vmid) is known",
-                remedy: "pipamctl guest list shows the guests and their VMIDs")
+                remedy: commandHint("pipamctl guest list shows the guests and their VMIDs"))
         }
         return entry
     }
@@ -201,7 +202,7 @@ extension ReplicatedState {
         guard let interface = fitting ?? own.first else {
             throw .invalid(
                 "guest \(guest.id.vmid) has no network interface \(key ?? "in Proxmox")",
-                remedy: "pipamctl guest show \(guest.id.vmid) lists its interfaces")
+                remedy: commandHint("pipamctl guest show \(guest.id.vmid) lists its interfaces"))
         }
         let around = networks.filter { $0.network.routingDomain == interface.routingDomain }
         let known = around.deciding.narrowest?.network.prefix.prefixLength

@@ -57,25 +57,26 @@ struct GuestOperations: Sendable {
         else {
             throw .notFound(
                 "no guest \(vmid) is known",
-                remedy: "pipamctl guest list shows the known guests; pipamctl collect reads them "
-                    + "again")
+                remedy: commandHint(
+                    "pipamctl guest list shows the known guests; pipamctl collect reads them again")
+            )
         }
-        let wording = ProblemWording(state: state, listening: diagnosis.listening)
+        let explainer = ProblemExplainer(state: state, listening: diagnosis.listening)
         let own = diagnosis.problem(of: entry.guest, in: state)
         let view = GuestView(
             entry: entry, status: status, state: state,
             providers: RecordView(state, parts.current.providers),
-            nowSeconds: store.clock(), problem: own.map(wording.reported))
+            nowSeconds: store.clock(), problem: own.map(explainer.reported))
         var answer = view.answer
         // A list of guests without a name may be older than `own`. No advice is given twice.
         let others = parts.current.problems.all.filter { problem in
             !problem.isMuted
-                && own?.remedy.prefix { $0 != ";" } != problem.remedy.prefix { $0 != ";" }
+                && own?.remedies.first != problem.remedies.first
                 && problem.code != own?.code
-                && problem.vmids(in: problem.allItems).contains(vmid)
+                && problem.guests.contains(vmid)
                 && !Namelessness.Cause.allCases.contains { $0.code == problem.code }
         }
-        answer.otherProblems = others.isEmpty ? nil : others.map(wording.reported)
+        answer.otherProblems = others.isEmpty ? nil : others.map(explainer.reported)
         answer.isHidden = entry.hiding == nil ? nil : true
         if entry.goneAtSeconds == nil {
             answer.addressTags = await addressTags(of: entry.guest, among: state.memberList)
@@ -164,7 +165,7 @@ extension GuestListAnswer.GuestSummary {
                 .map(\.description),
             unpublished: findings.count,
             reason: ceded?.sentence ?? nameless?.words
-                ?? findings.first.map { "\($0.subject): \($0.reason)" },
+                ?? findings.first.map { "\($0.subject): \($0.reason.textForCaller)" },
             code: guest.runState == .running ? nameless?.cause.code?.name : nil)
         (tags, pool, link) = (guest.tags, guest.pool, state.webLink(of: guest))
         cededName = ceded

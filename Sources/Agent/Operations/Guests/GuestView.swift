@@ -3,6 +3,7 @@ import ClusterState
 import Control
 import Inventory
 import Planning
+import Problems
 import Records
 import Zones
 
@@ -75,7 +76,7 @@ struct GuestView {
         let refused = status.findings.filter { !addresses.contains($0.subject) }.map { finding in
             GuestAnswer.Item(
                 value: finding.subject, origin: origin(ofFinding: finding.subject),
-                isPublished: false, reason: finding.reason.description)
+                isPublished: false, reason: finding.reason.textForCaller)
         }
         return items + AliasIndex(state).records(leadingTo: status.published).map(alias) + refused
     }
@@ -114,8 +115,8 @@ struct GuestView {
                 value: name.description, origin: hostOrigin(name), since: since,
                 ageSeconds: since.map { nowSeconds - min($0, nowSeconds) },
                 isPublished: !sets.isEmpty,
-                reason: "the brake keeps it as it was: \(brake.reason?.description ?? ""); "
-                    + "see pipamctl plan show",
+                reason: "the brake keeps it as it was: \(brake.reason?.description ?? "")"
+                    + commandHint("; see pipamctl plan show"),
                 zone: apex.description,
                 records: sets.flatMap(\.shown), providers: providers.states(ofAll: keys))
         }
@@ -123,7 +124,9 @@ struct GuestView {
 
     private func origin(of claim: Publication.Claim) -> String {
         let assigned = guest.overrides.isEmpty ? [] : state.assignedNames(of: entry)
-        if assigned.contains(where: { $0.name == claim.name }) { return "pipamctl guest set" }
+        if assigned.contains(where: { $0.name == claim.name }) {
+            return GuestAddress.Origin.assigned.sentence
+        }
         switch claim {
         case .alias: return "an alias in the notes"
         case .service(let name, _):
@@ -189,7 +192,7 @@ struct GuestView {
                 address.text, origin: address.found.origin.sentence,
                 interface: address.interface.key,
                 since: entry.addressStamps[address.scoped]?.seconds, claims: claims,
-                reason: finding?.reason.description)
+                reason: finding?.reason.textForCaller)
         } + endedAddresses
     }
 
@@ -230,7 +233,7 @@ struct GuestView {
 
     /// Why nothing of the guest is published.
     private var guestReason: String {
-        status.findings.first { $0.subject == "guest" }?.reason.description
+        status.findings.first { $0.subject == "guest" }?.reason.textForCaller
             ?? "no name points to it"
     }
 }
@@ -263,7 +266,7 @@ extension GuestAddress.Origin {
         case .host: "the host that runs it"
         case .neighbour: "the neighbour table of its host"
         case .heard: "the traffic on its port"
-        case .assigned: "pipamctl guest set"
+        case .assigned: commandAdvice(onPage: "set by you", "`pipamctl guest set`")
         }
     }
 }

@@ -14,9 +14,13 @@ extension GuestEntry {
         return Set(names).sorted().flatMap(zones.keyedSets).compactMap { set, cover in
             let (key, data) = (set.records.key, set.records.presentations.joined(separator: ", "))
             guard cover == nil, RecordType.published.contains(key.type) else { return nil }
-            return "\(key) still answers with \(data), which the key \(set.keyName) wrote; "
-                + "pipamctl record remove \(key.owner) --key \(set.keyName) removes it until that "
-                + "client writes it again"
+            return "\(key) still answers with \(data), which the key \(set.keyName) wrote"
+                + commandHint(
+                    """
+                    ; pipamctl record remove \(key.owner) --key \(set.keyName) removes it until \
+                    that client writes it again
+                    """
+                )
         }
     }
 }

@@ -25,7 +25,7 @@ struct UndoOperations: Sendable {
             throw .notFound(
                 request.index.map { "change \($0) cannot be undone, or is no longer kept" }
                     ?? "no recent change of \(person) is kept",
-                remedy: "pipamctl history names the changes that can be undone")
+                remedy: commandHint("pipamctl history names the changes that can be undone"))
         }
         let later = request.index == nil && !revision.isUndone ? revision.laterRequest : nil
         guard !revision.isFinal, later == nil else {

@@ -18,7 +18,7 @@ struct HostOperations: Sendable {
         if let node, !names.contains(node) {
             throw .notFound(
                 "no host \(node) is known",
-                remedy: "pipamctl topology without a name lists all hosts")
+                remedy: commandHint("pipamctl topology without a name lists all hosts"))
         }
         let guests = Dictionary(
             grouping: state.guests.values.filter { $0.goneAtSeconds == nil }.map(\.guest),

@@ -1,16 +1,16 @@
 import ClusterState
 import Control
 import Inventory
+import Problems
 
 extension KnownNetwork {
     /// Its name, or else its prefix.
     var handle: String { network.name ?? "\(network.prefix)" }
 
     /// The command that changes it, without options for values.
-    var setCommand: String {
-        let isClear = network.name != nil || network.routingDomain == .global
-        return "pipamctl network set \(handle)"
-            + (isClear ? "" : " --routing-domain \(network.routingDomain)")
+    var setCommand: ShellCommand {
+        let scope = network.name == nil ? network.routingDomain.option : []
+        return "pipamctl network set \(handle) \(words: scope)"
     }
 
     /// Where to look for the values of an origin.
@@ -43,9 +43,9 @@ extension KnownNetwork {
 
 extension NetworkResolver {
     /// The command that changes a guest's network, even if no list has it, as with a /32 address.
-    func setCommand(for pool: ClaimPool) -> String {
+    func setCommand(for pool: ClaimPool) -> ShellCommand {
         let isKnown = (listed + stated(overlapping: pool)).contains { $0.network.pool == pool }
-        return stated(pool).setCommand + (isKnown ? "" : " --allow-unknown")
+        return "\(stated(pool).setCommand) \(words: isKnown ? [] : ["--allow-unknown"])"
     }
 }
 

@@ -86,7 +86,8 @@ extension NetworkEdit {
             "\(known.network.prefix) is mapped to \(mapping.domain.undotted) in \(path)"
                 + (rules.isEmpty ? "" : ", with \(rules)"),
             remedy: "change networks in [mapping.\"\(mapping.domain.undotted)\"] there"
-                + (isEditable ? ", or run \(known.setCommand) with --domain or --no-names" : ""))
+                + (isEditable
+                    ? commandHint(", or run \(known.setCommand) with --domain or --no-names") : ""))
     }
 }
 

@@ -21,8 +21,12 @@ extension NetworkEdit {
         for (pool, domain) in losses.leftBehind.sorted(by: { $0.key < $1.key }) {
             let option = domain.map { "--domain \($0.undotted)" } ?? "--no-names"
             warnings.append(
-                "guests keep their old names for their addresses in \(pool); to change that "
-                    + "prefix too, run \(networks.setCommand(for: pool)) \(option)")
+                "guests keep their old names for their addresses in \(pool)"
+                    + commandHint(
+                        """
+                        ; to change that prefix too, run \(networks.setCommand(for: pool)) \(option)
+                        """
+                    ))
         }
         return warnings
     }

@@ -117,7 +117,8 @@ struct NetworkEdit {
         throw .notFound(
             "no network \(request.network) is known"
                 + (request.routingDomain.map { " in the routing domain \($0)" } ?? ""),
-            remedy: "pipamctl network list shows the networks; pipamctl network add declares one")
+            remedy: commandHint(
+                "pipamctl network list shows the networks; pipamctl network add declares one"))
     }
 
     private func meant(among all: [Network]) throws(ControlError) -> Int? {
@@ -208,7 +209,7 @@ struct NetworkEdit {
             throw .conflict(
                 "network \(present) cannot be renamed, since scripts and OpenTofu's state "
                     + "may hold its name",
-                remedy: "give it a --description instead")
+                remedy: "give it a \(commandHint("--"))description instead")
         }
         guard CIDR(name) == nil, name != "none" else {
             throw .invalid("\(name) is not a name", remedy: "give one such as lan")
@@ -235,6 +236,6 @@ struct NetworkEdit {
         guard let other else { return change }
         throw .conflict(
             "network \(other.name) (\(other.network.pool)) is there already",
-            remedy: "change it with pipamctl network set \(other.name)")
+            remedy: commandHint("change it with pipamctl network set \(other.name)"))
     }
 }

@@ -80,8 +80,8 @@ struct NetworkEditOperations: Sendable {
         var news: [String] = []
         if case .inDomain(let domain)? = change.new?.names, !edit.state.zones.holds(domain) {
             news.append(
-                "\(domain) is a new zone, which your resolver must forward; pipamctl resolver "
-                    + "prints its configuration")
+                "\(domain) is a new zone, which your resolver must forward"
+                    + commandHint("; pipamctl resolver prints its configuration"))
         }
         news += edit.warnings(aboutNamesUnder: change) + edit.warnings(aboutDefaultUnder: change)
         let present =
@@ -93,7 +93,8 @@ struct NetworkEditOperations: Sendable {
             if hasWaited {
                 news.append(
                     !change.waits(in: state) && edited.hasWaitingChange(in: state)
-                        ? "an earlier change of this network still waits; see pipamctl plan show"
+                        ? "an earlier change of this network still waits"
+                            + commandHint("; see pipamctl plan show")
                         : "this replaces the change of this network that waited for approval")
             }
             guard !change.waits(in: state) else { return news }

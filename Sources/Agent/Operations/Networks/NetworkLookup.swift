@@ -15,7 +15,8 @@ extension ClaimPool {
         else {
             throw .notFound(
                 "no network is named \(text)",
-                remedy: "pipamctl network list shows the names; pipamctl network add declares one")
+                remedy: commandHint(
+                    "pipamctl network list shows the names; pipamctl network add declares one"))
         }
         self = pool
     }

@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import Inventory
+import Problems
 
 /// Says how to reserve ranges, which somebody has given in place of single addresses.
 struct RangeAdvice {
@@ -24,7 +25,7 @@ struct RangeAdvice {
             let kept = known.network.dhcpRanges + known.network.reservedRanges
             let open = ranges.filter { !$0.lies(inOneOf: kept) }
             guard !open.isEmpty else { return nil }
-            return "an import reserves no range (give a DHCP pool with --dhcp); "
+            return "an import reserves no range\(commandHint(" (give a DHCP pool with --dhcp)")); "
                 + "if pipam should not give out "
                 + open.map(\.description).joined(separator: " and ") + ", \(remedy(known, open))"
         }
@@ -53,7 +54,10 @@ struct RangeAdvice {
         }
         let present = known.network.reservedRanges
         let all = present + ranges.filter { !$0.lies(inOneOf: present) }
-        return "run \(known.setCommand) --reserved " + all.map(\.description).joined(separator: ",")
+        let list = all.map(\.description).joined(separator: ",")
+        return commandAdvice(
+            onPage: "add it to Reserved under Edit network",
+            "run `\(known.setCommand) --reserved \(list)`")
     }
 }
 

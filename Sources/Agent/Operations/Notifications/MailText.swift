@@ -10,13 +10,14 @@ struct MailText {
     /// How many problems a message lists, of the new ones and of the ended ones.
     private static let listed = 50
     private static let lineCharacters = 2_000
+    /// A step of more characters, such as a chain of firewall rules, goes on in further lines.
+    private static let stepWidth = 200
 
     let subject: String
     let lines: [String]
 
-    init(_ action: MailPolicy.Action, host: String, page: String?, wording: ProblemWording) {
-        var wording = wording
-        wording.isBelowTitle = true
+    init(_ action: MailPolicy.Action, host: String, page: String?, explainer: ProblemExplainer) {
+
         let new = action.new.filter(\.problem.isError) + action.new.filter { !$0.problem.isError }
         let ended = Dictionary(grouping: action.ended) {
             ProblemKey(code: $0.code, subject: $0.head)
@@ -27,9 +28,11 @@ struct MailText {
             ? ended.map { Self.heading(ofEnded: $0.key) } : new.map { Self.heading($0.problem) }
         subject = "pipam on \(host): " + Self.list(headings, limit: 1)
 
-        var lines = new.prefix(Self.listed).flatMap { Self.paragraph($0, keys: $1, wording) }
+        var lines = new.prefix(Self.listed).flatMap { Self.paragraph($0, keys: $1, explainer) }
         if new.count > Self.listed { lines += ["\(new.count - Self.listed) more are new.", ""] }
-        lines += ended.prefix(Self.listed).flatMap { Self.paragraph(ended: $0, keys: $1, wording) }
+        lines += ended.prefix(Self.listed).flatMap {
+            Self.paragraph(ended: $0, keys: $1, explainer)
+        }
         if ended.count > Self.listed {
             lines.append("\(ended.count - Self.listed) more have ended.")
         }
@@ -55,27 +58,36 @@ struct MailText {
         "Ended: \(ProblemCode(named: key.code)?.title ?? key.code)"
     }
 
-    private static func paragraph(_ problem: Problem, keys: [ProblemKey], _ wording: ProblemWording)
+    private static func paragraph(
+        _ problem: Problem, keys: [ProblemKey], _ explainer: ProblemExplainer
+    )
         -> [String]
     {
-        let explanations = wording.explanations(of: problem, items: keys.map(\.subject))
-        // A sentence names only the first of a list, and may name some that were sent before.
-        let (said, new) = (explanations.map(\.summary).joined(), Set(keys))
-        let isSaid = problem.keys.allSatisfy {
-            new.contains($0) == said.contains(wording.words(of: $0).last ?? "")
-        }
-        let named = list(keys.map { wording.words(of: $0).joined(separator: " ") }, limit: listed)
+        let explanations = explainer.explanations(of: problem, items: keys.map(\.subject))
+        // A summary may name only the first of a list, or some that were sent before.
+        let isSaid =
+            explanations.count > 1
+            ? explanations.count == keys.count
+            : problem.namesAllItems && Set(keys) == Set(problem.keys)
+        let named = list(keys.map { explainer.words(of: $0).joined(separator: " ") }, limit: listed)
         return ["\(heading(problem)) (\(problem.code))"]
-            + explanations.flatMap { ["  \($0.summary)"] + $0.advice.map { "    \($0)" } }
+            + explanations.flatMap(lines)
             + (problem.items.count < 2 || isSaid ? [] : ["  New in this mail: \(named)"]) + [""]
+    }
+
+    private static func lines(of explanation: ReportedProblem.Explanation) -> [String] {
+        let sentences =
+            [explanation.details].compactMap(\.self) + (explanation.remedies?.first?.steps ?? [])
+        return ["  \(explanation.summary)"]
+            + sentences.flatMap { Prose.lines(of: $0.pieces, width: stepWidth) }.map { "    \($0)" }
     }
 
     /// - `group`: the code, and the guest, host or zone that all `keys` begin with.
     private static func paragraph(
-        ended group: ProblemKey, keys: [ProblemKey], _ wording: ProblemWording
+        ended group: ProblemKey, keys: [ProblemKey], _ explainer: ProblemExplainer
     ) -> [String] {
-        let guest = wording.words(of: group).first.flatMap { $0 == group.head ? nil : ", \($0)" }
-        let details = keys.map { wording.words(of: $0).dropFirst().joined(separator: " ") }
+        let guest = explainer.words(of: group).first.flatMap { $0 == group.head ? nil : ", \($0)" }
+        let details = keys.map { explainer.words(of: $0).dropFirst().joined(separator: " ") }
             .filter { !$0.isEmpty }
         return ["\(heading(ofEnded: group))\(guest ?? "") (\(group))"]
             + (details.isEmpty ? [] : ["  For: \(list(details, limit: listed))"])
@@ -87,7 +99,7 @@ struct MailText {
     }
 }
 
-extension ProblemWording {
+extension ProblemExplainer {
     /// The parts of a key's subject, with a guest's name in place of its VMID.
     fileprivate func words(of key: ProblemKey) -> [String] {
         let words = key.subject.split(separator: ",").map(String.init)

@@ -69,7 +69,7 @@ package struct Notifier: Sendable {
             let text = await survey.store.read {
                 MailText(
                     action, host: host, page: page,
-                    wording: ProblemWording(state: copy $0, listening: listening))
+                    explainer: ProblemExplainer(state: copy $0, listening: listening))
             }
             do {
                 try await LocalMail(host: host, subject: text.subject, lines: text.lines).send()

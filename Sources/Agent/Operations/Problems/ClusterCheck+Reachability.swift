@@ -29,9 +29,7 @@ extension ClusterCheck {
         guard web.followsAccessList == nil, cluster?.start.view?.isUpgraded == true,
             (try? PVEProxySettings.current())?.access.isRestrictive == true
         else { return failures }
-        let path = PVEProxySettings.path
-        let message = "the page is open to the addresses that \(path) bars from Proxmox"
-        return failures + [Problem(.accessListIgnored, .file(path), message)]
+        return failures + [.accessListIgnored(path: PVEProxySettings.path)]
     }
 
     /// The servers that listen at an address which the host no longer has. Unlike the name server,
@@ -46,39 +44,13 @@ extension ClusterCheck {
         ]
         return servers.compactMap { code, clients, section, texts in
             texts?.compactMap(Endpoint.init(listener:)).first { LocalHost.lacks($0.address) }.map {
-                Problem(
-                    code, .agent,
-                    "\(clients) cannot reach this host at \($0): it no longer has that address",
-                    remedy: "write the new address into /etc/hosts, or into \(section).listen if "
-                        + "that is set, and run systemctl restart pipam")
+                .addressLost(code, at: "\($0)", clients: clients, section: section)
             }
         }
     }
 
     /// The remedy for members that do not answer although Proxmox sees their hosts online.
-    func networkRemedy(for members: [Member]) -> String {
-        let names = members.map(\.name).joined(separator: ", ")
-        let places = members.compactMap(\.addresses.first).joined(separator: ", ")
-        return "Proxmox sees \(names) online: check that the network and firewalls let TCP through "
-            + "to \(places) and back, and run systemctl start pipam there"
-    }
-
-    /// The remedy for a missing majority. Recovery is named only if it can be needed: against hosts
-    /// that run, it would split the cluster.
-    ///
-    /// - `others`: the voters beside this host.
-    func quorumRemedy(_ others: [Member]) async -> String {
-        let online = await onlineHosts()
-        let running = others.filter { online.contains($0.name) }
-        guard running.isEmpty else {
-            let rest = others.filter { !online.contains($0.name) }.map(\.name)
-            return networkRemedy(for: running)
-                + (rest.isEmpty ? "" : "; start \(rest.joined(separator: ", "))")
-                + "; if a host has lost its data_dir, see A lost host in "
-                + "/usr/share/doc/pipam/CLUSTER.md"
-        }
-        return "start the other voters: \(others.map(\.name).joined(separator: ", ")); pipamctl "
-            + "cluster members --stale lists all. If they are lost for good, see pipamctl cluster "
-            + "recover"
+    func networkRemedy(for members: [Member]) -> Remedy {
+        .checkNetwork(to: members.map(\.name), at: members.compactMap(\.addresses.first))
     }
 }

@@ -7,7 +7,6 @@ import NodeEnrolment
 import Problems
 import StateStorage
 import Synchronization
-import TerminalText
 
 /// Finds the problems of this host as a member of the cluster.
 struct ClusterCheck: Sendable {
@@ -26,9 +25,8 @@ struct ClusterCheck: Sendable {
     func clusterProblems(_ facts: ClusterFacts, nowSeconds: UInt64) async -> [Problem] {
         let settings = files.flatMap { files in
             files.problem.map {
-                Problem(
-                    .sharedSettingsUnusable, .file(files.loaded.shared?.file.path ?? files.path),
-                    relaying: $0)
+                Problem.sharedSettingsUnusable(
+                    path: files.loaded.shared?.file.path ?? files.path, error: $0)
             }
         }
         let own = [await obstacle(facts), certificateProblem(nowSeconds), settings].compactMap(
@@ -47,14 +45,9 @@ struct ClusterCheck: Sendable {
             let name = member.name
             let isDeleted =
                 member.kind == .full && !facts.hosts.isEmpty && !facts.hosts.contains(name)
-            var problem = Problem(
-                member.isVoter ? .voterDead : .memberSilent, .host(name),
-                "\(name), a \(member.isVoter ? "voter" : "member"), does not answer"
-                    + (isDeleted ? ", and is not in Proxmox's cluster" : ""),
-                remedy: (online.contains(name)
-                    ? "\(networkRemedy(for: [member])); if pipam was removed there"
-                    : "bring \(name) back; if it is gone for good")
-                    + ", run pipamctl cluster remove \(name)")
+            var problem = Problem.memberSilent(
+                name, isVoter: member.isVoter, isDeleted: isDeleted,
+                networkRemedy: online.contains(name) ? networkRemedy(for: [member]) : nil)
             problem.sinceSeconds = nowSeconds - min(nowSeconds, UInt64(silence.components.seconds))
             return problem
         }
@@ -63,109 +56,67 @@ struct ClusterCheck: Sendable {
     /// The first reason why the cluster cannot make changes, or this host cannot publish zones.
     private func obstacle(_ facts: ClusterFacts) async -> Problem? {
         if let reason = await store.stateStore.publishingProblem {
-            return Problem(
-                .zonesNotServed, .agent, "the name server serves outdated zones: \(reason)")
+            return .zonesNotServed(reason: "\(reason)")
         }
         guard let cluster else { return nil }
         guard cluster.current != nil else {
-            return Problem(
-                .noCluster, .agent, "this host belongs to no cluster yet",
-                remedy: CertificateIssuer(cluster.configuration).joiningRemedy)
+            return .noCluster(CertificateIssuer(cluster.configuration))
         }
         if cluster.wasRemoved {
             if facts.list.isEmpty, let reply = cluster.joinReply, reply.state == .refused {
-                return Problem(
-                    .hostRemoved, .agent, "the cluster does not let this host in: \(reply.reason)",
-                    remedy: "see Add a host in /usr/share/doc/pipam/CLUSTER.md")
+                return .hostRefused(reason: reply.reason)
             }
-            return Problem(
-                .hostRemoved, .agent,
-                "this host was removed from the cluster"
-                    + (cluster.removals.reportedBy.map { ", as \($0) says" } ?? "")
-                    + ": it changes nothing, and answers DNS with old records",
-                remedy: ProblemCode.hostRemoved.remedy.replacing(
-                    "DATA_DIR", with: cluster.configuration.dataDirectory.shellWord))
+            return .hostRemoved(
+                reportedBy: cluster.removals.reportedBy,
+                dataDirectory: cluster.configuration.dataDirectory)
         }
         if let reason = cluster.diskProblem {
-            return Problem(
-                .logNotWritable, .file(cluster.configuration.dataDirectory),
-                relaying: "changes are not possible, DNS still answers: \(reason)")
+            return .logNotWritable(in: cluster.configuration.dataDirectory, error: reason)
         }
         if let problem = cluster.listeningProblem.withLock({ $0 }) { return problem }
         guard await store.lead.leader == nil else { return nil }
         if let reason = cluster.obstacle {
-            return Problem(
-                .joinRefused, .agent, "the members do not let this host in: \(reason)",
-                remedy: cluster.obstacleRemedy)
+            return .joinRefused(reason: reason, CertificateIssuer(cluster.configuration))
         }
-        let message = "no quorum: changes are not possible, DNS still answers"
         let others = facts.list.filter { $0.isVoter && $0.node != cluster.identity.node }
-        guard !others.isEmpty else { return Problem(.noQuorum, .agent, message) }
-        return Problem(
-            .noQuorum, .agent, message, remedy: await quorumRemedy(others),
-            absentHosts: others.map(\.name))
+        let online = others.isEmpty ? [] : await onlineHosts()
+        let running = others.filter { online.contains($0.name) }
+        return .noQuorum(
+            voters: others.map(\.name), online: online,
+            networkRemedy: running.isEmpty ? nil : networkRemedy(for: running))
     }
 
     private func certificateProblem(_ nowSeconds: UInt64) -> Problem? {
         guard let cluster, let expiry = cluster.certificateExpirySeconds else { return nil }
         let left = expiry - Int64(clamping: nowSeconds)
         guard left < Self.certificateNoticeSeconds else { return nil }
-        let (end, hasEnded) = (UTCText.minute(expiry), left <= 0)
-        return Problem(
-            hasEnded ? .memberCertificateEnded : .memberCertificateEnding, .agent,
-            hasEnded
-                ? "this host's member certificate expired on \(end), so the other members refuse it"
-                : "this host's member certificate expires on \(end), and was not renewed",
-            remedy: CertificateIssuer(cluster.configuration).remedy(hasEnded: hasEnded))
+        return .memberCertificate(
+            expiry: expiry, hasEnded: left <= 0, CertificateIssuer(cluster.configuration))
     }
 }
 
 extension ReturnedHost {
-    var problem: Problem {
-        Problem(
-            .removedHostBack, .host(name),
-            "\(name) was removed from the cluster, and runs with its old state: it "
-                + (isFenced
-                    ? "answers DNS with old records"
-                    : "may give out addresses twice and write to providers"),
-            remedy: ProblemCode.removedHostBack.remedy.replacing("NAME", with: name))
-    }
+    var problem: Problem { .removedHostBack(name, isFenced: isFenced) }
 }
 
 extension ClusterFacts {
     /// Problems of the membership: pending joins and settings, only two hosts, mixed versions.
     fileprivate var problems: [Problem] {
         var problems = pendingJoins.map { join in
-            let name = join.request.name
-            var problem = Problem(
-                .joinWaiting, .host(name),
-                "a host called \(name) wants to join, and a member has that name",
-                remedy: "if it was reinstalled, run pipamctl cluster replace \(name)")
+            var problem = Problem.joinWaiting(join.request.name)
             problem.sinceSeconds = join.sinceSeconds
             return problem
         }
         if let held = heldSettings {
-            var problem = Problem(
-                .settingsWaiting, .agent,
-                "new settings wait for approval, since they would remove "
-                    + Wording.count(held.count, "published name"))
+            var problem = Problem.settingsWaiting(removing: held.count)
             problem.sinceSeconds = held.sinceSeconds
             problems.append(problem)
         }
         if list.count(where: { $0.successor == nil }) == 2 {
-            problems.append(
-                Problem(
-                    .twoHosts, .agent,
-                    "two hosts: if one crashes, the other answers DNS, but new guests get no "
-                        + "names until both run again"))
+            problems.append(.twoHosts)
         }
         if Set(list.map(\.level)).count > 1 {
-            problems.append(
-                Problem(
-                    .versionsDiffer, .agent,
-                    "the cluster has members of several versions, so newer features wait: the "
-                        + "level stays at \(level)"
-                ))
+            problems.append(.versionsDiffer(level: Int(level)))
         }
         return problems
     }

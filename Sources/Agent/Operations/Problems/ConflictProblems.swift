@@ -27,7 +27,7 @@ extension ReplicatedState {
         ) { count in
             Problem(
                 code, .guests, "the same problem affects \(count) more addresses",
-                remedy: "pipamctl network show NETWORK lists them")
+                remedies: ["`pipamctl network list` shows the networks that have them"])
         }
     }
 
@@ -40,24 +40,28 @@ extension ReplicatedState {
         guard ids.count > 1 else {
             return Problem(
                 .addressInUseTwice, .guests,
-                "\(label(of: ids)) has \(conflict.address), the address of "
-                    + (conflict.other?.description ?? "a host"),
-                remedy: renumbering(ids))
+                """
+                \(label(of: ids)) has \(conflict.address), the address of \
+                \(conflict.other?.description ?? "a host")
+                """,
+                remedies: renumbering(ids))
         }
         let rest = ids.count > 2 ? " (and \(ids.count - 2) more)" : ""
-        let message =
+        let summary: Phrase =
             "\(label(of: [ids[0]])) and \(label(of: [ids[1]]))\(rest) both have \(conflict.address)"
-        let apart =
-            "; if their bridges or VLANs are separate networks, say so in proxmox.routing_domains"
+        let apart: Remedy =
+            "if their bridges or VLANs are separate networks, say so in proxmox.routing_domains"
         return Problem(
-            .addressInUseTwice, .guests, message,
-            remedy: renumbering(ids) + "; pipamctl topology shows both"
-                + (Set(conflict.answering.map(link)).count > 1 ? apart : ""))
+            .addressInUseTwice, .guests, summary,
+            remedies: renumbering(ids) + ["`pipamctl topology` shows both"]
+                + (Set(conflict.answering.map(link)).count > 1 ? [apart] : []),
+            namesAllItems: conflict.guests.count == 2)
     }
 
     /// Advises another address for one of the guests, preferably for one without a name.
-    private func renumbering(_ ids: [GuestID]) -> String {
-        (ids.last { !hasName($0) } ?? ids.last).flatMap { guests[$0]?.guest.renumbering } ?? ""
+    private func renumbering(_ ids: [GuestID]) -> [Remedy] {
+        let guest = (ids.last { !hasName($0) } ?? ids.last).flatMap { guests[$0]?.guest }
+        return guest.map { [Remedy($0.renumbering)] } ?? []
     }
 
     /// The guest's bridge and tag, as a key of `proxmox.routing_domains`.
@@ -78,10 +82,16 @@ extension ReplicatedState {
         let other = rest.isEmpty ? conflict.other?.description : label(of: rest)
         return Problem(
             .addressContested, .guest(id.vmid),
-            "\(label(of: [id])) has \(conflict.address) on \(link(of: copy)), which has no "
-                + "uplink, and so has \(other ?? "a host") elsewhere",
-            remedy: "to keep the two apart, add \"\(link(of: copy))\" = \"isolated\" to "
-                + "[proxmox.routing_domains] on every host")
+            """
+            \(label(of: [id])) has \(conflict.address) on \(link(of: copy)), which has no uplink, \
+            and so has \(other ?? "a host") elsewhere
+            """,
+            remedies: [
+                """
+                to keep the two apart, add \"\(link(of: copy))\" = \"isolated\" to \
+                [proxmox.routing_domains] on every host
+                """
+            ])
     }
 
     private func notice(about conflict: UseConflict) -> Problem {
@@ -89,32 +99,37 @@ extension ReplicatedState {
         let running = running(in: conflict)
         let first = conflict.answering.first?.guest ?? running[0]
         let start = "\(label(of: [first])) has \(conflict.address)"
-        let address = conflict.address.address
         if let other = conflict.other {
-            let release =
-                other.claim.map { "; or release the claim with \($0.releaseAdvice)" } ?? ""
-            let move =
-                other.entry == nil
-                ? "" : "; or move the entry with pipamctl address set \(address) --address ADDRESS"
+            var remedies = renumbering([first])
+            if let claim = other.claim { remedies.append(claim.release) }
+            if other.entry != nil {
+                remedies.append(
+                    """
+                    or move the entry with `pipamctl address set \
+                    \(words: conflict.address.arguments) --address ADDRESS`
+                    """
+                )
+            }
             return Problem(
                 .addressContested, .guest(first.vmid), "\(start), and so has \(other)",
-                remedy: renumbering([first]) + release + move)
+                remedies: remedies)
         }
         let rest = conflict.guests.compactMap(\.guest).filter { $0 != first }
         let state = running.count > 1 ? "which does not use it now" : "which does not run"
         return Problem(
             .addressContested, .guest(first.vmid),
-            "\(start), and so has \(label(of: rest)), \(state)", remedy: renumbering(rest))
+            "\(start), and so has \(label(of: rest)), \(state)", remedies: renumbering(rest))
     }
 }
 
 extension Claim {
-    /// The command that releases the claim, without the key, which not every reader may know.
-    fileprivate var releaseAdvice: String {
-        var words = ["pipamctl address release \(pool.subnet)"]
-        if case .id = key { words.append("--id KEY") } else { words.append("--key KEY") }
-        if let user = key.user { words.append("--user \(user)") }
-        if pool.routingDomain != .global { words.append("--routing-domain \(pool.routingDomain)") }
-        return words.joined(separator: " ") + "; pipamctl address list shows the key"
+    /// How to release the claim, without the key, which not every reader may know.
+    fileprivate var release: Remedy {
+        var options = if case .id = key { ["--id", "KEY"] } else { ["--key", "KEY"] }
+        if let user = key.user { options += ["--user", user] }
+        options += pool.routingDomain.option
+        return Remedy(
+            "or release the claim with `pipamctl address release \(pool.subnet) \(words: options)`",
+            "`pipamctl address list` shows the key")
     }
 }

@@ -43,13 +43,10 @@ struct DeviceProblems {
         let first =
             conflict.holder == nil
             ? described(conflict.holderMAC, in: conflict) : "\(conflict.holderMAC)"
-        return Problem(
-            .addressUsedByDevice, subject,
-            "\(conflict.address) is used twice: by \(holder) with MAC address "
-                + "\(first), and by a device with \(described(conflict.deviceMAC, in: conflict))"
-                + (purpose ?? ""),
-            remedy: "give one of the two another address; then wait ten minutes"
-                + scanAdvice(conflict.pool))
+        let device = described(conflict.deviceMAC, in: conflict) + (purpose ?? "")
+        return .addressUsedByDevice(
+            subject, address: "\(conflict.address)", holder: "\(holder) with MAC address \(first)",
+            device: device, scannable: scannable(conflict.pool))
     }
 
     /// "30:05:5c:12:34:56 (Brother industries, BRN30055C123456)"
@@ -59,28 +56,23 @@ struct DeviceProblems {
     }
 
     private func notice(_ overflow: DeviceTable.Overflow) -> Problem {
-        let proxies = overflow.proxies.prefix(3).map(\.description).joined(separator: ", ")
-        let causes = [
-            overflow.isFlooded ? "too many new addresses appear, as in an ARP flood" : nil,
-            proxies.isEmpty ? nil : "\(proxies) answers for too many addresses, as with proxy ARP",
-        ]
-        return Problem(
-            .tooManyDevices, .agent,
-            "not every device in \(overflow.pool) is recorded: "
-                + causes.compactMap(\.self).joined(separator: ", and "),
-            remedy: (proxies.isEmpty
-                ? "stop the sender; then wait ten minutes"
-                : "turn off proxy ARP at that device; then wait a day") + scanAdvice(overflow.pool))
+        .tooManyDevices(
+            in: "\(overflow.pool)", isFlooded: overflow.isFlooded,
+            proxies: overflow.proxies.map(\.description), scannable: scannable(overflow.pool))
     }
 
-    /// Advice to scan, to append to a remedy; empty for a network that cannot be scanned.
-    private func scanAdvice(_ pool: ClaimPool) -> String {
+    /// The network's prefix; `nil` if no host can scan it.
+    private func scannable(_ pool: ClaimPool) -> CIDR? {
+        pool.routingDomain == .global && pool.subnet.canBeScanned(in: state) ? pool.subnet : nil
+    }
+}
+
+extension CIDR {
+    /// Whether the network is IPv4, small enough for a scan, and has an address of a host.
+    func canBeScanned(in state: ReplicatedState) -> Bool {
         let own = state.links.values.flatMap(\.links).flatMap(\.addresses)
-        guard pool.routingDomain == .global, pool.space.bitWidth == 32,
-            pool.subnet.prefixLength >= 22,
-            own.contains(where: { pool.subnet.contains($0.address) })
-        else { return "" }
-        return ", or run pipamctl network scan \(pool.subnet)"
+        return network.bitWidth == 32 && (22..<32).contains(prefixLength)
+            && own.contains { contains($0.address) }
     }
 }
 
@@ -95,7 +87,7 @@ extension Mutes {
             rest: { count in
                 Problem(
                     code, .agent, "there are \(count) more problems of this kind",
-                    remedy: "fix the listed ones first; pipamctl status then lists the next")
+                    remedies: [.fixListedFirst()])
             })
     }
 }

@@ -43,28 +43,14 @@ struct EndingProblems {
     {
         let isSet = guest.overrides.addresses.contains { $0.address.address == address }
         let key = guest.kind == .lxc ? nic.key : "ipconfig\(nic.key.dropFirst(3))"
-        return Problem(
-            .guestPrefixEnded, .guest(guest.id.vmid),
-            "\(state.label(of: [guest.id])) is published with the fixed address \(address), but "
-                + "\(EndedAddress.Cause.prefixEnded)",
-            remedy: isSet
-                ? "set another one, or run pipamctl guest unset \(guest.id.vmid) --address"
-                : "set ip6 of its \(key) in Proxmox to auto, or to an address in the present prefix"
-        )
+        return .guestPrefixEnded(guest, address: address, key: isSet ? nil : key)
     }
 
     private func notice(about guest: Guest, _ device: Device, on nic: GuestInterface) -> Problem {
         let end = guest.stoppedAtSeconds.flatMap {
             nic.lease(of: device.address)?.end(afterStopAt: $0)
         }
-        return Problem(
-            .guestAddressReused, .guest(guest.id.vmid),
-            "\(state.label(of: [guest.id])) is stopped, and its name leads to \(device.address), "
-                + "which another device (\(device.mac)) now uses"
-                + (end.map { "; the name ends with its lease (\(UTCText.minute($0)))" }
-                    ?? ""),
-            remedy: ProblemCode.guestAddressReused.remedy.replacing(
-                "VMID", with: "\(guest.id.vmid)"))
+        return .guestAddressReused(guest, address: device.address, by: device.mac, leaseEnd: end)
     }
 }
 

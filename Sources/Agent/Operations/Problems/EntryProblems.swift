@@ -2,7 +2,6 @@ import ClusterState
 import Inventory
 import Problems
 import Records
-import TerminalText
 import Zones
 
 /// Notices about entries and own records that have come apart from what they belong to.
@@ -23,11 +22,6 @@ struct EntryProblems {
         return notices
     }
 
-    /// The beginning of a command that changes the entry at an address.
-    private func edit(_ address: ScopedAddress) -> String {
-        "pipamctl address set \(address.address)\(address.domainOption)"
-    }
-
     private func objection(toMoving entry: OwnEntry, to address: IPAddress) -> AddressUse? {
         var moved = entry
         moved.address = ScopedAddress(address, in: entry.address.routingDomain)
@@ -44,32 +38,16 @@ struct EntryProblems {
 
     private func notice(_ left: StrandedAddress) -> Problem {
         let name = state.ownEntry(at: left.address)?.name ?? left.records.first?.owner ?? .root
-        let rest = left.records.count - 1
-        return Problem(
-            .entryMoved, .agent,
-            "\(name) \(rest > 0 ? "and \(rest) more lead" : "leads") to \(left.address), but that "
-                + "network's devices seem to have moved to \(left.successor)",
-            remedy: "run pipamctl record set \(name.shellWord) A NEW-ADDRESS"
-                + (rest > 0 ? "; pipamctl search \(left.address.address) lists the others" : ""))
+        return .networkMoved(
+            name, others: left.records.count - 1, at: left.address, to: "\(left.successor)")
     }
 
     private func notice(_ device: MovedDevice) -> Problem {
-        let (old, new) = (device.entry.address, device.seen.address)
-        let message =
-            "\(device.entry.name ?? .root) leads to \(old)"
-            + (device.successor.map { ", which \($0) uses" } ?? "")
-            + ", but its device \(device.seen.mac) was seen at \(new)"
-        let command = "run \(edit(old)) --address \(new)"
-        if let use = objection(toMoving: device.entry, to: new) {
-            return Problem(
-                .entryMoved, .agent, message,
-                remedy: "\(new) \(use.phrase); free that address, then \(command)")
-        }
-        return Problem(
-            .entryMoved, .agent, message,
-            remedy: "if it has moved, \(command); a reservation at the DHCP server keeps it there",
-            action: .moveEntry(
-                from: "\(old.address)", to: "\(new)", routingDomain: old.routingDomain.name))
+        let new = device.seen.address
+        return .deviceMoved(
+            device.entry.name ?? .root, mac: device.seen.mac, from: device.entry.address, to: new,
+            successor: device.successor.map { "\($0)" },
+            obstacle: objection(toMoving: device.entry, to: new)?.phrase)
     }
 
     // MARK: Entries and PTR records without their names
@@ -82,11 +60,7 @@ struct EntryProblems {
                 let name = set.data.compactMap({ DomainName(wire: $0) })
                     .first(where: { zones.addresses(behind: $0)?.contains(address) == false })
             else { continue }
-            notices[ScopedAddress(address)] = Problem(
-                .entrySplit, .agent,
-                "your PTR record for \(address) is \(name), but that name does not lead there",
-                remedy: "give the name that address, or run pipamctl record remove \(key.owner) "
-                    + "PTR \(name)")
+            notices[ScopedAddress(address)] = .pointerSplit(key.owner, at: address, to: name)
         }
         for entry in state.entriesWithoutRecord {
             if let notice = notice(leftBehind: entry) { notices[entry.address] = notice }
@@ -102,10 +76,7 @@ struct EntryProblems {
             data.count == 1, let new = IPAddress(octets: data[0]), new.isUsable,
             objection(toMoving: entry, to: new) == nil
         else { return nil }
-        return Problem(
-            .entrySplit, .agent, "\(name) leads to \(new), but its entry is at \(entry.address)",
-            remedy: "run \(edit(entry.address)) --name \(name) --address \(new); to keep them "
-                + "apart, run \(edit(entry.address)) --name none")
+        return .entrySplit(name, at: entry.address, leadsTo: new)
     }
 
     // MARK: Records
@@ -115,14 +86,8 @@ struct EntryProblems {
         let entry = sets.flatMap(\.data).compactMap { IPAddress(octets: $0) }
             .compactMap { state.ownEntry(at: state.scoped($0, in: nil)) }.first { $0.name == name }
         let types = sets.map { "\($0.key.type)" }.joined(separator: ", ")
-        let other = entry.map {
-            "rename its entry with \(edit($0.address)) --name \(label(for: $0))"
-        }
-        return Problem(
-            .recordOutsideZones, .agent,
-            "your record \(name) \(types) is in none of the zones, so DNS does not answer with it",
-            remedy: "\(other ?? "add its zone again"), or run pipamctl record remove "
-                + name.shellWord)
+        return .recordOutsideZones(
+            name, types: types, entry: entry.map { ($0.address, label(for: $0)) })
     }
 
     /// The first label of an entry's name if that is free in its network's domain, else "NAME".
@@ -140,11 +105,8 @@ struct EntryProblems {
     }
 
     private func notice(_ link: RecordLink) -> Problem {
-        Problem(
-            .recordTargetMissing, .zone("\(zones.apex(of: link.key.owner) ?? .root)"),
-            "your record \(link.key) leads to \(link.target), which has no address",
-            remedy:
-                "give it another target with pipamctl record set, or run pipamctl record remove "
-                + "\(link.key.owner.shellWord) \(link.key.type) \(link.text)")
+        .recordTargetMissing(
+            link.key, data: link.text, target: link.target,
+            in: zones.apex(of: link.key.owner) ?? .root)
     }
 }

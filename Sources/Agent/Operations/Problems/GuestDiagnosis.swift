@@ -34,14 +34,14 @@ struct GuestDiagnosis: Sendable {
             let network = nameless?.network
                 ?? MissingIPv4(of: guest.id, in: state)?.network
         else {
-            return Problem(nameless: guest, in: state, listening: listening)
+            return NamelessGuest(guest, in: state, listening: listening)?.notice
                 ?? Problem(named: guest, in: state, &judge)
         }
         let name = network.proposedName(besides: state.networks.names)
         let advice = NamingAdvice(for: network, as: name, in: state, file: files.networkFile)
         return Problem(
-            .networkUnmapped, .guest(guest.id.vmid), "its network \(network.pool) has no domain",
-            remedy: advice.remedy,
-            action: advice.action)
+            .networkUnmapped, .guest(guest.id.vmid),
+            "\(guest.label) is in \(network.pool), which has no domain",
+            message: "its network \(network.pool) has no domain", remedies: advice.remedies)
     }
 }

@@ -3,14 +3,12 @@ import Control
 import Inventory
 import Problems
 import Records
-import TerminalText
 import Zones
 
 /// How many running guests have a name, and one notice for each reason why others have none.
 struct NamelessGuests: Sendable {
     /// As many as a notice names guests.
     private static let shownCommands = 3
-    private static let ownAddress = "give it another address, in Proxmox or inside the guest"
 
     private(set) var count = StatusAnswer.GuestCount()
     private(set) var notices: [Problem] = []
@@ -22,7 +20,7 @@ struct NamelessGuests: Sendable {
     ) {
         var groups: [Namelessness.Cause: [GuestID]] = [:]
         var (waiting, displaced) = ([GuestID](), Set<GuestID>())
-        var untrusted: [GuestID: String] = [:]
+        var untrusted: [GuestID: ShellCommand] = [:]
         var ofNamed: [Problem] = []
         var unmapped = UnmappedNetworks()
         var judge = HearingJudge(state)
@@ -47,7 +45,7 @@ struct NamelessGuests: Sendable {
                 untrusted[id] = nameless.reason.commandToName(id)
             }
         }
-        if !waiting.isEmpty { notices.append(Problem(awaitingUpgrade: waiting.sorted())) }
+        if !waiting.isEmpty { notices.append(.awaitingUpgrade(waiting.sorted())) }
         let domains = Set(state.settings.naming.mappings.map(\.domain))
         if domains.count == 1 { count.domain = domains.first.map(\.undotted) }
         count.leftOut = groups[.chosen]?.count ?? 0
@@ -60,7 +58,7 @@ struct NamelessGuests: Sendable {
     /// - `untrusted`: for each guest with a full name, the command that allows it.
     private mutating func addNotices(
         about groups: [Namelessness.Cause: [GuestID]], displaced: Set<GuestID>,
-        untrusted: [GuestID: String],
+        untrusted: [GuestID: ShellCommand],
         _ state: ReplicatedState, _ listening: ListeningChoice
     ) {
         // `HearingProblems` has one notice for each guest that is refused or gets no lease.
@@ -70,20 +68,18 @@ struct NamelessGuests: Sendable {
             let parts = [ids.filter { !isApart($0) }, ids.filter(isApart)]
             notices += parts.flatMap { state.mutes.split($0, code) }.map { ids in
                 let commands = ids.prefix(Self.shownCommands).compactMap { untrusted[$0] }
-                let (words, remedy) =
-                    commands.isEmpty
-                    ? (cause.words, displaced.contains(ids[0]) ? Self.ownAddress : cause.remedy)
-                    : (
-                        "a full name needs your consent",
-                        "to give it that name, run " + commands.joined(separator: " && ")
-                    )
+                let first = state.guests[ids[0]].flatMap {
+                    NamelessGuest($0.guest, in: state, listening: listening)
+                }
+                var remedies = first?.remedies ?? []
+                if !commands.isEmpty { remedies = [.allowNames(commands)] + remedies.dropFirst() }
+                let words = commands.isEmpty ? cause.words : "a full name needs your consent"
                 var notice = Problem(
-                    code, .guests,
-                    "\(ids.count) without a name, \(words): \(state.label(of: ids))",
-                    remedy: listening.advice(for: cause, count: ids.count) + remedy
-                        + "; if it needs no name, run pipamctl guest hide VMID",
-                    items: ids.map(\.description))
-                if state.namelessness(of: ids[0])?.needsProxmox == true { notice.action = nil }
+                    code, .guests, "\(ids.count) without a name, \(words): \(state.label(of: ids))",
+                    remedies: remedies, items: ids.map(\.description),
+                    namesAllItems: ids.count <= ReplicatedState.labelledGuests)
+                // The remedies are those of the first guest, but the problem outlasts that one.
+                notice.variant = "\(cause) \(isApart(ids[0]))"
                 return notice
             }
         }
@@ -100,11 +96,14 @@ extension Problem {
         case .lost(let lost, let nic) where judge.refusedAddress(of: guest, isNamed: true) == nil:
             self.init(
                 .guestNoAddress, .guest(guest.id.vmid),
-                "\(state.label(of: [guest.id])) has no A record: its \(nic.placedKey) has lost "
-                    + "\(lost), and has no other IPv4 address",
-                remedy: "check its network settings; if it needs no IPv4, mute this notice, which "
-                    + "ends after a week")
-            action = nil
+                """
+                \(state.label(of: [guest.id])) has no A record: its \(nic.placedKey) has lost \
+                \(lost), and has no other IPv4 address
+                """,
+                remedies: [
+                    "check its network settings",
+                    "if it needs no IPv4, mute this notice, which ends after a week",
+                ])
         default: self.init(covered: guest.id, in: state)
         }
     }
@@ -112,19 +111,21 @@ extension Problem {
     /// The notice about a NIC that is configured for IPv4, or asks for a lease.
     private init(_ guest: Guest, withoutIPv4On nic: GuestInterface, in state: ReplicatedState) {
         let isSeen = guest.hasBeenObserved && guest.addressProblem == nil
-        let start = "\(state.label(of: [guest.id])) has no A record: its \(nic.placedKey) "
+        let start: Phrase = "\(state.label(of: [guest.id])) has no A record: its \(nic.placedKey) "
         if nic.lacksDHCPAnswer
             || isSeen && nic.addresses(32).allSatisfy({ !$0.origin.isConfigured })
         {
             self.init(
                 .guestDHCPUnanswered, .guest(guest.id.vmid),
-                start + "gets no IPv4 address from a DHCP server")
+                "\(start)gets no IPv4 address from a DHCP server")
         } else {
+            let vmid = guest.id.vmid
+            let first: Remedy =
+                isSeen ? "check its network settings" : .installGuestAgent(in: "\(vmid)")
             self.init(
                 .guestNoAddress, .guest(guest.id.vmid),
-                start + "is configured for IPv4, but was not seen with such an address",
-                remedy: isSeen ? "check its network settings" : ProblemCode.guestNoAgent.remedy)
-            if nic.usesDHCP { action = nil }
+                "\(start)is configured for IPv4, but was not seen with such an address",
+                remedies: nic.usesDHCP ? [first] : [first, .setAddress(of: vmid)])
         }
     }
 
@@ -153,98 +154,25 @@ extension Problem {
         guard let covered else { return nil }
         self.init(
             .guestNameTaken, .guest(id.vmid),
-            "\(state.label(of: [id])) has \(covered.address), but \(covered.name) does not lead "
-                + "there: another guest or a record of yours has that name",
-            remedy: "rename one of the two; pipamctl search \(covered.name) shows both")
-    }
-}
-
-/// Whether hosts listen on the ports of virtual machines.
-enum ListeningChoice: Sendable {
-    case chosen, declined, undecided
-
-    static let pingAdvice = "ping it, or wait for its next DHCP renewal"
-
-    /// The beginning of the remedy for VMs without a name; empty if listening cannot help.
-    fileprivate func advice(for cause: Namelessness.Cause, count: Int) -> String {
-        guard [.noAgent, .agentNotRunning, .agentForbidden].contains(cause) else { return "" }
-        switch self {
-        case .declined: return ""
-        case .chosen: return "\(Self.pingAdvice); or "
-        case .undecided:
-            let vms = count == 1 ? "1 VM" : "\(count) VMs"
-            return "listening on their ports would name \(vms): "
-                + "run pipamctl setup --listen-to-guests; or "
-        }
+            """
+            \(state.label(of: [id])) has \(covered.address), but \(domain: covered.name) does not \
+            lead there: another guest or a record of yours has that name
+            """,
+            remedies: [
+                Remedy("rename one of the two", action: .rename),
+                "`pipamctl search \(covered.name)` shows both",
+            ])
     }
 }
 
 extension Namelessness {
-    /// The notice about one guest; `nil` if somebody chose that it has no name.
-    func notice(about guest: Guest, listening: ListeningChoice = .declined) -> Problem? {
-        guard let code = cause.code else { return nil }
-        let remedy =
-            switch cause {
-            case .noAddress where guest.runState != .running: "start it"
-            case .locked:
-                "if no task runs for it, run \(guest.kind == .lxc ? "pct" : "qm") unlock VMID"
-            case .taken where isDisplaced: guest.renumbering
-            case .other: reason.remedy(for: guest.id)
-            case .chosen, .unmapped, .refused, .noAgent, .agentNotRunning, .noAddress,
-                .agentForbidden, .noUsableName, .taken, .booting, .noDHCPAnswer:
-                cause.remedy
-            }
-        var notice = Problem(
-            code, .guest(guest.id.vmid), "\(reason)",
-            remedy: listening.advice(for: cause, count: 1)
-                + "\(remedy); if it needs no name, run pipamctl guest hide VMID"
-                .replacing("VMID", with: "\(guest.id)"))
-        if needsProxmox { notice.action = nil }
-        return notice
-    }
-
-    /// Nothing that is set in pipam would give it a name.
-    fileprivate var needsProxmox: Bool {
-        if case .inTransition = reason { true } else { isDisplaced }
-    }
-
-    /// Another guest has its address.
-    fileprivate var isDisplaced: Bool {
-        switch reason {
-        case .addressHeld, .seenOnSeveralGuests: true
-        default: false
-        }
-    }
-
     /// The reason in a few words, for a list.
     var words: String {
         switch cause {
         case .noAgent, .agentNotRunning, .agentForbidden, .locked, .booting, .noDHCPAnswer:
             cause.words
-        case .chosen, .unmapped, .refused, .noAddress, .noUsableName, .taken, .other: "\(reason)"
-        }
-    }
-}
-
-extension Withholding {
-    /// The command that gives a guest the full name that it may not take itself; `nil` for other
-    /// reasons.
-    fileprivate func commandToName(_ id: GuestID) -> String? {
-        guard case .notTrusted(let name, _) = self else { return nil }
-        return "pipamctl guest set \(id.vmid) --name \(name.shellWord)"
-    }
-
-    /// What to do about a reason whose cause is `Namelessness.Cause.other`.
-    fileprivate func remedy(for id: GuestID) -> String {
-        if let command = commandToName(id) { return "to give it that name, run \(command)" }
-        return switch self {
-        case .delegated, .staticZone:
-            "give it a name elsewhere: rename it in Proxmox, or run pipamctl guest set VMID "
-                + "--name NAME"
-        case .privateInPublicZone:
-            "give it a public address, or give its network a domain that is not marked public"
-        case .braked: "run pipamctl plan show, which lists what is held back"
-        default: "give it an address of its own, or a service name in its notes"
+        case .chosen, .unmapped, .refused, .noAddress, .noUsableName, .taken, .other:
+            reason.textForCaller
         }
     }
 }
@@ -264,12 +192,6 @@ extension Namelessness.Cause {
         case .taken: .guestNameTaken
         case .other: .guestNameWithheld
         }
-    }
-
-    fileprivate var remedy: String {
-        guard self == .agentForbidden else { return code?.remedy ?? "" }
-        return "run pipamctl setup --guest-agents, with which the token can also run commands in "
-            + "VMs"
     }
 
     fileprivate var words: String {

@@ -71,34 +71,43 @@ struct HearingProblems {
         return judge.refusedAddress(of: guest, isNamed: true).map { notice(about: guest, $0) }
     }
 
-    private func notice(about guest: Guest, _ doubt: AddressDoubt, on interface: GuestInterface)
-        -> Problem
+    func notice(about guest: Guest, _ doubt: AddressDoubt, on interface: GuestInterface) -> Problem
     {
-        let ending =
+        let ending: Phrase =
             interface.isConfigured(doubt.old)
-            ? "correct ipconfig\(interface.key.dropFirst(3)) in its cloud-init settings, or "
-                + "install the QEMU guest agent in it"
-            : askingAdvice + "install the QEMU guest agent in it, or wait five minutes"
+            ? """
+            correct ipconfig\(interface.key.dropFirst(3)) in its cloud-init settings, or install \
+            the QEMU guest agent in it
+            """
+            : "\(askingAdvice)install the QEMU guest agent in it, or wait five minutes"
         return Problem(
             .guestAddressDoubted, .guest(guest.id.vmid),
-            "\(state.label(of: [guest.id])) is published with \(doubt.old), but since "
-                + "\(UTCText.minute(doubt.sinceSeconds)) its \(interface.key) has been seen with "
-                + "\(doubt.new) and not with that address",
-            remedy: "if it still has \(doubt.old), ping that address from its network; if not, "
-                + ending)
+            """
+            \(guest.label) is published with \(doubt.old), but since \
+            \(UTCText.minute(doubt.sinceSeconds)) its \(interface.key) has been seen with \
+            \(doubt.new) and not with that address
+            """,
+            remedies: [
+                Remedy(
+                    "if it still has \(doubt.old), ping that address from its network",
+                    "if not, \(ending)"), .setAddress(of: guest.id.vmid),
+            ])
     }
 
-    private func notice(about guest: Guest, unanswered nic: GuestInterface, at address: IPAddress?)
+    func notice(about guest: Guest, unanswered nic: GuestInterface, at address: IPAddress?)
         -> Problem
     {
+        let effect = address.map { "its name still leads to \($0)" } ?? "it has no name"
         return Problem(
             .guestDHCPUnanswered, .guest(guest.id.vmid),
-            "\(state.label(of: [guest.id])) asks for a lease on \(nic.placedKey), and no DHCP "
-                + "server answers; "
-                + (address.map { "its name still leads to \($0)" } ?? "it has no name"))
+            """
+            \(guest.label) asks for a lease on \(nic.placedKey), and no DHCP server answers; \
+            \(effect)
+            """
+        )
     }
 
-    private func notice(about guest: Guest, silent address: IPAddress, on nic: GuestInterface)
+    func notice(about guest: Guest, silent address: IPAddress, on nic: GuestInterface)
         -> Problem
     {
         let isOfCloudInit = nic.addresses.contains {
@@ -126,20 +135,23 @@ struct HearingProblems {
             }
         return Problem(
             .guestAddressSilent, .guest(guest.id.vmid),
-            "\(state.label(of: [guest.id])) is published with \(address), but \(cause)",
-            remedy: "if it has \(address), ping that address from its network; if not, \(remedy)")
+            "\(guest.label) is published with \(address), but \(cause)",
+            remedies: [
+                Remedy(
+                    "if it has \(address), ping that address from its network", "if not, \(remedy)")
+            ])
     }
 
     /// Advice to let hosts probe VMs, to begin a remedy; empty if they do already.
-    private var askingAdvice: String {
+    private var askingAdvice: Phrase {
         switch asks {
         case true?: ""
         case false?: "set ask = true in [listening] so that its host probes it, or "
-        case nil: "run pipamctl setup --listen-to-guests so that its host probes it, or "
+        case nil: "run `pipamctl setup --listen-to-guests` so that its host probes it, or "
         }
     }
 
-    private func notice(about guest: Guest, _ refused: RefusedAddress) -> Problem {
+    func notice(about guest: Guest, _ refused: RefusedAddress) -> Problem {
         let verb = refused.heard.evidence >= .lease ? "was leased" : "uses"
         var reason = "\(refused.objection)"
         if case .held(let use) = refused.objection, let other = use.guest {
@@ -148,19 +160,18 @@ struct HearingProblems {
                 "\(state.label(of: [other]))\(isStopped ? ", which is stopped," : "") has it"
         }
         let setting = commandToSet(refused, of: guest)
-        var problem = Problem(
+        return Problem(
             .guestAddressRefused, .guest(guest.id.vmid),
-            "\(state.label(of: [guest.id])) \(verb) \(refused.heard.address) on "
-                + "\(refused.interface.key) and has no name for it: \(reason)",
-            remedy: remedy(for: refused, of: guest, setting: setting))
-        // The page offers to set the address only where that is the remedy.
-        if setting.map(problem.remedy.contains) != true { problem.action = nil }
-        return problem
+            """
+            \(guest.label) \(verb) \(refused.heard.address) on \(refused.interface.key) and has no \
+            name for it: \(reason)
+            """,
+            remedies: remedies(for: refused, of: guest, setting: setting))
     }
 
     /// The command that gives a guest a refused address for good; `nil` if that would pin a lease,
     /// or if listening may still show that it is one.
-    private func commandToSet(_ refused: RefusedAddress, of guest: Guest) -> String? {
+    private func commandToSet(_ refused: RefusedAddress, of guest: Guest) -> ShellCommand? {
         var addresses = [(refused.heard.address, refused.interface)]
         if refused.objection == .onlyReply {
             // Addresses that are set take the place of those that were found.
@@ -171,8 +182,8 @@ struct HearingProblems {
         guard !addresses.contains(where: HearingJudge(state).isFromDHCP),
             !isFresh(refused.heard)
         else { return nil }
-        return "pipamctl guest set \(guest.id.vmid) "
-            + Set(addresses.map(\.0)).sorted().map { "--address \($0)" }.joined(separator: " ")
+        let options = Set(addresses.map(\.0)).sorted().flatMap { ["--address", "\($0)"] }
+        return "pipamctl guest set \(guest.id.vmid) \(words: options)"
     }
 
     /// The VM has only just replied for the address.
@@ -180,48 +191,90 @@ struct HearingProblems {
         heard.evidence == .reply && nowSeconds ?? .max < heard.sinceSeconds &+ Self.listeningSeconds
     }
 
-    private func remedy(for refused: RefusedAddress, of guest: Guest, setting: String?) -> String {
+    private func remedies(for refused: RefusedAddress, of guest: Guest, setting: ShellCommand?)
+        -> [Remedy]
+    {
         let (address, key) = (refused.heard.address, refused.interface.key)
         let agent = "install the QEMU guest agent in it"
         switch refused.objection {
-        case .held(let use):
-            if let other = use.guest {
-                let own =
-                    setting.map { "run \($0) --replace" }
-                    ?? "restart it, so that its host hears the DHCP server's answer"
-                return state.guests[other]?.guest.runState == .stopped
-                    ? "if it takes the place of \(state.label(of: [other])), \(own); if not, "
-                        + guest.renumbering
-                    : "\(guest.renumbering); if guest \(other) has given it "
-                        + "up, ping its new address"
-            }
-            return use.canBeReleased
-                ? "give the guest another address, or free this one with pipamctl address release "
-                    + "NETWORK --key KEY; pipamctl search \(address) shows who holds it"
-                : "give the guest another address, and keep \(address) out of the DHCP pool"
+        case .held(let use): return remedies(for: address, heldBy: use, guest, setting: setting)
         case .vlanNotCarried(let tag):
-            return "remove the VLAN tag in the guest, or let \(key) carry VLAN \(tag): remove its "
-                + "own tag in Proxmox, and list \(tag) in trunks if it has that option"
+            return [
+                """
+                remove the VLAN tag in the guest, or let \(key) carry VLAN \(tag): remove its own \
+                tag in Proxmox, and list \(tag) in trunks if it has that option
+                """
+            ]
         case .otherNetwork:
             let tag = refused.heard.tag ?? refused.interface.vlan
-            let place = (refused.interface.bridge ?? "") + (tag.map { " --vlan \($0)" } ?? "")
-            return "correct the guest's address, bridge or VLAN; if that network is on this port "
-                + "too, run pipamctl network set NETWORK --bridge \(place) (network add for a new "
-                + "one)"
+            let port =
+                [refused.interface.bridge ?? "BRIDGE"] + (tag.map { ["--vlan", "\($0)"] } ?? [])
+            return [
+                "correct the guest's address, bridge or VLAN",
+                """
+                if that network is on this port too, run `pipamctl network set NETWORK --bridge \
+                \(words: port)` (network add for a new one)
+                """,
+            ]
         case .gateway:
-            return "if the VM is the gateway, ping another device from it; if not, give it "
-                + "another address"
+            return [
+                Remedy(
+                    "if the VM is the gateway, ping another device from it",
+                    "if not, give it another address")
+            ]
         case .otherMAC(let mac):
-            return "if \(mac) is a bridge or bond in the VM, " + askingAdvice
-                + "give it the MAC address of \(key), or \(agent)"
+            return [
+                """
+                if \(mac) is a bridge or bond in the VM, \(askingAdvice)give it the MAC address of \
+                \(key), or \(agent)
+                """
+            ]
         case .onlyReply:
-            let fixed = setting.map { "; if the address is not from DHCP, run \($0)" } ?? ""
-            return "if you have just pinged it, wait ten seconds; otherwise ping another device "
-                + "from the VM, or \(agent); with DHCP, it gets its name at the next renewal"
-                + fixed
+            let fixed = setting.map {
+                Remedy("if the address is not from DHCP, run \($0)", action: .setAddress)
+            }
+            return [
+                Remedy(
+                    "run `ping -c 1 \(address)` in its network, and wait ten seconds",
+                    "or ping another device from the VM, or \(agent)"),
+                "with DHCP, it gets its name at the next renewal",
+            ] + [fixed].compactMap(\.self)
         case .announcedByOthers, .notFromMAC, .unmapped, .prefixEnded, .formerLink:
-            return "if the address is its own, ping another device from the VM, or \(agent)"
+            return ["if the address is its own, ping another device from the VM, or \(agent)"]
         }
+    }
+
+    private func remedies(
+        for address: IPAddress, heldBy use: AddressUse, _ guest: Guest, setting: ShellCommand?
+    ) -> [Remedy] {
+        guard let other = use.guest else {
+            guard use.canBeReleased else {
+                return ["give the guest another address, and keep \(address) out of the DHCP pool"]
+            }
+            return [
+                """
+                give the guest another address, or free this one with `pipamctl address release \
+                NETWORK --key KEY`
+                """,
+                "`pipamctl search \(address)` shows who holds it",
+            ]
+        }
+        guard state.guests[other]?.guest.runState == .stopped else {
+            return [
+                Remedy(guest.renumbering),
+                "if guest \(other) has given it up, ping its new address",
+            ]
+        }
+        let former = state.label(of: [other])
+        let takeOver: Phrase =
+            setting.map { "run `\($0) --replace`" }
+            ?? "restart it, so that its host hears the DHCP server's answer"
+        return [
+            Remedy(
+                "if it takes the place of \(former), \(takeOver)",
+                "if both are to stay, \(guest.renumbering)",
+                action: setting == nil ? nil : .setAddress)
+        ]
     }
 }
 
@@ -234,7 +287,7 @@ extension GuestInterface {
 
 extension ReplicatedState {
     /// How many guests a notice names.
-    private static let labelledGuests = 3
+    static let labelledGuests = 3
 
     /// Whether a guest has a name for an address of one of its NICs.
     func isPublished(_ address: IPAddress, on nic: GuestInterface, of guest: Guest) -> Bool {
@@ -258,7 +311,7 @@ extension [Problem] {
             mutes.problems(some, code, shown: 10, items: \.allItems, each: \.self) { count in
                 Problem(
                     code, .guests, "the same problem affects \(Wording.count(count, "more guest"))",
-                    remedy: "fix the listed ones first; pipamctl status then lists the next")
+                    remedies: [.fixListedFirst(action: some.last?.action)])
             }
         }
     }

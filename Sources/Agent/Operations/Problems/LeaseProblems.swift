@@ -2,7 +2,6 @@ import ClusterState
 import Inventory
 import Problems
 import Records
-import TerminalText
 import Zones
 
 /// Notices about addresses from dynamic updates that the operator's records contradict.
@@ -34,23 +33,14 @@ struct LeaseProblems {
     }
 
     private func notice(_ keyed: KeyedSet) -> Problem {
-        let (key, option) = (keyed.records.key, "--key \(keyed.keyName)")
+        let key = keyed.records.key
         let own = state.zones.statics.sets(at: key.owner)
         let answered = cover(of: key)?.presentations ?? []
         let written = keyed.records.presentations.first { !answered.contains($0) }
-        let remove = "pipamctl record remove \(key.owner.shellWord)"
-        let commands = own.map(\.key.type).filter { [.a, .aaaa, .cname].contains($0) }.map {
-            "\(remove) \($0)"
-        }
-        let other =
-            own.contains(where: \.isLeaseMark)
-            ? "to give the key all imported leases, run pipamctl zone import FILE --merge \(option)"
-            : "to keep yours, correct the client, and run \(remove) \(key.type) \(option)"
-        return Problem(
-            .updateCovered, .zone("\(state.zones.apex(of: key.owner) ?? .root)"),
-            "the update key \(keyed.keyName) wrote \(key) \(written ?? ""), but DNS answers only "
-                + "with your record, \(answered.first ?? "")",
-            remedy: "to publish the key's address, run \(commands.joined(separator: " && ")); "
-                + other)
+        return .updateCovered(
+            key, in: state.zones.apex(of: key.owner) ?? .root, updateKey: keyed.keyName,
+            data: (written ?? "", answered.first ?? ""),
+            ownTypes: own.map(\.key.type).filter { [.a, .aaaa, .cname].contains($0) },
+            isImportedLease: own.contains(where: \.isLeaseMark))
     }
 }

@@ -1,7 +1,6 @@
 import ClusterState
 import Inventory
 import Problems
-import TerminalText
 
 extension ReplicatedState {
     /// Problems in the hosts' networks, one for each kind.
@@ -38,22 +37,13 @@ extension ReplicatedState {
                 && entry.guest.addressProblem != .agentDisabled
         }
         return mutes.split(silent.map(\.guest.id).sorted(), .tokenMissing).map { ids in
-            Problem(
-                .tokenMissing, .guests,
-                "no address is known for \(label(of: ids)), since pipam "
-                    + "has no Proxmox API token to query guest agents",
-                items: ids.map(\.description))
+            .tokenMissing(for: ids, labels: label(of: ids))
         }
     }
 
     private var pendingProblems: [Problem] {
         let names = links.values.filter(\.hasPendingChanges).map(\.node).sorted()
-        return mutes.split(names, .networkNotApplied).map { names in
-            Problem(
-                .networkNotApplied, .host(names[0]),
-                "network changes made in Proxmox are not applied on "
-                    + names.joined(separator: ", "), items: names)
-        }
+        return mutes.split(names, .networkNotApplied).map(Problem.networkNotApplied)
     }
 
     private func problem(
@@ -61,23 +51,16 @@ extension ReplicatedState {
     ) -> Problem? {
         guard let (id, first) = drifts.min(by: { ($0.0, $0.1.interface) < ($1.0, $1.1.interface) })
         else { return nil }
-        return Problem(
-            .networkDrift, .guest(id.vmid),
-            "\(first.interface) of \(label(of: [id])): \(first.drift)"
-                + (drifts.count > 1 ? ", and \(drifts.count - 1) more" : ""),
-            remedy: "stop and start it in Proxmox; \(ProblemCode.networkDrift.remedy)",
-            items: Set(drifts.map(\.0)).sorted().map(\.description))
+        return .networkDrift(
+            of: "\(first.interface) of \(label(of: [id]))", "\(first.drift)",
+            others: drifts.count - 1, guests: Set(drifts.map(\.0)).sorted())
     }
 
     private var missingProblems: [Problem] {
         let missing = guests.values.filter(\.isMissing)
         guard let end = missing.compactMap(\.awaitedUntilSeconds).min() else { return [] }
         return mutes.split(missing.map(\.guest.id).sorted(), .guestsNotBack).map { ids in
-            Problem(
-                .guestsNotBack, .guests,
-                "Proxmox lacks \(Wording.count(ids.count, "guest")) of the restored backup: "
-                    + "\(label(of: ids)); names, addresses and claims are kept until "
-                    + UTCText.minute(end), items: ids.map(\.description))
+            .guestsNotBack(ids, labels: label(of: ids), untilSeconds: end)
         }
     }
 }

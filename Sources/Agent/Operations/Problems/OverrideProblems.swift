@@ -2,7 +2,6 @@ import ClusterState
 import Inventory
 import Problems
 import Records
-import TerminalText
 import Zones
 
 extension ReplicatedState {
@@ -34,13 +33,9 @@ extension ReplicatedState {
         guard let other = evidence.first, interface.doubt?.new != address,
             !evidence.contains(where: { $0.address.address == address })
         else { return nil }
-        return Problem(
-            .guestAddressContradicted, .guest(guest.id.vmid),
-            "\(label(of: [guest.id])) is set to \(address), but has \(other.address.address) on "
-                + "\(interface.key), according to \(other.origin.sentence)",
-            remedy:
-                "if that is right, run pipamctl guest unset \(guest.id.vmid) --address; if not, "
-                + "correct the address in the guest")
+        return .guestAddressContradicted(
+            guest, set: address, found: other.address.address, on: interface.key,
+            source: other.origin.sentence)
     }
 
     /// A notice for each running guest that lacks an alias which the operator has set. An edit
@@ -68,11 +63,7 @@ extension ReplicatedState {
                 $0.name == name && $0.text != entry.guest.overrides.name
             }
             guard let alias else { continue }
-            return Problem(
-                .guestAliasTaken, .guest(id.vmid),
-                "the alias \(name) is set for \(label(of: [id])), but \(holder) has that name",
-                remedy: "run pipamctl guest unset \(id.vmid) --alias \(alias.text.shellWord), or "
-                    + "take the name from the other")
+            return .guestAliasTaken(entry.guest, alias: alias.text, name: name, holder: holder)
         }
         return nil
     }
@@ -116,12 +107,9 @@ extension ReplicatedState {
         _ aliases: [String], of owner: String, item: String,
         to heir: (guest: GuestID, name: DomainName)
     ) -> Problem {
-        Problem(
-            .recordTargetMissing, .zone("\(zones.apex(of: heir.name) ?? .root)"),
-            "the aliases of \(owner) are not answered, since \(label(of: [heir.guest])) has "
-                + "its name \(heir.name)",
-            remedy: "to hand them over, run pipamctl guest set \(heir.guest) --replace"
-                + aliases.map { " --alias \($0.shellWord)" }.joined(),
-            items: [item])
+        Problem.aliasesLost(
+            aliases, of: owner, to: (heir.guest.vmid, label(of: [heir.guest])), name: heir.name,
+            in: zones.apex(of: heir.name) ?? .root
+        ).listing([item])
     }
 }

@@ -38,9 +38,7 @@ extension ProblemSurvey {
         let isEqual = Set(digests).count <= 1
         // A member that was not compared may be the one that differs.
         if !isEqual || digests.count == nodes.count {
-            let problem = Problem(
-                .statesDiffer, .agent, "the members' copies of the cluster's data differ")
-            parts.set(isEqual ? [] : [problem], of: .digests)
+            parts.set(isEqual ? [] : [.statesDiffer], of: .digests)
         }
         return ClusterStatusAnswer.DigestComparison(index: index, isEqual: isEqual, nodes: nodes)
     }

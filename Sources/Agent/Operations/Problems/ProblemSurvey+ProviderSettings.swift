@@ -37,10 +37,7 @@ extension ProblemSurvey {
                 .flatMap { PeerJSON.decode(ProviderDigests.self, $0) }?
                 .differences(from: own)
             guard let keys, !keys.isEmpty else { return nil }
-            return Problem(
-                .providersDiffer, .host(member.name),
-                "\(member.name) and the leader \(cluster.nodeName) differ in the settings "
-                    + keys.prefix(3).joined(separator: ", "))
+            return .providersDiffer(on: member.name, leader: cluster.nodeName, keys: keys)
         }.compactMap(\.self).sorted()
     }
 }

@@ -125,8 +125,7 @@ package struct ProblemSurvey: Sendable {
             await reconciler.probe()
         }
         guard let outcome else {
-            let message = "does not answer within \(Self.providerTimeoutSeconds) s"
-            return Problem(.providerFailing, subject, message)
+            return .providerSilent(reconciler.name, seconds: Self.providerTimeoutSeconds)
         }
         guard let report = outcome, report.failure?.kind != .cancelled else { return nil }
         if await isLeading {
@@ -152,7 +151,7 @@ package struct ProblemSurvey: Sendable {
         problems.append(SDNGatewayCheck.problem(listeningAt: parts.nameserver?.endpoints ?? []))
         let source = parts.source
         if !source.isOff, source.lastSuccessSeconds == nil, source.failure == nil {
-            problems.append(Problem(.apiNotReadYet, .agent, "the guests were not read yet"))
+            problems.append(.apiNotReadYet)
         }
         if let cluster {
             let (configuration, node) = (cluster.configuration, cluster.nodeName)
@@ -231,11 +230,7 @@ package struct ProblemSurvey: Sendable {
         }
         let unsigned = signing.results.current.sorted { $0.key < $1.key }.compactMap {
             apex, result in
-            result.problem.map { reason in
-                Problem(
-                    .zoneNotSigned, .zone("\(apex)"), "cannot be signed: \(reason)",
-                    remedy: "see pipamctl zone dnssec status \(apex)")
-            }
+            result.problem.map { Problem.zoneNotSigned(apex, reason: "\($0)") }
         }
         let current = parts.current
         parts.set(
@@ -260,10 +255,7 @@ package struct ProblemSurvey: Sendable {
             // This host may have become the leader meanwhile.
             if await isLeading { return [] }
             let known = parts.current.problems.problems(of: .relayed)
-            let silence = Problem(
-                .leaderSilent, .host(leader.name),
-                "the leader \(leader.name) did not answer in time, so its problems may be missing",
-                remedy: "run pipamctl status on \(leader.name)", absentHosts: [leader.name])
+            let silence = Problem.leaderSilent(leader.name)
             parts.set(known.filter { $0.code != .leaderSilent } + [silence], of: .relayed)
             return []
         }
@@ -294,18 +286,12 @@ extension StatusAnswer {
             return providers.filter {
                 ![.inStep, .behind, .paused].contains($0.state) || $0.conflicts > 0
             }
-            .map { provider in
-                Problem(
-                    .leaderProblem, .provider(provider.name),
-                    "\(provider.name) needs attention", remedy: "run pipamctl status on \(leader)")
-            }
+            .map { .providerNeedsAttention($0.name, leader: leader) }
         }
-        let unknown = problems.filter { Problem($0) == nil }.map { problem in
-            Problem(
-                .leaderProblem, .host(leader), "\(leader): \(problem.about): \(problem.message)",
-                remedy: problem.remedy, items: ["\(leader) \(problem.code ?? "") \(problem.about)"])
+        let unknown = problems.filter { Problem($0) == nil }.map {
+            Problem(unknown: $0, of: leader)
         }
         let all = problems.filter { $0.isMuted != true } + notices + (muted ?? [])
-        return all.compactMap(Problem.init).filter(\.code.isKnownToLeader) + unknown
+        return all.compactMap { Problem($0) }.filter(\.code.isKnownToLeader) + unknown
     }
 }

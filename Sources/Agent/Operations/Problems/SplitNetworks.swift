@@ -1,7 +1,6 @@
 import ClusterState
 import Inventory
 import Problems
-import TerminalText
 import Zones
 
 /// Notices about networks whose IPv4 and IPv6 prefixes a command has left in different domains.
@@ -44,16 +43,13 @@ struct SplitNetworks {
     private func notice(about pair: DualStack, _ guests: [GuestID]) -> Problem {
         let networks = NetworkResolver(state, file: file)
         let move = { (side: DualStack.Side, target: DualStack.Side) in
-            "to have both in \(target.domain.undotted), run "
-                + "\(networks.setCommand(for: side.pool)) --domain \(target.domain.undotted)"
+            Remedy.moveNames(to: target.domain, by: networks.setCommand(for: side.pool))
         }
         let moves = [move(pair.ipv6, pair.ipv4), move(pair.ipv4, pair.ipv6)]
-        let verb = guests.count == 1 ? "has" : "have"
-        return Problem(
-            .networkSplit, .agent,
-            "\(Wording.count(guests.count, "guest")) in \(pair.ipv4.pool) and \(pair.ipv6.pool) "
-                + "\(verb) A records in \(pair.ipv4.domain.undotted), "
-                + "but AAAA records in \(pair.ipv6.domain.undotted): \(state.label(of: guests))",
-            remedy: (isFromCommand(pair.ipv4) ? moves : moves.reversed()).joined(separator: "; "))
+        return .networkSplit(
+            count: guests.count, labels: state.label(of: guests),
+            networks: "\(pair.ipv4.pool) and \(pair.ipv6.pool)",
+            domains: (pair.ipv4.domain, pair.ipv6.domain),
+            remedies: isFromCommand(pair.ipv4) ? moves : moves.reversed())
     }
 }

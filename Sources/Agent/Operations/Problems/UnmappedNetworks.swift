@@ -36,29 +36,31 @@ struct UnmappedNetworks {
             let advice = NamingAdvice(for: network, as: name, in: state, file: file)
             let verb = members.count == 1 ? "has" : "have"
             let lack = members.contains { state.hasName($0.guest) } ? "A record" : "name"
+            let labels = state.label(of: members.map(\.guest))
             notices.append(
                 Problem(
                     .networkUnmapped, .guests,
-                    "\(Wording.count(members.count, "running guest")) in \(pool) \(verb) no "
-                        + "\(lack), since that network has no domain: "
-                        + state.label(of: members.map(\.guest)),
-                    remedy: advice.remedy,
-                    action: advice.action,
-                    items: members.map(\.guest.description)))
+                    """
+                    \(Wording.count(members.count, "running guest")) in \(pool) \(verb) no \
+                    \(lack), since that network has no domain: \(labels)
+                    """,
+                    remedies: advice.remedies, items: members.map(\.guest.description),
+                    namesAllItems: members.count <= ReplicatedState.labelledGuests))
         }
         guard pools.count > Self.shownNetworks else { return notices }
         let rest = Wording.count(pools.count - Self.shownNetworks, "more network")
         let items = pools.dropFirst(Self.shownNetworks).flatMap(\.value).map(\.guest.description)
-        let message = "guests in \(rest) have no name"
-        return notices + [Problem(.networkUnmapped, .guests, message, items: items.sorted())]
+        return notices + [
+            Problem(
+                .networkUnmapped, .guests, "guests in \(rest) have no name",
+                remedies: [.fixListedFirst()], items: items.sorted())
+        ]
     }
 }
 
 /// How to give the guests of a network names, or leave them out.
 struct NamingAdvice {
-    let remedy: String
-    /// The same for the page; `nil` if only the file can change the network.
-    private(set) var action: Problem.Action?
+    let remedies: [Remedy]
 
     /// - `found`: the network as a guest shows it.
     /// - `name`: what to call it, if nobody has said anything of it.
@@ -73,26 +75,29 @@ struct NamingAdvice {
         let domain = proposed ?? "DOMAIN"
         let canAmend = state.rules.amendsNetworks && known?.command?.network.isAmendment != false
         guard state.rules.addsNetworks, known == nil || known?.source == .command || canAmend else {
-            remedy =
-                "in \(file.path), add \"\(prefix)\" to networks in "
-                + "[mapping.\"\(domain)\"] to name them, or to skip_cidrs to leave them out"
+            remedies = [
+                """
+                in \(file.path), add \"\(prefix)\" to networks in [mapping.\"\(domain)\"] to name \
+                them, or to skip_cidrs to leave them out
+                """
+            ]
             return
         }
-        let routing =
-            found.routingDomain == .global ? "" : " --routing-domain \(found.routingDomain)"
+        let routing = found.routingDomain.option
         // Declaring the network would also change where claims without a network go.
-        let command =
+        let command: ShellCommand =
             known?.setCommand
             ?? (canAmend
                 ? networks.setCommand(for: found.pool)
-                : "pipamctl network add \(name) \(prefix)\(routing)")
-        remedy =
-            "to name them, run \(command) --domain \(domain); to leave them out, run "
-            + "\(command) --no-names"
-        action = .nameNetwork(
+                : "pipamctl network add \(name) \(prefix) \(words: routing)")
+        let action = Problem.Action.nameNetwork(
             Problem.ProposedNetwork(
                 name: known?.handle ?? name, prefix: "\(prefix)",
                 routingDomain: found.routingDomain.name, domain: proposed))
+        remedies = [
+            Remedy("to name them, run `\(command) --domain \(domain)`", action: action),
+            Remedy("to leave them out, run `\(command) --no-names`", action: action),
+        ]
     }
 }
 

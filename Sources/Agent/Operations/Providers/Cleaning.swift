@@ -75,6 +75,6 @@ struct Cleaning {
             return ReportedProblem(Problem(.providerZoneBlocked, subject, error: obstacle))
         }
         guard !request.dryRun else { return nil }
-        return zone.skippedProblem(at: provider, verb: "removed", command: "pipam clean")
+        return zone.skippedProblem(at: provider, verb: "removed", command: "`pipam clean`")
     }
 }

@@ -159,7 +159,8 @@ extension ReportedProblem {
     /// One entry that was left as it is at a provider; `reason` names the remedy.
     init(conflict reason: String, of entry: String, at provider: String) {
         self.init(
-            Problem(.providerConflict, .provider(provider), reason), about: "\(provider) \(entry)")
+            Problem(.providerConflict, .provider(provider), "\(verbatim: reason)"),
+            about: "\(provider) \(entry)")
     }
 }
 

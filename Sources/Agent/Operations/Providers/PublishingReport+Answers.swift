@@ -122,8 +122,14 @@ extension PublishingReport {
                     Problem(
                         .providerZoneUnapproved, subject,
                         "waits for its first approval: nothing was written",
-                        remedy: "see the plan, then run pipamctl plan apply or pipam reconcile "
-                            + "--approve"))
+                        remedies: [
+                            Remedy(
+                                """
+                                see the plan, then run `pipamctl plan apply` or `pipam reconcile \
+                                --approve`
+                                """,
+                                action: .approve)
+                        ]))
             }
         }
         let zoneless = withoutZone.sorted { $0.key < $1.key }.prefix(Self.shownWithoutZone)

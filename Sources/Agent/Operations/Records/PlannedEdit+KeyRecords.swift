@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import Inventory
+import Problems
 import Records
 import TerminalText
 import Zones
@@ -75,7 +76,8 @@ extension KeyedRemoval {
         guard isWhole ? steps(in: state).isEmpty : records.isEmpty else { return }
         throw .notFound(
             "key \(keyName) has no such record at \(place.name)",
-            remedy: "pipamctl record list --name \(place.name.shellWord) shows what there is")
+            remedy: commandHint(
+                "pipamctl record list --name \(place.name.shellWord) shows what there is"))
     }
 
     /// Warns if nothing but its mark is left of a lease.
@@ -85,8 +87,9 @@ extension KeyedRemoval {
         guard left.count == 1, left[0].isLeaseMark else { return nil }
         return RecordRemark(
             .warning,
-            "\(left[0].key) stays, and keeps other devices from the name; pipamctl record remove "
-                + "\(name.shellWord) --key \(keyName) removes it")
+            "\(left[0].key) stays, and keeps other devices from the name"
+                + commandHint(
+                    "; pipamctl record remove \(name.shellWord) --key \(keyName) removes it"))
     }
 
     /// The removals for a request's `keyRecords`. Throws if one of them is missing.

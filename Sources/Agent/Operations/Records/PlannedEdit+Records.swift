@@ -39,7 +39,8 @@ extension PlannedEdit<RecordChangeAnswer> {
             if review.errors.count == 1, case .aliasNotAlone = error.kind {
                 throw .invalid(
                     error.description,
-                    remedy: "use --replace to remove your records of the name that are in the way")
+                    remedy: commandHint(
+                        "use --replace to remove your records of the name that are in the way"))
             }
             throw .invalid(error.description, remedy: error.advice ?? "correct the record")
         }

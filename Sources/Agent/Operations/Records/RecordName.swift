@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import Inventory
+import Problems
 import Records
 import Zones
 
@@ -58,11 +59,15 @@ struct RecordName {
         }
         let zones = state.zones.zones.keys.filter { !$0.isReverse }
         let zone = state.mainDomain.flatMap(state.zones.apex) ?? zones.min()
-        guard name.labelCount == 1, let zone else {
-            return "pipamctl zone list shows them; pipamctl zone add makes one"
+        let general = commandHint("pipamctl zone list shows them; pipamctl zone add makes one")
+        // In "*.docker" and "_http._tcp.nas", only the last label is a name.
+        let names = name.labels.drop {
+            $0.first == UInt8(ascii: "*") || $0.first == UInt8(ascii: "_")
         }
+        guard names.count <= 1, name != .root, let zone else { return general }
         return name.labels.first.map(Array.init) == [apexMark]
-            ? "@ needs its zone: --zone \(zone)" : "write the whole name, such as \(name)\(zone)"
+            ? "@ needs its zone: --zone \(zone)"
+            : "write the whole name, such as \("\(name)\(zone)".shellWord)"
     }
 
     private static let apexMark = UInt8(ascii: "@")

@@ -91,7 +91,7 @@ struct RecordOperations: Sendable {
     /// The remedy for an unknown type, which may be a TTL or class copied from a zone file.
     private static func remedy(forType text: String) -> String {
         if WrittenNumber.seconds(text, limit: .max) != nil {
-            return "give the TTL with --ttl \(text)"
+            return commandHint("give the TTL with --ttl \(text)")
         }
         return text.uppercased() == "IN"
             ? "leave it out: every record is of class IN"
@@ -189,7 +189,8 @@ private enum ReplacedRecords {
             guard old != nil || present.contains(new) else {
                 throw .notFound(
                     "\(key) has no record \(words.joined(separator: " ")) of your own",
-                    remedy: "pipamctl record list --name \(key.owner) shows what there is")
+                    remedy: commandHint(
+                        "pipamctl record list --name \(key.owner) shows what there is"))
             }
             return present.filter { $0 != old }
         }

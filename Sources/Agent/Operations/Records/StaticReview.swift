@@ -122,7 +122,7 @@ extension StaticReview {
         guard let version, version != state.staticVersion else { return }
         throw .conflict(
             "the records have changed in the meantime, to version \(state.staticVersion)",
-            remedy: "review the changes again with --dry-run")
+            remedy: commandHint("review the changes again with --dry-run"))
     }
 
     /// Whether the command is to take names from guests. A dry run shows that they would lose them;
@@ -133,6 +133,6 @@ extension StaticReview {
         let sets = taken.isEmpty ? "" : " (\(taken.sample(10)))"
         throw .conflict(
             "guests have these names: \(guests.sample(10))\(sets)",
-            remedy: "use --replace to override the guest's record")
+            remedy: commandHint("use --replace to override the guest's record"))
     }
 }

@@ -3,7 +3,6 @@ import Control
 import Inventory
 import Problems
 import ResolverSetup
-import TerminalText
 
 /// What the leader remembers of its checks of one resolver. Times are seconds since 1970.
 struct ResolverCourse: Sendable {
@@ -61,16 +60,11 @@ struct ResolverCourse: Sendable {
         let causes = Dictionary(grouping: alarms, by: \.step.state).values.flatMap { alike in
             mutes.split(alike, .resolverFailing) { ["\(address) \($0.zone)"] }
         }
-        return causes.map { alike in
-            let (zones, step) = (alike.map(\.zone), alike[0].step)
-            return Problem(
-                .resolverFailing, .agent,
-                "names in \(zones.joined(separator: ", ")) fail at the resolver \(address): "
-                    + (step.message ?? ""),
-                remedy: (step.remedy ?? "")
-                    + "; if you no longer use it, run "
-                    + "pipamctl resolver unwatch \(address.shellWord)",
-                items: zones.map { "\(address) \($0)" })
+        return causes.map { alike -> Problem in
+            let step = alike[0].step
+            return .resolverFailing(
+                address, zones: alike.map(\.zone), cause: step.message ?? "",
+                remedies: step.remedies)
         }.sorted()
     }
 }

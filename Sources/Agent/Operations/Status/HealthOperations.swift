@@ -115,9 +115,7 @@ extension HealthAnswer {
     ///
     /// - `rest`: the result of the checks that are possible without one.
     package init(withoutAgent rest: HealthAnswer?) {
-        let stopped = Problem(
-            .agentStopped, .agent,
-            "not running: this host does not answer DNS and is out of its cluster")
+        let stopped = Problem.agentStopped
         let check = Check(stopped.checkName, [stopped], well: nil)
         self.init(
             isHealthy: false, checks: [check].compactMap(\.self) + (rest?.checks ?? []),

@@ -55,7 +55,7 @@ struct ZoneEditOperations: Sendable {
         guard state.zones.zones[apex] == nil else {
             throw .conflict(
                 "there is a zone \(apex) already",
-                remedy: "choose another name; pipamctl zone list shows the zones")
+                remedy: "choose another name" + commandHint("; pipamctl zone list shows the zones"))
         }
         zone.endsAtSeconds = request.days.map { state.clockSeconds + UInt64($0) * 86_400 }
         let review = StaticReview([:], in: apex, scope: .init(newApex: apex), state)
@@ -86,7 +86,7 @@ struct ZoneEditOperations: Sendable {
         guard sets.isEmpty || request.withRecords || request.dryRun else {
             throw .conflict(
                 "\(apex) has \(Wording.count(sets.count, "record set")) of your own",
-                remedy: "add --with-records to remove them too")
+                remedy: commandHint("add --with-records to remove them too"))
         }
         let changes = sets.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some(nil) }
         let scope = ZoneAudit.Scope(

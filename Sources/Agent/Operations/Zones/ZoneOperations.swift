@@ -74,7 +74,8 @@ struct ZoneOperations: Sendable {
         _ name: String, in state: ReplicatedState
     ) throws(ControlError) -> Zone {
         guard let apex = DomainName(name), let zone = state.zones.zones[apex] else {
-            throw .notFound("there is no zone \(name)", remedy: "pipamctl zone list shows them")
+            throw .notFound(
+                "there is no zone \(name)", remedy: commandHint("pipamctl zone list shows them"))
         }
         return zone
     }

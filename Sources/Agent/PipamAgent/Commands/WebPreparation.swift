@@ -7,6 +7,7 @@ import Inventory
 import Logging
 import NodeEnrolment
 import OpenSSL
+import Problems
 import ServiceLifecycle
 import Threads
 import WebServing
@@ -176,7 +177,8 @@ package enum WebPreparation {
             access.authorityFile = "\(directory.path)/\(WebSettings.caName)"
         }
         access.isOnThisHost = proxmox.urls.isEmpty
-        access.unreachableRemedy = try? PVEProxySettings.current().remedy(forBarred: access.urls)
+        let remedy = try? PVEProxySettings.current().remedy(forBarred: access.urls)
+        access.unreachableRemedy = remedy.map { [$0].line }
         return access
     }
 

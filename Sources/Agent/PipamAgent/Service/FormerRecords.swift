@@ -73,12 +73,6 @@ struct FormerRecords {
         let names = lines.prefix(3).map {
             String(decoding: $0.prefix { $0 != UInt8(ascii: " ") }, as: UTF8.self)
         }
-        let problem = Problem(
-            .recordsLeftBehind, .file(path),
-            "before it joined this cluster, this host had \(Wording.count(lines.count, "record")) "
-                + "of your own, such as \(names.joined(separator: ", "))",
-            remedy: "import those that you need, with pipamctl zone import \(path) --zone "
-                + "ZONE for each zone; then run rm \(path)")
-        return (path, problem)
+        return (path, .recordsLeftBehind(count: lines.count, examples: names, path: path))
     }
 }

@@ -52,12 +52,9 @@ struct UnitWatch {
             if Self.hasJob(unit) {
                 problems[name] = former[name]
             } else if unit["ActiveState"] != "active", shouldRun(name, unit, among: units) {
-                let isMasked = unit["LoadState"] == "masked"
-                let verb = unit["UnitFileState"] == "disabled" ? "enable --now" : "restart"
-                problems[name] = Problem(
-                    .unitDown, .file(name), "\(name) does not run, so \(purpose)",
-                    remedy: "run " + (isMasked ? "systemctl unmask \(name) && " : "")
-                        + "systemctl \(verb) \(name); journalctl -u \(name) says why it stopped")
+                problems[name] = .unitDown(
+                    name, effect: purpose, isMasked: unit["LoadState"] == "masked",
+                    isDisabled: unit["UnitFileState"] == "disabled")
             }
         }
         return problems

@@ -104,7 +104,7 @@ extension AppliedStep {
         case .edit(.forget(let ids)): ids.compactMap { item(origin, gone: $0) }
         case .edit, .editRecords, .hideGuest, .configure, .settleSettings, .changeNetwork,
             .importZone, .removeZone, .reverseZone:
-            editSteps.compactMap { $0.item(origin) } + settingItems(origin)
+            editItems(origin) + settingItems(origin)
         case .approve, .releaseBrake, .pausePublishing, .restoreState, .allowReplacement,
             .raiseLevel, .turnClockBack:
             [clusterItem(origin)].compactMap(\.self)
@@ -125,6 +125,14 @@ extension AppliedStep {
             .forgetProvider,
             .reportLinks, .reportDevices, .reportResolver, .provisionRecord, .stageBackup:
             []
+        }
+    }
+
+    private func editItems(_ origin: HistoryItem.Origin) -> [HistoryItem] {
+        editSteps.compactMap { step in
+            var item = step.item(origin)
+            item?.guestName = step.editedGuest.flatMap { editedGuestNames[$0.vmid] }
+            return item
         }
     }
 

@@ -47,6 +47,8 @@ package struct AppliedStep: Sendable {
     private(set) var unpublished: UnpublishedState?
     /// The sets of an update that are kept but not published, in words.
     private(set) var covered: [RecordSetKey: [String]] = [:]
+    /// The names of the guests that an edit changed, keyed by VMID.
+    private(set) var editedGuestNames: [UInt32: String] = [:]
     /// The guests that were reported, after the command.
     private(set) var guests: [GuestID: CommandContext.Past] = [:]
 
@@ -76,6 +78,9 @@ package struct AppliedStep: Sendable {
         }
         unpublished = context.unpublished.map { UnpublishedState(state, since: $0) }
         covered = update?.coveredSets(in: state) ?? [:]
+        for id in editSteps.compactMap(\.editedGuest) {
+            editedGuestNames[id.vmid] = state.guests[id]?.guest.name
+        }
         if case .reportGuests(let reports) = command.body {
             for id in reports.map(\.guest.id) + context.guests.keys {
                 guests[id] = state.guests[id].map(CommandContext.Past.init)

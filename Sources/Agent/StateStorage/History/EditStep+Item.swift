@@ -5,6 +5,14 @@ import Records
 import Zones
 
 extension EditStep {
+    /// The guest whose names, addresses or hiding the step changes.
+    var editedGuest: GuestID? {
+        switch self {
+        case .overrides(let id, _, _), .hiding(let id, _, _): id
+        default: nil
+        }
+    }
+
     /// The step for the history; `nil` where the changes of zones and settings tell of it.
     func item(_ origin: HistoryItem.Origin) -> HistoryItem? {
         switch self {

@@ -62,6 +62,7 @@ enum HistoryLine {
             ",\"cause\":": item.cause, ",\"comment\":": item.comment,
             ",\"kind\":": item.kind.rawValue, ",\"subject\":": item.subject,
             ",\"zone\":": item.zone, ",\"name\":": item.name, ",\"address\":": item.address,
+            ",\"guest_name\":": item.guestName,
         ]
         for case (let name, let text?) in texts {
             json.raw(name)

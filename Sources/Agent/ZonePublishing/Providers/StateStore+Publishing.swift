@@ -1,6 +1,7 @@
 import AgentStatus
 import ClusterState
 import Planning
+import Problems
 import StateStorage
 import Threads
 
@@ -24,7 +25,9 @@ extension StateStore {
             throw ProviderError(.cancelled, reason: "another node leads now")
         }
         if !request.isClean, read({ $0.isPublishingPaused }) {
-            throw ProviderError("publishing is paused", remedy: "pipamctl publish resume")
+            throw ProviderError(
+                .permanent, reason: "publishing is paused",
+                remedies: ProblemCode.publishingPaused.remedies)
         }
     }
 

@@ -1,6 +1,7 @@
 import ClusterState
 import Inventory
 package import Logging
+import Problems
 import ServiceLifecycle
 import Signing
 package import StateStorage
@@ -242,15 +243,19 @@ extension KeyPlan {
     /// What a person has to do before a key change can continue; `nil` if nothing.
     fileprivate func task(in apex: DomainName) -> String? {
         for wait in waits {
-            if case .parent(let tag) = wait { return Self.parentTask(of: tag, in: apex) }
+            if case .parent(let tag) = wait {
+                return Self.parentTask(of: tag, in: apex).description
+            }
         }
         return nil
     }
 
     /// Explains how to make a new key known to the parent zone.
-    static func parentTask(of tag: UInt16, in apex: DomainName) -> String {
-        "give the DS record of key \(tag) to the parent zone, then run "
-            + "pipamctl zone dnssec ds-seen \(apex) \(tag)"
+    static func parentTask(of tag: UInt16, in apex: DomainName) -> Phrase {
+        """
+        give the DS record of key \(tag) to the parent zone, then run `pipamctl zone dnssec \
+        ds-seen \(apex) \(tag)`
+        """
     }
 }
 

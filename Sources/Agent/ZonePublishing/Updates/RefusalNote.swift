@@ -1,4 +1,6 @@
+import AgentStatus
 import ClusterState
+import Control
 import Inventory
 import Nameserver
 import Problems
@@ -20,6 +22,8 @@ struct RefusalNote: Codable, Sendable {
     let sender: String
     let text: String
     let remedy: String
+    /// The same remedy with its commands marked. Hosts before 0.7.0 send none.
+    var steps: [ProblemSentence]?
     var zone: String?
     /// For an update, the digest of the key's rights; for a signature, empty. `nil` without a key.
     let rights: String?
@@ -46,52 +50,60 @@ struct RefusalNote: Codable, Sendable {
     /// The notice for notes of one topic.
     static func problem(_ notes: [Self]) -> Problem? {
         guard let note = notes.first else { return nil }
-        return Problem(
-            note.topic.cause == nil ? .updateRefused : .signatureRefused,
-            note.zone.map { .zone($0) } ?? .agent, notes.map(\.text).joined(separator: "; "),
-            remedy: note.remedy, items: [note.topic.key ?? "unknown-keys"])
+        let text = notes.map(\.text).joined(separator: "; ")
+        let isUpdate = note.topic.cause == nil
+        let steps = note.steps?.map { Phrase($0) } ?? ["\(unstructured: note.remedy)"]
+        var problem = Problem(
+            isUpdate ? .updateRefused : .signatureRefused, note.zone.map { .zone($0) } ?? .agent,
+            // The note of a signature begins with a host's name.
+            isUpdate ? "\(prose: text)" : "\(text)", remedies: [Remedy(steps: steps)],
+            items: [note.topic.key ?? "unknown-keys"])
+        problem.remedy = note.remedy
+        return problem
     }
 }
 
 extension RefusalNote {
-    init(_ reason: String, remedy: String, key: UpdateKey, from: IPAddress?, in zone: DomainName?) {
+    init(_ reason: String, remedy: Remedy, key: UpdateKey, from: IPAddress?, in zone: DomainName?) {
         let sender = Self.word(from)
         self.init(
             topic: Topic(key: key.name, cause: nil), key: key.name, sender: sender,
             text: "an update from \(sender) with the key \(key.name) was refused: \(reason)",
-            remedy: remedy, zone: zone?.description, rights: key.rightsDigest)
+            remedy: [remedy].line, steps: remedy.steps.map { ProblemSentence($0.sentence()) },
+            zone: zone?.description, rights: key.rightsDigest)
     }
 
     /// Words a refused signature. No remedy has a name that the sender could choose.
     init(_ failure: SignatureFailure, host: String) {
         let (key, sender) = (Self.word(failure.key), Self.word(failure.sender))
-        let source =
+        let source: Phrase =
             failure.isConfigured
-            ? "[nameserver.keys.\(key)]" : "the output of pipamctl key set \(key)"
+            ? "[nameserver.keys.\(key)]" : "the output of `pipamctl key set \(key)`"
         let reason: String
-        var remedy = "if the sender is yours, "
+        let advice: Phrase
         switch failure.cause {
         case .unknownKey:
             reason = "the key is unknown"
-            remedy += "give it one of the keys in pipamctl key list"
+            advice = "give it one of the keys in `pipamctl key list`"
         case .removedKey:
             reason = "the key is unknown, since it was removed"
-            remedy += "switch its updates off, or give it a new key in place of \(key)"
+            advice = "switch its updates off, or give it a new key in place of \(key)"
         case .algorithm:
             reason = "the algorithm \(Self.word(failure.algorithm)) is wrong"
             let right = failure.isConfigured ? "" : " to \(UpdateKey.algorithm),"
-            remedy += "set its algorithm\(right) as in \(source)"
+            advice = "set its algorithm\(right) as in \(source)"
         case .secret:
             reason = "the secret is wrong or old"
-            remedy += "give it the secret in \(source)"
+            advice = "give it the secret in \(source)"
         case .clock:
             let span = Wording.span(seconds: failure.aheadSeconds.magnitude)
             reason = "its clock is \(span) \(failure.aheadSeconds < 0 ? "behind" : "ahead")"
-            remedy += "set the time by NTP on the client of \(key), and on the host"
+            advice = "set the time by NTP on the client of \(key), and on the host"
         case .truncation:
             reason = "it is truncated"
-            remedy += "let it send whole signatures with \(key)"
+            advice = "let it send whole signatures with \(key)"
         }
+        let remedy: Phrase = "if the sender is yours, \(advice)"
         let isGranted =
             !failure.isConfigured && ![.unknownKey, .removedKey].contains(failure.cause)
         self.init(
@@ -99,7 +111,8 @@ extension RefusalNote {
                 key: failure.cause == .unknownKey ? nil : key, cause: failure.cause.rawValue),
             key: key, sender: sender,
             text: "\(host) refused a signature from \(sender) with the key \"\(key)\": \(reason)",
-            remedy: remedy, rights: isGranted ? "" : nil)
+            remedy: remedy.description, steps: [ProblemSentence(remedy.sentence())],
+            rights: isGranted ? "" : nil)
     }
 
     static func word(_ sender: IPAddress?) -> String { sender?.description ?? "a client" }

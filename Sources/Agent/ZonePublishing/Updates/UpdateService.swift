@@ -3,6 +3,7 @@ import ClusterState
 import DNSWire
 import Inventory
 package import Nameserver
+import Problems
 import Records
 import ServiceLifecycle
 import StateStorage
@@ -68,7 +69,8 @@ package struct UpdateService: Service {
     {
         let notes = await stateStore.read { state -> [RefusalNote] in
             guard let key = state.updateKeys[job.keyName] else { return [] }
-            var (reason, remedy) = ("the message is malformed", "correct the client")
+            var reason = "the message is malformed"
+            var remedy: Remedy = "correct the client"
             if let (update, why) = refused {
                 (reason, remedy) = ("\(why)", update.remedy(for: why, with: key, in: state))
             }

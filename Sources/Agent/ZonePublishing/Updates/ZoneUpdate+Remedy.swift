@@ -1,5 +1,6 @@
 import ClusterState
 import Inventory
+import Problems
 import Records
 import Zones
 
@@ -9,30 +10,38 @@ extension ZoneUpdate {
 
     /// What to do about the update's refusal: a command that adds the missing rights, if the update
     /// would pass with them.
-    func remedy(for refusal: Refusal, with key: UpdateKey, in state: ReplicatedState) -> String {
+    func remedy(for refusal: Refusal, with key: UpdateKey, in state: ReplicatedState) -> Remedy {
         switch refusal {
         case .noSuchZone, .outsideZone:
-            return "correct the client's zones; pipamctl zone list shows those that exist"
+            return Remedy(
+                "correct the client's zones", "`pipamctl zone list` shows those that exist")
         case .beyondRights(.setQuota), .beyondRights(.dataQuota):
-            return "remove the key's records that are not needed; pipamctl record list shows them"
+            return Remedy(
+                "remove the key's records that are not needed", "`pipamctl record list` shows them")
         default: break
         }
         var renewed = key
         renewed.allowsHashLabels = !key.apexPrefixes.isEmpty
         if renewed != key, state.objection(to: self, with: renewed) == nil {
-            return (state.rules.grantsHashLabels ? "" : "upgrade every member, then ")
-                + "allow this with: pipamctl key set \(key.name) --add --for \(key.client)"
+            let allow: Remedy =
+                "allow this with: `pipamctl key set \(key.name) --add --for \(key.client)`"
+            return state.rules.grantsHashLabels
+                ? allow : allow.prefixed("upgrade every member, then ")
         }
         let wider = widening(key, in: state)
         guard wider != key, state.objection(to: self, with: wider) == nil else {
-            return "correct the client; no further zone, network or type would let this update pass"
+            return Remedy(
+                "correct the client", "no further zone, network or type would let this update pass")
         }
-        let options =
-            wider.subtrees.dropFirst(key.subtrees.count).map { " --zone \($0.undotted)" }
-            + wider.networks.dropFirst(key.networks.count).map { " --network \($0)" }
-            + wider.types.dropFirst(key.types.count).map { " --type \($0)" }
-        return "correct the client, or allow this with: pipamctl key set \(key.name) --add"
-            + options.joined()
+        var options = wider.subtrees.dropFirst(key.subtrees.count).flatMap {
+            ["--zone", $0.undotted]
+        }
+        options += wider.networks.dropFirst(key.networks.count).flatMap { ["--network", "\($0)"] }
+        options += wider.types.dropFirst(key.types.count).flatMap { ["--type", "\($0)"] }
+        return """
+            correct the client, or allow this with: `pipamctl key set \(key.name) --add \
+            \(words: options)`
+            """
     }
 
     /// The key with the rights that the update lacks at the end of its lists.

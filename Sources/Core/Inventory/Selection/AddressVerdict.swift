@@ -85,8 +85,21 @@ package enum Withholding: Hashable, Sendable {
 }
 
 extension Withholding: CustomStringConvertible {
-    package var description: String {
-        addressText ?? guestText ?? nameText
+    package var description: String { plainText + commandHint }
+
+    /// The reason without any command, for the page.
+    package var plainText: String { addressText ?? guestText ?? nameText }
+
+    /// The end of the description, which names a command.
+    private var commandHint: String {
+        switch self {
+        case .overridden: " with pipamctl guest set"
+        case .reverseNameKept: ", or free it with pipamctl address release"
+        case .hidden: "; pipamctl guest unhide shows it again"
+        case .staticName: "; pipamctl record remove frees the name"
+        case .braked: "; pipamctl plan apply --force lets it change"
+        default: ""
+        }
     }
 
     private var addressText: String? {
@@ -102,7 +115,7 @@ extension Withholding: CustomStringConvertible {
         case .notPrimary(let mac): "the notes name \(mac) as primary_mac"
         case .notInUse: "configured, but not seen in use on the guest"
         case .givenUp: "configured, but the guest was seen to use another address instead"
-        case .overridden(let address): "\(address) was set in its place with pipamctl guest set"
+        case .overridden(let address): "\(address) was set in its place"
         case .notReported: "seen by its host, but the guest does not report it"
         case .virtualRouter(let mac):
             "address of the virtual router \(mac); give its guests a service name"
@@ -117,8 +130,7 @@ extension Withholding: CustomStringConvertible {
         case .seenOnSeveralGuests: "in use on several guests; give them a service name"
         case .addressHeld(let guest): "guest \(guest) has this address"
         case .reverseNameKept(let mac):
-            "no reverse name, since the address is claimed for \(mac); give the guest another "
-                + "one, or free it with pipamctl address release"
+            "no reverse name, since the address is claimed for \(mac); give the guest another one"
         case .noMapping: "its network has no domain"
         case .heardInVain(let address): "\(address) was heard on its port, and does not count"
         case .otherNICUnmapped:
@@ -146,7 +158,6 @@ extension Withholding: CustomStringConvertible {
             "it has \(count) addresses; only the first \(limit) are published"
         case .hidden(let comment):
             "hidden by the operator" + (comment.isEmpty ? "" : ": \(comment)")
-                + "; pipamctl guest unhide shows it again"
         case .noName(let synthetic):
             "it has no name (\"\(synthetic)\" is made up by Proxmox); set one in Proxmox"
         default: nil
@@ -166,7 +177,7 @@ extension Withholding: CustomStringConvertible {
             "\(name) was chosen by the guest, and \(zone) does not trust its pool or tags"
         case .reserved(let name): "\(name) is reserved"
         case .staticName(let name):
-            "\(name) has records of your own; pipamctl record remove frees the name"
+            "\(name) has records of your own"
         case .delegated(let name, let cut): "\(name) is under \(cut), which is delegated"
         case .staticZone(let name, let zone):
             "\(name) is in \(zone), which holds only your own records"
@@ -175,7 +186,7 @@ extension Withholding: CustomStringConvertible {
         case .aliasWithoutTarget: "the guest itself has no name that an alias could point at"
         case .braked(let name):
             "the brake keeps \(name) as it was, since too much of its zone would change within an "
-                + "hour; pipamctl plan apply --force lets it change"
+                + "hour"
         case .badSettings(let problem): "pipam block in the notes: \(problem)"
         default: ""
         }

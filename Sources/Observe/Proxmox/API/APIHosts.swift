@@ -1,4 +1,5 @@
 import HTTPClient
+import Problems
 import ProxmoxGuests
 
 /// The URLs of the API, and the errors and remedies for one that does not work.
@@ -6,7 +7,7 @@ struct APIHosts {
     /// The API's base URLs, in the order in which they are tried.
     let urls: [String]
     /// See `ProxmoxSettings.unreachableRemedy`.
-    var knownRemedy: String?
+    var knownRemedy: Remedy?
 
     /// Where Proxmox's API listens.
     private static let port = 8006
@@ -17,25 +18,26 @@ struct APIHosts {
     func unreachable(_ errors: [Int: HTTPError]) -> ProxmoxError {
         guard !errors.isEmpty else { return .unreachable(reason: "not asked") }
         let failures = errors.sorted { $0.key < $1.key }
-        var remedies: [String] = []
+        var remedies: [Remedy] = []
         for (index, error) in failures {
-            let remedy =
-                knownRemedy ?? portHint(for: index) ?? multicastHint(for: index)
-                ?? remedy(for: error)
-            if !remedy.isEmpty, !remedies.contains(remedy) { remedies.append(remedy) }
+            remedies += self.remedies(for: error, at: index).filter { !remedies.contains($0) }
         }
         let reason = failures.map(\.value.problem).joined(separator: "; ")
+        let cause = failures[0].value.cause
         return remedies.isEmpty
-            ? .unreachable(reason: reason)
-            : .unreachable(reason: reason, remedy: remedies.joined(separator: "; "))
+            ? .unreachable(reason: reason, cause: cause)
+            : .unreachable(reason: reason, cause: cause, remedies: remedies)
     }
 
-    /// Where nothing listens at Proxmox's own port, its service has stopped.
-    private func remedy(for error: HTTPError) -> String {
-        guard error.problem.contains("nothing listens at port \(Self.port) ") else {
-            return error.remedy
+    private func remedies(for error: HTTPError, at index: Int) -> [Remedy] {
+        if let knownRemedy { return [knownRemedy] }
+        if let hint = portHint(for: index) ?? multicastHint(for: index) {
+            return ["\(prose: hint)"]
         }
-        return "run systemctl restart pveproxy on the Proxmox host; \(error.remedy)"
+        let general = [Remedy](unstructured: error.remedy)
+        // Where nothing listens at Proxmox's own port, its service has stopped.
+        guard case .unreachable(_, _, _, closedPort: Self.port) = error else { return general }
+        return ["run `systemctl restart pveproxy` on the Proxmox host"] + general
     }
 
     /// The error if something other than Proxmox's API answered.
@@ -44,11 +46,12 @@ struct APIHosts {
         if (300...399).contains(response.status), let target = response.header("Location") {
             return .unreachable(
                 reason: "\(url) redirects to \(target.oneLine)",
-                remedy: "give the URL that it redirects to, without path")
+                remedies: ["give the URL that it redirects to, without path"])
         }
+        let advice = portHint(for: index) ?? "check host and port; Proxmox listens at \(Self.port)"
         return .unreachable(
             reason: "what answers at \(url) is not Proxmox's API (status \(response.status))",
-            remedy: portHint(for: index) ?? "check host and port; Proxmox listens at \(Self.port)")
+            remedies: ["\(prose: advice)"])
     }
 
     /// The remedy for a URL without a port; `nil` if it has one.

@@ -79,7 +79,8 @@ final class ProxmoxAPI: Sendable {
         hosts.urls.indices.compactMap { index in
             hosts.multicastHint(for: index).map { hint in
                 Problem(
-                    .apiCaution, .api, "\(hosts.urls[index]) has a name in .local", remedy: hint,
+                    .apiCaution, .api, "\(hosts.urls[index]) has a name in .local",
+                    remedies: ["\(prose: hint)"],
                     items: ["\(hosts.urls[index])"])
             }
         }
@@ -112,8 +113,11 @@ final class ProxmoxAPI: Sendable {
         case .untrusted(_, let reason, _) where settings.isCertificateFollowed:
             .unreachable(
                 reason: "its certificate is refused: \(reason)",
-                remedy: "pipam follows this host's certificate within seconds; if this stays, run "
-                    + "systemctl restart pveproxy pipam-files")
+                remedies: [
+                    Remedy(
+                        "pipam follows this host's certificate within seconds",
+                        "if this stays, run `systemctl restart pveproxy pipam-files`")
+                ])
         case .untrusted(_, let reason, let fingerprint):
             .untrusted(
                 reason: reason + (hosts.portHint(for: index).map { " (\($0))" } ?? ""),

@@ -45,7 +45,11 @@ struct TagAccess {
         return Problem(
             .apiCaution, .api,
             "everybody who may edit a guest can give it these trusted tags: \(names)",
-            remedy: "register them under Datacenter, Options, Registered Tags; setting them then "
-                + "needs Sys.Modify on /", items: open.map { "tag \($0)" })
+            remedies: [
+                Remedy(
+                    "register them under Datacenter, Options, Registered Tags",
+                    "setting them then needs Sys.Modify on /")
+            ],
+            items: open.map { "tag \($0)" }, namesAllItems: true)
     }
 }

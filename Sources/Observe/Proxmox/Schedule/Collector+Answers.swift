@@ -131,10 +131,7 @@ extension Collector {
         survey?.hasStatus = true
         if !new.isQuorate {
             cycle.problems.insert(
-                Problem(
-                    .proxmoxNoQuorum, .api,
-                    "Proxmox's cluster has no quorum, so no guest is removed",
-                    absentHosts: new.nodes.filter { !$0.value.isOnline }.keys.sorted()))
+                .proxmoxNoQuorum(offline: new.nodes.filter { !$0.value.isOnline }.keys.sorted()))
         }
         for (name, node) in new.nodes {
             guard cycle.scope.includesHosts || cycle.scope.contains(name) else { continue }
@@ -142,9 +139,7 @@ extension Collector {
                 // This also shows whether the node answers.
                 askInSurvey(.network(node: name))
             } else {
-                cycle.problems.insert(
-                    Problem(
-                        .proxmoxHostOffline, .host(name), "offline: its guests' state is unknown"))
+                cycle.problems.insert(.hostOffline(name))
             }
         }
         beginProofs()
@@ -211,10 +206,7 @@ extension Collector {
 
     /// Keeps a guest that exists but is not listed, and reports the problem.
     mutating func keep(_ place: GuestPlace, _ evidence: String) {
-        cycle.problems.insert(
-            Problem(
-                .guestNotListed, .guest(place.vmid),
-                "Proxmox does not list it, but \(evidence): it is kept"))
+        cycle.problems.insert(.guestNotListed(place.vmid, doubt: "but \(evidence)"))
     }
 
     // MARK: Helpers

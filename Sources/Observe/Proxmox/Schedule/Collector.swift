@@ -326,30 +326,24 @@ struct Collector {
     private mutating func endSurvey(isLate: Bool, _ collection: inout Collection) {
         survey?.problems.formUnion(cycle.problems)
         let touched = cycle.touched.filter { guests[$0]?.isCrowded == true }
-        collection.problems = cycle.problems.union(touched.map(Self.crowdedProblem)).sorted()
+        collection.problems = cycle.problems.union(touched.map(Problem.tooManyAddresses)).sorted()
         guard let survey, isLate || cycle.failure != nil || survey.calls.isEmpty else { return }
         collection.endsFullCollection = true
         if cycle.scope.includesHosts, cycle.failure == nil {
             collection.sdn = subnets.report(topology.sdn, seesAll: permissions?.seesSDN ?? false)
         }
-        let crowded = guests.filter(\.value.isCrowded).keys.map(Self.crowdedProblem)
+        let crowded = guests.filter(\.value.isCrowded).keys.map(Problem.tooManyAddresses)
         collection.problems = survey.problems.union(crowded).sorted()
         self.survey = nil
-    }
-
-    private static func crowdedProblem(_ vmid: UInt32) -> Problem {
-        Problem(
-            .guestTooLarge, .guest(vmid),
-            "it reports more than \(Bounds.guestAddresses) addresses; only the first are used",
-            // The same text for all guests, so that `pipamctl status` can show them in one line.
-            remedy: "see what its agent reports: qm agent VMID network-get-interfaces")
     }
 
     private var lateProblem: Problem {
         Problem(
             .apiCallFailed, .api,
-            "\(queue.guestCount) guests were not read within "
-                + "\(settings.cycleTimeout.components.seconds) s, "
-                + "and follow later")
+            """
+            \(queue.guestCount) guests were not read within \
+            \(settings.cycleTimeout.components.seconds) s, and follow later
+            """
+        )
     }
 }

@@ -44,7 +44,9 @@ struct MissingGuests {
                 Problem(
                     .tokenLacksPrivilege, .api,
                     "the token has lost \(lost): guests may be hidden, so none is removed",
-                    remedy: "grant the privilege again, or restart the agent to accept its absence")
+                    remedies: [
+                        "grant the privilege again, or restart the agent to accept its absence"
+                    ])
             ]
             return proofs
         }
@@ -66,10 +68,9 @@ struct MissingGuests {
 
     private static func unproven(_ id: GuestID, _ place: GuestPlace, isMember: Bool) -> Problem {
         let state = isMember ? "is offline" : "is not a member of the cluster any more"
-        return Problem(
-            .guestNotListed, .guest(id.vmid),
-            "Proxmox does not list it, and its last node \(place.node) \(state): it is kept",
-            remedy: "bring the node back, or remove the guest by hand if it is gone for good",
+        return .guestNotListed(
+            id.vmid, doubt: "and its last node \(place.node) \(state)",
+            remedies: ["bring the node back, or remove the guest by hand if it is gone for good"],
             absentHosts: isMember ? [place.node] : [])
     }
 

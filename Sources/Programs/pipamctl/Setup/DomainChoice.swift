@@ -17,7 +17,7 @@ struct DomainChoice {
             let use = await use(of: domain)
             let guess = SetupWarnings.about(domain: domain, on: host, isUsed: use?.proposal != nil)
             for warning in [use?.text.printableLines, guess].compactMap(\.self) {
-                StandardStreams.complain(warning)
+                SetupWarnings.show(warning)
             }
             guard let proposal = use?.proposal, questions.isAsked else { break }
             domain = try questions.domain(proposing: proposal)

@@ -13,12 +13,14 @@ enum FirewallAdvice {
         guard let status = try? await client.answer(to: StatusAPI.status()) else { return "" }
         let problems = (status.problems + (status.notices ?? [])).filter(isAbout)
         guard !problems.isEmpty else { return "" }
-        let commands = problems.flatMap {
-            $0.remedy.trimmingPrefix("run ").split(separator: " && ")
-        }
+        let steps = problems.flatMap { $0.explained.first?.remedies?.first?.steps ?? [] }
+        // An agent that has not restarted since an upgrade marks no commands.
+        let parts = steps.flatMap(\.parts)
+        let marked = parts.filter { $0.command != nil }
+        let commands = (marked.isEmpty ? parts : marked).map(\.text)
         return problems.map { "\n\($0.message.printable)." }.joined()
             + "\nSetup writes no rule. To add them, run:\n"
-            + commands.map { "  \(String($0).printable)\n" }.joined()
+            + commands.map { "  \($0.printable)\n" }.joined()
             + "If clients are in other networks, add those to --source.\n\n"
     }
 }

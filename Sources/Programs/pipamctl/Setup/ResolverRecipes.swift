@@ -16,7 +16,7 @@ struct ResolverRecipes {
         guard !wanted.isEmpty, let name = exact ?? (begun.count == 1 ? begun[0] : nil) else {
             throw .invalid(
                 "there is no recipe for \"\(text)\"",
-                remedy: "there are \(names.joined(separator: ", "))")
+                remedy: "choose one of \(names.joined(separator: ", "))")
         }
         return name
     }

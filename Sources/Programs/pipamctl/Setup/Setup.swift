@@ -295,7 +295,7 @@ struct Setup: AsyncParsableCommand {
         let decided: [CIDR]? = isFirst ? networks + found.map(\.network) : nil
         let listen = try questions.listen(settings, host, interfaces)
         if let warning = SetupWarnings.about(listen: listen.places ?? settings.listen, on: host) {
-            StandardStreams.complain(warning)
+            SetupWarnings.show(warning)
         }
         let listens = host.isProxmox ? try questions.listensToGuests(settings) : nil
         let more = host.isProxmox ? try questions.extendsListening(settings, listens: listens) : nil

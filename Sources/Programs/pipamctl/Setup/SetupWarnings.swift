@@ -1,7 +1,20 @@
 import Inventory
+import TerminalText
 
 /// Answers that setup accepts, although they will probably not work as expected.
 enum SetupWarnings {
+    /// Writes a warning to standard error, wrapped for a terminal. It has no command to paste.
+    static func show(_ warning: String) {
+        let text = TableLayout.fitting {
+            warning.split(separator: "\n").map { line in
+                let words = line.drop { $0 == " " }
+                return Prose.paragraph(
+                    String(words), indentation: line.count - words.count, hanging: 2)
+            }.joined()
+        }
+        StandardStreams.complain(String(text.dropLast()))
+    }
+
     /// The domains that common routers keep for the clients of their DHCP server.
     private static let routerDomains: Set = [
         "lan", "home", "localdomain", "fritz.box", "speedport.ip", "home.arpa",

@@ -2,6 +2,7 @@ import ForeignInventory
 import HTTPClient
 import Inventory
 import Planning
+import Problems
 
 /// The rows read from NetBox, for some guests or for all.
 struct NetBoxView: Sendable {
@@ -98,8 +99,10 @@ struct NetBoxReader: Sendable {
         }
         for field in [GuestMark.field, GuestMark.writtenField] where !names.contains(field) {
             throw ProviderError(
-                "NetBox has no custom field \(field), which marks the VMs that pipam manages",
-                remedy: "run pipam setup netbox to create it")
+                .permanent,
+                reason:
+                    "NetBox has no custom field \(field), which marks the VMs that pipam manages",
+                remedies: ["run `pipam setup netbox` to create it"])
         }
     }
 

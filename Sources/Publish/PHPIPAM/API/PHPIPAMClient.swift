@@ -1,6 +1,7 @@
 package import HTTPClient
 import Inventory
 package import Planning
+import Problems
 import ProviderHTTP
 import Synchronization
 
@@ -128,11 +129,20 @@ package final class PHPIPAMClient: Sendable {
             }
             return .refused(
                 ProviderError(
-                    "phpIPAM refuses pipam's login: \(answer.message)",
-                    remedy: "correct ipam.phpipam.user and its password, then systemctl restart "
-                        + "pipam; if an LDAP server or Active Directory checks the password, see "
-                        + "whether phpIPAM reaches it; pipam tries again after 15 minutes, since "
-                        + "phpIPAM locks out clients after repeated failures"))
+                    .permanent, reason: "phpIPAM refuses pipam's login: \(answer.message)",
+                    remedies: [
+                        """
+                        correct ipam.phpipam.user and its password, then `systemctl restart pipam`
+                        """,
+                        """
+                        if an LDAP server or Active Directory checks the password, see whether \
+                        phpIPAM reaches it
+                        """,
+                        """
+                        pipam tries again after 15 minutes, since phpIPAM locks out clients after \
+                        repeated failures
+                        """,
+                    ]))
         } catch {
             return .failed(error)
         }

@@ -53,6 +53,8 @@ package struct HistoryItem: Codable, Hashable, Sendable {
     package let address: String?
     /// The number of the guest that it concerns.
     package let guest: UInt32?
+    /// For an edit of a guest, its name in Proxmox at that time. Missing before 0.7.0.
+    package var guestName: String?
 
     package init(
         _ origin: Origin, _ kind: Kind, _ subject: String, from: [String] = [], to: [String] = [],

@@ -24,7 +24,7 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
     /// - Name: ProblemAction
     package struct Action: Codable, Hashable, Sendable {
         /// "name_network", "set_address", "rename", "hide", "approve", "review_plan",
-        /// "forget_missing" or "move_entry". Later versions add more.
+        /// "forget_missing", "move_entry" or "configure_resolver". Later versions add more.
         package let kind: String
         /// With "name_network": the network's name, or one that it could have.
         package var network: String?
@@ -38,24 +38,32 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
         package var address: String?
         /// The address to move that entry to.
         package var newAddress: String?
+        /// With "configure_resolver": the name of its recipe, if its program is known.
+        package var recipe: String?
 
         package init(kind: String) {
             self.kind = kind
         }
     }
 
-    /// A problem in plain words, with its best remedy alone.
+    /// A problem in plain words.
     /// - Name: ProblemExplanation
     package struct Explanation: Codable, Hashable, Sendable {
         /// What is wrong, as a sentence.
         package let summary: String
-        /// What to do, a sentence each.
+        /// The best remedy, a sentence each.
         package let advice: [String]
         /// The name or VMID of the guest that it is about.
         package let guest: String?
+        /// What to show below the summary, such as an error in its own words.
+        package var details: ProblemSentence?
+        /// Every remedy, the best first. Agents before 0.7.0 send none.
+        package var remedies: [ProblemRemedy]?
 
         package init(summary: String, advice: [String], guest: String?) {
-            (self.summary, self.advice, self.guest) = (summary, advice, guest)
+            self.summary = summary
+            self.advice = advice
+            self.guest = guest
         }
     }
 

@@ -20,6 +20,10 @@ private struct ErrorMessage: Encodable {
     let guestName: String?
     /// With `vmid`, what a claim of the address would have given that guest.
     let guestSettings: GuestNetworkSettings?
+    /// With the code "invalid", a name in the request that is not a legal host name.
+    var givenName: String?
+    /// With `given_name`, a legal name to use instead.
+    var proposedName: String?
 }
 
 extension ControlError {
@@ -42,7 +46,7 @@ extension ControlError {
     /// The code in the error's JSON.
     var code: Code {
         switch self {
-        case .invalid: .invalid
+        case .invalid, .illegalName: .invalid
         case .notPermitted: .notPermitted
         case .notFound: .notFound
         case .methodNotAllowed: .methodNotAllowed
@@ -78,10 +82,14 @@ extension ControlError {
         if case .gone(_, _, let index) = self { oldest = index }
         var conflict: AddressConflict?
         if case .addressConflict(_, _, let details) = self { conflict = details }
-        let message = ErrorMessage(
+        var message = ErrorMessage(
             code: code, error: problem, remedy: remedy, oldest: oldest,
             reason: conflict?.reason, holder: conflict?.holder, vmid: conflict?.vmid,
             guestName: conflict?.guestName, guestSettings: conflict?.guestSettings)
+        if case .illegalName(_, _, let given, let proposal) = self {
+            message.givenName = given
+            message.proposedName = proposal
+        }
         do {
             return try JSONText.encode(message)
         } catch {

@@ -1,4 +1,4 @@
-import Inventory
+package import Inventory
 import TerminalText
 
 extension ControlError {
@@ -13,7 +13,17 @@ extension ControlError {
         }
         let reason = Withholding.illegalName(
             name, suggestion: labels.isEmpty ? nil : labels.joined(separator: "."))
-        throw .invalid(
-            "\(reason)".printable, remedy: "use only letters, digits and hyphens in a name")
+        throw ControlError(unusableName: reason)
+    }
+
+    /// The error for a name that cannot be used, with a legal one if the reason suggests it.
+    package init(unusableName reason: Withholding) {
+        let problem = "\(reason)".printable
+        let remedy = "use only letters, digits and hyphens in a name"
+        if case .illegalName(let given, let proposal?) = reason {
+            self = .illegalName(problem, remedy: remedy, given: given, proposal: proposal)
+        } else {
+            self = .invalid(problem, remedy: remedy)
+        }
     }
 }

@@ -3,6 +3,8 @@
 package enum ControlError: Error, Hashable, Sendable {
     /// The request is not valid: status 400.
     case invalid(String, remedy: String)
+    /// A name in the request is not legal, but `proposal` would be: status 400.
+    case illegalName(String, remedy: String, given: String, proposal: String)
     /// The user may not use the socket or this operation: status 403, or the socket's mode.
     case notPermitted(String, remedy: String)
     /// What was asked for does not exist: status 404.
@@ -44,7 +46,7 @@ package enum ControlError: Error, Hashable, Sendable {
             .gone(let problem, let remedy, _), .unknownOutcome(let problem, let remedy),
             .tooLarge(let problem, let remedy), .unavailable(let problem, let remedy),
             .noAgent(let problem, let remedy), .cannotListen(let problem, let remedy),
-            .broken(let problem, let remedy):
+            .broken(let problem, let remedy), .illegalName(let problem, let remedy, _, _):
             (problem, remedy)
         }
     }

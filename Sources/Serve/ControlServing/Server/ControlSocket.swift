@@ -69,7 +69,7 @@ struct ControlSocket: ~Copyable {
         // Otherwise other users could replace our socket.
         guard status.mode & S_IWOTH == 0 || status.mode & S_ISVTX != 0 else {
             throw .cannotListen(
-                "everybody may write to \(directory)", remedy: "chmod o-w \(directory)")
+                "everybody may write to \(directory)", remedy: "run chmod o-w \(directory)")
         }
     }
 

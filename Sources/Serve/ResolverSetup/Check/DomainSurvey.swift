@@ -43,7 +43,8 @@ struct DomainSurvey {
             primary == "localhost" || primary == domain && BuiltInZones.around(domain) != nil
         let answered = inside.filter { !data($0).isEmpty }
         if let primary, !isBuiltIn {
-            return .names(lines(answered) + ["all that its name server \(primary) has"])
+            let rest = "any other name in \(domain) (now answered by \(primary))"
+            return .names(lines(answered) + [rest])
         }
         if answered.contains(where: differsFromRandomName) {
             let lines = lines(answered)

@@ -1,3 +1,4 @@
+import Problems
 import TerminalText
 
 extension ResolverCheckAnswer.Step {

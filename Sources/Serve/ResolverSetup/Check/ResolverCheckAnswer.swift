@@ -1,3 +1,5 @@
+package import Problems
+
 /// Whether resolvers know a guest, and which step between them and our zones fails. Printed by
 /// `pipamctl resolver check --json`.
 package struct ResolverCheckAnswer: Codable, Hashable, Sendable {
@@ -75,5 +77,11 @@ extension ResolverCheckAnswer {
         package let remedy: String?
         /// The zone that a resolver was asked about, with the dot at the end.
         package var zone: String?
+        /// A resolver's `remedy` as values, for the problem that the leader raises.
+        package var remedies: [Remedy] = []
+
+        private enum CodingKeys: CodingKey {
+            case role, name, server, question, state, message, remedy, zone
+        }
     }
 }

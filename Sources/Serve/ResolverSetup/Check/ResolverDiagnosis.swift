@@ -1,4 +1,5 @@
 import Control
+package import Problems
 
 /// Words the likely cause of a resolver's failure, and its remedy.
 struct ResolverDiagnosis {
@@ -20,8 +21,8 @@ struct ResolverDiagnosis {
             role: .resolver, name: findings.program.name, server: "\(server)",
             question: asked?.text ?? record, state: findings.state,
             message: isShutOut ? "Proxmox's firewall does not let it ask pipam" : message,
-            remedy: isShutOut ? "run " + opening.joined(separator: " && ") : remedy,
-            zone: findings.probe.zone.name)
+            remedy: remedies.isEmpty ? nil : remedies.line, zone: findings.probe.zone.name,
+            remedies: remedies)
     }
 
     private var message: String? {
@@ -66,61 +67,97 @@ struct ResolverDiagnosis {
         findings.deniedParent.map { "has cached that \($0) does not exist" }
     }
 
-    private var remedy: String? {
-        switch findings.state {
-        case .answers, .leftToOthers, .hidesOthers: nil
+    private var remedies: [Remedy] {
+        guard !isShutOut else { return ["run \(verbatim: opening.joined(separator: " && "))"] }
+        return switch findings.state {
+        case .answers, .leftToOthers, .hidesOthers: []
         case .silent:
-            "check that it runs, and that no firewall blocks its port \(server.port); if it "
-                + "answers other names, \(recipe)"
-        case .portClosed: "start it, or use another resolver"
-        case .unreachable: "see ip route get \(server.address)"
-        case .refused: "allow this host to query it: allow-query, access-control or the like"
-        case .missing, .remembersNothing: "wait, or restart it"
+            [
+                "check that it runs, and that no firewall blocks its port \(server.port)",
+                recipe.prefixed("if it answers other names, "),
+            ]
+        case .portClosed: ["start it, or use another resolver"]
+        case .unreachable: ["see `ip route get \(server.address)`"]
+        case .refused: ["allow this host to query it: allow-query, access-control or the like"]
+        case .missing, .remembersNothing: ["wait, or restart it"]
         case .different:
-            "remove its own record of that name; if it has none, wait for the TTL or restart it"
-        case .notForwarded: recipe + (rival.map { "; if it has that already, \($0)" } ?? "")
-        case .wildcard where findings.hasOurSOA: "remove its wildcard for \(zone)\(wildcardMove)"
+            [
+                "remove its own record of that name",
+                "if it has none, wait for the TTL or restart it",
+            ]
+        case .notForwarded:
+            [recipe, rival?.prefixed("if it has that already, ")].compactMap(\.self)
+        case .wildcard where findings.hasOurSOA: ["remove its wildcard for \(zone)\(wildcardMove)"]
         case .wildcard:
-            "forward the zone: \(recipe); if the wildcard is exactly *.\(zone), remove it"
-                + wildcardMove
-        case .unreliable: "remove the other server for that domain, such as conditional forwarding"
-        case .deniesParent, .notValidated: recipe
-        case .rebindingProtection: "\(recipe); if it asks another resolver, that needs its own too"
+            [
+                recipe.prefixed("forward the zone: "),
+                "if the wildcard is exactly *.\(zone), remove it\(wildcardMove)",
+            ]
+        case .unreliable:
+            ["remove the other server for that domain, such as conditional forwarding"]
+        case .deniesParent, .notValidated: [recipe]
+        case .rebindingProtection: [recipe, "if it asks another resolver, that needs its own too"]
         case .agentsUnreachable:
-            recipe + (mayHaveGivenUp ? ", and restart it (Unbound needs infra-keep-probing)" : "")
-                + "; if it has that already, open pipam's DNS port to it in Proxmox's firewall "
-                + "and in any between them, for UDP and TCP"
+            [
+                Remedy(steps: recipe.steps + restart, action: recipe.action),
+                """
+                if it has that already, open pipam's DNS port to it in Proxmox's firewall and in \
+                any between them, for UDP and TCP
+                """,
+            ]
         }
     }
 
-    private var recipe: String {
-        kind.map { "give it the configuration from pipamctl resolver \($0.rawValue)" }
-            ?? "give it its configuration, which pipamctl resolver lists"
+    private var recipe: Remedy { .configureResolver(kind) }
+
+    private var restart: [Phrase] {
+        mayHaveGivenUp
+            ? ["restart it with that configuration (Unbound needs infra-keep-probing)"] : []
     }
 
-    private var wildcardMove: String {
+    private var wildcardMove: Phrase {
         guard findings.probe.zone.hasWildcard != true, ForwardingPlan.isPlain(zone) else {
             return ""
         }
-        return " and run pipamctl record add '*.\(zone)' A "
-            + findings.wildcardAddresses.sorted().joined(separator: " ")
+        let addresses = findings.wildcardAddresses.sorted()
+        return " and run `pipamctl record add *.\(zone) A \(words: addresses)`"
     }
 
     /// What else in the resolver may keep the zone from the agents.
-    private var rival: String? {
-        let opnSense =
-            "a forward-zone for \(zone) goes first, such as OPNsense's Query Forwarding of its own "
-            + "domain: use pipamctl setup --domain \(OtherDomain.below(zone))"
-        return switch kind {
+    private var rival: Remedy? {
+        switch kind {
         case nil:
-            "it may keep \(zone) to itself, as OPNsense and AdGuard Home do with their own domain: "
-                + "use pipamctl setup --domain \(OtherDomain.apart(from: zone))"
-        case .unbound: opnSense
+            """
+            it may keep \(zone) to itself, as OPNsense and AdGuard Home do with their own domain: \
+            use `pipamctl setup --domain \(OtherDomain.apart(from: zone))`
+            """
+        case .unbound:
+            """
+            a forward-zone for \(zone) goes first, such as OPNsense's Query Forwarding of its own \
+            domain: use `pipamctl setup --domain \(OtherDomain.below(zone))`
+            """
         case .piHole:
-            "take \(zone) out of conditional forwarding; Pi-hole's own domain needs "
-                + "dns.domain.local false"
+            Remedy(
+                "take \(zone) out of conditional forwarding",
+                "Pi-hole's own domain needs dns.domain.local false")
         case .dnsmasq: "remove local=/\(zone)/ and any other server for that domain"
         default: nil
         }
+    }
+}
+
+extension Remedy {
+    /// How to make a resolver forward to pipam. `kind` is `nil` if its program is unknown.
+    package static func configureResolver(_ kind: ResolverKind?) -> Remedy {
+        let step: Phrase =
+            if let kind {
+                "give it the configuration from `pipamctl resolver \(kind.rawValue)`"
+            } else {
+                """
+                make it forward to pipam: run `pipamctl resolver`, and follow the steps for your \
+                resolver's program
+                """
+            }
+        return Remedy(step, action: .configureResolver(recipe: kind?.rawValue))
     }
 }

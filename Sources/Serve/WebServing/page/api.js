@@ -7,19 +7,16 @@ export class Failure extends Error {
   /**
    * @param {number} status
    * @param {{error?: string, remedy?: string, login_url?: string, login_port?: number,
-   *   own_host?: import('./proxmox.js').OwnHost}} body
+   *   own_host?: import('./proxmox.js').OwnHost, given_name?: string, proposed_name?: string}} body
    */
   constructor(status, body) {
     super(body.error || `the server answered with status ${status}`);
     this.status = status;
     this.remedy = body.remedy || '';
     this.login = proxmoxOrigin(body.login_url, body.login_port, body.own_host);
-  }
-
-  /** The name that was refused, with one that would do. */
-  get proposal() {
-    const found = /^"(.+)" is not a legal host name; "(.+)" would be$/.exec(this.message);
-    return found && { given: found[1], legal: found[2] };
+    const { given_name: given, proposed_name: legal } = body;
+    /** The name that was refused, with one that would do. */
+    this.proposal = given && legal ? { given, legal } : undefined;
   }
 
   get isCutOff() {

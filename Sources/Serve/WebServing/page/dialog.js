@@ -2,7 +2,7 @@
 
 import { Failure } from './api.js';
 import { button, element } from './dom.js';
-import { sentence, withoutCommands } from './words.js';
+import { sentence } from './words.js';
 
 /**
  * @typedef {Record<string, string>} Values
@@ -20,10 +20,8 @@ import { sentence, withoutCommands } from './words.js';
  */
 
 /** @param {Failure} failure */
-export function failureText({ message, remedy }) {
-  const parts = [withoutCommands(message) || message, withoutCommands(remedy)];
-  return sentence(parts.filter(Boolean).join('; '));
-}
+export const failureText = ({ message, remedy }) =>
+  sentence(remedy ? `${message}; ${remedy}` : message);
 
 let lastID = 0;
 

@@ -21,7 +21,7 @@ import { planView } from './views/plans.js';
 import { recordView } from './views/records.js';
 import { searchView } from './views/search.js';
 import { topologyView } from './views/topology.js';
-import { sentence, withoutCommands } from './words.js';
+import { sentence } from './words.js';
 
 /** @typedef {(place: import('./place.js').Place) => Promise<import('./dom.js').Part[]>} View */
 
@@ -89,7 +89,7 @@ function showFailure(failure) {
   if (failure.status === 401) session = null;
   if (!session) showFrame();
   // Whoever is not let in may need a command.
-  const remedy = session ? withoutCommands(failure.remedy) : failure.remedy;
+  const { remedy } = failure;
   const parts =
     failure.status === 401
       ? loginParts(failure)

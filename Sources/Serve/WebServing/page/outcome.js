@@ -1,13 +1,10 @@
 // What a change has answered. It stays until the user closes it, or goes elsewhere.
 
 import { button, buttons, byId, element, note, scrollBox } from './dom.js';
-import { sentence, withoutCommands } from './words.js';
+import { sentence } from './words.js';
 
-/** @param {string[]} warnings A finding stays, also if its advice is a command. */
-export const warningNotes = (warnings) =>
-  warnings
-    .map((text) => text.replace(/: [^:;]*pipamctl [^;]*/g, ''))
-    .map((text) => note(sentence(withoutCommands(text) || text), '', false));
+/** @param {string[]} warnings */
+export const warningNotes = (warnings) => warnings.map((text) => note(sentence(text), '', false));
 
 /** @type {Element | null} What had the focus before the outcome took it. */
 let opener = null;

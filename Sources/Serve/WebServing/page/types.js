@@ -91,7 +91,8 @@
  * @typedef {{after: number, until: number, time: number}} HistoryGap
  * @typedef {{index: number, time: number, host: string, user?: string, login?: string,
  *   cause: string, comment?: string, kind: string, subject: string, from: string[], to: string[],
- *   zone?: string, name?: string, address?: string, guest?: number}} HistoryItem
+ *   zone?: string, name?: string, address?: string, guest?: number,
+ *   guest_name?: string}} HistoryItem
  * @typedef {{index: number, hosts: HostSummary[]}} HostListAnswer
  * @typedef {{name: string, addresses: string[], guests: number, is_member: boolean,
  *   is_leader: boolean, state?: string}} HostSummary
@@ -128,9 +129,12 @@
  *   code?: string}} Pending
  * @typedef {{plans: ZonePlan[], settings?: HeldSettings, fingerprint?: number}} PlanAnswer
  * @typedef {{kind: string, network?: string, prefix?: string, routing_domain?: string,
- *   domain?: string, address?: string, new_address?: string}} ProblemAction
- * @typedef {{summary: string, advice: string[], guest?: string}} ProblemExplanation
+ *   domain?: string, address?: string, new_address?: string, recipe?: string}} ProblemAction
+ * @typedef {{summary: string, advice: string[], guest?: string, details?: ProblemSentence,
+ *   remedies?: ProblemRemedy[]}} ProblemExplanation
  * @typedef {{index: number, problems: ReportedProblem[], mutes: MutedCode[]}} ProblemListAnswer
+ * @typedef {{steps: ProblemSentence[], action?: ProblemAction}} ProblemRemedy
+ * @typedef {{parts: SentencePart[]}} ProblemSentence
  * @typedef {{guest?: number, host?: string, zone?: string, provider?: string, secondary?: string,
  *   file?: string}} ProblemSubject
  * @typedef {{targets: string[], labels: Record<string,string>}} PrometheusTarget
@@ -169,6 +173,7 @@
  * @typedef {{index: number, time: number, guests: GuestSummary[], addresses: AddressRow[],
  *   networks: NetworkSummary[], records: FoundRecord[], hosts?: HostSummary[], order?: string[],
  *   guest_count: number, is_cut: boolean}} SearchAnswer
+ * @typedef {{text: string, command?: string[], is_unbroken?: boolean}} SentencePart
  * @typedef {{index: number, size_octets: number, taken_at?: number}} SnapshotSize
  * @typedef {{name: string, state: string, last_success_at?: number, problem?: string,
  *   remedy?: string}} Source

@@ -3,22 +3,11 @@
 /** @param {string} name A name as DNS writes it. */
 export const undotted = (name) => name.replace(/\.$/, '');
 
-/** @param {string} text A phrase of the API's, in lower case. Commands and names stay so. */
+/** @param {string} text A phrase of the API's, in lower case. A name at its start stays so. */
 export function sentence(text) {
-  const isVerbatim = /^(pipam|qm |pct |systemctl|journalctl|\S*[._\d])/.test(text);
-  return isVerbatim ? text : text.charAt(0).toUpperCase() + text.slice(1);
+  const isName = /^(pipam|\S*[._\d])/.test(text);
+  return isName ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }
-
-/**
- * Leaves out the clauses that only help with pipamctl. Proxmox's commands have no button here.
- *
- * @param {string} text
- */
-export const withoutCommands = (text) =>
-  text
-    .split('; ')
-    .filter((clause) => !/(^|\s)(--[a-z]|pipamctl )/.test(clause.replace(/ qm [^,]*/, '')))
-    .join('; ');
 
 /**
  * @param {number} count

@@ -52,7 +52,11 @@ import Testing
         let link = code.section.map { title in
             "; more in [\(title)](#\(title.lowercased().replacing(" ", with: "-")))"
         }
-        return "| `\(code)` | \(check) | \(code.meaning) | \(code.remedy)\(link ?? "") |"
+        let steps = code.remedies.flatMap(\.steps).map { step in
+            step.parts.map { if case .command = $0 { "`\($0.text)`" } else { $0.text } }.joined()
+        }
+        let remedies = steps.joined(separator: "; ")
+        return "| `\(code)` | \(check) | \(code.meaning) | \(remedies)\(link ?? "") |"
     }
 
     private func expectTables(below head: String, in path: String, _ tables: [[String]]) throws {

@@ -35,13 +35,13 @@ def a_vm_has_two_minutes_to_start_its_guest_agent(lab):
 def a_vm_gets_a_guest_agent(lab):
     lab.proxmox.add_vm(lab.follower, 200, 'vm')
     problem = lab.see('guest_no_agent')
-    problem.type('qm set VMID --agent 1', lab.follower, VMID=200)
+    problem.type('qm set 200 --agent 1', lab.follower)
     lab.proxmox.restart_vm(200)
     problem.ends()
     skip_boot(lab.follower, 200)
     problem = lab.see('guest_agent_not_running')
     problem.says('start qemu-guest-agent')
-    problem.type('pipamctl guest hide VMID', lab.follower, VMID=200)
+    problem.type('pipamctl guest hide 200', lab.follower)
     problem.ends()
     lab.follower.run('pipamctl guest unhide 200')
     problem = lab.see('guest_agent_not_running')
@@ -59,7 +59,7 @@ def a_vm_gives_up_addresses(lab):
             vmid, f'10.0.5.{vmid}', *(f'10.{vmid}.{n // 200}.{n % 200 + 1}' for n in range(2000)))
     problem = lab.see('guest_too_large')
     for vmid, host in vms.items():
-        problem.type('qm agent VMID network-get-interfaces', host, VMID=vmid)
+        problem.on(host).type(f'qm agent {vmid} network-get-interfaces', host)
         lab.proxmox.start_guest_agent(vmid, f'10.0.5.{vmid}')
     problem.ends()
 
@@ -69,7 +69,7 @@ def a_guest_is_unlocked(lab):
     lab.proxmox.add_container(lab.follower, 220, 'restored', '10.0.5.220', lock='create')
     problem = lab.see('guest_locked')
     assert not any('action' in one for one in problem.problems.values()), 'no button ends a lock'
-    problem.type('pct unlock VMID', lab.follower, VMID=220)
+    problem.type('pct unlock 220', lab.follower)
     problem.ends()
     is_named(lab, 'restored', '10.0.5.220')
 
@@ -92,8 +92,7 @@ def a_guest_is_renamed(lab):
     lab.proxmox.set(222, hostname='web1')
     problem.ends()
     problem = lab.see('guest_name_taken')
-    problem.says('rename one of the two')
-    lab.proxmox.set(222, hostname='web-1')
+    problem.type('pipamctl guest set 222 --name NEW-NAME', lab.follower, **{'NEW-NAME': 'web-1'})
     problem.ends()
     is_named(lab, 'web-1', '10.0.5.222')
 

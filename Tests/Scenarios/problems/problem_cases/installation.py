@@ -28,6 +28,8 @@ def setup_is_run_for_the_first_time(lab):
     lab.proxmox.add_vm(lab.follower, 200, 'vm', agent='1')
     lab.proxmox.start_guest_agent(200, '10.0.5.200')
     problems = [lab.see('no_domain'), lab.see('token_missing')]
+    said = lab.leader.type('pipamctl status --exit-code', status=[2])
+    assert said.strip() == 'pipam is not set up yet. Run pipamctl setup', said
     problems[0].type('pipamctl setup', lab.follower, answers={
         'names [': DOMAIN, 'other networks': NETWORK})
     problems[1].type('pipamctl setup', lab.leader)

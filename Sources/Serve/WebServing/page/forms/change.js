@@ -5,7 +5,6 @@ import { ask } from '../dialog.js';
 import { button, element, scrollBox } from '../dom.js';
 import { report, warningNotes } from '../outcome.js';
 import { changeTable, stepTable } from '../parts/steps.js';
-import { withoutCommands } from '../words.js';
 
 /** @typedef {import('../types.js').EditAnswer} EditAnswer */
 /** @typedef {import('../types.js').RecordChangeAnswer | EditAnswer} Answer */
@@ -100,7 +99,7 @@ export async function changeOrReplace(path, request, done) {
     const preview = await send(path, { ...forced, dry_run: true }).catch(() => {
       throw error;
     });
-    const objection = withoutCommands(error.message);
+    const objection = error.message;
     // A network stands for its next address, which is the one that was shown.
     const place =
       path === '/v1/addresses/add' && 'address' in preview && { address: preview.address };

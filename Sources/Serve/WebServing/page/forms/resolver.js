@@ -5,11 +5,14 @@ import { ask, choice, field } from '../dialog.js';
 import { button, buttons, copy, element } from '../dom.js';
 import { change } from './change.js';
 
-/** @param {boolean} mayChange */
-export async function askToConnectResolver(mayChange) {
+/**
+ * @param {boolean} offersWatch Whether to ask for an address to watch.
+ * @param {string} [first] The name of the recipe to show at first.
+ */
+export async function askToConnectResolver(offersWatch, first = 'none') {
   /** @type {import('../types.js').RecipeListAnswer} */
   const { recipes } = await get('/v1/resolvers/recipes');
-  recipes.sort((one, other) => Number(other.name === 'none') - Number(one.name === 'none'));
+  recipes.sort((one, other) => Number(other.name === first) - Number(one.name === first));
   const text = element('pre', { class: 'recipe mono', tabindex: '0' }, recipes[0].text);
   const titles = recipes.map(({ title }) => title);
   /** @param {string} title */
@@ -24,9 +27,9 @@ export async function askToConnectResolver(mayChange) {
       choice('Your resolver', 'kind', titles, show),
       text,
       buttons(button('Copy', () => copy(text.textContent || '', 'the configuration'), 'small')),
-      mayChange &&
+      offersWatch &&
         field('Its address', 'address', { required: true, placeholder: '192.168.1.2', hint }),
     ],
-    mayChange ? [{ text: 'Watch', act }] : [],
+    offersWatch ? [{ text: 'Watch', act }] : [],
   );
 }

@@ -4,7 +4,7 @@ import { badge, copyable, element, link, muted, state, table } from '../dom.js';
 import { bitsOf, prefixBits } from '../ip.js';
 import { linkTo } from '../place.js';
 import { proxmoxOrigin } from '../proxmox.js';
-import { guestName, sentence, undotted, withoutCommands } from '../words.js';
+import { guestName, sentence, undotted } from '../words.js';
 import { awayLink, openLink } from './open.js';
 
 /** @typedef {import('../types.js').GuestSummary} GuestSummary */
@@ -133,13 +133,13 @@ export function guestTable(guests, session, isSought = () => false, showsHost = 
   const soughtFirst = (all) => [...new Set([...all.filter(isSought), ...all])];
   const rows = guests.map((guest) => {
     const [names, addresses] = [namesOf(guest), addressesOf(guest)].map(soughtFirst);
-    const told = sentence(withoutCommands(guest.reason || '') || 'none');
+    const told = sentence(guest.reason || 'none');
     const reason = guest.code === 'network_unmapped' ? 'Its network has no domain' : told;
     const tags = guest.tags || [];
     const view = guest.vmid ? `#/guests/${guest.vmid}` : linkTo('search', { q: addresses[0] });
     return [
       link(view, guestName(guest), 'strong fit'),
-      muted(guest.vmid ? `${guest.type === 'lxc' ? 'CT' : 'VM'} ${guest.vmid}` : 'Device'),
+      muted(guest.vmid ? `${guest.type === 'lxc' ? 'CT' : 'VM'} ${guest.vmid}` : 'Entry'),
       names.length
         ? [copyable(names[0]), further(names, 1)]
         : element('span', { class: guest.code ? 'reason warn' : 'reason', title: reason }, reason),

@@ -8,10 +8,13 @@ import { change } from '../forms/change.js';
 import { askToForgetMissing, askToHide, askToRename, askToSetAddress } from '../forms/guest.js';
 import { askToNameNetwork } from '../forms/network.js';
 import { askToApprove } from '../forms/plan.js';
-import { amount, guestName, sentence, undotted, withoutCommands } from '../words.js';
+import { askToConnectResolver } from '../forms/resolver.js';
+import { amount, guestName, sentence, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').ReportedProblem} Problem */
 /** @typedef {import('../types.js').GuestSummary} GuestSummary */
+/** @typedef {import('../types.js').ProblemRemedy} Remedy */
+/** @typedef {import('../types.js').ProblemSentence} Sentence */
 /** @typedef {{vmid: number, name?: string}} Guest */
 /** @typedef {import('../types.js').ProblemListAnswer['mutes']} Mutes */
 
@@ -51,33 +54,51 @@ function muteButton(problem, guest) {
 }
 
 /**
+ * The button that carries out a remedy, if the page has one.
+ *
+ * @param {Remedy['action']} action
  * @param {Problem} problem
  * @param {Guest} [guest] The one to mend it for.
- * @returns {{text: string, act: () => unknown}[]} The best first.
+ * @returns {{text: string, act: () => unknown} | undefined}
  */
-function mendsOf({ action, subject = {} }, guest) {
-  if (!action) return [];
-  const hide = guest ? [{ text: 'Hide', act: () => askToHide(guest) }] : [];
-  switch (action.kind) {
+function mendOf(action, { subject = {} }, guest) {
+  switch (action?.kind) {
     case 'name_network':
-      return [{ text: 'Name this network', act: () => askToNameNetwork(action) }];
+      return { text: 'Name this network', act: () => askToNameNetwork(action) };
     case 'set_address':
-      return guest ? [{ text: 'Set the address', act: () => askToSetAddress(guest) }, ...hide] : [];
+      return guest && { text: 'Set the address', act: () => askToSetAddress(guest) };
     case 'rename':
-      return guest ? [{ text: 'Rename', act: () => askToRename(guest) }, ...hide] : [];
-    case 'forget_missing':
-      return [{ text: 'Forget them', act: askToForgetMissing }];
-    case 'move_entry':
-      return [{ text: 'Move it', act: () => askToMoveEntry(action) }];
+      return guest && { text: 'Rename', act: () => askToRename(guest) };
     case 'hide':
-      return hide;
+      return guest && { text: 'Hide', act: () => askToHide(guest) };
+    case 'forget_missing':
+      return { text: 'Forget them', act: askToForgetMissing };
+    case 'move_entry':
+      return { text: 'Move it', act: () => askToMoveEntry(action) };
     case 'approve':
-      return [{ text: 'Approve all zones', act: () => askToApprove(subject.provider || '') }];
+      return { text: 'Approve all zones', act: () => askToApprove(subject.provider || '') };
     case 'review_plan':
-      return [{ text: 'Review', act: () => (location.hash = '#/plans') }];
+      return { text: 'Review', act: () => (location.hash = '#/plans') };
+    case 'configure_resolver':
+      return {
+        text: 'Show its configuration',
+        act: () => askToConnectResolver(false, action.recipe),
+      };
     default:
-      return [];
+      return undefined;
   }
+}
+
+/**
+ * The buttons of all remedies, the best first.
+ *
+ * @param {Problem} problem
+ * @param {Guest} [guest]
+ */
+function mendsOf(problem, guest) {
+  const remedies = problem.explanations?.[0].remedies ?? [{ action: problem.action }];
+  const mends = remedies.flatMap(({ action }) => mendOf(action, problem, guest) ?? []);
+  return [...new Map(mends.map((mend) => [mend.text, mend])).values()];
 }
 
 /**
@@ -112,42 +133,55 @@ function guestsOf(problem, all) {
 const summaryOf = ({ explanations, message }) =>
   explanations?.map(({ summary }) => summary).join(' ') ?? sentence(message);
 
+/** @param {Sentence[]} sentences One that several guests share is shown once. */
+function paragraphs(sentences) {
+  const distinct = new Map(sentences.map(({ parts }) => [JSON.stringify(parts), parts]));
+  return [...distinct.values()].map((parts) =>
+    element(
+      'p',
+      { class: 'muted' },
+      parts.map(({ text, command }) => (command ? element('code', { class: 'mono' }, text) : text)),
+    ),
+  );
+}
+
 /**
- * The sentences of the best remedy. A button takes the place of a command that does the same, which
- * Hide never does. A sentence that begins with "If not" needs the one before it.
+ * The remedies for each guest of a problem. An older agent's sentences are taken as they came.
  *
  * @param {Problem} problem
- * @param {boolean} hasButton
+ * @returns {Remedy[][]}
  */
-function adviceOf({ action, explanations = [] }, hasButton) {
-  const best = [...new Set(explanations.flatMap(({ advice }) => advice))];
-  if (!hasButton || action?.kind === 'hide') return best;
-  const rest = best.map((one) => withoutCommands(one.replace(/, or run .*/, '.'))).filter(Boolean);
-  return rest[0]?.startsWith('If not') ? best : rest;
+function remediesOf({ explanations, remedy }) {
+  /** @param {string[]} texts */
+  const plain = (texts) => ({ steps: texts.map((text) => ({ parts: [{ text }] })) });
+  if (!explanations) return [[plain([remedy])]];
+  return explanations.map((one) => one.remedies ?? [plain(one.advice), plain([remedy])]);
 }
 
 /**
  * @param {Problem} problem
  * @param {boolean} mayChange
  * @param {Guest} [guest] The one whose page this is.
- * @param {{isTitled?: boolean, listed?: Guest}} [around] Whether the problem's title is above the
- *   note, and the first guest that has buttons below it.
+ * @param {Guest} [listed] The first guest that has buttons below the note.
  */
-export function problemNote(problem, mayChange, guest, around = {}) {
-  const { isTitled, listed } = around;
-  const { remedy, severity, explanations = [] } = problem;
-  const hasButton = mayChange && mendsOf(problem, guest ?? listed).length > 0;
-  const hasMore = remedy.split('; ').length > (explanations[0]?.advice.length ?? 0);
-  const [summary, lead] = [summaryOf(problem), `${titleOf(problem)}: `];
+export function problemNote(problem, mayChange, guest, listed) {
+  /** @param {Remedy} remedy Its button takes the place of its commands. */
+  const stepsOf = ({ steps, action }) =>
+    mayChange && mendOf(action, problem, guest ?? listed)
+      ? steps.filter(({ parts }) => !parts.some((part) => part.command))
+      : steps;
+  const remedies = remediesOf(problem);
+  const details = problem.explanations?.flatMap((one) => one.details ?? []) ?? [];
+  const best = remedies.flatMap((all) => all.slice(0, 1)).flatMap(stepsOf);
+  const others = remedies.flatMap((all) => all.slice(1)).flatMap(stepsOf);
   return note(
-    isTitled && summary.startsWith(lead) ? sentence(summary.slice(lead.length)) : summary,
+    summaryOf(problem),
     '',
-    severity === 'error',
-    adviceOf(problem, hasButton).map((one) => element('p', { class: 'muted' }, one)),
+    problem.severity === 'error',
+    paragraphs([...details, ...best]),
     mayChange && buttons(mendButtons(problem, guest), !guest && muteButton(problem)),
-    hasMore &&
-      !problem.action &&
-      element('details', {}, element('summary', {}, 'All remedies'), element('p', {}, remedy)),
+    others.length > 0 &&
+      element('details', {}, element('summary', {}, 'Other remedies'), paragraphs(others)),
   );
 }
 
@@ -155,9 +189,8 @@ export function problemNote(problem, mayChange, guest, around = {}) {
  * @param {Problem} problem
  * @param {GuestSummary[]} all
  * @param {boolean} mayChange
- * @param {boolean} [isTitled] Whether the problem's title is above it.
  */
-export function problemWithGuests(problem, all, mayChange, isTitled) {
+export function problemWithGuests(problem, all, mayChange) {
   const guests = guestsOf(problem, all);
   const shown = guests.slice(0, LISTED_GUESTS);
   const mutesEach = guests.length > 1 && listsNameless(problem);
@@ -167,7 +200,7 @@ export function problemWithGuests(problem, all, mayChange, isTitled) {
   ]);
   const keys = shown.map(({ vmid }) => vmid);
   return [
-    problemNote(problem, mayChange, undefined, { isTitled, listed: guests[0] }),
+    problemNote(problem, mayChange, undefined, guests[0]),
     !guests.length &&
       listsNameless(problem) &&
       element('p', { class: 'more' }, link('#/guests?state=unnamed', 'Guests without a name', '')),
@@ -205,7 +238,7 @@ function stripItem(group, all, mayChange) {
   const guests = [...new Set(group.flatMap((problem) => guestsOf(problem, all)))];
   const heading = headingOf(group, guests);
   const explain = () => {
-    const parts = group.map((problem) => problemWithGuests(problem, all, mayChange, true));
+    const parts = group.map((problem) => problemWithGuests(problem, all, mayChange));
     ask(titleOf(first), parts, []);
   };
   const [mend] = mayChange ? mendsOf(first, guests[0]) : [];

@@ -2,7 +2,7 @@
 
 import { get } from '../api.js';
 import { aside, line, link, note, state } from '../dom.js';
-import { sentence, undotted, withoutCommands } from '../words.js';
+import { sentence, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').GuestItem} Item */
 /** @typedef {import('../types.js').Conflict} Conflict */
@@ -38,7 +38,7 @@ export async function conflictsOf(items) {
 export const conflictNote = ({ provider, name, type, reason, standing }) =>
   note(
     `Conflict at ${provider}: ${undotted(name)} ${type} is not written there.`,
-    withoutCommands(reason),
+    reason,
     true,
     standing.length > 0 && aside(`${provider} has ${standing.join(', ')}`),
     link('#/plans', 'Review the plan', 'away'),
@@ -56,6 +56,6 @@ export const providerLines = (item, conflicts) =>
     return line(
       state(`${provider}:`, word === 'in_step' ? 'on' : trouble),
       ` ${STATES[word] || word}`,
-      reason && !isNoted && aside(sentence(withoutCommands(reason))),
+      reason && !isNoted && aside(sentence(reason)),
     );
   });

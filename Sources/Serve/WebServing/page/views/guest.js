@@ -35,7 +35,7 @@ import { historyTable } from '../parts/history.js';
 import { problemNote } from '../parts/problems.js';
 import { conflictNote, conflictsOf, providerLines } from '../parts/providers.js';
 import { linkTo } from '../place.js';
-import { amount, guestName, sentence, undotted, withoutCommands } from '../words.js';
+import { amount, guestName, sentence, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').GuestAnswer} Guest */
 /** @typedef {import('../types.js').GuestItem} Item */
@@ -221,7 +221,7 @@ function heardSection(guest) {
 function verdict(isSo, reason) {
   return [
     isSo ? state('Yes', 'on') : state('No', 'warn'),
-    reason && aside(sentence(withoutCommands(reason))),
+    reason && aside(sentence(reason)),
   ];
 }
 
@@ -234,7 +234,7 @@ function itemTable(heading, items, conflicts) {
   const shown = items.slice(0, ROWS);
   const rows = shown.map((item) => [
     [copyable(undotted(item.value)), item.interface && aside(item.interface)],
-    sentence(withoutCommands(item.origin) || 'set by you'),
+    sentence(item.origin),
     ago(item.since),
     undotted(item.zone || ''),
     [verdict(item.is_published, item.reason), providerLines(item, conflicts)],

@@ -12,7 +12,7 @@ import {
 } from '../forms/plan.js';
 import { warningNotes } from '../outcome.js';
 import { stepTable } from '../parts/steps.js';
-import { sentence, undotted, withoutCommands } from '../words.js';
+import { sentence, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').ZonePlan} Plan */
 
@@ -58,11 +58,11 @@ function planSection(plan, mayChange) {
       waits(plan) &&
       !problem &&
       button('Approve', approve, 'primary small', `Approve ${name}`),
-    problem && note(sentence(withoutCommands(problem) || problem), '', true),
+    problem && note(sentence(problem), '', true),
     warningNotes(plan.warnings),
     plan.conflicts
       .slice(0, LISTED)
-      .map((one) => note(`${undotted(one.name)} ${one.type}`, withoutCommands(one.reason), false)),
+      .map((one) => note(`${undotted(one.name)} ${one.type}`, one.reason, false)),
     steps.length > 0 && stepTable(steps),
     held.length > 0 && [
       note('The brake holds these back.', plan.brake || '', false, mayChange && buttons(release)),

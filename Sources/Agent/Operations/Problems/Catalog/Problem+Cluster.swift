@@ -1,0 +1,232 @@
+import Inventory
+import NodeEnrolment
+import Problems
+import TerminalText
+
+private let clusterManual = "/usr/share/doc/pipam/CLUSTER.md"
+
+// MARK: - This host
+
+extension Problem {
+    static var agentStopped: Problem {
+        let state = "not running: this host does not answer DNS and is out of its cluster"
+        return Problem(.agentStopped, .agent, "the agent is \(state)", message: state)
+    }
+
+    static let apiNotReadYet = Problem(.apiNotReadYet, .agent, "the guests were not read yet")
+
+    static func clockOff(bySeconds offset: Int64) -> Problem {
+        let seconds = offset.magnitude
+        let amount =
+            switch seconds {
+            case ..<120: "\(seconds) s"
+            case ..<172_800: "about \((seconds + 30) / 60) min"
+            default: "about \(seconds / 86_400) days"
+            }
+        let side = offset > 0 ? "ahead of" : "behind"
+        return Problem(.clockOff, .agent, "this host's clock is \(amount) \(side) the cluster's")
+    }
+
+    static func zonesNotServed(reason: String) -> Problem {
+        Problem(
+            .zonesNotServed, .agent, "the name server serves outdated zones",
+            details: "\(verbatim: reason)")
+    }
+
+    static func logNotWritable(in directory: String, error: String) -> Problem {
+        Problem(
+            .logNotWritable, .file(directory), "changes are not possible, DNS still answers",
+            details: "\(unstructured: error)")
+    }
+
+    static func sharedSettingsUnusable(path: String, error: String) -> Problem {
+        Problem(
+            .sharedSettingsUnusable, .file(path), "the shared settings cannot be used",
+            details: "\(unstructured: error)", message: error)
+    }
+
+    static func accessListIgnored(path: String) -> Problem {
+        Problem(
+            .accessListIgnored, .file(path),
+            "the page is open to the addresses that \(path) bars from Proxmox")
+    }
+
+    /// A server listens at an address that the host no longer has.
+    ///
+    /// - `section`: the server's section of the configuration.
+    static func addressLost(
+        _ code: ProblemCode, at endpoint: String, clients: String, section: String
+    ) -> Problem {
+        Problem(
+            code, .agent,
+            """
+            \(prose: clients) cannot reach this host at \(endpoint): it no longer has that address
+            """,
+            remedies: [
+                """
+                write the new address into /etc/hosts, or into \(section).listen if that is set, \
+                and run `systemctl restart pipam`
+                """
+            ])
+    }
+}
+
+// MARK: - This host as a member
+
+extension Problem {
+    static func noCluster(_ issuer: CertificateIssuer) -> Problem {
+        Problem(
+            .noCluster, .agent, "this host belongs to no cluster yet",
+            remedies: [issuer.joiningRemedy])
+    }
+
+    static func joinRefused(reason: String, _ issuer: CertificateIssuer) -> Problem {
+        Problem(
+            .joinRefused, .agent, "the members do not let this host in: \(reason)",
+            remedies: issuer.refusalRemedies)
+    }
+
+    static func hostRefused(reason: String) -> Problem {
+        Problem(
+            .hostRemoved, .agent, "the cluster does not let this host in",
+            details: "\(verbatim: reason)", remedies: ["see Add a host in \(clusterManual)"])
+    }
+
+    static func hostRemoved(reportedBy member: String?, dataDirectory: String) -> Problem {
+        let source = member.map { ", as \($0) says" } ?? ""
+        return Problem(
+            .hostRemoved, .agent,
+            """
+            this host was removed from the cluster\(source): it changes nothing, and answers DNS \
+            with old records
+            """,
+            remedies: [.joinAgain(dataDirectory: dataDirectory)])
+    }
+
+    static func memberCertificate(expiry: Int64, hasEnded: Bool, _ issuer: CertificateIssuer)
+        -> Problem
+    {
+        let end = UTCText.minute(expiry)
+        return Problem(
+            hasEnded ? .memberCertificateEnded : .memberCertificateEnding, .agent,
+            hasEnded
+                ? "this host's member certificate expired on \(end), so the other members refuse it"
+                : "this host's member certificate expires on \(end), and was not renewed",
+            remedies: [issuer.remedy(hasEnded: hasEnded)])
+    }
+
+    /// Recovery is named only if it can be needed: against hosts that run, it would split the
+    /// cluster.
+    ///
+    /// - `voters`: those beside this host.
+    /// - `networkRemedy`: for the voters that Proxmox sees online; `nil` if it sees none.
+    static func noQuorum(voters: [String], online: Set<String>, networkRemedy: Remedy?) -> Problem {
+        let offline = voters.filter { !online.contains($0) }.joined(separator: ", ")
+        var remedies: [Remedy] = []
+        if let networkRemedy {
+            remedies = [networkRemedy]
+            if !offline.isEmpty { remedies.append("start \(offline)") }
+            remedies.append("if a host has lost its data_dir, see A lost host in \(clusterManual)")
+        } else if !voters.isEmpty {
+            remedies = [
+                "start the other voters: \(offline)",
+                "`pipamctl cluster members --stale` lists all",
+                "if they are lost for good, see `pipamctl cluster recover --help`",
+            ]
+        }
+        return Problem(
+            .noQuorum, .agent, "no quorum: changes are not possible, DNS still answers",
+            remedies: remedies, absentHosts: voters)
+    }
+}
+
+// MARK: - The other members
+
+extension Problem {
+    static let statesDiffer = Problem(
+        .statesDiffer, .agent, "the members' copies of the cluster's data differ")
+
+    static let twoHosts = Problem(
+        .twoHosts, .agent,
+        """
+        two hosts: if one crashes, the other answers DNS, but new guests get no names until both \
+        run again
+        """
+    )
+
+    static func versionsDiffer(level: Int) -> Problem {
+        Problem(
+            .versionsDiffer, .agent,
+            """
+            the cluster has members of several versions, so newer features wait: the level stays \
+            at \(level)
+            """
+        )
+    }
+
+    /// - `isDeleted`: Proxmox's cluster no longer has the host.
+    /// - `networkRemedy`: `nil` unless Proxmox sees the host online.
+    static func memberSilent(_ name: String, isVoter: Bool, isDeleted: Bool, networkRemedy: Remedy?)
+        -> Problem
+    {
+        let message =
+            "\(name), a \(isVoter ? "voter" : "member"), does not answer"
+            + (isDeleted ? ", and is not in Proxmox's cluster" : "")
+        let condition = networkRemedy == nil ? "it is gone for good" : "pipam was removed there"
+        return Problem(
+            isVoter ? .voterDead : .memberSilent, .host(name), "host \(message)", message: message,
+            remedies: [
+                networkRemedy ?? "bring \(name) back",
+                "if \(condition), run `pipamctl cluster remove \(name)`",
+            ])
+    }
+
+    static func removedHostBack(_ name: String, isFenced: Bool) -> Problem {
+        let risk =
+            isFenced
+            ? "answers DNS with old records" : "may give out addresses twice and write to providers"
+        let message =
+            "\(name) was removed from the cluster, and runs with its old state: it \(risk)"
+        return Problem(
+            .removedHostBack, .host(name), "host \(message)", message: message,
+            remedies: [
+                "run `systemctl stop pipam` on \(name)",
+                "to let it join again, empty its data_dir and start it",
+            ])
+    }
+
+    static func joinWaiting(_ name: String) -> Problem {
+        Problem(
+            .joinWaiting, .host(name),
+            "a host called \(name) wants to join, and a member has that name",
+            remedies: ["if it was reinstalled, run `pipamctl cluster replace \(name)`"])
+    }
+
+    static func leaderSilent(_ name: String) -> Problem {
+        Problem(
+            .leaderSilent, .host(name),
+            "the leader \(name) did not answer in time, so its problems may be missing",
+            remedies: ["run `pipamctl status` on \(name)"], absentHosts: [name])
+    }
+
+    static func settingsWaiting(removing names: Int) -> Problem {
+        Problem(
+            .settingsWaiting, .agent,
+            """
+            new settings wait for approval, since they would remove \
+            \(Wording.count(names, "published name"))
+            """
+        )
+    }
+}
+
+extension Remedy {
+    /// For members that do not answer although Proxmox sees their hosts online.
+    static func checkNetwork(to hosts: [String], at endpoints: [String]) -> Remedy {
+        """
+        Proxmox sees \(hosts.joined(separator: ", ")) online: check that the network and firewalls \
+        let TCP through to \(endpoints.joined(separator: ", ")) and back, and run `systemctl start \
+        pipam` there
+        """
+    }
+}

@@ -1,0 +1,138 @@
+import Inventory
+import Problems
+import Records
+
+/// The problems of entries, and of the operator's own records.
+extension Problem {
+    /// A name and so many others lead into a network whose devices have left it.
+    static func networkMoved(
+        _ name: DomainName, others: Int, at old: ScopedAddress, to network: String
+    ) -> Problem {
+        let verb = others > 0 ? "and \(others) more lead" : "leads"
+        var remedies: [Remedy] = ["run `pipamctl record set \(name) A NEW-ADDRESS`"]
+        if others > 0 { remedies.append("`pipamctl search \(old.address)` lists the others") }
+        return Problem(
+            .entryMoved, .agent,
+            """
+            \(domain: name) \(verb) to \(old), but that network's devices seem to have moved to \
+            \(network)
+            """,
+            remedies: remedies)
+    }
+
+    /// - `successor`: who uses the old address now.
+    /// - `obstacle`: why the entry cannot have the new address, such as "is claimed".
+    static func deviceMoved(
+        _ name: DomainName, mac: MACAddress, from old: ScopedAddress, to new: IPAddress,
+        successor: String?, obstacle: String?
+    ) -> Problem {
+        let move: ShellCommand = "\(edit(old)) --address \(new)"
+        let action = Action.moveEntry(
+            from: "\(old.address)", to: "\(new)", routingDomain: old.routingDomain.name)
+        let remedies: [Remedy] =
+            if let obstacle {
+                [Remedy("\(new) \(obstacle)", "free that address, then run \(move)")]
+            } else {
+                [
+                    Remedy("if it has moved, run \(move)", action: action),
+                    "a reservation at the DHCP server keeps it there",
+                ]
+            }
+        let use = successor.map { ", which \($0) uses" } ?? ""
+        return Problem(
+            .entryMoved, .agent,
+            "\(domain: name) leads to \(old)\(use), but its device \(mac) was seen at \(new)",
+            remedies: remedies)
+    }
+
+    static func entrySplit(_ name: DomainName, at old: ScopedAddress, leadsTo new: IPAddress)
+        -> Problem
+    {
+        Problem(
+            .entrySplit, .agent, "\(domain: name) leads to \(new), but its entry is at \(old)",
+            remedies: [
+                "run `\(edit(old)) --name \(name) --address \(new)`",
+                "to keep them apart, run `\(edit(old)) --name none`",
+            ])
+    }
+
+    static func pointerSplit(_ owner: DomainName, at address: IPAddress, to name: DomainName)
+        -> Problem
+    {
+        Problem(
+            .entrySplit, .agent,
+            "your PTR record for \(address) is \(domain: name), but that name does not lead there",
+            remedies: [
+                "give the name that address, or run `pipamctl record remove \(owner) PTR \(name)`"
+            ])
+    }
+
+    /// - `entry`: the entry that the record belongs to, and a name that it could have instead.
+    static func recordOutsideZones(
+        _ name: DomainName, types: String, entry: (address: ScopedAddress, label: String)?
+    ) -> Problem {
+        let keep: Phrase =
+            entry.map { "rename its entry with `\(edit($0.address)) --name \($0.label)`" }
+            ?? "add its zone again"
+        return Problem(
+            .recordOutsideZones, .agent,
+            """
+            your record \(domain: name) \(types) is in none of the zones, so DNS does not answer \
+            with it
+            """,
+            remedies: ["\(keep), or run `pipamctl record remove \(name)`"])
+    }
+
+    /// - `data`: the record's data, as in a zone file.
+    static func recordTargetMissing(
+        _ key: RecordSetKey, data: String, target: DomainName, in zone: DomainName
+    ) -> Problem {
+        let fields = data.split(separator: " ").map(String.init)
+        let record = ["\(key.owner)", "\(key.type)"]
+        // Setting the one CNAME of a name loses nothing, but setting an MX would replace all.
+        let verb = key.type == .cname ? "set" : "add"
+        let change: ShellCommand =
+            "pipamctl record \(verb) \(words: record + fields.dropLast()) NEW-TARGET"
+        return Problem(
+            .recordTargetMissing, .zone("\(zone)"),
+            """
+            your record \(domain: key.owner) \(key.type) leads to \(domain: target), which has no \
+            address
+            """,
+            remedies: [
+                Remedy(
+                    "to give it another target, run \(change)",
+                    "to remove this record, run `pipamctl record remove \(words: record + fields)`")
+            ])
+    }
+
+    /// - `ownTypes`: the types of the operator's records that hide what the update key wrote.
+    static func updateCovered(
+        _ key: RecordSetKey, in zone: DomainName, updateKey: String,
+        data: (written: String, answered: String), ownTypes: [RecordType], isImportedLease: Bool
+    ) -> Problem {
+        let remove: ShellCommand = "pipamctl record remove \(key.owner)"
+        let removals: [ShellCommand] = ownTypes.map { "\(remove) \($0)" }
+        let other: Remedy =
+            isImportedLease
+            ? """
+            to give the key all imported leases, run `pipamctl zone import FILE --merge --key \
+            \(updateKey)`
+            """
+            : """
+            to keep yours, correct the client, and run `\(remove) \(key.type) --key \(updateKey)`
+            """
+        return Problem(
+            .updateCovered, .zone("\(zone)"),
+            """
+            the update key \(updateKey) wrote \(domain: key.owner) \(key.type) \(data.written), \
+            but DNS answers only with your record, \(data.answered)
+            """,
+            remedies: ["to publish the key's address, run \(chain: removals)", other])
+    }
+
+    /// The beginning of a command that changes the entry at an address.
+    private static func edit(_ address: ScopedAddress) -> ShellCommand {
+        "pipamctl address set \(words: address.arguments)"
+    }
+}

@@ -1,0 +1,43 @@
+import Inventory
+import Problems
+
+/// The remedies that several problems of guests share.
+extension Remedy {
+    static let upgradeHosts = Remedy(
+        "upgrade the other hosts", "`pipamctl cluster members` shows their versions")
+
+    static func hide(_ vmid: UInt32) -> Remedy {
+        Remedy("if it needs no name, run `pipamctl guest hide \(vmid)`", action: .hide)
+    }
+
+    static func setAddress(of vmid: UInt32) -> Remedy {
+        Remedy(
+            "if its address is not from DHCP, run `pipamctl guest set \(vmid) --address ADDRESS`",
+            action: .setAddress)
+    }
+
+    static func allowNames(_ commands: [ShellCommand]) -> Remedy {
+        "to give it that name, run \(chain: commands)"
+    }
+
+    /// For a problem that only counts what is not listed.
+    static func fixListedFirst(action: Problem.Action? = nil) -> Remedy {
+        Remedy("fix the listed ones first", "`pipamctl status` then lists the next", action: action)
+    }
+}
+
+extension Guest {
+    /// How to give it another address. One that is set in pipam would change only DNS.
+    var renumbering: Phrase {
+        let hasCloudInit = interfaces.flatMap(\.addresses).contains {
+            $0.origin == .cloudInit || $0.isAlsoConfigured
+        }
+        let place =
+            kind == .lxc
+            ? "in Proxmox, under Network"
+            : hasCloudInit
+                ? "in Proxmox, under Cloud-Init, and restart it"
+                : "inside the VM, at its console in Proxmox"
+        return "give \(label) another address \(place)"
+    }
+}
