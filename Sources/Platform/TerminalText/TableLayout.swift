@@ -20,6 +20,9 @@ package struct TableLayout: Hashable, Sendable {
         self.columns = columns
     }
 
+    /// A person reads the output, and has not chosen columns.
+    package var isBrief: Bool { isTerminal && columns == nil }
+
     /// Makes a text in the layout that fits standard output.
     package static func fitting(columns: [String]? = nil, _ text: () -> String) -> String {
         let layout = TableLayout(

@@ -100,10 +100,16 @@ extension HistoryAnswer: TabularAnswer {
         }.joined()
     }
 
-    /// The number of each change that can be undone, with the first thing that it changed.
+    /// The number of each change that can be undone, with the first thing that it changed. A
+    /// reverse name only follows from the others.
     private var undoLines: [String] {
         (undoable ?? []).compactMap { index in
-            items.first { $0.index == index }.map { item in
+            let changed = items.filter { $0.index == index }
+            let forward = changed.first {
+                $0.zone?.hasSuffix("in-addr.arpa.") != true
+                    && $0.zone?.hasSuffix("ip6.arpa.") != true
+            }
+            return (forward ?? changed.first).map { item in
                 let command = HistoryItem.command(for: item.cause)
                 return "pipamctl undo \(index) undoes: \(command), \(item.subject)".printable
             }

@@ -84,8 +84,9 @@ extension NetworkAnswer: TabularAnswer {
                     + ": \(Wording.list(fields))")
         }
         return network.head + network.details + (sources + gaps).joined()
-            + section("Conflicts", conflicts.map(\.sentence)) + "\n"
-            + AddressRow.table(rows, now: time)
+            + section("Conflicts", prose: conflicts.map(\.sentence)) + "\n"
+            + (TableLayout.current.isBrief
+                ? AddressLines(rows).text : AddressRow.table(rows, now: time))
             + (next.map { "There are more rows; --from \($0) shows them.\n" } ?? "") + scanHint
     }
 
@@ -153,6 +154,13 @@ extension AddressRow {
             + (routingDomain == "global" ? "" : "@\(routingDomain)")
     }
 
+    /// What to say of a range that nobody uses.
+    var gapText: String {
+        let size =
+            count == 1 ? "1 address" : "\(amount(count))\(count > 1 << 32 ? " of" : "") addresses"
+        return "\(size), \(Self.unused)"
+    }
+
     /// The address and its users, without a full stop.
     var sentence: String {
         let rest = others.map(\.words).joined(separator: ", ")
@@ -172,14 +180,10 @@ extension AddressRow {
         for row in rows {
             let uses = [row.holder].compactMap(\.self) + row.others.filter { !$0.isRange }
             if row.last != nil || uses.isEmpty {
-                let count =
-                    row.count == 1
-                    ? "1 address"
-                    : "\(amount(row.count))\(row.count > 1 << 32 ? " of" : "") addresses"
                 let none = Wording.nothing
                 let kind = row.holder.map { Wording.words($0.kind) } ?? none
                 table.append(
-                    [row.place, kind, "\(count), \(unused)", none, none]
+                    [row.place, kind, row.gapText, none, none]
                         + HintColumns.cells(of: nil))
                 continue
             }
