@@ -9,8 +9,8 @@ def two_tabs(visit: Visit, page: Page) -> None:
     other = page.context.new_page()
     for tab, name, address in ((page, "one", "10.0.5.90"), (other, "two", "10.0.5.91")):
         visit.go(tab, "networks/10.0.5.0/24", "Map")
-        press(tab, "Add a device")
-        submit(tab, "Add device", {"Name": name, "Address": address})
+        press(tab, "Add an entry")
+        submit(tab, "Add entry", {"Name": name, "Address": address})
         expect_outcome(tab, f"{name} has")
     press(page, "Undo", "#outcome")
     submit(page, "Undo", {})
@@ -34,7 +34,7 @@ def outdated_dialogs(visit: Visit, page: Page) -> None:
         (site, "Remove network", "network set site --gateway 10.0.0.2", "Remove", {}),
         (lan, "Edit 10.0.5.91", "address set 10.0.5.91 --name five", "Save", {"Note": "a"}),
         (site, "Edit network", "network set site --vlan 7", "Save", {"VLAN": "8"}),
-        (lan, f"10.0.5.92: {free}", "address add 10.0.5.92 --note a", "Add device", {"Name": "a"}),
+        (lan, f"10.0.5.92: {free}", "address add 10.0.5.92 --note a", "Add entry", {"Name": "a"}),
         ("guests/102", "Rename", "guest set 102 --name sql", "Rename", {"Name": "pg"}),
         ("guests/102", "Remove the name sql", "guest set 102 --name maria", "Remove", {}),
     ):

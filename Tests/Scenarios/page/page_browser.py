@@ -126,7 +126,7 @@ def changes(visit: Visit, page: Page) -> None:
         visit.go(page, "networks/10.0.5.0/24", "Map")
         press(page, f"{address}: not known to be in use")
         page.get_by_label("Name", exact=True).fill(name)
-        press(page, "Add device", "dialog")
+        press(page, "Add entry", "dialog")
         expect(page.locator(f".cell.is-used[title^='{address}:']")).to_be_visible()
     visit.go(page, "records", "note.lab.example")
     press(page, "Add a record")
@@ -229,11 +229,11 @@ def leases(visit: Visit, page: Page) -> None:
 
 
 def stories(visit: Visit, page: Page) -> None:
-    visit.go(page, "activity", "Guest 101 was published again.")
+    visit.go(page, "activity", "Guest 101 (web1) was published again.")
     for line, story in (
-        ("address add 10.0.5.50 --name fax", "The device fax.lab.example at 10.0.5.50 was added."),
-        ("guest set 102 --alias sql", "Guest 102 got the alias sql."),
-        ("undo --yes", "A change was undone: guest 102 lost the alias sql."),
+        ("address add 10.0.5.50 --name fax", "The entry fax.lab.example at 10.0.5.50 was added."),
+        ("guest set 102 --alias sql", "Guest 102 (db1) got the alias sql."),
+        ("undo --yes", "A change was undone: guest 102 (db1) lost the alias sql."),
         ("network add far 10.8.0.0/16 --vlan 8", "The network far was added."),
         ("record add hifi.lab.example A 192.0.2.8", "hifi.lab.example was given 192.0.2.8."),
         (
@@ -254,7 +254,7 @@ def long_lists(visit: Visit, page: Page) -> None:
     visit.go(page, "networks/10.8.0.0/16?holder=Device&sort=-holder&limit=2", "300 of")
     expect_rows(page, "d299.", "d298.")
     visit.go(page, "guests?vlan=8", "No guest matches")
-    page.get_by_label("Kind").select_option("Devices")
+    page.get_by_label("Kind").select_option("Entries")
     page.get_by_role("link", name="Show more").click()
     link = page.get_by_role("link", name="d250", exact=True)
     link.click()

@@ -105,7 +105,7 @@ def name_by_maker(page: Page) -> None:
     expect(page.locator("main")).to_contain_text("private address · pixel-8")
     check("the router's name is not published", resolve("brn30055c123456"), "")
     page.locator("#outcome tr", has_text="Brother").get_by_role("button", name="Name it").click()
-    submit(page, "Add device", {})
+    submit(page, "Add entry", {})
     wait_for(lambda: resolve("brn30055c123456") == "10.20.0.57", "two clicks name the printer")
 
 
@@ -144,8 +144,8 @@ def main() -> None:
         submit(page, "Scan", {})
         expect_outcome(page, "254 of 254", printer.mac)
         name_by_maker(page)
-        press(page, f"10.20.0.180: Seen {printer.mac}")
-        submit(page, "Add device", {"Name": "printer"})
+        press(page, f"10.20.0.180: Device {printer.mac}")
+        submit(page, "Add entry", {"Name": "printer"})
         expect_outcome(page, "printer.lab.example A")
         found = host.ctl("search", "printer", "--json")
         check("a device is found, and named with its MAC address", printer.mac in found, True)

@@ -76,7 +76,7 @@ async function offerMove({ address, routing_domain }, { name, aliases, ...given 
   const start = `${undotted(name.toLowerCase())}.`;
   const found = records.filter((set) => set.type === type && set.name.startsWith(start));
   const [former, ...others] = found.flatMap((set) => set.data);
-  if (!former || others.length) throw new Failure(404, { error: 'no single device has that name' });
+  if (!former || others.length) throw new Failure(404, { error: 'no single entry has that name' });
   const place = { address: former, new_address: address, routing_domain };
   const request = { ...place, ...given, ...aliasChanges(aliases) };
   const preview = await send('/v1/addresses/set', { ...request, dry_run: true });
@@ -183,13 +183,13 @@ export function askToUseAddress(network, chosen) {
   const reserve = async () => askToReserveRange(network, chosen);
   const range = { text: 'Reserve from here', style: 'plain', isUnchecked: true, act: reserve };
   ask(
-    chosen ? `Use ${chosen}` : `Add a device to ${network.name || prefix}`,
+    chosen ? `Use ${chosen}` : `Add an entry to ${network.name || prefix}`,
     [
       element('p', { class: 'muted' }, text),
       ...entryFields({ domain }),
       !chosen && field('Address', 'address', { hint: 'Leave empty for the next free one.' }),
     ],
-    [{ text: 'Add device', act }, ...(chosen ? [range] : [])],
+    [{ text: 'Add entry', act }, ...(chosen ? [range] : [])],
   );
 }
 
@@ -205,7 +205,7 @@ export function askToNameDevice(place, { mac = '', vendor, reported_name: report
   ]);
   const fields = [(vendor || reported) && hints, ...entryFields({ name, mac })];
   ask(`Name the device at ${place.address}`, fields, [
-    { text: 'Add device', act: (values) => addEntry(place, values, NO_ENTRY) },
+    { text: 'Add entry', act: (values) => addEntry(place, values, NO_ENTRY) },
   ]);
 }
 

@@ -104,7 +104,7 @@ export function askToImport() {
     placeholder: 'address,name,mac,note\n10.0.5.30,printer,,second floor',
     input: () => startOver(file),
   });
-  const about = 'Adds and updates devices, and removes none.';
+  const about = 'Adds and updates entries, and removes none.';
   ask(
     'Import addresses',
     [

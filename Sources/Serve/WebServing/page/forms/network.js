@@ -115,7 +115,7 @@ function networkFields(values) {
       one('Prefix', 'prefix', 'Such as 10.0.5.0/24.', { required: true }),
       one('Gateway', 'gateways', 'Given to new guests.'),
     ),
-    one('Domain', 'domain', 'Guests and devices get their names in it, such as lab.example.com.'),
+    one('Domain', 'domain', 'Guests and entries get their names in it, such as lab.example.com.'),
     pair(
       one('DHCP pool', 'dhcp', 'Such as 10.0.5.100-199.'),
       one('Reserved', 'reserved', 'Other ranges to keep free.'),
@@ -146,13 +146,17 @@ export function askToDeclareNetwork(seen = {}) {
     reportChange(await post('/v1/networks/add', { network: values.name, ...request }));
   };
   const value = seen.name;
+  const effect =
+    'This declares the network: pipam keeps it, even without guests. If you declare only one, ' +
+    'claims for new guests get their addresses from it by default.';
   ask(
-    'Declare a network',
+    seen.prefix ? `Use ${seen.prefix} for new guests` : 'Add a network',
     [
+      element('p', { class: 'muted' }, effect),
       field('Name', 'name', { required: true, maxlength: '64', placeholder: 'lan', value }),
       ...networkFields(valuesOf(seen)),
     ],
-    [{ text: 'Declare', act }],
+    [{ text: 'Save', act }],
   );
 }
 
@@ -203,8 +207,9 @@ export function askToRemoveNetwork(network) {
   const text =
     `pipam forgets what was ${isAdded ? 'declared of' : 'edited in'} ${prefix}. ` +
     'If guests would lose their names, the change waits for approval.';
-  const verb = isAdded ? 'Remove' : 'Reset';
-  ask(`${verb} ${name || prefix}?`, element('p', {}, text), [{ text: verb, style: 'danger', act }]);
+  const question = `${isAdded ? 'Remove' : 'Discard your edits of'} ${name || prefix}?`;
+  const verb = isAdded ? 'Remove' : 'Discard';
+  ask(question, element('p', {}, text), [{ text: verb, style: 'danger', act }]);
 }
 
 /** @param {import('../types.js').ProblemAction} action */

@@ -47,7 +47,9 @@ export function historyTable(items, undoable = [], unlisted = []) {
   for (const item of items) (byIndex.get(item.index) || []).push(item);
   const commands = [...byIndex.values()].reverse();
   const rows = commands.map((all) => {
-    const [{ index, subject, time, host, user, cause, comment }] = all;
+    const [{ index, time, host, user, cause, comment }] = all;
+    // A reverse name only follows from the other changes.
+    const { subject } = all.find(({ zone = '' }) => !/(in-addr|ip6)\.arpa\.$/.test(zone)) ?? all[0];
     const rest = unlisted.find((one) => one.index === index)?.count || 0;
     const count = (rest ? `${amount(all.length)} of ` : '') + amount(all.length + rest, 'change');
     const summary = element('summary', {}, count, !user && ` · ${cause}`);

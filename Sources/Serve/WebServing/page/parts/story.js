@@ -44,12 +44,13 @@ function labelled(phrase) {
 function guestClause(item) {
   const [{ subject }, [from = ''], [to = '']] = [item, item.from, item.to];
   if (item.address) return to ? `${to} got the ${subject}` : `${from} gave up the ${subject}`;
-  if (to === 'shown') return `${subject} was published again`;
-  if (/^hidden(:|$)/.test(to)) return `${subject} was hidden`;
+  const guest = item.guest_name ? `${subject} (${item.guest_name})` : subject;
+  if (to === 'shown') return `${guest} was published again`;
+  if (/^hidden(:|$)/.test(to)) return `${guest} was hidden`;
   const [before, after] = [from, to].map((text) => /^(.*) on (\S+)$/.exec(text));
   if (!after) {
     const end = item.user ? 'forgotten' : 'destroyed';
-    return before ? `${subject} (${before[1]}) was ${end}` : `${subject} ${gainsAndLosses(item)}`;
+    return before ? `${subject} (${before[1]}) was ${end}` : `${guest} ${gainsAndLosses(item)}`;
   }
   if (!before) return `${subject} (${after[1]}) appeared on ${after[2]}`;
   if (before[1] !== after[1]) return `${subject} was renamed from ${before[1]} to ${after[1]}`;
@@ -63,7 +64,7 @@ function addressClause(item, all) {
     if (to.length) return `the ${subject} was claimed for ${to[0]}`;
     return item.user ? `the ${subject} was released` : `the claim on the ${subject} ended`;
   }
-  const [verb, what] = [verbOf(item), name ? `the device ${undotted(name)}` : 'the entry'];
+  const [verb, what] = [verbOf(item), name ? `the entry ${undotted(name)}` : 'the entry'];
   if (verb === 'changed') return `${what} at ${address} ${gainsAndLosses(item)}`;
   const other = all.length === 2 && all.find((one) => one.name === name && verbOf(one) !== verb);
   if (!other) return `${what} at ${address} was ${verb}`;

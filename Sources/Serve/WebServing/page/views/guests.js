@@ -20,8 +20,8 @@ import { amount, guestName, sentence } from '../words.js';
 const ROWS = 200;
 const KINDS = [
   ['', 'Guests'],
-  ['devices', 'Devices'],
-  ['all', 'Guests and devices'],
+  ['devices', 'Entries'],
+  ['all', 'Guests and entries'],
 ];
 
 /** @param {Guest} guest */
@@ -150,8 +150,8 @@ export async function guestListView(place) {
   const list = {
     items: [...(hasGuests ? guests : []), ...joinedByName(devices.map(deviceAsGuest(networks)))],
     ...{ isPart: isCut, count: isCut ? count : undefined, limit },
-    noun: hasGuests ? (kind ? 'row' : 'guest') : 'device',
-    empty: hasGuests ? 'No guest is known yet.' : 'No device has a name. Add one under Networks.',
+    noun: hasGuests && !kind ? 'guest' : 'row',
+    empty: hasGuests ? 'No guest is known yet.' : 'No entry has a name. Add one under Networks.',
     ...{ orders: ORDERS, order: isCut ? 'vmid' : 'name' },
     lead: filter('Kind', 'kind', KINDS, query),
     filters: filtersOf(hosts, networks, query.get('network') || ''),

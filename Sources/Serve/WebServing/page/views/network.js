@@ -34,13 +34,16 @@ const fitsMap = (prefix) =>
 /** @param {Network} network */
 function networkButtons(network) {
   return buttons(
-    button('Add a device', () => askToUseAddress(network), 'primary'),
+    button('Add an entry', () => askToUseAddress(network), 'primary'),
     button('Import', askToImport),
     fitsMap(network.prefix) && button('Scan', () => askToScan(network)),
     button('Edit network', () => askToEditNetwork(network)),
-    !network.is_declared && button('Declare', () => askToDeclareNetwork(network)),
+    !network.is_declared &&
+      button('Use for new guests', () => askToDeclareNetwork(network)),
     network.fingerprint !== undefined &&
-      button(network.is_added ? 'Remove network' : 'Reset', () => askToRemoveNetwork(network)),
+      button(network.is_added ? 'Remove network' : 'Discard my edits', () =>
+        askToRemoveNetwork(network),
+      ),
   );
 }
 

@@ -16,7 +16,7 @@ export async function networkListView({ session }) {
       'Networks that you declared, and those found on hosts and guests.',
       buttons(
         session.may_change && [
-          button('Declare a network', () => askToDeclareNetwork(), 'primary'),
+          button('Add a network', () => askToDeclareNetwork(), 'primary'),
           button('Import', askToImport),
         ],
         element(
