@@ -99,11 +99,11 @@ struct CommandSuggestion {
 
     /// The command for `host add printer 10.0.5.30`, with name and address in either order.
     private static func addingEntry(_ arguments: [String]) -> String? {
-        guard arguments.count == 4, guesses[arguments[0]] == ["address"], arguments[1] == "add",
-            let address = arguments[2...].first(where: { IPAddress($0) != nil }),
-            let name = arguments[2...].first(where: { IPAddress($0) == nil && !$0.hasPrefix("-") })
+        guard arguments.count >= 4, guesses[arguments[0]] == ["address"], arguments[1] == "add",
+            let address = arguments[2...3].first(where: { IPAddress($0) != nil }),
+            let name = arguments[2...3].first(where: { IPAddress($0) == nil && !$0.hasPrefix("-") })
         else { return nil }
-        return "address add \(address) --name \(name.shellWord)"
+        return filled("address add _ --name _", with: [address, name] + arguments[4...])
     }
 
     private static func filled(_ command: String, with typed: ArraySlice<String>) -> String {

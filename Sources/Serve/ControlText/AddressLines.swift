@@ -33,12 +33,18 @@ struct AddressLines {
                 row.gapText,
             ]
         }
-        let others = uses.dropFirst().map { "\(Wording.words($0.kind)) \($0.label)" }
+        // An entry's own device adds nothing but its hints.
+        let others = uses.dropFirst().filter { $0.kind != .device || $0.mac != first.mac }.map {
+            "\(Wording.words($0.kind)) \($0.label)"
+        }
         let own = first.label == Wording.nothing ? [] : [first.label]
         let holder = (own + others).joined(separator: "; also ")
+        // The name comes first, since a maker can be told by its beginning.
+        let hints = [row.hintedUse?.reportedName, row.hintedUse?.vendor].compactMap(\.self)
         return [
             row.address, row.isConflict ? "conflict" : Wording.words(first.kind),
-            (holder.isEmpty ? Wording.nothing : holder) + HintColumns.remark(on: row.hintedUse),
+            (holder.isEmpty ? Wording.nothing : holder)
+                + (hints.isEmpty ? "" : " (\(hints.joined(separator: ", ")))"),
         ]
     }
 

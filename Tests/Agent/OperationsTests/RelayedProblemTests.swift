@@ -17,7 +17,7 @@ import Testing
     /// What agents reported whose remedies were only strings.
     private func recorded() throws -> [ReportedProblem] {
         let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
-            path: "../../Recordings/problems-as-strings.jsonl")
+            path: "../../Recordings/problems/as-strings.jsonl")
         return try Data(contentsOf: file).split(separator: UInt8(ascii: "\n")).map {
             try JSONText.decode(ReportedProblem.self, from: Array($0))
         }

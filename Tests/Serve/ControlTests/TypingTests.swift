@@ -35,6 +35,7 @@ import control_fixture
         ("why web", "'pipamctl guest show web'?"), ("notify send", "'pipamctl notify test'?"),
         ("notify on", "'pipamctl setup --notify'?"), ("host add", "'pipamctl address add'?"),
         ("host add nas 10.0.0.1", "'pipamctl address add 10.0.0.1 --name nas'?"),
+        ("host add 10.0.0.1 nas --note a", "'pipamctl address add 10.0.0.1 --name nas --note a'?"),
     ])
     func aMisspeltWordIsCorrected(words: String, correction: String) async throws {
         let result = try await pipamctl(words.split(separator: " ").map(String.init))

@@ -71,7 +71,7 @@ struct NamelessGuests: Sendable {
                 let first = state.guests[ids[0]].flatMap {
                     NamelessGuest($0.guest, in: state, listening: listening)
                 }
-                var remedies = first?.remedies ?? []
+                var remedies = first?.remedies(forListOf: ids.count) ?? []
                 if !commands.isEmpty { remedies = [.allowNames(commands)] + remedies.dropFirst() }
                 let words = commands.isEmpty ? cause.words : "a full name needs your consent"
                 var notice = Problem(

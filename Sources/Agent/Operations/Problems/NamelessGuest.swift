@@ -1,6 +1,7 @@
 import ClusterState
 import Inventory
 import Problems
+import TerminalText
 
 /// Whether hosts listen on the ports of virtual machines.
 enum ListeningChoice: Sendable {
@@ -37,12 +38,15 @@ struct NamelessGuest {
         }
         return Problem(
             code, .guest(vmid), "\(guest.label) has no name: \(reason)",
-            message: "\(nameless.reason)", remedies: remedies)
+            message: "\(nameless.reason)", remedies: remedies())
     }
 
-    var remedies: [Remedy] {
+    /// - `count`: for a list that begins with this guest, how many guests it has.
+    func remedies(forListOf count: Int? = nil) -> [Remedy] {
         var all = remediesOfCause
-        if let first = listeningRemedy { all = [first, all[0].prefixed("or ")] + all.dropFirst() }
+        if let first = listeningRemedy(count) {
+            all = [first, all[0].prefixed("or ")] + all.dropFirst()
+        }
         // The page has no button where only a change in Proxmox helps.
         guard !needsProxmox else { return all + [Remedy(steps: Remedy.hide(vmid).steps)] }
         let lacksAddress = lacksAgent || [.noAddress, .locked].contains(nameless.cause)
@@ -92,10 +96,12 @@ struct NamelessGuest {
     // MARK: The remedies
 
     /// How listening can find the address of a VM without a guest agent.
-    private var listeningRemedy: Remedy? {
+    private func listeningRemedy(_ count: Int?) -> Remedy? {
         guard lacksAgent, listening != .declined else { return nil }
         guard listening == .chosen else {
-            return "to find its address by listening, run `pipamctl setup --listen-to-guests`"
+            let setup: ShellCommand = "pipamctl setup --listen-to-guests"
+            guard let count else { return "to find its address by listening, run \(setup)" }
+            return "listening on their ports would name \(Wording.count(count, "VM")): run \(setup)"
         }
         guard let network = scannableNetwork else {
             return "restart it, or wait for its next DHCP renewal"

@@ -88,7 +88,10 @@ def a_guest_gets_an_address(lab):
 def a_guest_is_renamed(lab):
     lab.proxmox.add_container(lab.follower, 222, 'web_1', '10.0.5.222')
     problem = lab.see('guest_no_usable_name')
-    problem.says('rename it')
+    problem.type('pipamctl guest set 222 --name NEW-NAME', lab.follower, **{'NEW-NAME': 'own'})
+    problem.ends()
+    lab.follower.run('pipamctl guest unset 222 --name')
+    lab.see('guest_no_usable_name').says('rename it in Proxmox')
     lab.proxmox.set(222, hostname='web1')
     problem.ends()
     problem = lab.see('guest_name_taken')
