@@ -19,8 +19,8 @@ extension ControlError {
         case .expired:
             self = .unavailable(
                 "\(error)",
-                remedy: "start the hosts that are down; pipamctl cluster members --stale lists "
-                    + "the voters")
+                remedy: "start the hosts that are down"
+                    + commandHint("; pipamctl cluster members --stale lists the voters"))
         case .refused, .left, .unreachable:
             self = .unavailable(
                 "\(error)",

@@ -31,8 +31,9 @@ struct ControlStore: Sendable {
         } catch {
             throw .unavailable(
                 "cannot read the cluster's current state: \(error)",
-                remedy: "add --stale to read this host's copy; pipamctl cluster status shows "
-                    + "whether a majority of pipam's hosts is up")
+                remedy: commandHint(
+                    "add --stale to read this host's copy; pipamctl cluster status shows "
+                        + "whether a majority of pipam's hosts is up"))
         }
     }
 

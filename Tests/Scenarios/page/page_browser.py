@@ -251,7 +251,7 @@ def long_lists(visit: Visit, page: Page) -> None:
     lines = (f"10.8.{n // 100}.{n % 100 + 1} d{n}.own.example\n" for n in range(300))
     sheet.write_text("".join(lines))
     visit.node.ctl("address", "import", "--yes", str(sheet))
-    visit.go(page, "networks/10.8.0.0/16?holder=Device&sort=-holder&limit=2", "300 of")
+    visit.go(page, "networks/10.8.0.0/16?holder=Entry&sort=-holder&limit=2", "300 of")
     expect_rows(page, "d299.", "d298.")
     visit.go(page, "guests?vlan=8", "No guest matches")
     page.get_by_label("Kind").select_option("Entries")

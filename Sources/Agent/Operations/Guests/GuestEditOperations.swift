@@ -249,8 +249,8 @@ extension ReplicatedState {
             guard guests[id]?.guest.overrides.aliases.isEmpty == false,
                 let ceded = CededNameAnswer(namelessness(of: id), of: id, in: self)
             else { return nil }
-            return "the aliases of \(label(of: [id])) are not answered while it has no name; "
-                + ceded.offer(to: id.vmid)
+            return "the aliases of \(label(of: [id])) are not answered while it has no name"
+                + commandHint("; \(ceded.offer(to: id.vmid))")
         }
     }
 }

@@ -67,7 +67,7 @@ extension PlannedEdit<RecordChangeAnswer> {
             staying
                 + displaced.compactMap { id in
                     CededNameAnswer(state.namelessness(of: id), of: id, in: state).map {
-                        "guest \(id) gives its name up; \($0.offer(to: id.vmid))"
+                        "guest \(id) gives its name up" + commandHint("; \($0.offer(to: id.vmid))")
                     }
                 }
         }

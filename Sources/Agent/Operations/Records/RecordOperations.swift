@@ -113,8 +113,9 @@ struct RecordOperations: Sendable {
             let isOfGuest = !state.zones.occupants(of: name.name).isEmpty
             throw .notFound(
                 "there is no such record of your own at \(name.name)",
-                remedy: "pipamctl record list --name \(name.name) shows what there is"
-                    + (isOfGuest ? "; records of guests go with their guests" : ""))
+                remedy: commandHint(
+                    "pipamctl record list --name \(name.name) shows what there is"
+                        + (isOfGuest ? "; records of guests go with their guests" : "")))
         }
         return try PlannedEdit(
             RecordEdit(changes, in: name.outer), in: name.outer ?? name.apex,
