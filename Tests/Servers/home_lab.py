@@ -7,12 +7,11 @@ import socket
 import subprocess
 import sys
 import threading
-import time
 
 import cluster_scenario
 import host_lab
 from children import ProxmoxServer
-from fake_clock import FAKETIME
+from fake_clock import FAKETIME, set_ahead
 from home_network import GATEWAY, Router, Stack, Wire
 from host_scenario import AAAA as AAAA
 from host_scenario import A, Lab, becomes
@@ -198,10 +197,7 @@ class Home(Lab):
     def jump(self, minutes: int) -> None:
         self.seconds_ahead += 60 * minutes
         self.tell_api(do="clock", seconds=self.seconds_ahead)
-        self.clock.with_suffix(".new").write_text(f"+{self.seconds_ahead}")
-        self.clock.with_suffix(".new").rename(self.clock)
-        # libfaketime reads the file once a second.
-        time.sleep(2 if minutes else 0)
+        set_ahead(self.clock, self.seconds_ahead)
 
     def device(self, *addresses: str, mac: str = "") -> Stack:
         """A device that says nothing by itself."""

@@ -13,7 +13,7 @@ import urllib.error
 import urllib.request
 
 from children import ProxmoxServer, free_port
-from fake_clock import FAKETIME
+from fake_clock import FAKETIME, set_ahead
 from powerdns_proxy import Proxy
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -210,10 +210,7 @@ class Agent:
     def set_clock(self, seconds):
         """So far ahead from now on, and so is Proxmox."""
         self.proxmox.command(do='clock', seconds=seconds)
-        self.clock.with_suffix('.new').write_text('{0:+d}'.format(seconds))
-        self.clock.with_suffix('.new').rename(self.clock)
-        # libfaketime looks at the file once a second.
-        time.sleep(1.5)
+        set_ahead(self.clock, seconds)
 
     def run(self, verb, *options):
         """A verb of `pipam` that is no agent; returns (status, output)."""

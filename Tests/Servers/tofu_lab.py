@@ -6,11 +6,10 @@ import shutil
 import signal
 import subprocess
 import sys
-import time
 
 import page_lab
 from children import die_with_parent, stop
-from fake_clock import FAKETIME
+from fake_clock import FAKETIME, set_ahead
 from page_lab import PROGRAMS, ROOT, check, container, wait_for
 
 TOFU = ROOT / ".build/servers/tofu"
@@ -119,9 +118,7 @@ class Site(page_lab.Lab):
         wait_for(lambda: "claim" in self.node.ask(*hourglass, str(seconds - 5)), "a claim")
         self.ahead += seconds
         self.proxmox.do("clock", seconds=self.ahead)
-        self.clock.with_suffix(".new").write_text(f"+{self.ahead}")
-        self.clock.with_suffix(".new").rename(self.clock)
-        time.sleep(1.2)
+        set_ahead(self.clock, self.ahead)
         self.collect()
         wait_for(lambda: "10.0.5.250" not in self.claims(), "the passing of time", 0.5)
 
