@@ -269,7 +269,7 @@ class Lab:
         check_words(next(iter(problems.values())))
         return Shown(self, code, problems)
 
-    def manual(self, title, page='CLUSTER.md'):
+    def manual(self, title, page='operating/cluster.md'):
         """A section of the manual."""
         document = (ROOT / 'docs' / page).read_text()
         return Text(self, document.split(f'\n## {title}\n')[1].split('\n## ')[0])

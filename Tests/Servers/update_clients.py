@@ -72,7 +72,7 @@ class Dnsmasq(Server):
     address = '10.77.0.53'
 
     def start(self, recipe: str) -> None:
-        """Starts it with what `pipamctl resolver dnsmasq` prints, as docs/RESOLVERS.md says."""
+        """Starts it with what `pipamctl resolver dnsmasq` prints, as resolvers.md says."""
         run(*Network.inside(1), 'ip', 'address', 'replace', self.address + '/24', 'dev', 'eth0')
         self.launch(*Network.inside(1), 'dnsmasq', '--keep-in-foreground', '--log-facility=-',
                     '--pid-file', '--conf-file=' + self.write('pipam.conf', recipe), '--no-resolv',
@@ -108,7 +108,7 @@ class KeaDHCP(KeaServer):
     name = 'kea-dhcp4'
 
     def serve(self, zone: str) -> None:
-        """Starts it with the settings that docs/UPDATES.md gives."""
+        """Starts it with the settings that docs/integrations/update-keys.md gives."""
         run('ip', 'link', 'add', 'lan', 'type', 'bridge')
         run('ip', 'address', 'add', '10.0.50.1/24', 'dev', 'lan')
         # A bridge without a port is not running, and Kea would not listen on it.

@@ -1,4 +1,4 @@
-/// The table of docs/LIMITS.md against the constants that it names.
+/// The table of docs/reference/limits.md against the constants that it names.
 enum LimitRules {
     /// A row: "100,000" and `ResourceEntry.guests`, the file's name and the constant's.
     struct Limit: Equatable {

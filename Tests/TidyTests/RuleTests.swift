@@ -38,7 +38,7 @@ import Testing
                 "Sources/Core/Zones/A.swift:3: write \"TTL\" for \"time to live\"",
             ])
         let page = "Discard `an owed key` and the time to\nlive."
-        #expect(WordRules.privateWords(source(page, at: "docs/A.md")).count == 1)
+        #expect(WordRules.privateWords(source(page, at: "docs/guides/a.md")).count == 1)
         #expect(WordRules.privateWords(source(page, at: "docs/development/A.md")).isEmpty)
         let script = "const card = make('card', 'Its card'); // a card"
         #expect(WordRules.privateWords(source(script, at: "Sources/Serve/a.js")).count == 1)

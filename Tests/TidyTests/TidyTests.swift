@@ -98,8 +98,29 @@ import Testing
             })
     }
 
+    @Test func theIndexListsEveryPageOfTheManual() throws {
+        let index = try #require(SourceTree.read("docs/README.md")).lines.joined()
+        let pages = try SourceTree.files.get().map(\.path)
+            .compactMap { $0.wholeMatch(of: #/docs\/(\w+\/[^\/]+\.md)/#)?.1 }
+        #expect(pages.count > 30)
+        expectNone(pages.filter { !index.contains("](\($0))") }.map { "the index lacks \($0)" })
+    }
+
+    /// Operators have copied the alert rules of earlier releases, with these links.
+    @Test func headingsThatReleasedAlertsNameStay() throws {
+        let document = try #require(SourceTree.read("docs/operating/troubleshooting.md"))
+        let released: Set = [
+            "a-member-certificate-ends", "a-provider-refuses", "a-zone-is-withheld", "conflicts",
+            "errors", "guests-are-not-read", "no-majority", "signatures-end", "the-agent-is-dead",
+            "the-brake-holds", "the-certificate-for-dns-over-tls", "the-clock-is-off",
+            "the-disk-is-full", "the-port-is-taken", "the-shared-settings-cannot-be-seen",
+            "what-health-names",
+        ]
+        #expect(released.subtracting(RepositoryRules.headings(document)) == [])
+    }
+
     @Test func whatIsReportedToOperatorsHasAnEntry() throws {
-        let document = try #require(SourceTree.read("docs/TROUBLESHOOTING.md"))
+        let document = try #require(SourceTree.read("docs/operating/troubleshooting.md"))
         let lines = TroubleshootingRules.explained(document, below: "## Lines of the log")
         #expect(lines.count > 30)
         expectNone(
@@ -120,7 +141,7 @@ import Testing
     }
 
     @Test func alertsLeadToEntriesAndAskForMetricsThatThereAre() throws {
-        let document = try #require(SourceTree.read("docs/TROUBLESHOOTING.md"))
+        let document = try #require(SourceTree.read("docs/operating/troubleshooting.md"))
         let alerts = try #require(SourceTree.read("packaging/monitoring/pipam-alerts.yaml"))
         let dashboard = try #require(SourceTree.read("packaging/monitoring/pipam-dashboard.json"))
         expectNone(
@@ -134,7 +155,7 @@ import Testing
     }
 
     @Test func limitsAreThoseOfTheCode() throws {
-        let document = try #require(SourceTree.read("docs/LIMITS.md"))
+        let document = try #require(SourceTree.read("docs/reference/limits.md"))
         #expect(LimitRules.limits(of: document).count > 10)
         expectNone(LimitRules.differences(document, try SourceTree.swiftFiles()))
     }

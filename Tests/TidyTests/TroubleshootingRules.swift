@@ -1,4 +1,4 @@
-/// Every message to operators has an entry in docs/TROUBLESHOOTING.md.
+/// Every message to operators has an entry in docs/operating/troubleshooting.md.
 enum TroubleshootingRules {
     /// Messages that only pass on other words: those of a problem in the status, or of an error
     /// that has an entry itself.

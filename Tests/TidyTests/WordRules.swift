@@ -58,7 +58,8 @@ enum WordRules {
             return file.lines.map { pieces(of: withoutKey($0), quotes: "`\"", inside: false) }
         default:
             let isManual =
-                ["docs", "man", "packaging/monitoring"].contains(file.directory)
+                file.path.hasPrefix("docs/") && !file.path.hasPrefix("docs/development/")
+                || ["man", "packaging/monitoring"].contains(file.directory)
                 || ["README.md", "SECURITY.md", "packaging/config.toml"].contains(file.path)
             return isManual ? file.lines.map { pieces(of: $0, quotes: "`", inside: false) } : []
         }

@@ -2,7 +2,7 @@ package import Inventory
 package import Nameserver
 
 /// The configuration, read and checked: plain data without files, environment or defaults still to
-/// be filled in. `docs/CONFIGURATION.md` says what each key means.
+/// be filled in. `docs/reference/configuration.md` says what each key means.
 package struct Configuration: Equatable, Sendable {
     /// What happens to the records of a guest that is stopped.
     package enum StoppedGuests: String, CaseIterable, Equatable, Sendable {

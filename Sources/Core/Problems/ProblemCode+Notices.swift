@@ -122,7 +122,8 @@ extension ProblemCode {
     package static let twoHosts = Self(
         "two_hosts", .notice, .cluster, title: "Only two hosts",
         "With two members, nothing can be changed if one crashes.",
-        remedies: "add a witness on any third computer, see /usr/share/doc/pipam/CLUSTER.md",
+        remedies:
+            "add a witness on any third computer, see /usr/share/doc/pipam/operating/cluster.md",
         "a QDevice does not count"
     )
     package static let recordsLeftBehind = Self(

@@ -1,5 +1,5 @@
 /// A kind of problem. `ProblemCode.all` declares every one, and the table in
-/// docs/TROUBLESHOOTING.md is made from it.
+/// docs/operating/troubleshooting.md is made from it.
 package struct ProblemCode: Sendable {
     /// How bad a problem is.
     package enum Severity: String, Hashable, Sendable {
@@ -33,7 +33,7 @@ package struct ProblemCode: Sendable {
     /// The remedies in the manual, and of problems that give none of their own. If they have a
     /// placeholder such as VMID, a problem gives its own, with the real value.
     package let remedies: [Remedy]
-    /// The heading in docs/TROUBLESHOOTING.md that says more; `nil` if none does.
+    /// The heading in docs/operating/troubleshooting.md that says more; `nil` if none does.
     package let section: String?
 
     init(

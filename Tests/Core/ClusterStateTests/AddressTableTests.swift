@@ -126,7 +126,7 @@ import Zones
 
     @Test func theManualPrintsTheMatrix() throws {
         let manual = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-            .appendingPathComponent("../../../docs/ADDRESS_RULES.md")
+            .appendingPathComponent("../../../docs/reference/address-rules.md")
         let text = try String(contentsOf: manual, encoding: .utf8)
         #expect(text.contains(AddressTable.printedRows.joined(separator: "\n") + "\n\n"))
     }

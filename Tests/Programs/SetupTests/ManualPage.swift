@@ -12,8 +12,9 @@ struct ManualPage {
     /// The pages that the package installs.
     static func all() throws -> [ManualPage] {
         let paths = try ["docs", "man"].flatMap { folder in
-            try FileManager.default.contentsOfDirectory(atPath: "\(Programs.root.path)/\(folder)")
-                .filter { folder == "man" || $0.hasSuffix(".md") }.map { "\(folder)/\($0)" }
+            try FileManager.default.subpathsOfDirectory(atPath: "\(Programs.root.path)/\(folder)")
+                .filter { folder == "man" || $0.hasSuffix(".md") && !$0.hasPrefix("development/") }
+                .map { "\(folder)/\($0)" }
         }
         return try (["README.md", "SECURITY.md"] + paths.sorted()).map { path in
             let file = Programs.root.appendingPathComponent(path)
@@ -44,9 +45,9 @@ struct ManualPage {
     }
 
     /// The blocks that are pipam's settings. Units of systemd have sections in capitals, and
-    /// GUEST_SETTINGS.md shows guests' notes.
+    /// guest-notes.md shows guests' notes.
     var settings: [String] {
-        guard !path.hasSuffix("GUEST_SETTINGS.md") else { return [] }
+        guard !path.hasSuffix("guides/guest-notes.md") else { return [] }
         return blocks.filter { $0.starts(with: #/(#.*\n)*(\[[a-z]|[a-z_.]+ = )/#) }
     }
 

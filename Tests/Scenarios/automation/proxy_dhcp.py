@@ -74,7 +74,7 @@ def boot(directory, name):
 
 
 class Dnsmasq(threading.Thread):
-    """The DHCP server of the agent's host. As by the units of docs/FOREMAN.md, it is restarted at
+    """The DHCP server of the agent's host. As by the units of foreman.md, it is restarted at
     each change, since it keeps what it has read until then."""
 
     def __init__(self, directory):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The recipes of AUTOMATION.md, as printed, with a clone, an existing guest and a second user.
+"""The recipes of automation.md, as printed, with a clone, an existing guest and a second user.
 
     recipes.py [tofu]
 
@@ -40,7 +40,7 @@ LINKS = [
     {"iface": "eno0.20", "type": "vlan", "vlan-id": "20", "vlan-raw-device": "eno0", "active": 1},
 ]
 ORIGINAL = "10.0.5.10/24"
-MANUAL = (ROOT / "docs/AUTOMATION.md").read_text()
+MANUAL = (ROOT / "docs/integrations/automation.md").read_text()
 
 
 def block(part: str) -> str:

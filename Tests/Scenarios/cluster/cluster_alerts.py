@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Faults of every kind, from the alert to its end, by docs/TROUBLESHOOTING.md alone.
+"""Faults of every kind, from the alert to its end, by docs/operating/troubleshooting.md alone.
 
     unshare --net --mount --pid --fork --kill-child --mount-proc \\
         python cluster_alerts.py --program .build/debug/pipam

@@ -5,7 +5,7 @@
         python cluster_runbook.py --program .build/debug/pipam
 
 Each fault has to raise its alert, `pipamctl status` has to name it first, and the commands that end
-it stand in the alert's entry of docs/TROUBLESHOOTING.md. Three agents were enrolled 85 days ago, by
+it stand in the alert's entry of troubleshooting.md. Three agents were enrolled 85 days ago, by
 clocks that libfaketime sets. Needs root, prometheus and faketime. Prints one JSON object; the
 status is 1 if a check fails or takes too long.
 """
@@ -114,12 +114,12 @@ class Host:
 
 
 class Entry:
-    """The entry of docs/TROUBLESHOOTING.md that an alert leads to."""
+    """The entry of docs/operating/troubleshooting.md that an alert leads to."""
 
     def __init__(self, alert):
         rule = RULES.read_text().split('- alert: ' + alert + '\n')[1]
         anchor = re.search(r'runbook_url: \S+#(\S+)', rule)[1]
-        document = (ROOT / 'docs/TROUBLESHOOTING.md').read_text()
+        document = (ROOT / 'docs/operating/troubleshooting.md').read_text()
         titles = re.findall('^## (.*)$', document, re.MULTILINE)
         title = next(t for t in titles if t.lower().replace(' ', '-') == anchor)
         self.text = document.split('\n## ' + title + '\n')[1].split('\n## ')[0]

@@ -24,7 +24,7 @@ LISTS = [VM, INTERFACE, MAC, ADDRESS, 'ipam/prefixes/', 'ipam/vlans/', 'ipam/ser
          'extras/tags/', 'tenancy/tenants/']
 # What NetBox counts or derives, and nobody wrote.
 DERIVED = ('_count', 'tagged_items', 'children', '_depth')
-# What docs/NETBOX.md asks for.
+# What docs/integrations/netbox.md asks for.
 EVERYTHING = ['view', 'add', 'change', 'delete']
 PERMISSIONS = {
     'virtualization.virtualmachine': EVERYTHING, 'virtualization.vminterface': EVERYTHING,
@@ -177,7 +177,7 @@ class Scenario:
                   and 'lacks ipam.delete_ipaddress' in output, output)
         self.allow('ipam.ipaddress', EVERYTHING)
         status, output = self.agent.run(*setup)
-        self.show('setup is content with the permissions that docs/NETBOX.md lists', status == 0,
+        self.show('setup is content with the permissions that netbox.md lists', status == 0,
                   output)
         self.cluster = self.netbox.rows('virtualization/clusters/', '&name=pve1')[0]['id']
         self.others = snapshot(self.netbox)

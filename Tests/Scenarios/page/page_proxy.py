@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The page in Chromium, through nginx with the lines of docs/REVERSE_PROXY.md. Needs root."""
+"""The page in Chromium, through nginx with the lines of reverse-proxy.md. Needs root."""
 
 import pathlib
 import re

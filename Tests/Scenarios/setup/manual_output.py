@@ -18,7 +18,7 @@ from problem_hosts import ROOT, Host
 from problem_lab import UNITS, Lab, visible, wait
 
 # Each page builds on what the earlier ones have done.
-PAGES = ("GETTING_STARTED.md", "NETWORKS.md", "EDITING.md")
+PAGES = ("start/getting-started.md", "guides/networks.md", "guides/names-and-entries.md")
 EXAMPLE = re.compile(r"^    pve1# (.*)\n((?:(?:    (?!pve1#).*)?\n)*)", re.MULTILINE)
 # The numbers of edits, times and ages.
 VARYING = re.compile(r"(?:undo|change) \d+|\S+T[\d:]+Z|\d+ (?:s|min) ago|(?<=  )now")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A home with dnsmasq and nginx gets pipam by the lines of docs/REVERSE_PROXY.md. Needs root."""
+"""A home with dnsmasq and nginx gets pipam by the lines of reverse-proxy.md. Needs root."""
 
 import re
 import signal
@@ -12,7 +12,7 @@ from page_lab import check
 from problem_hosts import ROOT, write
 from problem_lab import wait
 
-MANUAL = (ROOT / "docs/REVERSE_PROXY.md").read_text()
+MANUAL = (ROOT / "docs/integrations/reverse-proxy.md").read_text()
 HOST, PROXY, SITE = "192.168.1.2", "192.168.1.80", "203.0.113.7"
 PLACE = f"--network 192.168.1.0/24 --listen {HOST} --no-web"
 

@@ -68,7 +68,8 @@ extension ConfigurationDecoder {
         guard paths.count == names.count else {
             for name in names where !section.has(name) && areNeeded {
                 reportMissing(
-                    section, name, "name the PEM file, see /usr/share/doc/pipam/FOREMAN.md")
+                    section, name,
+                    "name the PEM file, see /usr/share/doc/pipam/integrations/foreman.md")
             }
             return nil
         }

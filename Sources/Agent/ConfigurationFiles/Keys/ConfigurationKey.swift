@@ -1,5 +1,5 @@
 /// One key that a configuration may have. `ConfigurationKey.all` is the only list of them:
-/// `make reference` writes it to the manual page and to `docs/CONFIGURATION.md`.
+/// `make reference` writes it to the manual page and to `docs/reference/configuration.md`.
 package struct ConfigurationKey: Equatable, Sendable {
     /// The values that a key may have.
     package enum Kind: Equatable, Sendable {

@@ -217,7 +217,7 @@ struct MemberOperations: Sendable {
         let remedy =
             "start \(member.name) if it is only down. If its data_dir is lost, run pipamctl "
             + "cluster recover --yes-i-lost-the-majority on this host instead; a reinstalled host "
-            + "then joins by itself, see A lost host in /usr/share/doc/pipam/CLUSTER.md"
+            + "then joins by itself, see A lost host in /usr/share/doc/pipam/operating/cluster.md"
         if case .unavailable(let reason, _) = error { return .unavailable(reason, remedy: remedy) }
         guard case .unknownOutcome(let reason, _) = error else { return error }
         return .unknownOutcome(reason, remedy: remedy)

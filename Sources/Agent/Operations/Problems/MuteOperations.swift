@@ -49,7 +49,7 @@ struct MuteOperations: Sendable {
                     "run pipamctl problem \(isMuting ? "" : "un")mute \($0) \(name)"
                 }
                     ?? "pipamctl problem list shows the codes of the current problems, and "
-                    + "/usr/share/doc/pipam/TROUBLESHOOTING.md has all")
+                    + "/usr/share/doc/pipam/operating/troubleshooting.md has all")
         }
         try await editor.store.catchUp()
         return MutePlan(

@@ -74,7 +74,7 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
     package let message: String
     /// What to do; empty if a person can only wait.
     package let remedy: String
-    /// The kind of problem, such as "no_quorum". TROUBLESHOOTING.md lists the codes; later versions
+    /// The kind of problem, such as "no_quorum". troubleshooting.md lists the codes; later versions
     /// add more.
     package let code: String?
     /// "error" fails the health check, "notice" does not.

@@ -34,7 +34,7 @@ import Testing
 
     @Test func theManualHasTheSameEndsInTheSameOrder() throws {
         let manual = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-            .appendingPathComponent("../../../../docs/NAME_RULES.md")
+            .appendingPathComponent("../../../../docs/reference/name-rules.md")
         let rows = try String(contentsOf: manual, encoding: .utf8).components(separatedBy: "\n")
             .drop { !$0.hasPrefix("| end |") }.dropFirst(2).prefix { !$0.isEmpty }
         #expect(

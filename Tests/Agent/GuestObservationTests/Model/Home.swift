@@ -112,12 +112,12 @@ struct Home {
         }
         for (vmid, guest) in world.guests
         where books.serials.updateValue(guest.serial, forKey: vmid) != guest.serial {
-            // EDITING.md: what is set for a guest lasts until the guest is deleted.
+            // names-and-entries.md: what is set for a guest lasts until the guest is deleted.
             books.notebook.lines = notebook.lines.filter { $0.subject != "guest \(vmid)" }
             books.missing[vmid] = nil
         }
         if world.isHeard, !world.devices.isEmpty { try pipam.bridges.ask(world, on: &pipam.hosts) }
-        // HISTORY.md: pipam waits 30 days for the guests of a backup.
+        // backups.md: pipam waits 30 days for the guests of a backup.
         if world.time >= (restoredAt ?? 0) + 30 * 86_400 { books.missing = [:] }
         let (missing, notebook) = (Array(books.missing.values), notebook)
         books.rack?.review(world, missing: missing, notebook)

@@ -14,7 +14,9 @@ import Testing
     }
 
     @Test func theDocumentListsTheSecrets() throws {
-        let found = try lines(of: "docs/CONFIGURATION.md").filter { $0.contains("| PIPAM_") }
+        let found = try lines(of: "docs/reference/configuration.md").filter {
+            $0.contains("| PIPAM_")
+        }
         expectSame(
             found,
             [
@@ -35,7 +37,7 @@ import Testing
 
     /// The examples in the documents are valid configurations.
     @Test func theExamplesWork() throws {
-        let document = try lines(of: "docs/CONFIGURATION.md")
+        let document = try lines(of: "docs/reference/configuration.md")
         let example = document.drop { $0 != "    [proxmox]" }.prefix { !$0.hasPrefix("`") }
             .map { $0.dropFirst(4) }.joined(separator: "\n")
             .replacing("token_uuid_file", with: "token_uuid")
@@ -44,7 +46,7 @@ import Testing
         #expect(loaded.warnings.isEmpty)
         #expect(loaded.configuration.mappings.count == 1)
 
-        let notes = try lines(of: "docs/GUEST_SETTINGS.md").filter { $0.hasPrefix("    ") }
+        let notes = try lines(of: "docs/guides/guest-notes.md").filter { $0.hasPrefix("    ") }
             .map { $0.dropFirst(4) }.prefix { !$0.hasPrefix("line ") }.joined(separator: "\n")
         let reading = GuestNotes.read(notes)
         #expect(reading.problem == nil)

@@ -8,7 +8,7 @@ import Testing
 @Suite struct ReferencePageTests {
     @Test func theConfigurationPageIsCurrent() throws {
         try expectTables(
-            below: "| key | value | default | meaning |", in: "docs/CONFIGURATION.md",
+            below: "| key | value | default | meaning |", in: "docs/reference/configuration.md",
             ConfigurationKey.groups.map { $0.map(Self.row) })
     }
 
@@ -20,7 +20,8 @@ import Testing
 
     @Test func theListOfProblemsIsCurrent() throws {
         try expectTables(
-            below: "| code | check | meaning | what to do |", in: "docs/TROUBLESHOOTING.md",
+            below: "| code | check | meaning | what to do |",
+            in: "docs/operating/troubleshooting.md",
             [ProblemCode.Severity.error, .notice].map { severity in
                 ProblemCode.all.filter { $0.severity == severity }.map(Self.row)
             })

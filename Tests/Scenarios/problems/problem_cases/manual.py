@@ -1,4 +1,4 @@
-"""The procedures of docs/CLUSTER.md, in clusters of one, two and three hosts."""
+"""The procedures of docs/operating/cluster.md, in clusters of one, two and three hosts."""
 
 from problem_hosts import write
 from problem_lab import ANEW, DOMAIN, Text, case, shown, wait
@@ -57,7 +57,7 @@ def the_only_host_loses_its_disk(lab):
     lab.leader.run('pipamctl backup /run/backup')
     lab.leader.run(ANEW)
     lab.settle()
-    lab.manual('The log is damaged', 'TROUBLESHOOTING.md').type(
+    lab.manual('The log is damaged', 'operating/troubleshooting.md').type(
         'pipamctl restore FILE', lab.leader, FILE='/run/backup')
     is_whole(lab)
 

@@ -95,7 +95,7 @@ def a_record_of_somebody_else_is_removed_or_adopted(lab):
     lab.change(lab.follower, 'same')
     problem = lab.see('provider_conflict')
     problem.type('pipamctl conflicts', lab.follower)
-    lab.manual('Conflicts', 'TROUBLESHOOTING.md').type(
+    lab.manual('Conflicts', 'operating/troubleshooting.md').type(
         'pipamctl adopt ZONE', lab.follower, ZONE=DOMAIN)
     problem.ends()
 

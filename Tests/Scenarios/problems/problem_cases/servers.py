@@ -115,7 +115,7 @@ def a_mistake_in_the_shared_file_is_corrected(lab):
 def proxmox_files_are_mounted_again(lab):
     lab.each('systemctl stop pve-cluster')
     problem = lab.see('shared_settings_unusable', words='not mounted')
-    entry = lab.manual('The shared settings cannot be seen', 'TROUBLESHOOTING.md')
+    entry = lab.manual('The shared settings cannot be seen', 'operating/troubleshooting.md')
     for host in lab.both:
         problem.type('systemctl status pve-cluster', host, status=[3])
         entry.type('systemctl restart pve-cluster', host)

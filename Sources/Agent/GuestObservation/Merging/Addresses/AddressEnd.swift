@@ -2,8 +2,8 @@ import ClusterState
 import HostNetwork
 import Inventory
 
-/// What ends an address, in the order in which it is applied. docs/NAME_RULES.md has a row for
-/// each. The silence of a whole guest is not among them.
+/// What ends an address, in the order in which it is applied. docs/reference/name-rules.md has a
+/// row for each. The silence of a whole guest is not among them.
 enum AddressEnd: String, CaseIterable {
     case prefixEnded = "prefix ended"
     case moved

@@ -3,7 +3,7 @@ import NodeEnrolment
 import Problems
 import TerminalText
 
-private let clusterManual = "/usr/share/doc/pipam/CLUSTER.md"
+private let clusterManual = "/usr/share/doc/pipam/operating/cluster.md"
 
 // MARK: - This host
 

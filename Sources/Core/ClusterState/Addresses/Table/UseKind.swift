@@ -2,7 +2,7 @@
 /// of the earliest kind holds it.
 ///
 /// A new kind needs a row here, its uses in `AddressTable+Uses.swift`, its numbers in
-/// `TakenNumbers.swift`, and a line in docs/ADDRESS_RULES.md.
+/// `TakenNumbers.swift`, and a line in docs/reference/address-rules.md.
 enum UseKind: CaseIterable, Sendable {
     case host, guest, reservation, claim, entry, gateway, sdnEntry, record, nameServer
     case missingGuest, keyRecord, device, behindGuest, destroyedGuest, range, endedClaim
@@ -73,7 +73,7 @@ enum UseKind: CaseIterable, Sendable {
 }
 
 extension AddressTable {
-    /// The rows of the matrix, as docs/ADDRESS_RULES.md prints them.
+    /// The rows of the matrix, as docs/reference/address-rules.md prints them.
     package static var printedRows: [String] {
         UseKind.allCases.map(\.row).map { row in
             let verdicts = [row.chosen, row.byNumber, row.foreman, row.heard, row.entry].map(

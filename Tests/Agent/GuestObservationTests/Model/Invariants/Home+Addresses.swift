@@ -15,7 +15,7 @@ extension Home {
     mutating func check(given text: String, _ before: Notebook, warning: String?) throws {
         guard let address = IPAddress(text) else { return }
         exercised.insert("given address")
-        // DEVICES.md: a key's former address, and the last one, are given with a warning.
+        // devices.md: a key's former address, and the last one, are given with a warning.
         let isWarned = warning?.contains("\(text)") == true
         let isKept = world.guests.values.contains { $0.configured == address }
         try expect(
@@ -55,7 +55,7 @@ extension Home {
         try await checkAddressesBehindGuests()
     }
 
-    /// ADDRESS_RULES.md: an address that a guest has announced is not given out for 30 days, also
+    /// address-rules.md: an address that a guest has announced is not given out for 30 days, also
     /// if the guest has stopped. It is free once every guest that announced it is destroyed.
     private mutating func checkAddressesBehindGuests() async throws {
         for (address, times) in world.announced.sorted(by: { $0.key < $1.key }) {

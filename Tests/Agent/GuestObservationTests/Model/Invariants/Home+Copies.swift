@@ -55,7 +55,7 @@ extension Home {
 
 extension Installation {
     fileprivate func rows(_ answers: Answers) async throws -> Set<AnyHashable> {
-        // HISTORY.md: the wait for missing guests begins anew, and their problem names its end.
+        // backups.md: the wait for missing guests begins anew, and their problem names its end.
         let problems = answers.problems.map {
             $0.code == .guestsNotBack ? "\($0.items)" : $0.message
         }

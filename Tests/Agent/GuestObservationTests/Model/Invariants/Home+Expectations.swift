@@ -31,7 +31,7 @@ extension Home {
 
     /// The guests that may have a name or alias.
     func owners(of wanted: String) -> [UInt32] {
-        // GUEST_SETTINGS.md: a guest whose name is refused keeps the one in Proxmox.
+        // guest-notes.md: a guest whose name is refused keeps the one in Proxmox.
         Array(
             Set(claimants(of: wanted)).union(
                 remembered.filter { $0.value.name == wanted && isNameContested($0.key) }.keys))
@@ -47,7 +47,7 @@ extension Home {
 
     /// The IPv4 addresses that the guest's names should lead to.
     func wanted(of guest: Machine, _ vmid: UInt32) -> Set<String> {
-        // EDITING.md: an address that is set replaces the others.
+        // names-and-entries.md: an address that is set replaces the others.
         let nics = guest.plugged.filter { $0.key == 0 || setAddresses(of: vmid).isEmpty }
         return Set(nics.map(\.value).filter { notebook.domain(of: $0) != nil }.map { "\($0)" })
     }
@@ -58,7 +58,7 @@ extension Home {
         // The router answers for its own records.
         let own = names.filter { !answers.routers.contains("\($0) A") }
         // Until it is seen to move, a shared address cannot be told from a VM's second one.
-        // NAME_RULES.md: what a guest agent has reported stays through its silence.
+        // name-rules.md: what a guest agent has reported stays through its silence.
         let mayHaveShared = world.guests[vmid].map { $0.hasShared || $0.isAgentDead } ?? false
         return Set(own.flatMap { answers[$0, "A"] })
             .subtracting(mayHaveShared ? ["\(World.shared)"] : [])

@@ -5,7 +5,7 @@ extension Home {
     mutating func checkIPv6(of guest: Machine, _ vmid: UInt32, name: String, _ answers: Answers)
         throws
     {
-        // NAME_RULES.md: a prefix ends by its successor, which has to be heard for a while.
+        // name-rules.md: a prefix ends by its successor, which has to be heard for a while.
         guard world.preferredSeconds >= 60 else { return }
         let (found, present) = (answers[name, "AAAA"], guest.address(in: world.prefix))
         let dead = found.subtracting(working(of: guest)).subtracting(unknowable(of: guest))
@@ -26,7 +26,7 @@ extension Home {
 
     /// What a guest has in the present prefix, or had when it stopped.
     private func working(of guest: Machine) -> [String] {
-        // NAME_RULES.md: what a guest reports counts, wherever it is.
+        // name-rules.md: what a guest reports counts, wherever it is.
         if guest.isMoved { return guest.isRunning && guest.isSeenInside ? guest.ipv6Addresses : [] }
         guard guest.prefixes.contains(world.prefix), !hasPrefixRunOut || guest.ipv6 == .leased
         else { return [] }
@@ -36,18 +36,18 @@ extension Home {
     /// The addresses of which no source can tell that the guest has lost them.
     private func unknowable(of guest: Machine) -> [String] {
         let isSeen = guest.isRunning && guest.isSeenInside
-        // NAME_RULES.md: what a guest agent or the kernel has reported stays through stops, and
+        // name-rules.md: what a guest agent or the kernel has reported stays through stops, and
         // through silence unless the VM is asked.
         let isRemembered = !isSeen && [.container, .agentVM].contains(guest.kind)
         let isAsked = asks && guest.isRunning && !world.hasLostAddresses(guest)
-        // NAME_RULES.md: a prefix that no host has heard never ends.
+        // name-rules.md: a prefix that no host has heard never ends.
         var prefixes = (1...world.prefix).filter {
             !world.heardPrefixes.contains($0) || guest.isMoved && isRemembered
         }
-        // NAME_RULES.md: an address that is out of sight stays while its prefix is deprecated.
+        // name-rules.md: an address that is out of sight stays while its prefix is deprecated.
         let isDeprecated = world.wanReturnsAt > 0 && world.time < world.wanReturnsAt + 75
         if !guest.isMoved, isSeen ? isDeprecated : !isAsked { prefixes.append(world.prefix) }
-        // NAME_RULES.md: a prefix that runs out spares DHCPv6 leases.
+        // name-rules.md: a prefix that runs out spares DHCPv6 leases.
         return prefixes.flatMap { prefix in
             let hasRunOut = hasPrefixRunOut && prefix == world.prefix && !guest.isMoved
             return (hasRunOut ? [.leased] : Machine.IPv6.allCases).compactMap {

@@ -34,7 +34,7 @@ extension Home {
                 world.time >= max(guest.times.renewal, guest.times.port) + world.leaseSeconds + 45
             else { return }
             exercised.insert("expired lease")
-            // NAME_RULES.md: the name stays, and status says so.
+            // name-rules.md: the name stays, and status says so.
             let isTold =
                 hasObstacle(guest, vmid, answers)
                 ? answers.tell(of: vmid)
@@ -48,7 +48,7 @@ extension Home {
             exercised.insert("named \(guest.kind)")
             return
         }
-        // NAME_RULES.md: a NIC gets one address, and not one that another guest has.
+        // name-rules.md: a NIC gets one address, and not one that another guest has.
         if guest.hasShared, isAddressContested(guest, vmid),
             name(of: vmid).map({ answers[$0, "A"] })?.contains("\(World.shared)") == true
         {
@@ -57,7 +57,7 @@ extension Home {
         // A quiet VM has shown nothing since anybody listens.
         guard guest.evidence.isPlain else { return }
         try expect(hasObstacle(guest, vmid, answers), finding)
-        // NAME_RULES.md: a VM has two minutes to boot before it is listed for lack of an address.
+        // name-rules.md: a VM has two minutes to boot before it is listed for lack of an address.
         let isBooting =
             found(vmid, answers).isEmpty
             && world.time <= max(guest.times.power, guest.times.port) + 120
@@ -65,12 +65,12 @@ extension Home {
     }
 
     private mutating func check(stopped guest: Machine, _ vmid: UInt32, _ answers: Answers) throws {
-        // What a guest did not show before it stopped, nobody knows. NAME_RULES.md: a stopped guest
+        // What a guest did not show before it stopped, nobody knows. name-rules.md: a stopped guest
         // without a lease goes by its configuration.
         guard guest.evidence.isPlain, !hasObstacle(guest, vmid, answers) else { return }
         let (found, users) = (found(vmid, answers), world.users)
         let lost = guest.lost.filter { found.contains("\($0)") }
-        // NAME_RULES.md: a disconnected NIC counts only if no other has an address.
+        // name-rules.md: a disconnected NIC counts only if no other has an address.
         let kept =
             guest.plugged.isEmpty && lost.isEmpty
             ? Array(guest.addresses.values) : guest.plugged.map(\.value)
@@ -80,7 +80,7 @@ extension Home {
             "\(vmid) stopped with \(had), and DNS has \(found)")
         if guest.lost.contains(where: { users[$0] != nil }) { exercised.insert("reused lease") }
         for address in lost where users[address] != nil {
-            // NAME_RULES.md: while a lease runs or its time is unknown, another user is only a
+            // name-rules.md: while a lease runs or its time is unknown, another user is only a
             // notice.
             let isOver =
                 guest.kind != .container && guest.evidence.wasHeardLeasing
@@ -105,7 +105,7 @@ extension Home {
                 ? []
                 : entries.flatMap { notebook.values(of: $0) }
                     .filter { $0.hasSuffix(".") && !$0.contains(" ") }
-            // NAME_RULES.md: a guest's name covers a key's, which only `record list` shows.
+            // name-rules.md: a guest's name covers a key's, which only `record list` shows.
             if device.hasLease, owners(of: label).isEmpty,
                 books.written["\(label).\(notebook.domain) A"] ?? "\(address)" == "\(address)"
             {

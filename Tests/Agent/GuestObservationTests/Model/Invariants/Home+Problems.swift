@@ -31,7 +31,7 @@ extension Home {
             return claimants(of: label).count > 1 || notebook.covers(names[0])
         case .guestsNotBack: return problem.vmids.allSatisfy { books.missing[$0] != nil }
         case .entryMoved:
-            // DEVICES.md: the notice can last until the next day if the device returns.
+            // devices.md: the notice can last until the next day if the device returns.
             return notebook.values(of: "entry \(addresses[0])").contains { mac in
                 guard
                     let away = addresses.last(where: { $0 != addresses[0] }).flatMap({
@@ -43,7 +43,7 @@ extension Home {
                 return world.past[addresses[0]]?[mac] ?? 0 < away + 86_400
             }
         case .addressUsedByDevice:
-            // DEVICES.md: the notice clears within ten minutes.
+            // devices.md: the notice clears within ten minutes.
             return world.past[addresses[0], default: [:]].values.count { $0 > world.time - 600 } > 1
         case .guestAddressReused: return world.past[addresses[0], default: [:]].count > 1
         default:

@@ -16,12 +16,12 @@ extension Home {
                 "\(address) is called \(line.value), which does not lead back")
         }
         for line in answers.records("A") where !books.routers.contains(line) {
-            // RECORDS.md: a record that is no entry's gets no reverse name.
+            // records.md: a record that is no entry's gets no reverse name.
             let isOfEntry = notebook.lines.contains(.init("entry \(line.value)", line.owner))
             guard isOfEntry || !notebook.lines.contains(line), let address = IPAddress(line.value),
                 !address.isInRack || books.rack != nil
             else { continue }
-            // ADDRESS_RULES.md: nor does a guest at an address that was claimed for another MAC
+            // address-rules.md: nor does a guest at an address that was claimed for another MAC
             // address.
             if books.rack?.placed[.reservation]?.map(IPAddress.rack) == [address] { continue }
             try require(

@@ -8,7 +8,7 @@ import Control
 extension Home {
     mutating func checkThatWorkIsKept() throws {
         let present = pipam.belongings.lines
-        // EDITING.md: what is set for a guest lasts until the guest is deleted.
+        // names-and-entries.md: what is set for a guest lasts until the guest is deleted.
         books.notebook.lines = notebook.lines.filter { line in
             line.owner != "guest" || present.contains(line)
                 || remembered.keys.contains { line.subject == "guest \($0)" }
@@ -62,7 +62,7 @@ extension Home {
         let (before, present) = (notebook, pipam.belongings.lines)
         let meant = Notebook(
             lines: before.lines.filter { !intention.removes($0) }.union(intention.makes))
-        // EDITING.md: entries follow their network to another domain.
+        // names-and-entries.md: entries follow their network to another domain.
         let bare = { (line: Notebook.Line) in
             "\(line)".replacing(#/\.[a-z.]*example[a-z.]*/#, with: "")
         }
@@ -111,7 +111,8 @@ extension Home {
         }
     }
 
-    /// EDITING.md: an entry takes its name along, unless that is in use in the new domain.
+    /// names-and-entries.md: an entry takes its name along, unless that is in use in the new
+    /// domain.
     func checkThatEntriesFollowedDomain(from before: Notebook) throws {
         for line in before.lines where line.owner == "entry" {
             let label = String(line.value.prefix { $0 != "." && $0 != " " })
@@ -138,7 +139,7 @@ extension Home {
             last.before.lines.subtracting(last.after.lines),
             last.after.lines.subtracting(last.before.lines)
         )
-        // EDITING.md: what it would bring back may be in use by now.
+        // names-and-entries.md: what it would bring back may be in use by now.
         let intention = Intention(
             makes: back.filter(isMeant), removes: away.filter(isMeant).contains,
             mayBeRefused: !isLatest || away.isEmpty || back.contains { $0.owner != "network" })
