@@ -12,7 +12,9 @@ struct CommitClient {
         let clock = ContinuousClock()
         let start = clock.now
         let end = start + .seconds(seconds)
-        var (sent, answered, partial) = (0, 0, 0)
+        var sent = 0
+        var answered = 0
+        var partial = 0
         var command = [UInt8](repeating: 7, count: BenchReplica.commandOctets)
         var answers = [UInt8](repeating: 0, count: 8 * isInFlight)
         let base = UInt64.random(in: 1 ... .max / 2)

@@ -16,7 +16,8 @@ guard CommandLine.arguments.count == 3, let count = Int(CommandLine.arguments[1]
     let plain = Int(CommandLine.arguments[2]), let variable = getenv("PIPAM_NETBOX_TEST")
 else { preconditionFailure("usage: PIPAM_NETBOX_TEST=\"URL TOKEN\" netbox-bench GUESTS PLAIN") }
 let words = String(cString: variable).split(separator: " ").map(String.init)
-let (url, secret) = (words[0], words[1])
+let url = words[0]
+let secret = words[1]
 
 func settings() -> NetBoxSettings {
     guard let token = Secret(secret) else { preconditionFailure("no token") }

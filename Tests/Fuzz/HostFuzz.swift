@@ -150,7 +150,8 @@ private func hear(_ octets: [UInt8]) {
 /// Reads the octets as a DHCPv6 message of each type, which a port then hears in turn.
 private func readDHCPv6(_ octets: [UInt8]) {
     guard let mac = MACAddress(bits: 0xBC24_1100_0064), octets.count < 60_000 else { return }
-    let (now, length) = (Moment(.now, seconds: 1), octets.count + 9)
+    let now = Moment(.now, seconds: 1)
+    let length = octets.count + 9
     var memory = PortMemory(of: mac, at: now.instant)
     for type: UInt8 in [1, 7, 3, 7, 5, 6, 7, 8, 9] {
         var datagram: [UInt8] = [2, 0x22, 2, type == 7 ? 0x22 : 0x23]
@@ -194,11 +195,16 @@ private func hearRouter(_ octets: [UInt8]) {
 private func withChecksum(_ octets: [UInt8]) -> [UInt8] {
     guard (58..<65_536).contains(octets.count) else { return octets }
     let length = octets.count - 54
-    var (frame, sum) = (octets, length + 58)
-    (frame[18], frame[19], frame[56], frame[57]) = (UInt8(length >> 8), UInt8(length & 255), 0, 0)
+    var frame = octets
+    var sum = length + 58
+    frame[18] = UInt8(length >> 8)
+    frame[19] = UInt8(length & 255)
+    frame[56] = 0
+    frame[57] = 0
     for index in 22..<frame.count { sum += Int(frame[index]) << (index.isMultiple(of: 2) ? 8 : 0) }
     sum %= 0xFFFF
-    (frame[56], frame[57]) = (~UInt8(sum >> 8), ~UInt8(sum & 255))
+    frame[56] = ~UInt8(sum >> 8)
+    frame[57] = ~UInt8(sum & 255)
     return frame
 }
 

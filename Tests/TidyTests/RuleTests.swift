@@ -148,9 +148,8 @@ import Testing
     }
 
     @Test func aSwitchOnAUseBelongsInTheTable() {
-        let (text, table) = (
-            "switch use.usedBy {", "Sources/Core/ClusterState/Addresses/Table/A.swift"
-        )
+        let text = "switch use.usedBy {"
+        let table = "Sources/Core/ClusterState/Addresses/Table/A.swift"
         #expect(CodeRules.decisionsByUse(source(text)).count == 1)
         #expect(CodeRules.decisionsByUse(source(text, at: table)).isEmpty)
     }

@@ -357,7 +357,8 @@ extension ClaimRequest {
         self.init(
             pool: claim.pool, key: claim.key, strategy: .outside([claim.address]),
             isOffer: claim.isOffer, followsGuest: claim.followsGuest)
-        (guest, maker) = (claim.guest, claim.maker)
+        guest = claim.guest
+        maker = claim.maker
     }
 }
 

@@ -111,7 +111,8 @@ package struct AllocationService: Service {
             guard await mayWrite() else { return }
             do throws(ProviderError) { try await rows.restore(row) } catch {
                 if error.isTransient { throw error }
-                let (object, server) = (row.step.object, entry.name)
+                let object = row.step.object
+                let server = entry.name
                 logger.warning("cannot restore the claimed \(object) at \(server): \(error)")
             }
         }

@@ -106,7 +106,8 @@ package struct ClaimedRows: Sendable {
         guard let address = allocation.scopedAddress, state.guests(using: address).isEmpty else {
             return nil
         }
-        let (claim, own) = (state.claim(on: address), state.ownEntry(at: address))
+        let claim = state.claim(on: address)
+        let own = state.ownEntry(at: address)
         let pool = claim?.pool ?? allocation.pool
         guard claim != nil || own != nil, entry.gives(in: pool) else { return nil }
         return Wanted(

@@ -88,7 +88,8 @@ package struct ProviderStatus: Sendable {
         // A cancelled request says nothing about the provider.
         guard report.failure?.kind != .cancelled else { return }
         if !report.server.isEmpty {
-            (server, missingPermissions) = (report.server, report.missingPermissions)
+            server = report.server
+            missingPermissions = report.missingPermissions
         }
         // A successful read does not prove that writing works again.
         if report.failure != nil || request.mayWrite || failsToRead {

@@ -11,7 +11,8 @@ extension ReportedProblem {
             code: problem.code.name, severity: problem.code.severity.rawValue,
             subject: Subject(problem.subject), since: problem.sinceSeconds)
         action = problem.action.map { Action($0) }
-        (title, isMuted) = (problem.code.title, problem.isMuted ? true : nil)
+        title = problem.code.title
+        isMuted = problem.isMuted ? true : nil
         // Only what a registry has can be muted.
         if problem.sinceSeconds != nil, problem.items.count <= MuteRequest.maximumSubjects {
             subjects = problem.keys.map(\.subject)
@@ -62,8 +63,10 @@ extension ReportedProblem.Action {
         switch action {
         case .nameNetwork(let proposed):
             self.init(kind: "name_network")
-            (network, prefix) = (proposed.name, proposed.prefix)
-            (routingDomain, domain) = (proposed.routingDomain, proposed.domain)
+            network = proposed.name
+            prefix = proposed.prefix
+            routingDomain = proposed.routingDomain
+            domain = proposed.domain
         case .setAddress: self.init(kind: "set_address")
         case .rename: self.init(kind: "rename")
         case .hide: self.init(kind: "hide")
@@ -72,7 +75,9 @@ extension ReportedProblem.Action {
         case .forgetMissing: self.init(kind: "forget_missing")
         case .moveEntry(let from, let to, let domain):
             self.init(kind: "move_entry")
-            (address, newAddress, routingDomain) = (from, to, domain)
+            address = from
+            newAddress = to
+            routingDomain = domain
         case .configureResolver(let name):
             self.init(kind: "configure_resolver")
             recipe = name
@@ -89,7 +94,9 @@ extension ReportedProblem.Subject {
         case .host(let name): host = name
         case .guest(let vmid): guest = vmid
         case .zone(let name): zone = name
-        case .provider(let name, let part): (provider, zone) = (name, part.isEmpty ? nil : part)
+        case .provider(let name, let part):
+            provider = name
+            zone = part.isEmpty ? nil : part
         case .secondary(let endpoint): secondary = endpoint
         case .file(let path): file = path
         }

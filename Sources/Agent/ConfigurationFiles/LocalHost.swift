@@ -40,7 +40,8 @@ package enum LocalHost {
         var port: UInt16 = 0
         let result = address.octets.withUnsafeBufferPointer { octets in
             var options = pipam_datagram_options()
-            (options.address, options.address_octets) = (octets.baseAddress, octets.count)
+            options.address = octets.baseAddress
+            options.address_octets = octets.count
             return pipam_datagram_socket(&options, &port)
         }
         if result >= 0 { pipam_datagram_close(result) }

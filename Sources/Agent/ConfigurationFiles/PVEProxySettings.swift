@@ -88,7 +88,8 @@ package struct PVEProxySettings: Equatable, Sendable {
     private static func range(_ item: Substring) -> AddressRange? {
         let text = item.contains(".") ? item.trimmingPrefix("::ffff:") : item
         let start = text.prefix { $0 != "/" && $0 != "+" }
-        let (rest, parts) = (text[start.endIndex...], start.split(separator: ".").count)
+        let rest = text[start.endIndex...]
+        let parts = start.split(separator: ".").count
         let whole =
             start + String(repeating: ".0", count: text.contains(":") ? 0 : max(0, 4 - parts))
         guard rest.hasPrefix("+") else { return AddressRange(text: String(whole + rest)) }

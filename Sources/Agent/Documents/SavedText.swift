@@ -29,7 +29,8 @@ package enum SavedText {
         default: return nil
         }
         let units = stride(from: 0, to: octets.count, by: 2).map { index in
-            let (first, second) = (UInt16(octets[index]), UInt16(octets[index + 1]))
+            let first = UInt16(octets[index])
+            let second = UInt16(octets[index + 1])
             return isLittleEndian ? first | second << 8 : first << 8 | second
         }
         return units.first == 0xFEFF ? Array(units.dropFirst()) : units
@@ -39,10 +40,13 @@ package enum SavedText {
     /// comments in an old encoding of Windows do not prevent reading it.
     static func withoutOldLetters(_ octets: [UInt8]) -> [UInt8] {
         guard String(validating: octets, as: UTF8.self) == nil else { return octets }
-        var (isComment, isQuoted) = (false, false)
+        var isComment = false
+        var isQuoted = false
         return octets.map { octet in
             switch octet {
-            case lineFeed: (isComment, isQuoted) = (false, false)
+            case lineFeed:
+                isComment = false
+                isQuoted = false
             case UInt8(ascii: "\""), UInt8(ascii: "'"): isQuoted.toggle()
             case UInt8(ascii: "#"): isComment = isComment || !isQuoted
             default: break

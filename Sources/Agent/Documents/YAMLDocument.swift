@@ -127,7 +127,8 @@ private struct TreeBuilder: ~Copyable {
     /// Reads the rest of a list after its start.
     private mutating func list(line: Int, depth: Int) throws(DocumentError) -> Subtree {
         var elements: [DocumentNode] = []
-        var (count, height) = (1, 0)
+        var count = 1
+        var height = 0
         while true {
             let event = try parser.next()
             if case .listEnd = event.kind { break }
@@ -144,7 +145,8 @@ private struct TreeBuilder: ~Copyable {
     private mutating func table(line: Int, depth: Int) throws(DocumentError) -> Subtree {
         var entries: [DocumentEntry] = []
         var keys: Set<String> = []
-        var (count, height) = (1, 0)
+        var count = 1
+        var height = 0
         while true {
             let event = try parser.next()
             if case .tableEnd = event.kind { break }

@@ -42,7 +42,8 @@ package struct Subjects: Sendable {
         clock: @escaping SecondsClock = WallClock.nowSeconds
     ) {
         store = ControlStore(stateStore: stateStore, clock: clock)
-        (self.parts, self.host) = (parts, host)
+        self.parts = parts
+        self.host = host
     }
 
     /// The router for all endpoints of the control API.

@@ -14,7 +14,8 @@ import Threads
 extension Agent {
     /// The control sockets, the metrics, the watches that keep their problems up to date, and mail.
     var controlServices: [any Service] {
-        let (subjects, configuration) = (subjects, loaded.configuration)
+        let subjects = subjects
+        let configuration = loaded.configuration
         let problems = ProblemWatch(survey: subjects.survey, changed: problemsChanged)
         let units = UnitWatch(servesPage: configuration.web != nil, parts: parts)
         return listeners(for: subjects, configuration) + [
@@ -30,9 +31,14 @@ extension Agent {
 
     var subjects: Subjects {
         var subjects = Subjects(stateStore: stateStore, parts: parts, host: LocalHost.name())
-        (subjects.events, subjects.cluster, subjects.files) = (feed.events, cluster, files)
-        (subjects.reconcilers, subjects.addressServers) = (reconcilers, addressServers)
-        (subjects.signing, subjects.comparison, subjects.proxyLog) = (signing, comparison, proxyLog)
+        subjects.events = feed.events
+        subjects.cluster = cluster
+        subjects.files = files
+        subjects.reconcilers = reconcilers
+        subjects.addressServers = addressServers
+        subjects.signing = signing
+        subjects.comparison = comparison
+        subjects.proxyLog = proxyLog
         subjects.webLinks = loaded.configuration.web.map { web in WebLinks { web.url } }
         subjects.collectNow = {
             if let problem = files.loaded.sourceProblem { return problem }
@@ -59,7 +65,8 @@ extension Agent {
     private static let replicaTimeout = Duration.seconds(20)
 
     var readiness: ReadinessService? {
-        let (cluster, status) = (cluster, subjects.status)
+        let cluster = cluster
+        let status = subjects.status
         return manager.map { manager in
             ReadinessService(
                 manager: manager, parts: parts,

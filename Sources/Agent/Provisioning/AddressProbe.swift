@@ -86,7 +86,8 @@ package enum AddressProbe {
             guard poll(&places, nfds_t(places.count), 0) > 0 else { return false }
             if places[1].revents & Int16(POLLIN) != 0 { return true }
             guard places[0].revents != 0 else { return false }
-            var (code, length) = (Int32(0), socklen_t(MemoryLayout<Int32>.size))
+            var code = Int32(0)
+            var length = socklen_t(MemoryLayout<Int32>.size)
             getsockopt(connection, SOL_SOCKET, SO_ERROR, &code, &length)
             // Reading the error clears it, and afterwards a failed connection looks writable.
             return code == 0 && isConnected || code == ECONNREFUSED

@@ -31,7 +31,8 @@ package struct LeaseWatch: Service {
             var reserved: [HostLease: ContinuousClock.Instant] = [:]
             while !Task.isCancelled {
                 let leases = provisioning.leases.current()
-                let (current, now) = (Set(leases.map(\.withoutEnd)), ContinuousClock.now)
+                let current = Set(leases.map(\.withoutEnd))
+                let now = ContinuousClock.now
                 for lease in await reservedLeases() { reserved[lease] = now }
                 reserved = reserved.filter { current.contains($0) || now < $1 + Self.lateLease }
                 await claim(leases.filter { reserved[$0.withoutEnd] == nil })

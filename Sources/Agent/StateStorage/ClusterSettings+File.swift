@@ -35,7 +35,8 @@ extension ClusterSettings {
     }
 
     private static func heading(_ table: String) -> [String] {
-        let (mapping, network) = ("mapping.", "network.")
+        let mapping = "mapping."
+        let network = "network."
         if table.hasPrefix(network) {
             return ["[\(network)\(quoted(table.dropFirst(network.count)))]"]
         }

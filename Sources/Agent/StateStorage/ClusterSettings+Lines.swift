@@ -64,7 +64,8 @@ extension ClusterSettings {
     package func differences(
         from others: ClusterSettings
     ) -> [(key: String, ours: String?, theirs: String?)] {
-        var (ours, theirs) = (lines, others.lines)
+        var ours = lines
+        var theirs = others.lines
         // A list that equals the default differs from it only in leaving added zones out.
         for (name, provider) in providers where naming.zones == others.naming.zones {
             let key = "dns.\(name).zones"

@@ -27,7 +27,8 @@ package final class Latch: Sendable {
     /// - `timeout`: `nil` for none.
     package func wait(within timeout: Duration? = nil) async -> Bool {
         if let isOpen = state.withLock({ $0.isOpen }) { return isOpen }
-        let (signal, deadline) = (Signal(), timeout.map { ContinuousClock.now + $0 })
+        let signal = Signal()
+        let deadline = timeout.map { ContinuousClock.now + $0 }
         state.withLock { $0.waiters[ObjectIdentifier(signal)] = signal }
         defer { state.withLock { $0.waiters[ObjectIdentifier(signal)] = nil } }
         while state.withLock({ $0.isOpen == nil }), !Task.isCancelled,

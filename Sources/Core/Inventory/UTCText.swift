@@ -4,7 +4,8 @@ package enum UTCText {
     package static func minute(_ seconds: some BinaryInteger) -> String {
         let seconds = max(0, Int(clamping: seconds))
         // The calendar repeats after 400 years of 146,097 days.
-        var (year, day) = (1970 + seconds / 86_400 / 146_097 * 400, seconds / 86_400 % 146_097)
+        var year = 1970 + seconds / 86_400 / 146_097 * 400
+        var day = seconds / 86_400 % 146_097
         var month = 1
         while day >= days(in: month, of: year) {
             day -= days(in: month, of: year)

@@ -73,7 +73,8 @@ package struct ProblemRegistry: Sendable {
     /// Sets what is muted, and the name of this host in the keys of its own problems.
     package mutating func mute(_ mutes: Mutes, on host: String) {
         guard mutes != self.mutes || host != self.host else { return }
-        (self.mutes, self.host) = (mutes, host)
+        self.mutes = mutes
+        self.host = host
         // No problem begins, so none needs the time.
         _ = gather(atSeconds: 0)
     }

@@ -119,7 +119,9 @@ package struct RecordSet: Hashable, Sendable {
     }
 
     private init(_ set: RecordSet, signatures: [[UInt8]]) {
-        (key, ttlSeconds, data) = (set.key, set.ttlSeconds, set.data)
+        key = set.key
+        ttlSeconds = set.ttlSeconds
+        data = set.data
         self.signatures = signatures.sorted { $0.lexicographicallyPrecedes($1) }
     }
 

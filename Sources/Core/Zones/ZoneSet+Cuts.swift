@@ -47,7 +47,8 @@ extension ZoneSet {
         _ apexes: Set<DomainName>, dividing divided: Set<DomainName> = [],
         atSeconds seconds: UInt64, makeSteps: (inout ZoneSet, DomainName) -> [HeldSet]
     ) -> [ZoneChange] {
-        var (pending, divided) = (apexes.union(divided), divided)
+        var divided = divided
+        var pending = apexes.union(divided)
         var changes: [ZoneChange] = []
         // Inner zones come first, since the outer one names their servers too.
         while let apex = pending.max() {

@@ -29,7 +29,8 @@ extension ZoneSet {
             guard zones[apex] != nil else { return .removed(apex: apex) }
             // A repeated restore does not serve the zone unsigned for a moment.
             if former.isServedSigned(apex), let serial = former.serials[apex] {
-                (signed[apex], journals[apex]) = (former.signed[apex], former.journals[apex])
+                signed[apex] = former.signed[apex]
+                journals[apex] = former.journals[apex]
                 setSerial(serial, of: apex)
                 openAll(of: apex)
                 return draft(apex, since: former.zones[apex])

@@ -188,9 +188,8 @@ extension Publication.Claim {
 extension RecordType {
     /// A set of this type leaves no room for a guest's of another one, or the same, at its name.
     func leavesNoRoom(for guests: RecordType) -> Bool {
-        let (own, other) = (
-            RecordSetKey(owner: .root, type: self), RecordSetKey(owner: .root, type: guests)
-        )
+        let own = RecordSetKey(owner: .root, type: self)
+        let other = RecordSetKey(owner: .root, type: guests)
         return self == guests || self == .ns || own.excludes(other)
     }
 }

@@ -85,14 +85,16 @@ package struct ZoneSet: Sendable {
             open[apex, default: []].append(set)
             count(set, in: apex)
         }
-        let (isOperators, divided) = (touched.isOperators, touched.outerZones)
+        let isOperators = touched.isOperators
+        let divided = touched.outerZones
         origins = ChangeOrigins(sightings: touched.keyedSets)
         if !isOperators {
             markSightings(in: &open)
             markEvidentChanges(in: &open)
         }
         noteReturns(atSeconds: seconds)
-        (guestChanges, evidentChanges) = (GuestChanges(), EvidentChanges())
+        guestChanges = GuestChanges()
+        evidentChanges = EvidentChanges()
         lastTouchedCount = open.values.reduce(0) { $0 + $1.count }
         touched = TouchedNames()
         // Names only: a second reference to the brakes would have everything held copied.
@@ -328,7 +330,8 @@ extension ZoneSet {
             }
         }
         touched = TouchedNames()
-        (guestChanges, evidentChanges) = (GuestChanges(), EvidentChanges())
+        guestChanges = GuestChanges()
+        evidentChanges = EvidentChanges()
     }
 
     private mutating func findInnerZones() {

@@ -148,7 +148,8 @@ package final class HostObserver {
         }
         if listened != server.listened {
             let changed = listened.symmetricDifference(server.listened)
-            (listened, routers.isOutdated) = (server.listened, true)
+            listened = server.listened
+            routers.isOutdated = true
             listen(to: changed, now)
         }
         if let portOrders = server.portOrders.take() {
@@ -169,7 +170,8 @@ package final class HostObserver {
     }
 
     private func turnToBridges(at now: ContinuousClock.Instant) {
-        let (orders, problem) = (server.bridgeOrders, listeningProblem)
+        let orders = server.bridgeOrders
+        let problem = listeningProblem
         if scanner.turn(orders.scan, on: model, at: now) { server.enqueue(.scanned) }
         let sender = scanner.sender(at: now)
         if bridges.turn(orders, in: model.table, scanner: sender, at: now) {

@@ -102,7 +102,8 @@ enum RequiredPrivileges {
     }
 
     private static func gaps(_ permissions: Permissions, _ need: Need) -> [PrivilegeCheck.Gap] {
-        let (path, privileges) = (need.path, need.privileges)
+        let path = need.path
+        let privileges = need.privileges
         let gap = { (path: String, unseen: String) in
             PrivilegeCheck.Gap(
                 path: path, privileges: privileges, unseen: unseen, objection: need.objection)

@@ -61,7 +61,8 @@ private struct Matches {
     private var room = Bounds.guestAddresses
 
     init(_ interfaces: [GuestInterface], listedLast: Set<IPAddress>) {
-        (self.interfaces, self.listedLast) = (interfaces, listedLast)
+        self.interfaces = interfaces
+        self.listedLast = listedLast
         found = interfaces.map { _ in [] }
         let pairs = interfaces.enumerated().compactMap { index, interface in
             interface.mac.map { ($0, index) }

@@ -51,7 +51,8 @@ package struct GuestConfiguration: Hashable, Sendable {
         virtualCPUs = Self.virtualCPUs(values, kind: kind)
         memoryBytes = Self.memoryBytes(values["memory"] ?? "")
         let disks = GuestDisks.sizes(in: values)
-        (diskBytes, hasDisks) = (disks.reduce(0, &+), !disks.isEmpty)
+        diskBytes = disks.reduce(0, &+)
+        hasDisks = !disks.isEmpty
         interfaces = NetworkDevices.interfaces(in: values, kind: kind)
         leasedFamilies = kind == .lxc ? NetworkDevices.leasedFamilies(in: values) : nil
         isAgentEnabled = kind == .qemu && Self.isAgentEnabled(values["agent"] ?? "")

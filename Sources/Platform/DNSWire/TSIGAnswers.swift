@@ -54,7 +54,9 @@ package struct TSIGAnswers: Sendable {
         guard MessageCode.areEqual(record.code, expected) else { throw .wrong }
         guard TSIGVerifier.isNear(record, seconds: seconds) else { throw .tooLate }
         session = TSIGSession(key: key, after: record.code, isFirst: false)
-        (unsigned, unsignedCount, isFirst) = ([], 0, false)
+        unsigned = []
+        unsignedCount = 0
+        isFirst = false
     }
 
     private mutating func appendUnsigned(_ message: Span<UInt8>) throws(TSIGFailure) {

@@ -51,7 +51,8 @@ package struct ChildProgram: Sendable {
     package func execute(
         _ arguments: [String], deadline: Duration, inheritsEnvironment: Bool = true
     ) throws(Failure) -> Result {
-        let (output, errors) = (try pipe(), try pipe())
+        let output = try pipe()
+        let errors = try pipe()
         defer { [output.read, errors.read].forEach { close($0) } }
         let process: pid_t
         do {
@@ -98,7 +99,8 @@ package struct ChildProgram: Sendable {
         var variables = environment.map { strdup($0) } + [nil]
         defer { (words + variables).forEach { free($0) } }
         // Swift's threads block signals, and Proxmox's programs time out by SIGALRM.
-        var (attributes, blocked) = (posix_spawnattr_t(), sigset_t())
+        var attributes = posix_spawnattr_t()
+        var blocked = sigset_t()
         posix_spawnattr_init(&attributes)
         defer { posix_spawnattr_destroy(&attributes) }
         posix_spawnattr_setsigmask(&attributes, &blocked)

@@ -78,7 +78,8 @@ final class CurlTransfer {
             code, text: errorText.text ?? String(cString: curl_easy_strerror(code)),
             url: url, unixSocket: submission.request.unixSocket,
             systemError: Int32(clamping: systemError))
-        let (reason, remedy) = (diagnosis.reason, diagnosis.remedy)
+        let reason = diagnosis.reason
+        let remedy = diagnosis.remedy
         return diagnosis.isConnected
             ? .broken(subject, reason: reason, remedy: remedy)
             : .unreachable(

@@ -116,7 +116,8 @@ package struct LocalMail: Sendable {
 
     /// The present time as in RFC 5322 section 3.3.
     private static var date: String {
-        var (seconds, parts) = (time(nil), tm())
+        var seconds = time(nil)
+        var parts = tm()
         gmtime_r(&seconds, &parts)
         var text = [UInt8](repeating: 0, count: 64)
         let count = strftime(&text, text.count, "%a, %d %b %Y %T +0000", &parts)

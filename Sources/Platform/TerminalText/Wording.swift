@@ -7,7 +7,9 @@ package enum Wording {
 
     /// Formats a duration: "45 s", "12 min", "3 h 5 min", "4 d 2 h".
     package static func span(seconds: UInt64) -> String {
-        let (minutes, hours, days) = (seconds / 60, seconds / 3600, seconds / 86_400)
+        let minutes = seconds / 60
+        let hours = seconds / 3600
+        let days = seconds / 86_400
         if days > 0 { return "\(days) d" + part(hours % 24, "h") }
         if hours > 0 { return "\(hours) h" + part(minutes % 60, "min") }
         return minutes > 0 ? "\(minutes) min" : "\(seconds) s"

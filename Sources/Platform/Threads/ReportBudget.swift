@@ -7,7 +7,8 @@ package struct ReportBudget: Sendable {
     package private(set) var next: ContinuousClock.Instant
 
     package init(burst: Int, at now: ContinuousClock.Instant) {
-        (self.burst, next) = (burst, now - Self.pause * burst)
+        self.burst = burst
+        next = now - Self.pause * burst
     }
 
     /// Counts a report.

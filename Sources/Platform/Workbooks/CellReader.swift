@@ -25,7 +25,8 @@ final class CellReader {
     private static let cellOctets = MemoryLayout<String>.size
 
     init(styles: CellStyles, isUncalculated: Bool) {
-        (self.styles, self.isUncalculated) = (styles, isUncalculated)
+        self.styles = styles
+        self.isUncalculated = isUncalculated
     }
 
     func handle(_ event: XMLReader.Event) {
@@ -43,8 +44,11 @@ final class CellReader {
         guard octetsLeft >= 0 else { throw .tooLarge }
         guard !isDamaged else { throw .damaged(part: part) }
         var sheet = empty
-        (sheet.rows, sheet.rowsWithoutResult) = (rows, rowsWithoutResult)
-        (rows, rowsWithoutResult, number) = ([], [], 0)
+        sheet.rows = rows
+        sheet.rowsWithoutResult = rowsWithoutResult
+        rows = []
+        rowsWithoutResult = []
+        number = 0
         return sheet
     }
 
@@ -52,12 +56,16 @@ final class CellReader {
         switch name {
         case "c":
             column = attributes["r"].map(Self.column) ?? column + 1
-            (cellType, text, hasFormula, hasValue) = (attributes["t"], "", false, false)
+            cellType = attributes["t"]
+            text = ""
+            hasFormula = false
+            hasValue = false
             style = attributes["s"].flatMap { Int($0) } ?? 0
         case "v", "t": hasValue = true
         case "row":
             number = attributes["r"].flatMap { UInt32($0) }.map { Int($0) } ?? number + 1
-            (cells, column) = ([], -1)
+            cells = []
+            column = -1
         case "si": text = ""
         case "f": hasFormula = true
         case "rPh": isPhonetic = true

@@ -52,7 +52,9 @@ struct NumberFormat {
                 let run = rest.prefix { $0 == next }
                 tokens.append(.time(Character(next.lowercased()), count: run.count + 1))
                 rest = rest.dropFirst(run.count)
-            case "g", "e", "?", "@": (tokens, rest) = ([], "")
+            case "g", "e", "?", "@":
+                tokens = []
+                rest = ""
             default: tokens.append(.literal(next))
             }
         }
@@ -71,9 +73,8 @@ struct NumberFormat {
         guard tokens.contains(where: { Self.letter(of: $0) != nil }) else { return number(value) }
         guard value <= Self.lastDay else { return nil }
         let seconds = Int((value * Double(Self.daySeconds)).rounded())
-        var (since1970, date) = (
-            seconds - (countsFrom1904 ? 24_107 : 25_569) * Self.daySeconds, tm()
-        )
+        var since1970 = seconds - (countsFrom1904 ? 24_107 : 25_569) * Self.daySeconds
+        var date = tm()
         gmtime_r(&since1970, &date)
         return tokens.indices.map { text(at: $0, of: date, hours: seconds / 3_600) }.joined()
     }
@@ -90,7 +91,8 @@ struct NumberFormat {
             return nil
         }
         let digits = Self.padded(Int(scaled), to: places + 1)
-        var (whole, text) = (grouped(digits.dropLast(places)), "")
+        var whole = grouped(digits.dropLast(places))
+        var text = ""
         for place in (0..<point).reversed() {
             if case .digit(let isPadded) = tokens[place] {
                 text = (whole.popLast().map(String.init) ?? (isPadded ? "0" : "")) + text
@@ -154,7 +156,8 @@ struct NumberFormat {
     }
 
     private static func part(_ pattern: String, of date: tm) -> String {
-        var (date, octets) = (date, [UInt8](repeating: 0, count: 32))
+        var date = date
+        var octets = [UInt8](repeating: 0, count: 32)
         let count = strftime(&octets, octets.count, pattern, &date)
         return String(decoding: octets.prefix(count), as: UTF8.self)
     }

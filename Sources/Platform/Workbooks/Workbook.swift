@@ -32,7 +32,8 @@ package struct Workbook: Sendable {
     /// Reads all sheets, in the order of their tabs.
     package init(_ octets: [UInt8]) throws(Failure) {
         var archive = try ZipArchive(octets, limitOctets: Self.limitOctets)
-        let (index, links) = ("xl/workbook.xml", "xl/_rels/workbook.xml.rels")
+        let index = "xl/workbook.xml"
+        let links = "xl/_rels/workbook.xml.rels"
         guard try archive.file(index) != nil else { throw .noWorkbook }
         let tabs = try archive.elements("sheet", in: index, limit: Self.sheetLimit) {
             (

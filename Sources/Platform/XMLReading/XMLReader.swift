@@ -69,7 +69,8 @@ package final class XMLReader {
     }
 
     private init(_ parser: XML_Parser, handle: @escaping (Event, Int) -> Void) {
-        (self.parser, self.handle) = (parser, handle)
+        self.parser = parser
+        self.handle = handle
     }
 
     private static func at(_ data: UnsafeMutableRawPointer?) -> XMLReader? {

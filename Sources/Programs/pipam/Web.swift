@@ -28,7 +28,8 @@ struct Web: AsyncParsableCommand {
 
         func run() async throws {
             try await failing {
-                let (path, environment) = (common.config, common.environment)
+                let path = common.config
+                let environment = common.environment
                 let isEnabled =
                     follow
                     ? try await WebPreparation.follow(

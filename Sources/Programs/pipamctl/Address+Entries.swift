@@ -39,10 +39,13 @@ extension Address {
             var request = EntryRequest(address: address)
             // As for networks, "none" takes something away.
             let given = [name, mac, note, link].map { $0 == "none" ? "" : $0 }
-            (request.name, request.mac, request.note) = (given[0], given[1], given[2])
+            request.name = given[0]
+            request.mac = given[1]
+            request.note = given[2]
             request.link = given[3]
             request.aliases = alias.isEmpty ? nil : alias.filter { $0 != "none" }
-            (request.routingDomain, request.replace) = (scope.routingDomain, replace)
+            request.routingDomain = scope.routingDomain
+            request.replace = replace
             request.dryRun = trial.dryRun
             return request
         }
@@ -122,7 +125,8 @@ extension Address {
         func run() async throws {
             try await dialog.run(common) { isDryRun, _ in
                 var request = EntryRequest(address: entry)
-                (request.routingDomain, request.dryRun) = (scope.routingDomain, isDryRun)
+                request.routingDomain = scope.routingDomain
+                request.dryRun = isDryRun
                 return EntryAPI.remove(request)
             }
         }

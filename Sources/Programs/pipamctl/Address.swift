@@ -133,7 +133,9 @@ struct Address: AsyncParsableCommand {
                 strategy: strategy ?? (address == nil ? .sequential : .exact), address: address,
                 range: range, routingDomain: holder.scope.routingDomain, ttlSeconds: ttl.seconds,
                 followGuest: followGuest ? true : nil)
-            (request.id, request.name, request.vmid) = (holder.id, name, vmid)
+            request.id = holder.id
+            request.name = name
+            request.vmid = vmid
             let answer = try await common.withClient { client in
                 let text = part?.line ?? \.text
                 guard subnet == nil else {

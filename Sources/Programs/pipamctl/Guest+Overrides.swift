@@ -48,11 +48,13 @@ extension Guest {
 
         func run() async throws {
             var request = GuestSetRequest()
-            (request.name, request.aliases, request.addresses) = (name, alias, address)
+            request.name = name
+            request.aliases = alias
+            request.addresses = address
             request.link = link == "none" ? "" : link
-            (request.interface, request.replace, request.dryRun) = (
-                interface, replace, trial.dryRun
-            )
+            request.interface = interface
+            request.replace = replace
+            request.dryRun = trial.dryRun
             request.vmid = try await guest.vmid(common)
             try await common.show(GuestAPI.set(request), text: \.text)
         }
@@ -92,8 +94,11 @@ extension Guest {
 
         func run() async throws {
             var request = GuestUnsetRequest()
-            (request.name, request.addresses, request.dryRun) = (name, address, trial.dryRun)
-            (request.aliases, request.onlyAliases) = (alias && aliases.isEmpty, aliases)
+            request.name = name
+            request.addresses = address
+            request.dryRun = trial.dryRun
+            request.aliases = alias && aliases.isEmpty
+            request.onlyAliases = aliases
             request.link = link
             request.vmid = try await guest.vmid(common)
             try await common.show(GuestAPI.unset(request), text: \.text)

@@ -85,7 +85,8 @@ struct History: AsyncParsableCommand {
     /// Each request continues after the last change shown, also after the agent's restart.
     private func follow(_ first: HistoryQuery, _ client: ControlClient) async throws {
         var query = first
-        (query.after, query.waits) = (after, true)
+        query.after = after
+        query.waits = true
         while true {
             let answer = try await client.answer(to: HistoryAPI.list(query))
             for entry in answer.entries { try show(entry) }

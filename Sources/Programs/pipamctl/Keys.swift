@@ -74,7 +74,8 @@ struct Keys: AsyncParsableCommand {
 
         private var request: UpdateKeyRequest {
             var request = rights.request
-            (request.adds, request.replacesSecret) = (add, newSecret)
+            request.adds = add
+            request.replacesSecret = newSecret
             return request
         }
 
@@ -168,8 +169,11 @@ struct Keys: AsyncParsableCommand {
 
         var request: UpdateKeyRequest {
             var request = UpdateKeyRequest(name: name)
-            (request.client, request.dryRun) = (client, trial.dryRun)
-            (request.zones, request.networks, request.types) = (zone, network, type)
+            request.client = client
+            request.dryRun = trial.dryRun
+            request.zones = zone
+            request.networks = network
+            request.types = type
             return request
         }
     }

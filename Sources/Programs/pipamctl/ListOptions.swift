@@ -50,8 +50,12 @@ struct ListOptions: ParsableArguments {
 
     var filter: ListFilter {
         var filter = ListFilter()
-        (filter.host, filter.network, filter.vlan) = (host, network, vlan)
-        (filter.tag, filter.pool, filter.state) = (tag, pool, state)
+        filter.host = host
+        filter.network = network
+        filter.vlan = vlan
+        filter.tag = tag
+        filter.pool = pool
+        filter.state = state
         return filter
     }
 

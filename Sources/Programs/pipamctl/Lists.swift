@@ -45,7 +45,8 @@ extension Address {
 
         func run() async throws {
             var query = AddressQuery(subnet: subnet, routingDomain: routingDomain)
-            (query.kind, query.filter) = (kind, list.filter)
+            query.kind = kind
+            query.filter = list.filter
             try await list.show(reading.of(ClaimAPI.list(query)), common, isFiltered: kind != nil)
         }
     }

@@ -83,14 +83,20 @@ extension Networks {
 
         func request(for network: String, prefix: String?) -> NetworkRequest {
             var request = NetworkRequest(network: network)
-            (request.prefix, request.routingDomain) = (prefix, scope.routingDomain)
-            (request.gateways, request.nameServers) = (Self.list(gateway), Self.list(nameServer))
-            (request.ranges, request.dhcp) = (Self.list(range), Self.list(dhcp))
+            request.prefix = prefix
+            request.routingDomain = scope.routingDomain
+            request.gateways = Self.list(gateway)
+            request.nameServers = Self.list(nameServer)
+            request.ranges = Self.list(range)
+            request.dhcp = Self.list(dhcp)
             request.bridges = Self.list(bridge)
             request.vlan = vlan.map { Int($0) ?? 0 }
-            (request.reserved, request.probe) = (Self.list(reserved), probe)
-            (request.description, request.group) = (Self.text(description), Self.text(group))
-            (request.domain, request.searchDomain) = (Self.text(domain), Self.text(searchDomain))
+            request.reserved = Self.list(reserved)
+            request.probe = probe
+            request.description = Self.text(description)
+            request.group = Self.text(group)
+            request.domain = Self.text(domain)
+            request.searchDomain = Self.text(searchDomain)
             request.sdnZone = Self.text(sdnZone)
             request.noNames = noNames ? true : domain == Self.none ? false : nil
             request.dryRun = trial.dryRun
@@ -186,7 +192,8 @@ extension Networks {
 
         func run() async throws {
             var request = NetworkRequest(network: network)
-            (request.routingDomain, request.dryRun) = (scope.routingDomain, trial.dryRun)
+            request.routingDomain = scope.routingDomain
+            request.dryRun = trial.dryRun
             try await common.show(NetworkAPI.remove(request), text: \.text) { $0.isWaiting }
         }
     }

@@ -33,7 +33,8 @@ extension Networks {
                     let step = try await client.answer(to: NetworkAPI.scan(request))
                     let found = step.joined(with: all)
                     if !common.json { StandardStreams.complain(found.progress) }
-                    (all, request.from) = (found, step.next)
+                    all = found
+                    request.from = step.next
                 } while request.from != nil
                 guard let all else { return }
                 try common.print(all, as: try JSONText.encode(all), text: \.text, in: table)

@@ -113,8 +113,10 @@ extension Record {
 
         func run() async throws {
             var request = words.request(with: properties)
-            (request.ifAbsent, request.version) = (ifAbsent, condition.version)
-            (request.replace, request.dryRun) = (replace, trial.dryRun)
+            request.ifAbsent = ifAbsent
+            request.version = condition.version
+            request.replace = replace
+            request.dryRun = trial.dryRun
             try await common.show(RecordAPI.add(request), text: \.text)
         }
     }
@@ -152,8 +154,10 @@ extension Record {
 
         func run() async throws {
             var request = words.request(with: properties)
-            (request.old, request.version) = (old.map { [$0] }, condition.version)
-            (request.replace, request.dryRun) = (replace, trial.dryRun)
+            request.old = old.map { [$0] }
+            request.version = condition.version
+            request.replace = replace
+            request.dryRun = trial.dryRun
             try await common.show(RecordAPI.set(request), text: \.text)
         }
     }
@@ -236,7 +240,8 @@ extension Record {
                 data: words.isEmpty
                     ? [] : RecordAddRequest.textWords(words, type: typed?.type ?? ""),
                 zone: place.zone, version: condition.version, dryRun: trial.dryRun)
-            (request.key, request.olderThan) = (key, olderThan)
+            request.key = key
+            request.olderThan = olderThan
             if name == nil, question.isAsked(common, isDryRun: request.dryRun) {
                 var preview = request
                 preview.dryRun = true

@@ -77,7 +77,8 @@ extension Zone {
                 var request = ZoneImportRequest(
                     text: text, zone: zone, version: shown ?? version, replace: replace,
                     dryRun: isDryRun)
-                (request.merge, request.columns) = (merge, columns.choices)
+                request.merge = merge
+                request.columns = columns.choices
                 request.key = key
                 return ZoneAPI.importFile(request)
             }.run()

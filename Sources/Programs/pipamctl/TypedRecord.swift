@@ -16,12 +16,15 @@ struct TypedRecord {
     ]
 
     init(name: String, type: String, data: [String]) {
-        (self.name, self.type, self.data) = (name, type, data)
+        self.name = name
+        self.type = type
+        self.data = data
         parseLine()
         let address = IPAddress(self.type).map { $0.isIPv4 ? "A" : "AAAA" }
         if Self.isType(name), address == nil, !data.isEmpty, type.contains(".") {
             // "A www.example.com 192.0.2.1"
-            (self.name, self.type) = (type, name)
+            self.name = type
+            self.type = name
         } else if let address, self.data.allSatisfy({ $0.uppercased() == address }) {
             // "www.example.com 192.0.2.1", perhaps with the type at the end
             (self.type, self.data) = (address, [self.type])
@@ -35,7 +38,9 @@ struct TypedRecord {
         let head = words[..<place].filter { $0.uppercased() != "IN" }
         let times = head.compactMap { TimeSpan(argument: $0) }
         guard times.count == head.count, times.count < 2 else { return }
-        (ttl, type, data) = (times.first, words[place], Array(words[(place + 1)...]))
+        ttl = times.first
+        type = words[place]
+        data = Array(words[(place + 1)...])
     }
 
     private static func isType(_ word: String) -> Bool { types.contains(word.uppercased()) }

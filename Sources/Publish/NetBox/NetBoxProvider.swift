@@ -62,7 +62,8 @@ package actor NetBoxProvider: IPAMProvider {
             var comparison = NetBoxComparison(view, request, settings)
             let plan = try comparison.compare()
             makesObjects = plan.steps.contains { $0.shown.action == .create }
-            (othersAddresses, ending) = (comparison.othersAddresses, comparison.ending)
+            othersAddresses = comparison.othersAddresses
+            ending = comparison.ending
             guard makesObjects || !othersAddresses.isEmpty || !ending.isEmpty else { return plan }
         }
         view.details = try await NetBoxReader(client: client).details(

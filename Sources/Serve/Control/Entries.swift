@@ -121,6 +121,8 @@ package struct EntryImportRequest: ConditionalRequest, Hashable {
     package var columns: String?
 
     package init(text: [UInt8], dryRun: Bool, columns: String? = nil) {
-        (self.text, self.dryRun, self.columns) = (text, dryRun, columns)
+        self.text = text
+        self.dryRun = dryRun
+        self.columns = columns
     }
 }

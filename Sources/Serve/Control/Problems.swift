@@ -37,6 +37,8 @@ package struct MuteRequest: ConditionalRequest, Hashable {
     package var seen: Fingerprint?
 
     package init(code: String, subjects: [String] = [], dryRun: Bool = false) {
-        (self.code, self.subjects, self.dryRun) = (code, subjects, dryRun)
+        self.code = code
+        self.subjects = subjects
+        self.dryRun = dryRun
     }
 }

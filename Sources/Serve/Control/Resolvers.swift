@@ -47,7 +47,8 @@ package struct ResolverRequest: EditRequest, Hashable {
     package var dryRun: Bool
 
     package init(address: String, dryRun: Bool = false) {
-        (self.address, self.dryRun) = (address, dryRun)
+        self.address = address
+        self.dryRun = dryRun
     }
 }
 

@@ -32,10 +32,10 @@ extension EditAnswer {
 
     /// Both answers for each name that differs from an imported list, and how to keep the list's.
     private var differingText: String {
-        let (all, list) = (
-            differingNames ?? [], { (texts: [String]) in texts.joined(separator: " ") }
-        )
-        let (ours, others) = (all.filter { !$0.records.isEmpty }, all.filter(\.records.isEmpty))
+        let all = differingNames ?? []
+        let list = { (texts: [String]) in texts.joined(separator: " ") }
+        let ours = all.filter { !$0.records.isEmpty }
+        let others = all.filter(\.records.isEmpty)
         let answers = ours.map {
             "\($0.name) is \(list($0.listed)) in the list, and "
                 + "\($0.answered.isEmpty ? "unknown" : list($0.answered)) in pipam"

@@ -13,7 +13,8 @@ extension GuestListAnswer: TabularAnswer {
             whole: ["VMID", "NAME", "PUBLISHED NAME", "ADDRESS"])
         if Set(guests.map(\.node)).count == 1 { table.onRequest = ["NODE"] }
         for guest in guests {
-            let (names, addresses) = (guest.allNames, guest.knownAddresses)
+            let names = guest.allNames
+            let addresses = guest.knownAddresses
             table.append(
                 "\(guest.vmid)", guest.type, guest.node, guest.state, guest.name, names.first,
                 addresses.first, guest.reason)

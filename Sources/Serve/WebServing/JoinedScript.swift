@@ -16,10 +16,13 @@ struct JoinedScript {
 
     private mutating func append(_ path: String) {
         guard let source = pending.removeValue(forKey: path) else { return }
-        var (body, exports, isInImport) = ("", [Substring](), false)
+        var body = ""
+        var exports: [Substring] = []
+        var isInImport = false
         for var line in source.split(separator: "\n", omittingEmptySubsequences: false) {
             if line.hasPrefix("import {") {
-                (line, isInImport) = ("const\(line.trimmingPrefix("import"))", true)
+                line = "const\(line.trimmingPrefix("import"))"
+                isInImport = true
             } else if line.hasPrefix("export ") {
                 line.trimPrefix("export ")
                 let words = line.trimmingPrefix("async ").split { " (".contains($0) }
@@ -28,7 +31,8 @@ struct JoinedScript {
             if isInImport, let from = line.firstRange(of: " from '") {
                 let other = Self.resolve(line[from.upperBound...].prefix { $0 != "'" }, from: path)
                 append(other)
-                (line, isInImport) = ("\(line[..<from.lowerBound]) = $modules['\(other)'];", false)
+                line = "\(line[..<from.lowerBound]) = $modules['\(other)'];"
+                isInImport = false
             }
             body += "\(line)\n"
         }

@@ -51,7 +51,8 @@ package struct WebSettings: Codable, Hashable, Sendable {
         private let allowsByPolicy: Bool
 
         package init(_ list: AccessList) {
-            (allowed, denied) = (list.allowed.map(\.description), list.denied.map(\.description))
+            allowed = list.allowed.map(\.description)
+            denied = list.denied.map(\.description)
             allowsByPolicy = list.allowsByPolicy
         }
 

@@ -132,7 +132,8 @@ import Testing
     @Test func certificatesAreAcceptedInAnyOrder() throws {
         let ca = try CertificateAuthority.create(
             name: "root", validDays: 90, nowSeconds: now)
-        let (own, other) = (try MadeCertificate(), try MadeCertificate())
+        let own = try MadeCertificate()
+        let other = try MadeCertificate()
         let place = try Place()
         try place.install(own)
         let chain = [try ca.certificate.pem, try other.texts.certificate]

@@ -10,7 +10,8 @@ import Testing
         _ rules: String, for clients: FirewallPort.Clients = .resolvers, at port: UInt16 = 53,
         watched: [String] = []
     ) throws -> Problem? {
-        let (own, lan) = (try #require(IPAddress("10.0.1.11")), try #require(CIDR("10.0.1.0/24")))
+        let own = try #require(IPAddress("10.0.1.11"))
+        let lan = try #require(CIDR("10.0.1.0/24"))
         let all = try #require(CIDR("0.0.0.0/0"))
         let host = HostSurroundings(
             addresses: [own],

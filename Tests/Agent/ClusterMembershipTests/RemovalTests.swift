@@ -61,7 +61,8 @@ import Testing
     }
 
     @Test func aHostThatIsJustLeavingIsNotBack() {
-        let (start, host) = (ContinuousClock.now, ReturnedHost(name: "pve2", isFenced: true))
+        let start = ContinuousClock.now
+        let host = ReturnedHost(name: "pve2", isFenced: true)
         var returned = ReturnedHosts()
         returned.record(host, as: Self.node(2), isLost: false, at: start)
         #expect(returned.hosts(at: start + .seconds(9)).isEmpty)

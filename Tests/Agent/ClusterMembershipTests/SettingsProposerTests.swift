@@ -19,7 +19,8 @@ import Testing
 
     init() async throws {
         lab = try EnrolmentLab()
-        let (path, proxmox) = (lab.path, try ProxmoxStandIn(in: lab.path))
+        let path = lab.path
+        let proxmox = try ProxmoxStandIn(in: lab.path)
         self.proxmox = proxmox
         let own = """
             data_dir = "\(path)/data"

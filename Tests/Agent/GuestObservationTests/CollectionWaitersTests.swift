@@ -9,7 +9,8 @@ import Testing
         let requests = CollectionRequests()
         async let outcome = requests.collect()
         while !requests.isAskedFor { await Task.yield() }
-        var (waiters, collection) = (CollectionWaiters(), Proxmox.Collection())
+        var waiters = CollectionWaiters()
+        var collection = Proxmox.Collection()
         collection.endsFullCollection = true
         waiters.begin(for: requests, in: .only(["pve1"]))
         waiters.record(collection, changed: [])

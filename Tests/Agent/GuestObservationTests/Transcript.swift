@@ -69,7 +69,11 @@ struct Transcript {
     }
 
     mutating func stop(_ vmid: UInt32 = 100) throws {
-        try host(vmid) { ($0.isRunning, $0.inside, $0.attachments) = (false, nil, [:]) }
+        try host(vmid) {
+            $0.isRunning = false
+            $0.inside = nil
+            $0.attachments = [:]
+        }
     }
 
     /// The API reports a machine, with what its guest agent said so many seconds ago.
@@ -81,7 +85,9 @@ struct Transcript {
         let configured = GuestConfiguration(guests[vmid]?.settings ?? [:], kind: .qemu).interfaces
         guest.interfaces = AddressMatch.attach(
             [Self.nic(addresses)] + others, to: configured, origin: .agent)
-        (guest.node, guest.runState, guest.addressProblem) = (node, .running, nil)
+        guest.node = node
+        guest.runState = .running
+        guest.addressProblem = nil
         let report = GuestReport(guest: guest, addresses: .observed)
         try hear(Findings(time: now, facts: [.api(report, polledAt: now - .seconds(ago))]))
     }

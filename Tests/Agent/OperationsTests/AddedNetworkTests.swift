@@ -73,7 +73,8 @@ import Testing
 
     @Test func itOutlastsAChangeOfTheFileAndARestart() async throws {
         let requested = request {
-            ($0.domain, $0.dhcp) = ("example.com", ["192.168.30.100-192.168.30.199"])
+            $0.domain = "example.com"
+            $0.dhcp = ["192.168.30.100-192.168.30.199"]
         }
         _ = try await agent.control.networkEdits.add(requested)
         #expect(try await agent.control.networkEdits.add(requested).outcome == .unchanged)
@@ -147,7 +148,10 @@ import Testing
             return judge.objection(to: heard, on: guest.interfaces[0], of: guest)
         }
         _ = try await agent.control.networkEdits.set(
-            request("192.168.30.0/24", nil) { ($0.name, $0.dhcp) = ("iot", ["192.168.30.128/25"]) })
+            request("192.168.30.0/24", nil) {
+                $0.name = "iot"
+                $0.dhcp = ["192.168.30.128/25"]
+            })
         #expect(try await objection() == nil)
         _ = try await agent.control.networkEdits.add(request())
         #expect(try await objection() == .otherNetwork)
@@ -167,7 +171,10 @@ import Testing
             (request("new", "172.16.0.0/24") { $0.gateways = ["fe80::1"] }, "another IP version"),
             (request("new", "172.16.0.0/24") { $0.domain = "in-addr.arpa" }, "not a domain"),
             (
-                request("new", "172.16.0.0/24") { ($0.domain, $0.noNames) = ("a.test", true) },
+                request("new", "172.16.0.0/24") {
+                    $0.domain = "a.test"
+                    $0.noNames = true
+                },
                 "both"
             ),
             (request("new", "172.16.0.0"), "not a network"),

@@ -48,7 +48,9 @@ import Testing
         let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         var network = Network(try #require(CIDR("10.0.5.0/24")))
-        (network.bridges, network.vlan, network.zone) = (["office"], VLANID(70), "house")
+        network.bridges = ["office"]
+        network.vlan = VLANID(70)
+        network.zone = "house"
         var settings = await alone.stateStore.read(\.settings)
         settings.networks = [network]
         let layout = SDNLayout(vnets: ["office": .init(zone: "house", vlan: network.vlan)])

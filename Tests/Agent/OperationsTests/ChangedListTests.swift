@@ -26,7 +26,8 @@ import Testing
         let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         var random = SeededRandom(seed: seed)
-        let (before, fits) = (Array(10...14), seed.isMultiple(of: 2))
+        let before = Array(10...14)
+        let fits = seed.isMultiple(of: 2)
         let wanted =
             fits
             ? Array((10...16).shuffled(using: &random).prefix(5))

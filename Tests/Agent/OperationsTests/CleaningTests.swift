@@ -105,7 +105,9 @@ private actor BusyServer: Reconciler {
             let staying = min(skips, 1)
             zone.done = Set(sets.dropFirst(staying).map(\.key))
             zone.written = zone.done.count
-            (names, late, skips) = (names.prefix(staying) + late, [], skips - staying)
+            names = names.prefix(staying) + late
+            late = []
+            skips = skips - staying
         }
         var report = PublishingReport(provider: name)
         report.zones = [zone]

@@ -40,7 +40,8 @@ import Threads
         var request = AddressClaimRequest(
             subnet: "10.0.0.0/24", key: key, strategy: address == nil ? .sequential : .exact,
             address: address)
-        (request.name, request.vmid) = (name, vmid)
+        request.name = name
+        request.vmid = vmid
         change(&request)
         return try await control.claims.claim(request)
     }
@@ -140,7 +141,10 @@ import Threads
         let id = String(repeating: "i", count: 16)
         try await start(102, "node1", at: try await claim(name: "api") { $0.id = id }.claim.address)
         #expect(try await refusal { try await claim { $0.id = id } }?.vmid == 102)
-        let untied = try await claim { ($0.id, $0.followGuest) = (id, false) }
+        let untied = try await claim {
+            $0.id = id
+            $0.followGuest = false
+        }
         #expect(untied.claim.address == "10.0.0.50" && untied.claim.name == nil)
     }
 }

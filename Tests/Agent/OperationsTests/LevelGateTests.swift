@@ -65,7 +65,8 @@ import Testing
     func aConditionIsLeftOutBelowItsLevel(level: UInt32, isKept: Bool) async throws {
         let (_, alone) = try await Subjects.sample(level: level)
         let state = await alone.stateStore.state
-        let (key, edit) = (UpdateKey(name: "a"), EntryEdit([]))
+        let key = UpdateKey(name: "a")
+        let edit = EntryEdit([])
         let commands: [(whole: Command.Body, plain: Command.Body)] = [
             (.keyed(.setRights(key, former: key)), .keyed(.setRights(key))),
             (.edit(.entries(edit.expecting(state))), .edit(.entries(edit))),
@@ -80,7 +81,8 @@ import Testing
         error: ControlError?, entries: UInt64
     ) {
         let (control, alone) = try await Subjects.sample(level: level)
-        let (router, before) = (control.router, await alone.stateStore.state.index)
+        let router = control.router
+        let before = await alone.stateStore.state.index
         let (route, values, _) = try router.route("POST", "/v1/\(path)")
         let fields = try RequestFields(path: values, query: "", body: Array(body.utf8), for: route)
         var failure: ControlError?

@@ -69,7 +69,8 @@ import Testing
     }
 
     @Test func aMuteIsForOneHost() {
-        var (mutes, registry) = (Mutes(), ProblemRegistry())
+        var mutes = Mutes()
+        var registry = ProblemRegistry()
         for code in [ProblemCode.clockOff, .voterDead] { mutes[ProblemKey(code, "pve2")] = true }
         let problems = [
             Problem(.clockOff, .agent, ""),

@@ -126,7 +126,8 @@ import Testing
     }
 
     @Test func whatSomebodyChoseIsNoNotice() async throws {
-        var (ignored, stopped) = (try silent(101, .agentDisabled), try silent(102, .stopped))
+        var ignored = try silent(101, .agentDisabled)
+        var stopped = try silent(102, .stopped)
         ignored.guest.settings.isIgnored = true
         stopped.guest.runState = .stopped
         let hidden = try silent(103, .agentDisabled)

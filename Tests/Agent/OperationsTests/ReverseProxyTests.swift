@@ -32,7 +32,9 @@ import Testing
     @discardableResult
     private func setAliases(_ aliases: String..., of vmid: UInt32) async throws -> EditAnswer {
         var request = GuestSetRequest()
-        (request.vmid, request.aliases, request.replace) = (vmid, aliases, true)
+        request.vmid = vmid
+        request.aliases = aliases
+        request.replace = true
         return try await agent.control.guestEdits.set(request)
     }
 

@@ -297,7 +297,8 @@ import Zones
             try ClusterSecret(id: 2, octets: Array(repeating: 9, count: 32)))
         lab.signing.signal.send()
         let next = try await sees("closed anew", lab) { $0.version > first.version }
-        let (was, key) = (try #require(first.keys.first), try #require(next.keys.first))
+        let was = try #require(first.keys.first)
+        let key = try #require(next.keys.first)
         #expect(key.tag == was.tag && key.sealedPrivateKey != was.sealedPrivateKey)
         #expect(ClusterSecret.id(of: key.sealedPrivateKey) == 2)
         // The state does not hold the private key in the clear.

@@ -41,7 +41,8 @@ import Testing
     }
 
     @Test func anAddressChangesHandsOverARestart() {
-        let (first, second) = ("m1,10.0.5.7,a\n", "m2,set:t,10.0.5.7,b\n")
+        let first = "m1,10.0.5.7,a\n"
+        let second = "m2,set:t,10.0.5.7,b\n"
         var schedule = DHCPHostSchedule(present: [:])
         #expect(schedule.next(wanted: ["1": first], nowSeconds: 100).written == ["1": first])
         // The file of a host that is set up again within 30 s stays.

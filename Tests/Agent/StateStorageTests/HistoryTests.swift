@@ -390,7 +390,8 @@ import Testing
         }
         files.finish()
         var query = HistoryQuery()
-        (query.isBrief, query.limit) = (isBrief, limit)
+        query.isBrief = isBrief
+        query.limit = limit
         let found = HistoryReader(segments: files.segments, query: query, subject: nil).read()
         #expect(found.items.map(\.subject) == (0..<listed).map { "\($0)" } && found.isCut)
         #expect(found.unlisted == (isBrief ? [.init(index: 2, count: 500 - listed)] : []))

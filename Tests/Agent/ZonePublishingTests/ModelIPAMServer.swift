@@ -34,7 +34,8 @@ actor ModelIPAMServer: IPAMProvider {
         let ids = request.only ?? Set(wanted.keys).union(vms.keys)
         for id in ids.sorted() {
             let object = IPAMObjectName(kind: "VM", name: "\(id)")
-            let (found, guest) = (vms[id], wanted[id])
+            let found = vms[id]
+            let guest = wanted[id]
             guard found != guest else {
                 plan.settled += 1
                 continue

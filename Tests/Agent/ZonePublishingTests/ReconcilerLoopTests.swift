@@ -144,7 +144,8 @@ import Threads
 
     @Test func whoGivesUpDoesNotWaitForTheRequestBefore() async {
         let queue = RequestQueue(provider: "model") { _, _ in }
-        let (isRunning, mayEnd) = (Signal(), Signal())
+        let isRunning = Signal()
+        let mayEnd = Signal()
         let first = Task {
             await queue.perform(PublishingRequest(.show)) { _ in
                 isRunning.send()

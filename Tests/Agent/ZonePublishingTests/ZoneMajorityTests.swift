@@ -41,7 +41,8 @@ import Zones
     }
 
     @Test func theMajorityIsRight() {
-        let (mine, theirs) = (digest(7, wrong), digest(7, right))
+        let mine = digest(7, wrong)
+        let theirs = digest(7, right)
         #expect(verdict([mine], [[theirs], [theirs]], voters: 3) == .outvoted(SerialNumber(7)))
         #expect(verdict([theirs], [[theirs], [mine]], voters: 3) == .confirmed)
         #expect(verdict([theirs], [[theirs], []], voters: 3) == .confirmed)
@@ -52,7 +53,8 @@ import Zones
 
     /// Neither silent members nor a single one can outvote a node.
     @Test func silenceSaysNothing() {
-        let (mine, theirs) = (digest(7, wrong), digest(7, right))
+        let mine = digest(7, wrong)
+        let theirs = digest(7, right)
         #expect(verdict([mine], [[], []], voters: 3) == .unknown)
         #expect(verdict([mine], [[theirs], []], voters: 3) == .disputed(SerialNumber(7)))
         #expect(verdict([mine], [[theirs]], voters: 2) == .disputed(SerialNumber(7)))

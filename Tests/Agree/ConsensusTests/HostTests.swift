@@ -243,7 +243,8 @@ import Testing
     /// As with a disk that fails or is unmounted while the agent runs.
     @Test func aLogThatIsAwayIsWaitedFor() async throws {
         let node = try node(1, of: 1) { $0.snapshotCost = .seconds(3_600) }
-        let (log, away) = (scratch.path + "/1/wal", scratch.path + "/1/away")
+        let log = scratch.path + "/1/wal"
+        let away = scratch.path + "/1/away"
         let large = [UInt8](repeating: 1, count: 400_000)
         try await running([node]) {
             _ = try await leader(of: [node])

@@ -20,7 +20,8 @@ import Testing
             ? Self.child : FileManager.default.currentDirectoryPath + "/.build/debug/log-child"
         process.executableURL = URL(fileURLWithPath: path)
         process.arguments = arguments
-        let (output, errors) = (Pipe(), Pipe())
+        let output = Pipe()
+        let errors = Pipe()
         process.standardOutput = output
         process.standardError = errors
         try process.runOrSkip()

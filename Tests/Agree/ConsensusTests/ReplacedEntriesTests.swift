@@ -168,7 +168,8 @@ import Testing
     @Test func snapshotAndEntriesOfOneRound() throws {
         let entries = (1...3).map { LogFixture.entry($0, [1]) }
         try LogFixture.make(in: scratch.path, entries)
-        let (start, mark) = (try end(), try Scratch.octets(scratch.path + "/synced"))
+        let start = try end()
+        let mark = try Scratch.octets(scratch.path + "/synced")
         let next = LogFixture.entry(101, term: 5, [1])
         do {
             let log = try WriteAheadLog(in: scratch.path, identity: LogFixture.identity)
@@ -201,7 +202,8 @@ import Testing
     /// The first write of a log was not acknowledged yet, so the cluster is founded again.
     @Test func firstWriteOfAFounder() throws {
         try LogFixture.make(in: scratch.path, [])
-        let (start, mark) = (try end(), try Scratch.octets(scratch.path + "/synced"))
+        let start = try end()
+        let mark = try Scratch.octets(scratch.path + "/synced")
         do {
             let log = try WriteAheadLog(in: scratch.path, identity: LogFixture.identity)
             _ = try log.load()

@@ -84,7 +84,8 @@ import Testing
         let segment = try #require(try Scratch.segments(scratch.path).first)
         let octets = try Scratch.shortened(segment)
         let frames = LogFixture.frames(octets)
-        let (start, end) = (frames[frames.count - 2], frames[frames.count - 1])
+        let start = frames[frames.count - 2]
+        let end = frames[frames.count - 1]
         var outcomes: [String: Int] = [:]
         for offset in start..<end {
             for damage in Damage.allCases {

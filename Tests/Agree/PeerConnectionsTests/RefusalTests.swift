@@ -334,7 +334,8 @@ func openssl(_ arguments: [String], input: String) throws -> String {
     let process = Process()
     process.executableURL = URL(filePath: "/usr/bin/openssl")
     process.arguments = arguments
-    let (output, stdin) = (Pipe(), Pipe())
+    let output = Pipe()
+    let stdin = Pipe()
     process.standardOutput = output
     process.standardError = output
     process.standardInput = stdin

@@ -111,7 +111,8 @@ import Testing
     }
 
     @Test func aConnectionWhoseCAIsGoneIsCut() async throws {
-        let (old, new) = (try TestCA(), try TestCA())
+        let old = try TestCA()
+        let new = try TestCA()
         try await withNode(1, new.credentials(1, others: [old])) { node in
             node.network.update(peers: [
                 Peer(replica: testReplica(2), identity: TestCA.identity(2), addresses: [])

@@ -111,7 +111,8 @@ import Testing
                 other.network.update(peers: [node.peer])
                 node.network.update(peers: [other.peer])
                 try await node.handler.seen.wait { !$0.reached.isEmpty }
-                let (network, replica) = (node.network, other.replica)
+                let network = node.network
+                let replica = other.replica
                 try await withThrowingTaskGroup(of: [UInt8].self) { group in
                     for number in 0..<16 as Range<UInt8> {
                         group.addTask {

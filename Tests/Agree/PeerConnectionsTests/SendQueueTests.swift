@@ -50,7 +50,8 @@ import Testing
 
     @Test func orderHoldsOverManyMessages() {
         var queue = SendQueue(maximumOctets: 1_000_000, maximumCount: 1000)
-        var (next, seen) = (0, 0)
+        var next = 0
+        var seen = 0
         for round in 0..<5000 {
             for _ in 0..<(round % 7) where queue.count < 900 {
                 _ = queue.append([UInt8(next % 251)], isHeartbeat: false)

@@ -47,7 +47,8 @@ import Testing
     @Test func messagesOvertakeASnapshot() async throws {
         try await withCluster(of: 2) { _, nodes in
             try await withFile(octets: 3_000_000) { path, _, descriptor in
-                let (network, seen) = (nodes[0].network, nodes[1].handler.seen)
+                let network = nodes[0].network
+                let seen = nodes[1].handler.seen
                 seen.change { $0.isHoldingSnapshots = true }
                 async let isSent = network.sendSnapshot(
                     to: nodes[1].replica, message: [7], descriptor: descriptor, path: path)

@@ -106,7 +106,8 @@ import Testing
         #expect(parts.allSatisfy { $0.excluded.count <= ClaimRequest.excludedLimit })
         #expect(parts.flatMap(\.excluded) == held)
         for (former, next) in zip(parts, parts.dropFirst()) {
-            let (last, first) = (try #require(former.range?.last), try #require(next.range?.first))
+            let last = try #require(former.range?.last)
+            let first = try #require(next.range?.first)
             #expect(last < first && !AddressRange(last).contains(first))
         }
         #expect(parts.first?.range?.first == large.subnet.network)

@@ -30,7 +30,8 @@ import Testing
             pool: pool, key: .id(id),
             strategy: address.flatMap { IPAddress($0) }.map(ClaimStrategy.exactly) ?? .sequential,
             followsGuest: true)
-        (request.guest, request.takesOver) = (name.map { ClaimedGuest(name: $0) }, takingOver)
+        request.guest = name.map { ClaimedGuest(name: $0) }
+        request.takesOver = takingOver
         let outcome = try cluster.apply(.claim(request), by: 1)
         try cluster.restart()
         guard case .claimed(let claim) = outcome else { return outcome.refusal?.description ?? "" }

@@ -33,7 +33,8 @@ import Testing
     }
 
     private func restored() throws -> ReplicatedState {
-        var (writer, octets) = (SnapshotWriter(state), [UInt8]())
+        var writer = SnapshotWriter(state)
+        var octets: [UInt8] = []
         while let chunk = writer.next() { octets += chunk }
         return try ReplicatedState(snapshot: octets)
     }

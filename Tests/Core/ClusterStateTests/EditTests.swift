@@ -36,7 +36,8 @@ import Zones
     @Test mutating func aSetNameStaysWithAStoppedGuest() throws {
         try set(100) { $0.name = "shop" }
         let stopped = try cluster.report(100) {
-            ($0.runState, $0.settings.name) = (.stopped, "notes")
+            $0.runState = .stopped
+            $0.settings.name = "notes"
         }
         try cluster.apply(.reportGuests([stopped]))
         try cluster.apply(.reportGuests([try cluster.report(200, "shop")]), after: 3_600)
@@ -90,7 +91,8 @@ import Zones
         var random = SeededRandom(seed: seed)
         var undone = 0
         for _ in 0..<80 {
-            let (before, last) = (content, cluster.state.revisions.last?.order)
+            let before = content
+            let last = cluster.state.revisions.last?.order
             let body = try change(&random)
             guard (try? cluster.apply(body)) != nil, cluster.state.revisions.last?.order != last
             else {
@@ -111,7 +113,8 @@ import Zones
         var random = SeededRandom(seed: seed)
         var made: [(order: UInt64, body: Command.Body, before: [String])] = []
         for _ in 0..<40 {
-            let (before, body) = (content, try change(&random))
+            let before = content
+            let body = try change(&random)
             guard (try? cluster.apply(body)) != nil,
                 let order = cluster.state.revisions.last?.order, order != made.last?.order
             else { continue }

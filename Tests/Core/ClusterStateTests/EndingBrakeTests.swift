@@ -7,7 +7,9 @@ import Zones
 
 /// No brake counts an address that ends with its prefix or lease, or that returns.
 @Suite struct EndingBrakeTests {
-    private static let (old, new, local) = ("2001:db8:1::", "2001:db8:2::", "fd00::")
+    private static let old = "2001:db8:1::"
+    private static let new = "2001:db8:2::"
+    private static let local = "fd00::"
     private static let four = "10.0.0."
     private var test: StateUnderTest
 

@@ -115,7 +115,8 @@ import Zones
     @Test(arguments: UInt64(1)...100) func anyImportKeepsEntriesWholeAndIsUndone(seed: UInt64)
         throws
     {
-        var (cluster, random) = (try cluster(devices: 4), SeededRandom(seed: seed))
+        var cluster = try cluster(devices: 4)
+        var random = SeededRandom(seed: seed)
         let before = cluster.state
         let sets = try (1...6).filter { _ in !random.oneIn(3) }.map {
             try record($0, at: Int.random(in: 1...7, using: &random))

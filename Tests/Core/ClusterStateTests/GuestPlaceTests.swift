@@ -32,7 +32,8 @@ import Testing
         try giveHostAnAddress(on: HostLink(name: "eno0.20", kind: .vlan(vlan), below: "eno0"))
         #expect(try place() == "vmbr0 20")
         let report = try lab.report(100) {
-            ($0.interfaces[0].bridge, $0.interfaces[0].vlan) = ("vmbr2", areTagged ? vlan : nil)
+            $0.interfaces[0].bridge = "vmbr2"
+            $0.interfaces[0].vlan = areTagged ? vlan : nil
             $0.interfaces[0].place(in: vlan)
         }
         try lab.apply(.reportGuests([report]))

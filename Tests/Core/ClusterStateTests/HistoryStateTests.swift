@@ -50,9 +50,8 @@ import Zones
 
     @Test func zonesGoOnAboveTheSerialsOfABackup() throws {
         var lab = try StateUnderTest()
-        let (zone, later) = (
-            try StateUnderTest.name("example.com"), try StateUnderTest.name("later.example")
-        )
+        let zone = try StateUnderTest.name("example.com")
+        let later = try StateUnderTest.name("later.example")
         let known = SerialNumber(UInt32(lab.time) + 5_000)
         let marks = ClusterID(high: 1, low: 1)
         try lab.apply(

@@ -44,7 +44,8 @@ import Zones
             zones.remainder(
                 of: RecordSet(owner: owner, type: type, ttlSeconds: 300, data: data))?.data
         }
-        let (ours, other) = (names[1].wire, names[2].wire)
+        let ours = names[1].wire
+        let other = names[2].wire
         #expect(remainder(names[0], .ns, [ours]) == nil)
         #expect(remainder(names[0], .ns, [ours, other]) == [other])
         #expect(remainder(names[1], .a, [[10, 0, 0, 9]]) == nil)

@@ -60,7 +60,8 @@ import Zones
     }
 
     @Test mutating func aGuestThatComesLaterWinsUntilItGoes() throws {
-        let (name, pointer) = ("web7.example.com", "8.0.0.10.in-addr.arpa")
+        let name = "web7.example.com"
+        let pointer = "8.0.0.10.in-addr.arpa"
         try lab.add(1..<7)
         try send(step(.add, name, .a, [10, 9, 9, 9]))
         try send(step(.add, pointer, .ptr, StateUnderTest.name("ubuntu.example.com").wire))
@@ -80,10 +81,12 @@ import Zones
     @Test(arguments: [UInt32(4), 5])
     mutating func aLeaseEndsUnderAGuestFromLevelFive(level: UInt32) throws {
         self = try Self(level: level)
-        let (name, mark) = ("web1.example.com", [0, 1, 1] + [UInt8](repeating: 7, count: 32))
+        let name = "web1.example.com"
+        let mark = [0, 1, 1] + [UInt8](repeating: 7, count: 32)
         try send(step(.add, name, .a, [10, 0, 0, 2]), step(.add, name, .dhcid, mark))
         try lab.add(1..<2)
-        let (marked, bare) = (try step(.setHas, name, .dhcid, mark), try step(.setMissing, name))
+        let marked = try step(.setHas, name, .dhcid, mark)
+        let bare = try step(.setMissing, name)
         #expect(try send(marked, bare, step(.deleteName, name)) == .recordsExist)
         try send(marked, step(.deleteSet, name))
         #expect(try send(marked, bare, step(.add, name, .a, [10, 9, 9, 9])) == .recordsExist)
@@ -95,13 +98,13 @@ import Zones
     @Test(arguments: [UInt32(4), 5])
     mutating func aLeaseBeginsBesideANoteFromLevelFive(level: UInt32) throws {
         self = try Self(level: level)
-        let (name, mark) = ("tv.example.com", [0, 1, 1] + [UInt8](repeating: 7, count: 32))
+        let name = "tv.example.com"
+        let mark = [0, 1, 1] + [UInt8](repeating: 7, count: 32)
         let note = RecordSet(
             owner: try StateUnderTest.name(name), type: .txt, ttlSeconds: 60, data: [[1, 65]])
         try lab.apply(.editRecords(RecordEdit([.init(note.key, note)])))
-        let (free, address) = (
-            try step(.nameNotInUse, name), try step(.add, name, .a, [10, 9, 9, 9])
-        )
+        let free = try step(.nameNotInUse, name)
+        let address = try step(.add, name, .a, [10, 9, 9, 9])
         #expect(try send(free, address) == .nameInUse)
         #expect(
             try send(free, address, step(.add, name, .dhcid, mark))
@@ -163,7 +166,8 @@ import Zones
 
     @Test mutating func aRepeatGetsTheFirstAnswerForAMoment() throws {
         let name = "laptop.example.com"
-        let (free, add) = (try step(.nameNotInUse, name), try step(.add, name, .a, [10, 9, 9, 1]))
+        let free = try step(.nameNotInUse, name)
+        let add = try step(.add, name, .a, [10, 9, 9, 1])
         #expect(try send(free, add) == nil)
         try lab.restart()
         #expect(try send(free, add) == nil)
@@ -245,7 +249,8 @@ import Zones
 
     /// Adds a name with a mark, and the PTR record of its address.
     private mutating func lease(_ label: String, _ number: UInt8) throws {
-        let (name, pointer) = ("\(label).example.com", "\(number).0.0.10.in-addr.arpa")
+        let name = "\(label).example.com"
+        let pointer = "\(number).0.0.10.in-addr.arpa"
         try send(step(.add, name, .a, [10, 0, 0, number]), step(.add, name, .txt, [1, 65]))
         try send(
             step(.deleteName, pointer), step(.add, pointer, .ptr, StateUnderTest.name(name).wire))

@@ -15,7 +15,8 @@ import Testing
                 router: try #require(IPAddress("fe80::1")), status: status)
         }
         var links = plainLinks
-        (links.hearing, links.links[0].vlans) = (.allVLANs, [1...1, 30...50])
+        links.hearing = .allVLANs
+        links.links[0].vlans = [1...1, 30...50]
         for vlan in 0..<8 { links.prefixes[.init(bridge: "vmbr0", vlan: VLANID(vlan))] = prefixes }
         return links
     }
@@ -23,7 +24,8 @@ import Testing
     private func report(in lab: StateUnderTest) throws -> GuestReport {
         var report = try lab.report(100)
         var nic = report.guest.interfaces[0]
-        let (own, other) = (nic.addresses[0].address.address, try #require(IPAddress("10.0.9.9")))
+        let own = nic.addresses[0].address.address
+        let other = try #require(IPAddress("10.0.9.9"))
         nic.leases = [
             Lease(own, lengthSeconds: 600, isGranted: true), Lease(other, isGranted: false),
         ]
@@ -31,16 +33,21 @@ import Testing
             let address = try #require(InterfaceAddress("2001:db8::\(cause.rawValue)/64"))
             return EndedAddress(GuestAddress(address, origin: .agent, device: "eth0"), cause)
         }
-        (nic.leases[1].isReleased, nic.addresses[0].isListedLast) = (true, true)
-        (nic.silent, nic.lacksDHCPAnswer, nic.inheritsVLAN) = ([own], true, true)
-        (report.guest.isBooting, report.guest.stoppedAtSeconds) = (true, 1_700_000_000)
+        nic.leases[1].isReleased = true
+        nic.addresses[0].isListedLast = true
+        nic.silent = [own]
+        nic.lacksDHCPAnswer = true
+        nic.inheritsVLAN = true
+        report.guest.isBooting = true
+        report.guest.stoppedAtSeconds = 1_700_000_000
         report.guest.interfaces = [nic]
         return report
     }
 
     @Test func theySurviveLogAndSnapshot() throws {
         var lab = try StateUnderTest(level: 5)
-        let (report, links) = (try report(in: lab), try links())
+        let report = try report(in: lab)
+        let links = try links()
         #expect(
             lab.state.rules.readable(report) == report && lab.state.rules.readable(links) == links)
         for body in [Command.Body.reportGuests([report]), .reportLinks(links)] {
@@ -59,9 +66,12 @@ import Testing
 
     @Test func levelSixAddsMovesAndValidTimes() throws {
         let earlier = try StateUnderTest(level: 5)
-        var (lab, report, links) = (try StateUnderTest(), try report(in: earlier), try links())
+        var lab = try StateUnderTest()
+        var report = try report(in: earlier)
+        var links = try links()
         var nic = report.guest.interfaces[0]
-        (nic.usesDHCP, nic.addresses[0].outlivesPrefix) = (true, true)
+        nic.usesDHCP = true
+        nic.addresses[0].outlivesPrefix = true
         nic.addressesBeforeMove = nic.ended.map(\.found.address.address)
         nic.ended += zip(nic.ended, [.moved, .notAnswering, .leaseRunOut]).map {
             EndedAddress($0.found, $1)
@@ -69,7 +79,8 @@ import Testing
         report.guest.interfaces = [nic]
         links.prefixes = links.prefixes.mapValues { prefixes in
             var prefixes = prefixes
-            (prefixes[0].status, prefixes[2].status) = (.expired, .withdrawn)
+            prefixes[0].status = .expired
+            prefixes[2].status = .withdrawn
             prefixes[1].validSeconds = 7_200
             return prefixes
         }

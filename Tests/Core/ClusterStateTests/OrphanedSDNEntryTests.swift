@@ -54,7 +54,8 @@ import Testing
     }
 
     @Test func theLackOfDHCPIsStoredOnceTheLevelRises() throws {
-        let (sdn, report) = (try lab(level: 4).state.sdn, try report(lacksDHCP: true))
+        let sdn = try lab(level: 4).state.sdn
+        let report = try report(lacksDHCP: true)
         #expect(sdn.layout.vnets["vnet1"]?.lacksDHCP == false)
         let changes = [4, 5].map {
             sdn.changes(by: report, routingDomains: [:], rules: DerivationRules(level: $0))

@@ -7,9 +7,8 @@ import Testing
 @Suite struct PlacedNetworkTests {
     @Test func reservationsFollowTheirNetwork() throws {
         var lab = try StateUnderTest()
-        let (prefix, blue) = (
-            try #require(CIDR("10.0.5.0/24")), try #require(RoutingDomain("blue"))
-        )
+        let prefix = try #require(CIDR("10.0.5.0/24"))
+        let blue = try #require(RoutingDomain("blue"))
         let address = try #require(IPAddress("10.0.5.60"))
         let key = ClaimKey.mac(try #require(MACAddress(bits: 0x5254_0000_0001)))
         var network = Network(prefix)
@@ -20,9 +19,8 @@ import Testing
             pool: ClaimPool(prefix), key: key, address: address, requester: "foreman")
         try lab.apply(.reserveAddress(reservation, acceptsOffer: false))
         var amendment = Network(prefix)
-        (amendment.isAmendment, amendment.reservedRanges) = (
-            true, [try #require(AddressRange(text: "10.0.5.8/29"))]
-        )
+        amendment.isAmendment = true
+        amendment.reservedRanges = [try #require(AddressRange(text: "10.0.5.8/29"))]
         try lab.apply(.changeNetwork(NetworkChange(from: nil, to: AddedNetwork(amendment))))
 
         var layout = SDNLayout()

@@ -31,7 +31,8 @@ import Zones
     private static func translation(_ seen: String, _ published: String) throws
         -> SelectionRules.Translation
     {
-        let (seen, published) = (CIDR(seen), CIDR(published))
+        let seen = CIDR(seen)
+        let published = CIDR(published)
         let translation = SelectionRules.Translation(
             seen: try #require(seen), published: try #require(published))
         return try #require(translation)

@@ -243,7 +243,8 @@ import Zones
     }
 
     @Test mutating func interfacesOfOneHostShareAnAddress() throws {
-        let (first, second) = (try #require(try mac(1).mac), try #require(try mac(2).mac))
+        let first = try #require(try mac(1).mac)
+        let second = try #require(try mac(2).mac)
         #expect(try reserve(.mac(first), "10.0.5.1", related: [second]) == nil)
         #expect(try reserve(.mac(second), "10.0.5.1", related: [first]) == nil)
         #expect(try outcome(.freeAddress(ReservationEnd(.key(.mac(first)), in: pool))) == nil)
@@ -252,7 +253,8 @@ import Zones
 
     /// An interface that takes over a shared address keeps its other one.
     @Test mutating func whoeverInheritsAnAddressLosesNone() throws {
-        let (first, second) = (try #require(try mac(1).mac), try #require(try mac(2).mac))
+        let first = try #require(try mac(1).mac)
+        let second = try #require(try mac(2).mac)
         #expect(try reserve(.mac(first), "10.0.5.1", related: [second]) == nil)
         #expect(try reserve(.mac(second), "10.0.5.1", related: [first]) == nil)
         let other = try address("10.0.5.9")

@@ -350,7 +350,8 @@ import Zones
         var test = try StateUnderTest(level: 1)
         try test.add(0..<20)
         try test.destroy(0..<15)
-        let (serials, held) = (test.state.zones.serials, test.state.zones.held.map(\.sets.count))
+        let serials = test.state.zones.serials
+        let held = test.state.zones.held.map(\.sets.count)
         try rise(&test)
         #expect(test.state.zones.serials == serials && test.changes.isEmpty)
         #expect(test.state.zones.held.map(\.sets.count) == held)

@@ -154,12 +154,12 @@ import Zones
         var lost = try StateUnderTest(level: level)
         try lost.add(1..<9)
         for _ in 0..<50 { try lost.apply(.advance) }
-        let (original, clone) = (
-            try lost.report(200, "app", "10.0.1.1"), try lost.report(100, "app", "10.0.1.2")
-        )
+        let original = try lost.report(200, "app", "10.0.1.1")
+        let clone = try lost.report(100, "app", "10.0.1.2")
         var stopped = try lost.report(300, "old", "10.0.1.3")
         try lost.apply(.reportGuests([original, stopped]))
-        (stopped.guest.runState, stopped.addresses) = (.stopped, .unknown(reason: .stopped))
+        stopped.guest.runState = .stopped
+        stopped.addresses = .unknown(reason: .stopped)
         stopped.guest.interfaces[0].addresses = []
         try lost.apply(.reportGuests([stopped]))
         var state = try newCluster(atSeconds: lost.time)

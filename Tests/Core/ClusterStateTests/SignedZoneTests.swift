@@ -44,7 +44,8 @@ import Zones
         limit: Int = .max, isComplete: Bool = true
     ) throws -> ZonePublication {
         let zones = cluster.state.zones
-        let (zone, signed) = (try #require(zones.zones[apex]), try #require(zones.signed[apex]))
+        let zone = try #require(zones.zones[apex])
+        let signed = try #require(zones.signed[apex])
         let serial = zone.serial.next(atSeconds: cluster.time)
         let keys = signed.open.subtracting([soaKey]).sorted().prefix(limit)
         var changed = keys.compactMap { zone.set($0) }.map { $0.signed(with: [[1, 2, 3]]) }

@@ -140,7 +140,8 @@ import Zones
         var old = try ClusterUnderTest.report(220, on: "pve1", "10.0.0.53")
         old.guest.runState = .stopped
         var new = try ClusterUnderTest.report(221, on: "pve1", "10.0.0.53")
-        (old.guest.name, new.guest.name) = ("pihole", "pihole")
+        old.guest.name = "pihole"
+        new.guest.name = "pihole"
         try cluster.apply(.reportGuests([old, new]), by: 1)
         let key = try StateUnderTest.key("pihole.example.com")
         #expect(cluster.state.zones.set(key) == nil)

@@ -122,7 +122,8 @@ import Zones
         try test.add(0..<20)
         try test.blank(0..<3)
         try test.blank(3..<15)
-        let (zones, held) = (test.state.zones.zones, test.state.zones.held)
+        let zones = test.state.zones.zones
+        let held = test.state.zones.held
         let due = test.state.nextDueSeconds
         try test.restart()
         #expect(test.state.zones.zones == zones && test.state.zones.held == held)

@@ -16,10 +16,12 @@ import Testing
             policy.zones.append(mapping.domain)
             policy.mappings.append(mapping)
         }
-        (guest.name, guest.runState) = ("fw", .running)
+        guest.name = "fw"
+        guest.runState = .running
         guest.interfaces = (0...1).map { number in
             var nic = GuestInterface(key: "net\(number)")
-            (nic.bridge, nic.mac) = ("vmbr0", MACAddress("bc:24:11:00:00:0\(number)"))
+            nic.bridge = "vmbr0"
+            nic.mac = MACAddress("bc:24:11:00:00:0\(number)")
             return nic
         }
     }
@@ -69,7 +71,8 @@ import Testing
     mutating func itStaysWithoutAnotherAddress(other: String, isDown: Bool) throws {
         try give("eth0", "10.1.0.1/24")
         try give("eth1", other, nic: 1)
-        (guest.interfaces[0].isLinkDown, guest.interfaces[1].isLinkDown) = (true, isDown)
+        guest.interfaces[0].isLinkDown = true
+        guest.interfaces[1].isLinkDown = isDown
         #expect(addresses().contains("10.1.0.1") && addresses() == addresses(level: 4))
     }
 

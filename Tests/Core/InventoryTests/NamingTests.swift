@@ -180,7 +180,8 @@ import Testing
 
     /// The zone around it is not: another mapping in it may have private addresses.
     @Test func thePublicDomainIsNamedAndNotItsZone() throws {
-        var (guest, policy) = (guest, policy)
+        var guest = guest
+        var policy = policy
         policy.zones = [try Self.name("example")]
         guest.interfaces = [try Self.interface(["10.9.0.1/16"])]
         let reasons = Naming.publication(of: guest, under: policy, nowSeconds: 1) { _ in 1 }

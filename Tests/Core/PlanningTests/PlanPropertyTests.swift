@@ -104,7 +104,8 @@ import Testing
 
     @Test(arguments: UInt64(1)...60)
     func equalArgumentsGiveEqualPlans(seed: UInt64) throws {
-        var (first, second) = (RandomInventory(seed: seed), RandomInventory(seed: seed))
+        var first = RandomInventory(seed: seed)
+        var second = RandomInventory(seed: seed)
         #expect(try scene(&first).plan() == scene(&second).plan())
     }
 

@@ -34,7 +34,9 @@ import Testing
         let outcome: Outcome
 
         init(_ found: FoundEntry<String>?, _ wanted: String?, _ outcome: Outcome) {
-            (self.found, self.wanted, self.outcome) = (found, wanted, outcome)
+            self.found = found
+            self.wanted = wanted
+            self.outcome = outcome
         }
 
         var testDescription: String { "\(String(describing: found)) to \(wanted ?? "nothing")" }

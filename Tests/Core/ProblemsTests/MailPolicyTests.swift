@@ -90,7 +90,8 @@ private struct Host {
         #expect(host.run(30, quorum, dead) == ["5: +no_quorum"])
         var other = host.peer(.leaderless)
         #expect(other.run(30, quorum, Problem(.guestsNotRecorded, .agent, "")) == [])
-        (host.role, other.role) = (.follower, .leader)
+        host.role = .follower
+        other.role = .leader
         #expect(host.run(30) + other.run(30) == ["10: -no_quorum"])
     }
 

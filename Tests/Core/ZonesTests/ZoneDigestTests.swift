@@ -16,7 +16,8 @@ import Zones
     }
 
     @Test func equalHistoriesHaveEqualMarks() throws {
-        let (one, same) = (Self.guests([1, 2, 3]), Self.guests([1, 2, 3]))
+        let one = Self.guests([1, 2, 3])
+        let same = Self.guests([1, 2, 3])
         let digest = try #require(one.zones.digest(of: one.apex))
         #expect(digest == same.zones.digest(of: same.apex))
         #expect(digest.serial == one.zones.zones[one.apex]?.serial)

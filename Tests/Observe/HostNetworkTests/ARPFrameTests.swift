@@ -44,7 +44,8 @@ import Testing
         ("10.0.0.2", 4, true), ("0.0.0.0", 4, false), ("10.0.0.2", 257, false),
     ])
     func aScanHasASenderAndFewTargets(sender: String, targets: Int, isTaken: Bool) throws {
-        let (target, mac) = (try #require(IPAddress("10.0.0.5")), MACAddress(bits: 2 << 40))
+        let target = try #require(IPAddress("10.0.0.5"))
+        let mac = MACAddress(bits: 2 << 40)
         var orders = BridgeOrders()
         orders.bridges = ["vmbr0"]
         orders.scan = BridgeOrders.Scan(

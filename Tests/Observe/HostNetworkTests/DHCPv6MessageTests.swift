@@ -27,7 +27,8 @@ import Testing
     private func frame(
         _ type: UInt8, _ options: [UInt8], from source: [UInt8]? = nil, to target: [UInt8]? = nil
     ) -> [UInt8] {
-        let (isReply, length) = (type == 7 || type == 2, 12 + options.count)
+        let isReply = type == 7 || type == 2
+        let length = 12 + options.count
         let ends = isReply ? [Frames.own, Frames.other] : [[0x33, 0x33, 0, 1, 0, 2], Frames.own]
         let ports: [UInt8] = isReply ? [2, 0x23, 2, 0x22] : [2, 0x22, 2, 0x23]
         let parts: [[UInt8]] = [

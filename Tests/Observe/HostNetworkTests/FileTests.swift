@@ -226,7 +226,8 @@ import Testing
 
     /// Proxmox first releases the addresses of a guest that it destroys, then removes its file.
     @Test func aDestroyedGuestEndsWithItsAssignedAddress() throws {
-        let (state, start) = ("etc/pve/sdn/pve-ipam-state.json", ContinuousClock.now)
+        let state = "etc/pve/sdn/pve-ipam-state.json"
+        let start = ContinuousClock.now
         try write(
             "etc/pve/nodes/pve1/qemu-server/100.conf",
             "net0: virtio=BC:24:11:AA:BB:01,bridge=vnet1\n")

@@ -45,12 +45,15 @@ import Testing
     }
 
     @Test func leasesAndTheProgressOfChecks() throws {
-        var (port, guest) = (HeardPort(), FrameTests.guest)
-        let (first, second) = (try ip("10.0.0.5"), try ip("10.0.0.6"))
+        var port = HeardPort()
+        var guest = FrameTests.guest
+        let first = try ip("10.0.0.5")
+        let second = try ip("10.0.0.6")
         port.leases = [
             Lease(first, lengthSeconds: 600, isGranted: true), Lease(second, isGranted: false),
         ]
-        (port.leases[1].isReleased, port.lacksDHCPAnswer) = (true, true)
+        port.leases[1].isReleased = true
+        port.lacksDHCPAnswer = true
         port.checks = [first: .asked, second: .answered, try ip("10.0.0.7"): .silent]
         guest.heard = ["net0": port]
         try expectInStream(.guest(guest))
@@ -61,7 +64,9 @@ import Testing
     func portOrders(delay: UInt32?) throws {
         let plain = AddressCheck(key: "net0", tag: nil, address: try ip("10.0.0.5"))
         var full = AddressCheck(key: "net1", tag: VLANID(5), address: try ip("10.0.0.6"))
-        (full.network, full.delaySeconds, full.isOfLease) = (CIDR("10.0.0.0/24"), delay, true)
+        full.network = CIDR("10.0.0.0/24")
+        full.delaySeconds = delay
+        full.isOfLease = true
         var ipv6 = AddressCheck(key: "net0", tag: nil, address: try ip("2001:db8::5"))
         ipv6.mayAsk = false
         let contest = AddressContest(
@@ -87,7 +92,8 @@ import Testing
     func bridgeOrders(hearsRouters: Bool) {
         var orders = BridgeOrders()
         orders.hearsAllVLANs = !hearsRouters
-        (orders.bridges, orders.hearsRouters) = (["vmbr0"], hearsRouters)
+        orders.bridges = ["vmbr0"]
+        orders.hearsRouters = hearsRouters
         expect(orders, from: content { $0.put(orders) }) { try $0.bridgeOrders() }
     }
 }

@@ -28,7 +28,8 @@ import Testing
             sum += Int(frame[index]) << (index.isMultiple(of: 2) ? 8 : 0)
         }
         while sum > 0xFFFF { sum = (sum & 0xFFFF) + (sum >> 16) }
-        (frame[56], frame[57]) = (~UInt8(sum >> 8), ~UInt8(sum & 255))
+        frame[56] = ~UInt8(sum >> 8)
+        frame[57] = ~UInt8(sum & 255)
         return frame
     }
 

@@ -52,7 +52,8 @@ import Testing
     }
 
     @Test func theOrderOfGuestsMakesNoDifferenceAndTheirNumberDoes() throws {
-        let (first, second) = (VM.item(vmid: 100), VM.item(vmid: 101))
+        let first = VM.item(vmid: 100)
+        let second = VM.item(vmid: 101)
         let both = try #require(Self.value(Self.body(first, second)))
         #expect(both == Self.value(Self.body(second, first)))
         #expect(both != Self.value(Self.body(first)))
@@ -74,7 +75,8 @@ import Testing
     }
 
     @Test func eachNodeHasADigestOfItsOwn() throws {
-        let (mine, other) = (VM.item(), VM.item(node: "pve2", vmid: 101))
+        let mine = VM.item()
+        let other = VM.item(node: "pve2", vmid: 101)
         let before = try #require(ListDigest(Self.body(mine, other)))
         let after = try #require(
             ListDigest(Self.body(mine, VM.item("stopped", node: "pve2", vmid: 101))))

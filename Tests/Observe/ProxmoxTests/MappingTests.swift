@@ -395,7 +395,8 @@ import Testing
     }
 
     @Test func whatIsKnownOfAHostSeenInPartStays() throws {
-        let (four, six) = (try #require(IPAddress("10.0.1.11")), try #require(IPAddress("fd00::1")))
+        let four = try #require(IPAddress("10.0.1.11"))
+        let six = try #require(IPAddress("fd00::1"))
         let other = try #require(IPAddress("10.0.1.99"))
         var collection = Collection()
         collection.hosts = [Host(name: "pve1", addresses: [four])]

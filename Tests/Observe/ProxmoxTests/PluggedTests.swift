@@ -31,9 +31,8 @@ import Testing
     @Test func aContainerThatItsHostSeesIsNotAsked() throws {
         var cluster = try SimulatedCluster()
         let list = #"[{"type": "lxc", "vmid": 200, "node": "pve1", "status": "running"}]"#
-        let (config, inside) = (
-            "/nodes/pve1/lxc/200/config?current=1", "/nodes/pve1/lxc/200/interfaces"
-        )
+        let config = "/nodes/pve1/lxc/200/config?current=1"
+        let inside = "/nodes/pve1/lxc/200/interfaces"
         try cluster.answer(config, #"{"digest": "1", "hostname": "db"}"#)
         try cluster.answer(inside, "[]")
         cluster.collector.leave([200])

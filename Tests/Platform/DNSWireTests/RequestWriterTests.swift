@@ -62,7 +62,8 @@ import Testing
         let exchange = try #require(RecordedExchange.named("update1").first { $0.server == "BIND" })
         var request = RequestWriter(
             id: 1, opcode: .update, name: Self.wire("example.net."), type: 6)
-        let (new, other) = (Self.wire("new.example.net."), Self.wire("other.example.net."))
+        let new = Self.wire("new.example.net.")
+        let other = Self.wire("other.example.net.")
         request.add(to: .prerequisites, owner: new, type: 1, .none)
         request.add(to: .prerequisites, owner: other, type: RecordTypeNumber.any, .none)
         request.add(

@@ -37,7 +37,8 @@ import Testing
             }
             last = session.code(over: pending + octets, record([]))
             record(last).append(to: &octets)
-            (isFirst, pending) = (false, [])
+            isFirst = false
+            pending = []
             return Message(octets: octets, signatureOffset: end)
         }
 

@@ -188,7 +188,8 @@ extension PublishingTests {
         @Test func thisHost() async throws {
             try Needs.otherUsers()
             let lab = try await PublishingLab(SampleGuest.several(1))
-            let (dns, metrics) = (try PortHolder(), try PortHolder())
+            let dns = try PortHolder()
+            let metrics = try PortHolder()
             let faults = [
                 Fault(
                     name: "the DNS port is taken",

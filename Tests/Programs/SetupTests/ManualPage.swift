@@ -57,7 +57,8 @@ struct ManualPage {
         let start = #/(?:^\s*(?:\w*[$#] )?|(?:\||&&|\$\() *|(?:sudo|ssh \S+) )pipamctl +(.*)/#
         let word = #/(?:"[^"]*"|'[^']*'|[^\s"'|;&)])+|[|;&)]/#
         return text.replacing("\\\n", with: " ").split(separator: "\n").flatMap { line in
-            var (commands, rest) = ([[String]](), String(line))
+            var commands: [[String]] = []
+            var rest = String(line)
             while let match = rest.firstMatch(of: start) {
                 let words = match.1.matches(of: word).map(\.output)
                     .prefix { !"|;&)#<>".contains($0.prefix(1)) }

@@ -42,7 +42,8 @@ import Testing
             try entry("vmbr1.20", "2001:db8:c::2/64"),
         ]
         var tagged = NetworkSummary(prefix: "10.0.20.0/24")
-        (tagged.bridges, tagged.vlan) = (["vmbr1"], 20)
+        tagged.bridges = ["vmbr1"]
+        tagged.vlan = 20
         let offered = HostInterfaces(entries: entries) { _ in true }
             .lastingCandidates(fixed: [fixed.address], known: [tagged])
         #expect(
@@ -88,8 +89,10 @@ import Testing
 
     @Test func whatACommandHasDecidedIsNotProposed() {
         var known = (1...4).map { NetworkSummary(prefix: "10.0.\($0).0/24") }
-        (known[0].isAdded, known[0].domain) = (true, "lab.example.")
-        (known[1].isAdded, known[1].noNames) = (true, true)
+        known[0].isAdded = true
+        known[0].domain = "lab.example."
+        known[1].isAdded = true
+        known[1].noNames = true
         known[2].isAdded = true
         known[3].domain = "file.example."
         let found = (1...5).compactMap { CIDR("10.0.\($0).0/24") }

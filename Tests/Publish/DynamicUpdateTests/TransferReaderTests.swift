@@ -78,7 +78,8 @@ import Testing
     private static func change(
         _ old: UInt32, _ new: UInt32, gone: [WireRecord], come: [WireRecord]
     ) throws -> (records: [WireRecord], changes: [TransferReader.Change]) {
-        let (before, after) = (try Sample.soa(old), try Sample.soa(new))
+        let before = try Sample.soa(old)
+        let after = try Sample.soa(new)
         return (
             [before] + gone + [after] + come,
             [.remove(before)] + gone.map { .remove($0) } + [.add(after)] + come.map { .add($0) }

@@ -12,7 +12,8 @@ import Testing
 @Suite struct UpdateEncoderTests {
     typealias Group = Plan<RecordSetKey, RecordSet>.Group
     typealias Element = UpdateGroup.Element
-    private static let (any, none) = (RequestWriter.RecordClass.any, RequestWriter.RecordClass.none)
+    private static let any = RequestWriter.RecordClass.any
+    private static let none = RequestWriter.RecordClass.none
 
     private static let owner = "a.example.net."
 

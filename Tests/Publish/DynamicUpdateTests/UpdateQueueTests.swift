@@ -152,7 +152,8 @@ import Testing
             }
             calls.append(
                 (requests, queue.outcome.done.count, queue.outcome.refused.count, isWell))
-            (suspects, failures) = (queue.suspects, queue.failures)
+            suspects = queue.suspects
+            failures = queue.failures
         }
         #expect(calls.map(\.isWell) == [false, true, true])
         #expect(calls.map(\.done) == [0, 99, 99])

@@ -60,7 +60,8 @@ import Testing
         mutating func step() throws -> [WireRecord] {
             let old = try soa
             serial &+= UInt32.random(in: 1...9, using: &random)
-            var (gone, come): ([WireRecord], [WireRecord]) = ([], [])
+            var gone: [WireRecord] = []
+            var come: [WireRecord] = []
             let count = Int.random(in: 0...6, using: &random)
             for key in Set((0..<count).map { _ in random.pick(keys) }).sorted() {
                 let before = sets[key] ?? (0, [])

@@ -171,7 +171,8 @@ import Testing
 
     @Test func unsignedDenialsContradictZones() throws {
         let now = ContinuousClock.now
-        let (name, zone) = (try Sample.name("a.b.net."), try Sample.name("net."))
+        let name = try Sample.name("a.b.net.")
+        let zone = try Sample.name("net.")
         var finder = ZoneFinder()
         finder.note(name, zone: nil, now: now, isVerified: false)
         // Nothing that is known contradicts the answer.

@@ -40,7 +40,8 @@ import Testing
     }
 
     @Test func whereBothStandItIsDelegated() throws {
-        let (name, sub) = ("a.sub.example.net.", "sub.example.net.")
+        let name = "a.sub.example.net."
+        let sub = "sub.example.net."
         let cuts = try [
             Self.cuts((sub, .ns), (sub, .dname)), Self.cuts((sub, .dname), (sub, .ns)),
         ]

@@ -26,7 +26,8 @@ import Zones
     }
 
     @Test func aWithheldZoneIsGoneForTheListener() {
-        let (one, other) = (name("example.com."), name("example.net."))
+        let one = name("example.com.")
+        let other = name("example.net.")
         let reported = Reported()
         var announcer = Announcer()
         announcer.announce([

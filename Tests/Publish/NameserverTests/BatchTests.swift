@@ -12,7 +12,8 @@ import Testing
             (deepest, 3, 0), (".", 5, 0),
         ]
         try await withServer(exampleStore()) { endpoint, _ in
-            let (client, foreign) = (try Datagrams(), try Datagrams())
+            let client = try Datagrams()
+            let foreign = try Datagrams()
             for length in 0..<40 {
                 for (id, asked) in cases.enumerated() {
                     var query = TestQuery(asked.name, .a)

@@ -40,7 +40,8 @@ import Testing
     @Test func bothMessagesBearBothEndsAndTheTimes() throws {
         let frames = try frames()
         try #require(frames.count == 2)
-        let (query, answer) = (frames[0].message, frames[1].message)
+        let query = frames[0].message
+        let answer = frames[1].message
         for message in [query, answer] {
             #expect(message.socketFamily == .inet6)
             #expect(

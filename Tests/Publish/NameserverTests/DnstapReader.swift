@@ -40,7 +40,8 @@ struct DnstapReader {
         """
 
     fileprivate init(socket: String, file: String) async throws {
-        (self.socket, self.file) = (socket, file)
+        self.socket = socket
+        self.file = file
         // Removes the socket of a former reader.
         try? FileManager.default.removeItem(atPath: socket)
         process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
@@ -103,7 +104,8 @@ struct TapLine: Equatable {
         guard words.count == 9, let octets = Int(words[7].dropLast()) else { return nil }
         kind = words[2]
         // The client comes first, whichever way the arrow points.
-        (client, server) = (words[3], words[5])
+        client = words[3]
+        server = words[5]
         transport = words[6]
         self.octets = octets
         question = words[8]

@@ -59,7 +59,8 @@ import Testing
                 "none.example.com/IN/AAAA", "mail.example.com/IN/A", "mail.example.com/IN/A",
             ])
         for (index, endpoint) in ends.withLock({ $0 }).enumerated() {
-            let (query, answer) = (lines[2 * index], lines[2 * index + 1])
+            let query = lines[2 * index]
+            let answer = lines[2 * index + 1]
             #expect(query.server == "\(endpoint.address):\(endpoint.port)")
             #expect(answer.server == query.server && answer.client == query.client)
             #expect(query.client.hasPrefix("\(endpoint.address):") && query.client != query.server)

@@ -80,7 +80,8 @@ import Testing
             let isHeard = isHeard("example.com", notify.secondary, notify.id)
             #expect(!isHeard)
         }
-        let (before, after) = (due(4_099), due(4_100))
+        let before = due(4_099)
+        let after = due(4_100)
         #expect(before.isEmpty && after.count == 2)
     }
 

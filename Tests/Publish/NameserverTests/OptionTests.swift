@@ -214,7 +214,9 @@ private func query(
         _ server: OptionServer, _ count: Int, at seconds: UInt32 = 1_000,
         from client: ClientAddress, _ wire: (Int) -> [UInt8]
     ) throws -> (full: Int, slipped: Int, dropped: Int) {
-        var (full, slipped, dropped) = (0, 0, 0)
+        var full = 0
+        var slipped = 0
+        var dropped = 0
         for index in 0..<count {
             guard let answer = try server.ask(wire(index), from: client, at: seconds) else {
                 dropped += 1

@@ -40,9 +40,8 @@ struct SecureServer: Sendable {
             }
             group.addTask {
                 for await endpoints in bound {
-                    let (plain, secure) = (
-                        try #require(endpoints.first), try #require(endpoints.last)
-                    )
+                    let plain = try #require(endpoints.first)
+                    let secure = try #require(endpoints.last)
                     try await talk(
                         SecureServer(
                             plain: plain, secure: secure, server: server, identity: identity))

@@ -291,9 +291,8 @@ import Zones
             if step % 5 == 0 { zone.set(299 - step, address: nil) }
             try Self.publish(zone.commit(), of: zone, to: store)
         }
-        let (copies, present) = (
-            versions, Self.records(zone.zones.zones[zone.apex]?.allSets ?? [])
-        )
+        let copies = versions
+        let present = Self.records(zone.zones.zones[zone.apex]?.allSets ?? [])
         try await withServer(store, change: Self.allow) { endpoint, server in
             let stream = try Stream(endpoint)
             for (serial, copy) in copies {

@@ -15,9 +15,8 @@ import Testing
     @Test func bothFamiliesShareAPortAndAClientOfIPv4IsKnownAsSuch() async throws {
         try Needs.listening(at: "::")
         let ports = (plain: UInt16(try FreePort.choose()), secure: UInt16(try FreePort.choose()))
-        let (plain, secure) = (
-            try Self.wildcards(ports.plain), try Self.wildcards(ports.secure)
-        )
+        let plain = try Self.wildcards(ports.plain)
+        let secure = try Self.wildcards(ports.secure)
         try await SecureServer.run(
             try longTextZones(), certificate: try MadeCertificate(),
             change: {

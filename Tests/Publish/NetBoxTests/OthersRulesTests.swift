@@ -95,7 +95,8 @@ import Testing
 
     @Test func tagsForOtherObjectsAreLeftOut() async throws {
         var rig = try await Rig()
-        let (racks, all) = ("racks-\(rig.network)", "all-\(rig.network)")
+        let racks = "racks-\(rig.network)"
+        let all = "all-\(rig.network)"
         _ = try await rig.make(
             NetBoxModel.tag.path, racks, ["object_types": .array(["ipam.prefix"])])
         _ = try await rig.make(NetBoxModel.tag.path, all)

@@ -146,7 +146,8 @@ import Testing
             let row = try await rig.call(.get, .machine, vm.id)
             #expect(row["status"]?["value"] == "active" && row["primary_ip4"] != nil)
         }
-        (rig.guests, rig.leftOut) = (all, [])
+        rig.guests = all
+        rig.leftOut = []
         #expect(try await rig.run(only: [101, 102]).allSatisfy { $0.action == .change })
         #expect(try await rig.isInStep())
     }
@@ -185,7 +186,10 @@ import Testing
     func aGuestMadeAnewGetsTheSameVM(name: String) async throws {
         var rig = try await Rig.started()
         let vm = try await rig.addAdopted(101, as: name)
-        rig.change(101) { guest, _ in (guest.isDestroyed, guest.runState) = (true, .stopped) }
+        rig.change(101) { guest, _ in
+            guest.isDestroyed = true
+            guest.runState = .stopped
+        }
         try await rig.run(only: [101])
         try rig.add(102, "web101", host: 101)
         #expect(try await rig.run(only: [102]).allSatisfy { $0.action == .change })
@@ -199,7 +203,8 @@ import Testing
     @Test func aVMWaitsWhileItsNumberIsBeingCreatedAnew() async throws {
         var rig = try await Rig.started()
         _ = try await rig.addCreated(101)
-        (rig.guests[rig.id(101)], rig.unsettled) = (nil, [101])
+        rig.guests[rig.id(101)] = nil
+        rig.unsettled = [101]
         #expect(try await rig.isInStep())
     }
 
@@ -227,7 +232,8 @@ import Testing
     /// Version 0.2.0 did not write down who made an object.
     @Test func theChangeLogReportsWhoMadeWhatHasAnOlderMark() async throws {
         var rig = try await Rig.started()
-        let (created, adopted) = (try await rig.addCreated(101), try await rig.addAdopted(102))
+        let created = try await rig.addCreated(101)
+        let adopted = try await rig.addAdopted(102)
         for vm in [created, adopted] {
             for (model, id) in [
                 (NetBoxModel.machine, vm.id), (.interface, vm.interface),

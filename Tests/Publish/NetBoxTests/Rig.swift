@@ -33,10 +33,12 @@ struct Rig {
     init(version: String = "4.7", sharing other: Rig? = nil) async throws {
         let cluster = ClusterID(high: .random(in: 0 ... .max), low: .random(in: 0 ... .max))
         self.cluster = cluster
-        var (url, token) = ("", String(repeating: "0", count: 40))
+        var url = ""
+        var token = String(repeating: "0", count: 40)
         if let real = Self.real {
             server = nil
-            (url, token) = (real[0], real[1])
+            url = real[0]
+            token = real[1]
         } else {
             server =
                 if let other { other.server } else {
@@ -121,7 +123,8 @@ struct Rig {
         _ purpose: IPAMPlanRequest.Purpose = .bringIntoStep, only: [Int]? = nil
     ) async throws -> IPAMPlan<[NetBoxOperation]> {
         var request = IPAMPlanRequest(purpose, guests: guests, only: only.map { Set($0.map(id)) })
-        (request.leftOut, request.unsettled) = (leftOut, unsettled)
+        request.leftOut = leftOut
+        request.unsettled = unsettled
         return try await provider.plan(request)
     }
 

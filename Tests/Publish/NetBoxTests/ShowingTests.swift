@@ -101,9 +101,8 @@ import Testing
         try rig.add(101, "blue")
         try rig.add(102, "green")
         try await rig.run()
-        let (blue, green) = (
-            try await rig.number(.machine, "blue"), try await rig.number(.machine, "green")
-        )
+        let blue = try await rig.number(.machine, "blue")
+        let green = try await rig.number(.machine, "green")
         rig.change(101) { guest, _ in guest.name = "green" }
         rig.change(102) { guest, _ in guest.name = "old" }
         // A new guest gets a name that is not free yet.

@@ -57,7 +57,9 @@ import Testing
     @Test func theNearestOfAClustersVLANsCounts() async throws {
         let places = try await Places()
         var rig = places.rig
-        let (cluster, site, region) = (places.clusters[0], places.sites[0], places.regions[0])
+        let cluster = places.clusters[0]
+        let site = places.sites[0]
+        let region = places.regions[0]
         var wanted: [Int: Int] = [:]
         // Of each number, one VLAN is near, and others are further off or elsewhere.
         for (number, scope, id) in [

@@ -18,7 +18,8 @@ import Testing
 
     @Test func addressesAreMadeAndFoundAgain() async throws {
         let rig = try await Rig()
-        let (server, place) = (try PHPIPAMAddresses(rig.settings), try place(rig))
+        let server = try PHPIPAMAddresses(rig.settings)
+        let place = try place(rig)
         let other = try await rig.client.send(
             .post, "addresses/",
             body: ["ip": .string(rig.address(1)), "subnetId": .integer(rig.subnet)])
@@ -39,7 +40,8 @@ import Testing
 
     @Test func aGuestTakesItsAddressOver() async throws {
         var rig = try await Rig()
-        let (server, place) = (try PHPIPAMAddresses(rig.settings), try place(rig))
+        let server = try PHPIPAMAddresses(rig.settings)
+        let place = try place(rig)
         _ = try await server.allocate(nil, in: place, as: AddressLabel(1, for: "web"))
         _ = try await server.allocate(nil, in: place, as: AddressLabel(2, for: "db"))
         try rig.add(101, host: 1)

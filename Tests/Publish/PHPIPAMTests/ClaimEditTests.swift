@@ -57,7 +57,8 @@ import Testing
             try await rig.makeAddress(
                 host, ["description": .string("claimed for \(row.text)"), markField: .string(mark)])
             let kept = try await server(rig, row, at: host).remove(UInt64(host))
-            let (isEdited, left) = (host > Self.untouched.count, try await rig.row(host))
+            let isEdited = host > Self.untouched.count
+            let left = try await rig.row(host)
             #expect(kept.map(\.reason) == (isEdited ? ["somebody set description"] : []), "\(row)")
             #expect((left != nil) == isEdited, "\(row)")
             #expect(left?[markField]?.text ?? "" == "")

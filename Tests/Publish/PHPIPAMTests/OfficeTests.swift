@@ -53,7 +53,8 @@ import Testing
         rig.guests[rig.id(101)] = nil
         #expect(try await rig.run(only: [101]).map(\.action) == [.remove])
         // A new leader knows neither the guest nor its subnet.
-        (rig.provider, rig.guests) = (try PHPIPAMProvider(rig.settings), [:])
+        rig.provider = try PHPIPAMProvider(rig.settings)
+        rig.guests = [:]
         #expect(try await rig.run(.clean).map(\.action) == [.remove])
         for host in [50, 101, 102] { #expect(try await rig.row(host) == nil) }
     }

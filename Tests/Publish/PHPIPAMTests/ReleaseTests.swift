@@ -75,7 +75,8 @@ import Testing
         var rig = try await rig()
         for vmid in 101...102 {
             try rig.change(vmid) { guest, rig in
-                (guest.interfaces, guest.runState) = ([], .stopped)
+                guest.interfaces = []
+                guest.runState = .stopped
                 if hasEnded { guest.endedAddresses = [try #require(IPAddress(rig.address(vmid)))] }
             }
         }

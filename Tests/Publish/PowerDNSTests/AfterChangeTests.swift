@@ -84,7 +84,8 @@ import Testing
         for count in 2...4 {
             try await rig.cycle(try Sample.hosts(count))
             let soa = try await rig.soa()
-            let (old, new) = (try #require(UInt32(last[2])), try #require(UInt32(soa[2])))
+            let old = try #require(UInt32(last[2]))
+            let new = try #require(UInt32(soa[2]))
             #expect(new > old)
             #expect(soa[..<2] == last[..<2] && soa[3...] == last[3...])
             last = soa

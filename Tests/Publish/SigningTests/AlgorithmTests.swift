@@ -54,7 +54,8 @@ import Zones
     @Test(arguments: SigningPolicy.Algorithm.allCases, [true, false])
     func everyStep(_ former: SigningPolicy.Algorithm, _ isSeparate: Bool) throws {
         var zone = try RollingZone(Self.policy(former, separate: isSeparate, .nsec3))
-        let (old, new) = (former.rawValue, other(former).rawValue)
+        let old = former.rawValue
+        let new = other(former).rawValue
         let olds = Set(zone.rig.keys.map(\.tag))
         zone.rig.setLimit = 20
         let began = zone.rig.now + 1

@@ -167,7 +167,8 @@ import Zones
         exchange.algorithm = .sha512
         exchange.octets = Array("another secret, another day.".utf8)
         exchange.secret = Data(exchange.octets).base64EncodedString()
-        let (next, port) = (exchange.settings(secondaries: [secondary.port]), secondary.port)
+        let next = exchange.settings(secondaries: [secondary.port])
+        let port = secondary.port
         try await primary.serve(next) { server in
             var zone = zone
             try primary.publish(Self.step(&zone, 1), of: zone)

@@ -265,7 +265,8 @@ import control_fixture
 
     @Test func theClientReadsWhatTheServiceGave() async throws {
         try await RunningServer.with { server in
-            let (client, service) = (server.client, server.service)
+            let client = server.client
+            let service = server.service
             try await expect(client.answer(to: ClusterAPI.status()), service.clusterStatus())
             try await expect(client.answer(to: ClusterAPI.members()), service.clusterMembers())
             let token = ClusterTokenRequest(expiresSeconds: 60, witness: true)

@@ -87,7 +87,8 @@ import control_fixture
 
     /// Every error is the same after it was sent to another member.
     @Test func everyErrorSurvives() throws {
-        let (text, remedy) = ("what\u{1B} is \"wrong\"", "what to do")
+        let text = "what\u{1B} is \"wrong\""
+        let remedy = "what to do"
         let errors: [ControlError] = [
             .invalid(text, remedy: remedy), .notPermitted(text, remedy: remedy),
             .notFound(text, remedy: remedy), .methodNotAllowed(text, remedy: remedy),

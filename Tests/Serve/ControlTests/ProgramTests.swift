@@ -112,7 +112,8 @@ import control_fixture
         let process = Process()
         process.executableURL = Programs.helper("control-fixture")
         process.arguments = [directory.path("s"), "-"]
-        let (input, output) = (Pipe(), Pipe())
+        let input = Pipe()
+        let output = Pipe()
         process.standardInput = input
         process.standardOutput = output
         try process.runOrSkip()

@@ -214,7 +214,8 @@ import control_fixture
 
     @Test func theClientReadsWhatTheServiceGave() async throws {
         try await RunningServer.with { server in
-            let (client, service) = (server.client, server.service)
+            let client = server.client
+            let service = server.service
             let zone = "example.com."
             try await expect(client.answer(to: StatusAPI.status()), service.status())
             try await expect(

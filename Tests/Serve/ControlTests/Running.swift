@@ -85,7 +85,8 @@ enum Program {
         input: String? = nil
     ) async throws -> (status: Int32, output: String, errors: String) {
         let directory = try TemporaryDirectory()
-        let (output, errors) = (directory.path("out"), directory.path("err"))
+        let output = directory.path("out")
+        let errors = directory.path("err")
         for path in [output, errors] {
             try #require(FileManager.default.createFile(atPath: path, contents: nil))
         }

@@ -136,7 +136,8 @@ import Testing
     }
 
     @Test func aRightAddressProvesNoForwarding() throws {
-        let (right, bare) = (try Self.reply([Self.address]), try Self.reply(code: 3))
+        let right = try Self.reply([Self.address])
+        let bare = try Self.reply(code: 3)
         let cached = try Self.reply([Self.authority("pve1.example.com")])
         #expect(state(right, random: [bare]) == .notForwarded)
         #expect(state(right, random: [bare], kind: nil, authority: bare) == .notForwarded)
@@ -168,7 +169,8 @@ import Testing
 
     @Test func droppedQueriesMakeNoUseOfAParentsWildcard() throws {
         var survey = DomainSurvey("vm.example.com", guests: ["web1": []])
-        let (questions, proxy) = (survey.questions, try Self.reply([Self.address]).reply)
+        let questions = survey.questions
+        let proxy = try Self.reply([Self.address]).reply
         for dropped in 0..<(1 << questions.count) {
             for (place, question) in questions.enumerated() {
                 survey.replies[question] = dropped >> place & 1 == 1 ? nil : proxy
@@ -189,7 +191,8 @@ import Testing
     }
 
     @Test func aProvidersAnswerCounts() throws {
-        let (right, bare) = (try Self.reply([Self.address]), try Self.reply(code: 3))
+        let right = try Self.reply([Self.address])
+        let bare = try Self.reply(code: 3)
         let theirs = try Self.denial(by: "ns.example.net")
         let published = { (zone: inout ForwardedZone) in zone.providerZones = ["example.com."] }
         #expect(state(right, random: [theirs], authority: theirs) == .notForwarded)

@@ -26,7 +26,8 @@ struct RunningProxy {
             settings.httpsEndpoints = [endpoint]
         }
         change(&settings)
-        let (service, log) = (FakeProvisioning(), RequestLog())
+        let service = FakeProvisioning()
+        let log = RequestLog()
         let (ports, continuation) = AsyncStream.makeStream(of: Int.self)
         let server = SmartProxyServer(
             service: service, settings: settings,
@@ -38,7 +39,8 @@ struct RunningProxy {
                 defer { continuation.finish() }
                 try await server.run()
             }
-            var (port, waiting) = (0, settings.httpEndpoints.count + settings.httpsEndpoints.count)
+            var port = 0
+            var waiting = settings.httpEndpoints.count + settings.httpsEndpoints.count
             for await found in ports {
                 port = found
                 waiting -= 1

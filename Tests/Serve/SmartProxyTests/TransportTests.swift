@@ -130,10 +130,9 @@ import Testing
 
     /// A certificate of another authority ends the handshake; without any, modules refuse.
     @Test func certificatesAreAskedForAndNeeded() async throws {
-        let (server, client, other) = (
-            try MadeCertificate("localhost"), try MadeCertificate("foreman.example.com"),
-            try MadeCertificate("evil.example.com")
-        )
+        let server = try MadeCertificate("localhost")
+        let client = try MadeCertificate("foreman.example.com")
+        let other = try MadeCertificate("evil.example.com")
         let texts = try server.texts
         let identity = try ServerIdentity(
             chain: try Certificate.chain(pem: texts.certificate),

@@ -21,7 +21,8 @@ import Testing
     @Test func aSeedAlwaysGivesTheSameRun() async throws {
         async let all = SimulateProcess.run(first: 1_000, count: 6)
         async let some = SimulateProcess.run(first: 1_003, count: 3)
-        let (long, short) = (try await all.ends, try await some.ends)
+        let long = try await all.ends
+        let short = try await some.ends
         #expect(short.count == 3)
         #expect(long.suffix(3) == short)
         #expect(Set(long).count == 6)

@@ -37,7 +37,8 @@ package struct RecordedExchange: Sendable {
     }
 
     private init(server: String, name: String) {
-        (self.server, self.name) = (server, name)
+        self.server = server
+        self.name = name
     }
 
     private static func octets(_ hex: Substring) -> [UInt8] {

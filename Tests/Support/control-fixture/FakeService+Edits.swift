@@ -24,7 +24,8 @@ extension FakeService {
 
     package func addEntry(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
         var answer = edit("entry \(request.address)", to: [request.note ?? "kept"], request.dryRun)
-        (answer.address, answer.warnings) = (request.address, ["it lies in the DHCP range"])
+        answer.address = request.address
+        answer.warnings = ["it lies in the DHCP range"]
         return answer
     }
 

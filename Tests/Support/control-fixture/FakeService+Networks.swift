@@ -4,27 +4,43 @@ package import Control
 extension FakeService {
     private var lan: NetworkSummary {
         var network = NetworkSummary(prefix: "10.0.0.0/24")
-        (network.name, network.description, network.isDeclared) = ("lan", "The office", true)
-        (network.bridges, network.vlan, network.domain) = (["vmbr0"], 20, "example.com")
-        (network.gateway, network.nameServers) = ("10.0.0.1", ["10.0.0.1"])
+        network.name = "lan"
+        network.description = "The office"
+        network.isDeclared = true
+        network.bridges = ["vmbr0"]
+        network.vlan = 20
+        network.domain = "example.com"
+        network.gateway = "10.0.0.1"
+        network.nameServers = ["10.0.0.1"]
         network.ranges = [AddressBounds(first: "10.0.0.50", last: "10.0.0.99")]
-        (network.size, network.used, network.available, network.conflicts) = (254, 2, 50, 1)
+        network.size = 254
+        network.used = 2
+        network.available = 50
+        network.conflicts = 1
         return network
     }
 
     private var rows: [AddressRow] {
         var web = AddressHolder(.guest, name: "web1", evidence: "the guest agent")
-        (web.vmid, web.status, web.interface, web.since) = (101, "running", "net0", time - 3_600)
-        (web.mac, web.dnsName) = ("bc:24:11:00:01:01", "web1.example.com.")
+        web.vmid = 101
+        web.status = "running"
+        web.interface = "net0"
+        web.since = time - 3_600
+        web.mac = "bc:24:11:00:01:01"
+        web.dnsName = "web1.example.com."
         var clone = web
-        (clone.vmid, clone.status, clone.dnsName) = (102, "stopped", nil)
-        var (gateway, disputed, gap) = (
-            AddressRow(address: "10.0.0.1"), AddressRow(address: "10.0.0.2"),
-            AddressRow(address: "10.0.0.3")
-        )
+        clone.vmid = 102
+        clone.status = "stopped"
+        clone.dnsName = nil
+        var gateway = AddressRow(address: "10.0.0.1")
+        var disputed = AddressRow(address: "10.0.0.2")
+        var gap = AddressRow(address: "10.0.0.3")
         gateway.holder = AddressHolder(.gateway, name: "", evidence: "declared")
-        (disputed.holder, disputed.others, disputed.isConflict) = (web, [clone], true)
-        (gap.last, gap.count) = ("10.0.0.254", 252)
+        disputed.holder = web
+        disputed.others = [clone]
+        disputed.isConflict = true
+        gap.last = "10.0.0.254"
+        gap.count = 252
         return [gateway, disputed, gap]
     }
 
@@ -38,7 +54,8 @@ extension FakeService {
         var answer = NetworkScanAnswer(
             index: 42, prefix: lan.prefix, host: "pve1", sender: "10.0.0.5")
         let isFirst = request.from == nil
-        (answer.asked, answer.total) = (isFirst ? 128 : 254, 254)
+        answer.asked = isFirst ? 128 : 254
+        answer.total = 254
         answer.next = isFirst ? "10.0.0.129" : nil
         answer.devices = isFirst ? [.init(address: "10.0.0.9", mac: "02:00:00:00:00:09")] : []
         return answer
@@ -67,7 +84,10 @@ extension FakeService {
     {
         var answer = NetworkChangeAnswer(
             index: 42, outcome: outcome, name: name, prefix: lan.prefix)
-        if outcome != .removed { (answer.network, answer.namedGuests) = (lan, 2) }
+        if outcome != .removed {
+            answer.network = lan
+            answer.namedGuests = 2
+        }
         return answer
     }
 
@@ -82,9 +102,9 @@ extension FakeService {
     package func search(_ query: SearchQuery) async throws(ControlError) -> SearchAnswer {
         var answer = SearchAnswer(index: 42, time: time)
         answer.guests = try await guests(GuestQuery()).guests
-        (answer.guestCount, answer.addresses, answer.networks) = (
-            answer.guests.count, [rows[1]], [lan]
-        )
+        answer.guestCount = answer.guests.count
+        answer.addresses = [rows[1]]
+        answer.networks = [lan]
         answer.records = [
             SearchAnswer.Record(name: "printer.example.com.", type: "A", data: ["10.0.0.9"])
         ]
@@ -108,7 +128,9 @@ extension FakeService {
     /// The guests that have a name, sorted by VMID.
     private func namedGuests(_ choice: GuestChoice) async -> [NamedGuest] {
         var guest = NamedGuest(vmid: 101, name: "web1.example.com", address: "10.0.0.2")
-        (guest.tags, guest.pool, guest.node) = (["web"], "shop/eu", "pve1")
+        guest.tags = ["web"]
+        guest.pool = "shop/eu"
+        guest.node = "pve1"
         return [guest]
     }
 

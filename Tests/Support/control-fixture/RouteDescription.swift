@@ -13,7 +13,9 @@ struct RouteDescription: Encodable {
 
     init(_ route: Route) {
         let endpoint = route.endpoint
-        (method, path, remote) = (endpoint.method, endpoint.path, endpoint.remote.rawValue)
+        method = endpoint.method
+        path = endpoint.path
+        remote = endpoint.remote.rawValue
         root = endpoint.access == .root
         stale = endpoint.reading.map { $0 == .stale }
         upload = route.uploadLimit

@@ -28,7 +28,9 @@ struct TagWriter {
         guard let place = places.first(where: { FileStamp($0.path) != nil }) else {
             throw .later("it is not on \(members.node)")
         }
-        (self.request, kind, path) = (request, place.kind, place.path)
+        self.request = request
+        kind = place.kind
+        path = place.path
     }
 
     func write() throws(TagReply) {

@@ -34,7 +34,8 @@ package actor TagWatch {
     package init(
         _ configuration: Configuration, stateStore: StateStore, parts: PartStatus
     ) {
-        (self.configuration, self.stateStore) = (configuration, stateStore)
+        self.configuration = configuration
+        self.stateStore = stateStore
         self.parts = parts
     }
 
@@ -131,7 +132,8 @@ package actor TagWatch {
         _ request: TagRequest, _ present: Set<AddressTag>, _ kind: Guest.Kind,
         _ picture: HostPicture
     ) -> (reason: String, write: Attempt?) {
-        let (vmid, now) = (request.vmid, Int64(WallClock.nowSeconds()))
+        let vmid = request.vmid
+        let now = Int64(WallClock.nowSeconds())
         guard picture.places.isCertain else { return ("the Proxmox cluster has no quorum", nil) }
         let path = TaggedFile.path(of: vmid, kind, on: picture.node)
         guard let file = FileStamp(path) else { return ("\(path) cannot be found", nil) }

@@ -68,9 +68,8 @@ extension FirewallCheck {
     private func verdicts(on resolver: IPAddress, _ endpoints: [Endpoint], _ transport: String)
         -> [(port: UInt16, ProxmoxFirewall.Verdict)]
     {
-        let (interface, isAnywhere) = (
-            host.interface(to: resolver), endpoints.contains(where: \.isWildcard)
-        )
+        let interface = host.interface(to: resolver)
+        let isAnywhere = endpoints.contains(where: \.isWildcard)
         return host.reachable(endpoints).filter { $0.address.bitWidth == resolver.bitWidth }.map {
             ($0.port, verdict(transport, $0, on: interface, isAnywhere: isAnywhere))
         }

@@ -52,7 +52,9 @@ struct ProxmoxFirewall {
     init?(cluster: FirewallFile, host: FirewallFile, localNetwork: () -> CIDR?) {
         // A higher number is a time, with which Proxmox turns the firewall on for one minute.
         guard cluster.options["enable"] == "1", host.options["enable"] != "0" else { return nil }
-        (self.cluster, self.host, aliases) = (cluster, host, cluster.aliases)
+        self.cluster = cluster
+        self.host = host
+        aliases = cluster.aliases
         aliases["local_network"] = aliases["local_network"] ?? localNetwork()?.description
         sets = cluster.sets.merging(["management": ["local_network"]], uniquingKeysWith: +)
             .mapValues { [32: members($0, bitWidth: 32), 128: members($0, bitWidth: 128)] }
@@ -63,13 +65,13 @@ struct ProxmoxFirewall {
 
     /// For each address, the first rule that matches decides.
     func verdict(on flow: Flow) -> Verdict {
-        var (verdict, undecided) = (Verdict(), AddressSet.all(bitWidth: flow.bitWidth))
+        var verdict = Verdict()
+        var undecided = AddressSet.all(bitWidth: flow.bitWidth)
         let (far, near) = flow.isInbound ? ("source", "dest") : ("dest", "source")
         let own = rules(in: host, for: flow)
         for (place, rule) in (own + rules(in: cluster, for: flow)).enumerated() {
-            let (others, locals) = (
-                addresses(rule.options[far], flow), addresses(rule.options[near], flow)
-            )
+            let others = addresses(rule.options[far], flow)
+            let locals = addresses(rule.options[near], flow)
             let isLocal =
                 rule.options[near] == nil
                 ? true : flow.local.flatMap { locals?.contains($0.number) }

@@ -42,7 +42,8 @@ struct LeaderTasks: Sendable {
             isIdle = !lead.isOurs
             guard lead.isOurs else { continue }
             if lead.term != term {
-                (term, aheadSince) = (lead.term, nil)
+                term = lead.term
+                aheadSince = nil
                 keeping = VoterSelection(wanted: voters)
             }
             do {

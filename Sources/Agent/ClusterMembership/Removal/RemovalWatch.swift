@@ -123,7 +123,8 @@ package final class RemovalWatch: Sendable {
         }
         // A host that left by itself has no news for anybody.
         guard let network, removal == nil || removal?.toldBy != nil else { return [] }
-        let (own, cluster) = (identity.replica.number, network.cluster)
+        let own = identity.replica.number
+        let cluster = network.cluster
         var contacts = await stateStore.read { JoinReply.everybody($0, in: cluster) }
         if contacts.count == 1, withLost || removal != nil { contacts += lost.map(\.contact) }
         contacts = (successors + contacts).filter { $0.replica != own }
@@ -234,7 +235,8 @@ package final class RemovalWatch: Sendable {
     private func markRemoved(_ removal: RemovalRecord) {
         let isNew = state.withLock { state in
             guard state.removal == nil else { return false }
-            (state.removal, state.isUnwritten) = (removal, true)
+            state.removal = removal
+            state.isUnwritten = true
             return true
         }
         guard isNew else { return }

@@ -153,7 +153,8 @@ private final class StartCount: Sendable {
         do throws(OperationError) {
             try identity.write(in: DataDirectory.open(dataDirectory))
         } catch {
-            let (operation, reason) = ("write", error.systemReason ?? "\(error)")
+            let operation = "write"
+            let reason = error.systemReason ?? "\(error)"
             if error.isAboutRoom {
                 throw .diskFull(operation: operation, path: dataDirectory, reason: reason)
             }

@@ -28,7 +28,8 @@ extension ClusterRuntime {
 
     /// Sends a request to the members that can be reached, and ignores their answers.
     package func broadcast(_ request: PeerRequest) async {
-        let (replicas, octets) = (await current?.network.reachable() ?? [], request.octets)
+        let replicas = await current?.network.reachable() ?? []
+        let octets = request.octets
         await withDiscardingTaskGroup { group in
             for replica in replicas {
                 group.addTask { _ = try? await self.ask(replica, octets, within: .seconds(1)) }

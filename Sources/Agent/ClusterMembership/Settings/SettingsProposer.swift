@@ -97,7 +97,8 @@ package final class SettingsProposer: Sendable {
             if failed == nil || failed?.sight != sight || .now >= failed?.retryAt ?? .now {
                 do {
                     try await adopt(sight, applying: apply)
-                    (reported, failed) = ("", nil)
+                    reported = ""
+                    failed = nil
                 } catch {
                     // The error names the file, which may be the shared one.
                     if reported != "\(error)" {
@@ -194,7 +195,10 @@ package final class SettingsProposer: Sendable {
         guard isDue else { return }
         let receipt = try await stateStore.submit(
             [.configure(settings)], atSeconds: WallClock.nowSeconds())
-        state.withLock { ($0.proposed, $0.awaited) = (settings, nil) }
+        state.withLock {
+            $0.proposed = settings
+            $0.awaited = nil
+        }
         log(receipt.outcomes.first)
     }
 

@@ -14,7 +14,8 @@ extension ConfigurationDecoder {
             report(section, "", "has more than \(Network.limit) networks; declare fewer")
             return ([], [:])
         }
-        var (networks, probes) = ([Network](), [Bool?]())
+        var networks: [Network] = []
+        var probes: [Bool?] = []
         for entry in section.entries where entry.node.isTable {
             let part = ConfigurationSection(entry.node, path: section.path + [entry.key])
             guard var network = network(entry.key, part, line: entry.line) else { continue }

@@ -8,7 +8,8 @@ extension ConfigurationDecoder {
         var web = Configuration.Web()
         if let text = section.text("listen") {
             if let endpoint = Endpoint(text, defaultPort: web.port) {
-                (web.address, web.port) = (endpoint.address, endpoint.port)
+                web.address = endpoint.address
+                web.port = endpoint.port
             } else {
                 report(
                     section, "listen", "found \"\(text)\", wanted an address such as 192.0.2.1:8053"

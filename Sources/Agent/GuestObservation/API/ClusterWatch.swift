@@ -142,7 +142,10 @@ package struct ClusterWatch: Sendable {
         do throws(ProxmoxError) {
             let test = try await source.selfTest()
             let known = parts.current.source.gaps
-            parts.updateSource { ($0.gaps, $0.cautions) = (test.problems, test.cautions) }
+            parts.updateSource {
+                $0.gaps = test.problems
+                $0.cautions = test.cautions
+            }
             let cautions = progress.isTokenTested ? [] : test.cautions
             progress.isTokenTested = true
             for problem in test.problems.filter({ !known.contains($0) }) + cautions {

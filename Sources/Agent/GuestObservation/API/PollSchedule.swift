@@ -73,7 +73,8 @@ struct PollSchedule {
         defer { self.scope = scope }
         let isFullDue = now >= nextRecheck ?? (isQuiet ? nextFull + Self.quietPause : nextFull)
         if fullBegan == nil, isFullDue || isAskedFor || missesGuests {
-            (fullBegan, lastFull) = (now, now)
+            fullBegan = now
+            lastFull = now
             missesGuests = false
             nextList = now + listInterval
             return .full
@@ -100,7 +101,8 @@ struct PollSchedule {
     /// Called after a collection that failed, or whose results were lost: everything is read again.
     mutating func fail() {
         fullBegan = nil
-        (isBusy, isIdle) = (false, false)
+        isBusy = false
+        isIdle = false
     }
 
     /// When to begin the next collection after one that began at `time`.

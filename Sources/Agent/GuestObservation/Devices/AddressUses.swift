@@ -49,7 +49,10 @@ struct AddressUses: Sendable {
     /// Called after `findings`.
     mutating func settle() {
         fresh = [:]
-        if count > Self.limit { (uses, count) = ([:], 0) }
+        if count > Self.limit {
+            uses = [:]
+            count = 0
+        }
     }
 
     mutating func expire(atSeconds now: UInt64) {
@@ -152,9 +155,11 @@ struct AddressUses: Sendable {
         switch holder {
         case .host(let name):
             guard !isAnotherHosts(mac, at: address, than: name, state) else { return nil }
-            (found.doubt, isUsed) = (.ownAddress, true)
+            found.doubt = .ownAddress
+            isUsed = true
         case .guest(let id, _, _, let isObserved):
-            (found.doubt, isUsed) = (.insideGuest(id.vmid), isUsed || isObserved)
+            found.doubt = .insideGuest(id.vmid)
+            isUsed = isUsed || isObserved
         case .claim(let own): isUsed = isUsed && own != mac
         case nil: break
         }

@@ -20,7 +20,8 @@ struct DeviceRound: Sendable {
         // The kernel believes these answers too, and would send the router's traffic to its rival.
         // So the neighbour that it had is asked first, and again if it was displaced.
         let neighbours = neighbours()
-        var (answers, sent) = (Set<Device.Key>(), [Device.Key: Int]())
+        var answers = Set<Device.Key>()
+        var sent: [Device.Key: Int] = [:]
         while true {
             let asked = Set(sent.keys.map(\.address))
             let displaced = neighbours.subtracting(self.neighbours())

@@ -68,12 +68,14 @@ package actor DeviceWatch {
             return (state.index, BridgeNetworks(known))
         }
         if let changed {
-            (index, networks) = (changed.0, changed.1)
+            index = changed.0
+            networks = changed.1
             if onBridges { view.bridges.listen(on: networks.bridges) }
         }
         let now = WallClock.nowSeconds()
         if ContinuousClock.now >= nextExpiry {
-            (nextExpiry, verdicts) = (.now + Self.expiryInterval, [:])
+            nextExpiry = .now + Self.expiryInterval
+            verdicts = [:]
             uses.expire(atSeconds: now)
         }
         let heard = view.bridges.drain()
@@ -84,7 +86,8 @@ package actor DeviceWatch {
                 uses.record(sighting, in: pool, atSeconds: now)
             }
         }
-        let (node, everywhere) = (view.withValues { $0.picture.node }, changed != nil)
+        let node = view.withValues { $0.picture.node }
+        let everywhere = changed != nil
         let findings = await stateStore.read { [uses] state in
             let devices =
                 onBridges
@@ -101,7 +104,8 @@ package actor DeviceWatch {
     private func resolved(_ findings: [AddressUses.Finding], limit: Int = doubtsInTurn)
         -> [AddressUses.Finding]
     {
-        var (kept, room) = ([AddressUses.Finding](), limit)
+        var kept: [AddressUses.Finding] = []
+        var room = limit
         for var found in findings {
             let device = found.device
             if let doubt = found.doubt {

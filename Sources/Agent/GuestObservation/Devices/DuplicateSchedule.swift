@@ -45,8 +45,10 @@ struct DuplicateSchedule: Sendable {
     }
 
     private func isDue(_ suspect: SuspectedDuplicate, _ now: UInt64) -> Bool {
-        let (last, conflicts) = (rounds[suspect.address], suspect.conflicts)
-        let (isChanged, asked) = (last?.parties != suspect.parties, last?.seconds ?? 0)
+        let last = rounds[suspect.address]
+        let conflicts = suspect.conflicts
+        let isChanged = last?.parties != suspect.parties
+        let asked = last?.seconds ?? 0
         // After the clock was turned back, this wraps around to a long time.
         let waited = now &- asked
         guard let confirmed = conflicts.filter(\.isConfirmed).map(\.seconds).min() else {

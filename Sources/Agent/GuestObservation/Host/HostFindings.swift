@@ -11,7 +11,10 @@ extension HostView.Values {
         besides others: Set<UInt32>, at now: ContinuousClock.Instant
     ) -> Findings? {
         guard isAuthority(at: now) else { return nil }
-        defer { (changed, changesPlaces) = ([], false) }
+        defer {
+            changed = []
+            changesPlaces = false
+        }
         return Findings(
             time: now,
             facts: changed.union(others).sorted().map { vmid in

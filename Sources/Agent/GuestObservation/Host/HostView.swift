@@ -77,7 +77,10 @@ package final class HostView: Sendable {
         mutating func drainAdvertisements(at now: ContinuousClock.Instant)
             -> (heard: HostPrefixes.Advertisements, links: Set<LinkPrefix.Link>)
         {
-            defer { (advertisements, wasInterrupted) = ([:], false) }
+            defer {
+                advertisements = [:]
+                wasInterrupted = false
+            }
             return (
                 advertisements, wasInterrupted || !isListening(at: now) ? [] : picture.routerLinks
             )

@@ -84,7 +84,9 @@ package struct OtherHostsWatch: Sendable {
     /// Drops the stream of other hosts' guests while this node does not report them, to save
     /// memory.
     private func disconnect(_ reported: OtherGuests, _ progress: inout Progress) {
-        (progress.connection, progress.assignment, progress.pending) = (nil, nil, [])
+        progress.connection = nil
+        progress.assignment = nil
+        progress.pending = []
         reported.clear()
     }
 

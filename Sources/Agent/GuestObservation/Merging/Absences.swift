@@ -10,7 +10,8 @@ struct Absences<Part: Hashable & Sendable> {
     private var crowdTimes: (joined: ContinuousClock.Instant, changed: ContinuousClock.Instant)?
 
     init(keptFor length: Duration, crowd: Int = .max) {
-        (self.length, self.crowd) = (length, crowd)
+        self.length = length
+        self.crowd = crowd
     }
 
     /// When the next part has to be dropped; `nil` if none is kept.

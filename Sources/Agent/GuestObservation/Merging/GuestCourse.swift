@@ -52,7 +52,8 @@ struct GuestCourse {
     func afterReload(at now: ContinuousClock.Instant) -> GuestCourse? {
         guard boot(at: now) != .over || isNewOnHost && !isMerged else { return nil }
         var course = GuestCourse(isNewOnHost: isNewOnHost)
-        (course.startedAt, course.bootedAt) = (startedAt, bootedAt)
+        course.startedAt = startedAt
+        course.bootedAt = bootedAt
         return course
     }
 

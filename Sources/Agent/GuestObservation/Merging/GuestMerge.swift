@@ -64,11 +64,14 @@ package struct GuestMerge: Sendable {
     /// Stores the facts. Returns the guests to report, and those that count as gone.
     mutating func add(_ findings: Findings) -> (vmids: [UInt32], gone: [GuestID]) {
         var vmids: Set<UInt32> = []
-        let (hasListed, formerPlaces) = (places != nil, formerPlaces)
+        let hasListed = places != nil
+        let formerPlaces = formerPlaces
         if findings.hostNews != nil { self.formerPlaces = nil }
         switch findings.hostNews {
         case .heard(let node, let zones, let new)?:
-            (builder.node, builder.zones, places) = (node, zones, new ?? places)
+            builder.node = node
+            builder.zones = zones
+            places = new ?? places
         case .silent?:
             vmids = dropObserverData()
         case nil: break
@@ -115,7 +118,8 @@ package struct GuestMerge: Sendable {
     }
 
     private mutating func forget(_ vmid: UInt32) {
-        (courses[vmid], orders[vmid]) = (nil, nil)
+        courses[vmid] = nil
+        orders[vmid] = nil
         gracePeriods?.end(of: vmid)
     }
 
@@ -146,10 +150,12 @@ package struct GuestMerge: Sendable {
         if phase == .restored, let known { report = known.restored(under: report.guest) }
         if ownsAddressTags { report = report.withoutAddressTags }
         if phase == .backedUp {
-            (report.guest.runState, report.addresses) = (.stopped, .unknown(reason: .stopped))
+            report.guest.runState = .stopped
+            report.addresses = .unknown(reason: .stopped)
         }
         gracePeriods?.apply(to: &report, in: phase, known: before, at: now)
-        (course.wasHere, course.isMerged) = (before?.node == report.guest.node, true)
+        course.wasHere = before?.node == report.guest.node
+        course.isMerged = true
         // What was heard before this agent started may be older than the guest agent's last answer.
         if before?.hasBeenObserved ?? false { course.seenAt = course.seenAt ?? now }
         course.noteBoot(of: report.guest, after: before, on: builder.node, at: now)

@@ -71,7 +71,8 @@ package final class GuestProposer: Sendable {
     ) async throws(StateStoreError) -> Outcome {
         let (vmids, gone) = values.withLock { $0.merge.add(findings) }
         var rest = findings
-        (rest.facts, rest.gone) = ([], gone)
+        rest.facts = []
+        rest.gone = gone
         defer { signal.send() }
         return try await propose(vmids, beside: rest, assignment: assignment)
     }

@@ -19,7 +19,8 @@ struct HostPrefixes: Sendable {
     private(set) var reported: [LinkPrefix.Link: [LinkPrefix]]
 
     init(_ stored: [LinkPrefix.Link: [LinkPrefix]], at now: ContinuousClock.Instant) {
-        (reported, lists) = (stored, stored.mapValues { PrefixList($0, at: now) })
+        reported = stored
+        lists = stored.mapValues { PrefixList($0, at: now) }
         budget = ReportBudget(burst: Self.burst, at: now)
     }
 

@@ -104,19 +104,20 @@ struct PrefixList: Sendable {
                 }
                 let first =
                     isBack && entry.returns <= Self.returnLimit ? nil : entry.heard?.lowerBound
-                (entry.known.status, entry.heard) = (.preferred, (first ?? now)...now)
+                entry.known.status = .preferred
+                entry.heard = (first ?? now)...now
             } else if entry.known.status == .preferred
                 || now >= entry.validUntil && prefix.validSeconds > 0
             {
-                (entry.known.status, entry.heard) = (.deprecated, nil)
+                entry.known.status = .deprecated
+                entry.heard = nil
             }
             entry.advertise(
                 validSeconds: prefix.validSeconds,
                 isNewStatus: entry.known.status != entries[index].known.status, at: now)
             entry.preferredUntil = now + .seconds(prefix.preferredSeconds)
-            (entry.known.router, entry.isFromDefaultRouter) = (
-                advertisement.router, advertisement.isDefault
-            )
+            entry.known.router = advertisement.router
+            entry.isFromDefaultRouter = advertisement.isDefault
             entry.leftOutSince = nil
             entries[index] = entry
         }

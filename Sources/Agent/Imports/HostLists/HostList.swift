@@ -90,7 +90,8 @@ package struct HostList: Sendable {
         throws(ControlError)
     {
         isDocument = true
-        var (sheets, offset) = ([[Table.Row]](), 0)
+        var sheets: [[Table.Row]] = []
+        var offset = 0
         for sheet in workbook.sheets {
             report.sheets.append((CellText.oneLine(String(sheet.name.prefix(64))), offset))
             sheets.append(sheet.rows.map { Table.Row(line: offset + $0.number, cells: $0.cells) })

@@ -39,9 +39,8 @@ struct OpenWrtSettings {
             }
         }
         // A host's short name also answers in the router's domain.
-        let (names, domain) = (
-            Set(records.map(\.name)), ".\(servers.first?["domain"].first ?? "lan")"
-        )
+        let names = Set(records.map(\.name))
+        let domain = ".\(servers.first?["domain"].first ?? "lan")"
         for section in sections where section.type == "cname" {
             guard let target = section["target"].first else { continue }
             let short = target.hasSuffix(domain) ? String(target.dropLast(domain.count)) : target
@@ -54,7 +53,9 @@ struct OpenWrtSettings {
     }
 
     private mutating func addHost(_ section: Section) {
-        let (names, addresses, macs) = (section["name"], section["ip"], section["mac"])
+        let names = section["name"]
+        let addresses = section["ip"]
+        let macs = section["mac"]
         let isDisabled = section["enable"].first.flatMap { Bool(listed: $0) } == false
         let isUsable =
             !addresses.isEmpty
@@ -106,7 +107,8 @@ struct OpenWrtSettings {
 
     /// Splits a line at blanks outside quotes, up to a comment.
     private static func words(_ line: Substring) -> [String] {
-        var (words, quote) = ([""], Character?.none)
+        var words = [""]
+        var quote: Character?
         for letter in line {
             if letter == quote {
                 quote = nil

@@ -51,27 +51,35 @@ struct ProgramSettings {
     }
 
     private mutating func adopt(_ document: RecordDocument) {
-        (records, warnings) = (document.records, document.warnings)
-        (skipped, isRecognised) = (warnings + document.omissions, document.clientLines != nil)
+        records = document.records
+        warnings = document.warnings
+        skipped = warnings + document.omissions
+        isRecognised = document.clientLines != nil
         kinds = document.kinds
-        let (read, clients) = (Set(records.map(\.data)), document.clientLines)
+        let read = Set(records.map(\.data))
+        let clients = document.clientLines
         mayBeHost = { clients?.contains($0) != false && !read.contains($1) }
     }
 
     private mutating func readConfiguration() {
         if let export = RouterExport(lines) {
-            (records, furtherRecords) = (export.records, export.leases)
-            (warnings, skipped) = (export.warnings, export.warnings + export.omissions)
+            records = export.records
+            furtherRecords = export.leases
+            warnings = export.warnings
+            skipped = export.warnings + export.omissions
             let reason = "static leases are left out; try pipamctl address import"
             warnings += export.leases.prefix(1).map { .init(line: $0.line, reason: reason) }
         } else if let settings = PiHoleSettings(lines) {
             hasHostLists = true
             parse(settings.lines)
             warnings += settings.warnings
-            (furtherRecords, skipped) = (settings.furtherRecords, settings.omissions)
+            furtherRecords = settings.furtherRecords
+            skipped = settings.omissions
         } else if let settings = OpenWrtSettings(lines) {
-            (records, furtherRecords) = (settings.records, settings.namelessLeases)
-            (warnings, skipped) = (settings.warnings, settings.warnings)
+            records = settings.records
+            furtherRecords = settings.namelessLeases
+            warnings = settings.warnings
+            skipped = settings.warnings
         } else {
             let parsed = zip(lines, 1...).map(NamingLine.init)
             parse(parsed)

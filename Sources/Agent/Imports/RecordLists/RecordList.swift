@@ -35,7 +35,8 @@ struct RecordList {
         isOfHosts = hasWholeNames
         guard format.hasRecords else { return nil }
         if let settings = try ProgramSettings(octets, format) {
-            (records, warnings) = (settings.records, settings.warnings)
+            records = settings.records
+            warnings = settings.warnings
             guard !records.isEmpty || !warnings.isEmpty else { return nil }
         } else {
             let list = try HostList(octets, columns: columns)
@@ -48,7 +49,9 @@ struct RecordList {
 
     /// Each name of a host gets its addresses.
     private mutating func adopt(_ list: HostList) {
-        (records, report, isOfHosts) = (list.records, list.report, list.records.isEmpty)
+        records = list.records
+        report = list.report
+        isOfHosts = list.records.isEmpty
         var seen: Set<Int> = []
         let mistakes = list.mistakes.map {
             ZoneText.Remark(line: $0.line, reason: "\($0.problem); \($0.remedy)")
@@ -79,7 +82,8 @@ struct RecordList {
     /// The records of a table's second column of names, as far as they are valid and in the zone.
     func secondNames(areShared: Bool, in apex: DomainName, ttlSeconds: UInt32) -> [ZoneTextRecord] {
         var list = self
-        (list.records, list.problems) = (secondRecords[areShared] ?? [], [])
+        list.records = secondRecords[areShared] ?? []
+        list.problems = []
         return list.text(in: apex, ttlSeconds: ttlSeconds).records.filter {
             $0.key.owner.isAtOrBelow(apex)
         }
@@ -121,7 +125,8 @@ struct RecordList {
             hasWholeNames
             || records.contains { $0.wholeName(in: apex).map { $0 != apex } ?? false }
         var read: [ZoneTextRecord] = []
-        var (problems, warnings) = (self.problems, self.warnings)
+        var problems = self.problems
+        var warnings = self.warnings
         // A line of a hosts file may have the same name twice, absolute and short.
         var seen: Set<RecordSet> = []
         let records = apex.isReverse ? pointers : records

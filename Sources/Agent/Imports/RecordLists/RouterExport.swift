@@ -75,7 +75,8 @@ struct RouterExport {
         let named = Set(records.map(\.data))
         for (place, lease) in leases.enumerated()
         where !named.contains(lease.data) && CellText.mayBeName(lease.note, isLikely: false) {
-            (leases[place].name, leases[place].note) = (lease.note, "")
+            leases[place].name = lease.note
+            leases[place].note = ""
         }
     }
 

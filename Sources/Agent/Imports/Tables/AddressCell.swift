@@ -71,7 +71,8 @@ struct AddressCell {
     static func firstAddress(in text: String) -> String? {
         guard hasSeparator(text) else { return nil }
         if IPv4Address(text) != nil { return text }
-        let (dot, colon) = (UInt8(ascii: "."), UInt8(ascii: ":"))
+        let dot = UInt8(ascii: ".")
+        let colon = UInt8(ascii: ":")
         let isDigit = { (octet: UInt8) in octet &- UInt8(ascii: "0") < 10 }
         for run in text.utf8.split(whereSeparator: { !isDigit($0) && $0 != dot }) {
             let numbers = run.split(separator: dot).prefix(4).compactMap { String($0) }

@@ -78,7 +78,8 @@ struct MarkdownText {
 
     /// The text that a reader sees in a cell. What is struck out keeps its tildes.
     private static func plain(_ cell: String) -> String {
-        var (text, rest) = ("", cell[...])
+        var text = ""
+        var rest = cell[...]
         while let letter = rest.popFirst() {
             switch letter {
             case "\\" where rest.first?.isLetter == false && rest.first?.isNumber == false:

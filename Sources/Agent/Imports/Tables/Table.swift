@@ -14,7 +14,8 @@ struct Table {
         init(line: Int, cells: some Sequence<String>) {
             var cells = cells.map(\.withoutBlanksAround)
             while cells.last == "" { cells.removeLast() }
-            (self.line, self.cells) = (line, cells)
+            self.line = line
+            self.cells = cells
             address = cells.lazy.compactMap(AddressCell.firstAddress).first
         }
 

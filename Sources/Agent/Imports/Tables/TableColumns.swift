@@ -150,7 +150,8 @@ struct TableColumns {
 
     /// The same "Host" in many rows, or in some behind a "Service", is the one that they run on.
     private func isWhereTheyRun(_ column: Int) -> Bool {
-        let (count, rows) = (distinctCount(column), values[column].count)
+        let count = distinctCount(column)
+        let rows = values[column].count
         let isBehindNames = open.contains {
             $0 < column && distinctCount($0) >= rows && titles[$0].mentions(ColumnTitle.nameHints)
                 && !titles[$0].mentions(ColumnTitle.secretHints + ColumnTitle.propertyHints)

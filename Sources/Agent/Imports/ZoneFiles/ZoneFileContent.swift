@@ -103,7 +103,9 @@ package struct ZoneFileContent: Sendable {
         guard let list = try RecordList(octets, format, columns: columns) else {
             throw format.refusal
         }
-        (isList, isOfHosts, report) = (true, list.isOfHosts, list.report)
+        isList = true
+        isOfHosts = list.isOfHosts
+        report = list.report
         let text = list.text(in: apex, ttlSeconds: ttlSeconds)
         secondNames = SecondNames(of: list, in: apex, ttlSeconds: ttlSeconds)
         guard !text.records.contains(where: { $0.key.owner.isAtOrBelow(apex) }),
@@ -320,7 +322,8 @@ extension ZoneFileContent {
     private mutating func reportOddNames(_ records: [ZoneTextRecord]) {
         let hosts: Set<RecordType> = [.ns, .mx, .srv]
         let suspects = records.lazy.compactMap { record -> (ZoneTextRecord, String)? in
-            let (key, data) = (record.key, record.data)
+            let key = record.key
+            let data = record.data
             if key.owner.wire.contains(where: { $0 > 0x7F }),
                 !key.owner.labels.contains(where: { $0.first == UInt8(ascii: "_") })
             {

@@ -57,7 +57,8 @@ package struct DirectoryLock: Sendable {
         }
         let held = try await acquire()
         let deadline = ContinuousClock.now + timing.hold
-        let (step, path) = (step, place.path)
+        let step = step
+        let path = place.path
         let directory = try place.make { (what) throws(OperationError) in
             try step(what)
             guard ContinuousClock.now < deadline else {

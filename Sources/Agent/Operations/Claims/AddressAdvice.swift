@@ -63,7 +63,8 @@ package struct AddressAdvice: Sendable {
     package func warning(of claim: Claim, hasRange: Bool) -> String? {
         // A confirmed claim was checked before.
         guard claim.expiresAtSeconds != nil else { return nil }
-        let (network, pool) = (known.network, claim.pool)
+        let network = known.network
+        let pool = claim.pool
         var parts: [String] = []
         if !known.isMapped, !known.isDeclared, known.command == nil, network.zone == nil {
             parts.append(
@@ -112,7 +113,8 @@ package struct AddressAdvice: Sendable {
 
     /// The network settings for a guest at this address, also as Proxmox's `ipconfigN` and `netN`.
     package func settings(at address: IPAddress, in pool: ClaimPool) -> GuestNetworkSettings {
-        let (network, length) = (known.network, pool.subnet.prefixLength)
+        let network = known.network
+        let length = pool.subnet.prefixLength
         var guest = GuestNetworkSettings(address: "\(address)/\(length)", prefixLength: length)
         guest.gateway = gateway?.description
         guest.nameServers = network.nameServers.map(\.description)

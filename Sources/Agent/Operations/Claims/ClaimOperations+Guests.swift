@@ -55,7 +55,8 @@ extension ClaimOperations {
                 }
             return vmid.flatMap { state.guest(numbered: $0) }?.guest
         }
-        (conflict.vmid, conflict.guestName) = (guest?.id.vmid, guest?.name)
+        conflict.vmid = guest?.id.vmid
+        conflict.guestName = guest?.name
         if guest != nil, let pool = request?.pool, let address {
             conflict.guestSettings = await advice(in: pool).settings(at: address.address, in: pool)
         }

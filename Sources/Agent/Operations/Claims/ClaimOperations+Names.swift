@@ -9,7 +9,9 @@ extension ClaimOperations {
     func requireUnusedName(_ request: ClaimRequest) async throws(ControlError) {
         let name = request.key.text
         let user = await store.read { state -> Resident? in
-            let (table, pool, vmid) = (state.addressTable, request.pool, request.guest?.vmid)
+            let table = state.addressTable
+            let pool = request.pool
+            let vmid = request.guest?.vmid
             if let own = table.resident(ofKeyIn: request), own.guest.id.vmid != vmid { return own }
             guard vmid == nil, table.resident(askedForBy: request) == nil,
                 !table.isAddress(request.namedAddress, behindGuestCalled: name)
@@ -18,7 +20,10 @@ extension ClaimOperations {
         }
         guard let guest = user?.guest, let address = user?.address else { return }
         var conflict = AddressConflict(.inUse, holder: mayRead ? "guest \(guest.id)" : nil)
-        if mayRead { (conflict.vmid, conflict.guestName) = (guest.id.vmid, guest.name) }
+        if mayRead {
+            conflict.vmid = guest.id.vmid
+            conflict.guestName = guest.name
+        }
         throw .addressConflict(
             "\(conflict.holder ?? "a guest") already uses the address of \(name)"
                 + (mayRead ? ", \(address)" : ""),
@@ -43,7 +48,8 @@ extension ClaimOperations {
     private func namesake(of request: ClaimRequest) async -> Namesake? {
         guard let name = request.guestName, request.takesOver == nil else { return nil }
         let resident = await store.read { state -> Resident? in
-            let (table, pool) = (state.addressTable, request.pool)
+            let table = state.addressTable
+            let pool = request.pool
             let address =
                 request.namedAddress ?? state.claim(of: request.key, in: pool)?.scopedAddress
             guard table.resident(ofKeyIn: request) == nil,

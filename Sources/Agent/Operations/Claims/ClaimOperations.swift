@@ -29,7 +29,8 @@ struct ClaimOperations: Sendable {
         _ request: AddressClaimRequest
     ) async throws(ControlError) -> AddressAnswer {
         let named = try await store.pool(request.subnet, request.routingDomain)
-        let (strategy, range) = (try Self.strategy(request), try Self.range(request.range))
+        let strategy = try Self.strategy(request)
+        let range = try Self.range(request.range)
         let key = try key(request.holder, isID: request.id != nil, of: nil)
         let pool = await present(named, for: key)
         let user = RemoteCaller.current.flatMap { $0.user.hasToken ? $0.user.name : nil }
@@ -38,7 +39,8 @@ struct ClaimOperations: Sendable {
         var claim = ClaimRequest(
             pool: pool, key: key, range: range, strategy: strategy, lifeSeconds: request.ttlSeconds,
             followsGuest: follows)
-        (claim.guest, claim.maker) = (guest, request.id != nil ? user : nil)
+        claim.guest = guest
+        claim.maker = request.id != nil ? user : nil
         try await store.admit(.claim(claim))
         try await admitToken(to: pool)
         // Which guest's address it gets depends on the key's last claim, made on any host.
@@ -299,6 +301,7 @@ extension AddressClaim {
         followsGuest = claim.followsGuest ? true : nil
         user = claim.user
         if case .id = claim.key { isId = true }
-        (name, vmid) = (claim.guest?.name, claim.guest.flatMap { $0.vmid ?? $0.matchedVMID })
+        name = claim.guest?.name
+        vmid = claim.guest.flatMap { $0.vmid ?? $0.matchedVMID }
     }
 }

@@ -83,7 +83,8 @@ struct Editor: Sendable {
             let result = EditResult(index: present.index, outcome: planned.otherwise)
             return (planned.answer(result, step: nil, in: present), 0)
         }
-        var (state, step) = (present, AppliedStep?.none)
+        var state = present
+        var step: AppliedStep?
         for body in planned.preparations + [command] {
             let command = Command(state.rules.readable(body), atSeconds: store.clock())
             step = AppliedStep(trying: command, on: &state)

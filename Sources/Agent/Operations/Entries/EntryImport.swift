@@ -49,7 +49,8 @@ struct EntryImport {
     init(_ list: HostList, into state: ReplicatedState) throws(ControlError) {
         let placement = try ImportPlacement(list, in: state)
         let moves = placement.changes
-        (original, report) = (state, placement.report)
+        original = state
+        report = placement.report
         removals = placement.removals
         self.state =
             moves.isEmpty ? state : try Self.applying(moves + placement.removals, to: state)
@@ -143,9 +144,11 @@ struct EntryImport {
     }
 
     private mutating func addMAC(of host: ListedHost, at place: Int) {
-        let (mac, hasOther) = (host.interfaceMAC, drafts[place].hasListedMAC)
+        let mac = host.interfaceMAC
+        let hasOther = drafts[place].hasListedMAC
         if let mac, drafts[place].isDevice, !hasOther {
-            (drafts[place].entry.mac, drafts[place].hasListedMAC) = (mac, true)
+            drafts[place].entry.mac = mac
+            drafts[place].hasListedMAC = true
             return
         }
         guard mac == nil || mac != drafts[place].entry.mac ?? drafts[place].holder?.interface?.mac
@@ -207,7 +210,8 @@ extension EntryImport {
             named[.init(owner: name, type: draft.entry.address.address.recordType)] =
                 draft.entry.address
         }
-        var (texts, seen) = (Set<String>(), Set<DomainName>())
+        var texts = Set<String>()
+        var seen = Set<DomainName>()
         for name in draft.names where texts.insert(name.text.lowercased()).inserted {
             let isPresent = name.name.map { present.contains($0) || seen.contains($0) } == true
             if !isPresent, let holder = draft.holder, isOwn(name, of: holder) {
@@ -226,7 +230,9 @@ extension EntryImport {
             guard let key = name.key else { continue }
             seen.insert(key.owner)
             if isMain {
-                (drafts[place].entry.name, named[key], needsName) = (key.owner, name.address, false)
+                drafts[place].entry.name = key.owner
+                named[key] = name.address
+                needsName = false
             } else if isNew {
                 further[key.owner, default: []].append(place)
             }

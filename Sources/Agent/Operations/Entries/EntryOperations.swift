@@ -160,9 +160,8 @@ struct EntryOperations: Sendable {
     private static func repetition(
         of request: EntryRequest, in pool: ClaimPool, _ state: ReplicatedState
     ) -> EntryRequest? {
-        let (label, mac) = (
-            request.name?.lowercased().prefix { $0 != "." }, request.mac.flatMap { MACAddress($0) }
-        )
+        let label = request.name?.lowercased().prefix { $0 != "." }
+        let mac = request.mac.flatMap { MACAddress($0) }
         // A name's domain depends on the address, so it is completed for each candidate.
         let same = state.ownEntries(in: pool).filter { entry in
             guard
@@ -174,9 +173,8 @@ struct EntryOperations: Sendable {
         }
         guard let address = same.map(\.address).min() else { return nil }
         var repeated = request
-        (repeated.address, repeated.routingDomain) = (
-            "\(address.address)", address.routingDomain.name
-        )
+        repeated.address = "\(address.address)"
+        repeated.routingDomain = address.routingDomain.name
         return repeated
     }
 

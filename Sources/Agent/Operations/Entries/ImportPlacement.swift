@@ -51,7 +51,8 @@ struct ImportPlacement {
     private var staying: [OwnEntry] = []
 
     init(_ list: HostList, in state: ReplicatedState) throws(ControlError) {
-        (self.state, report) = (state, list.report)
+        self.state = state
+        report = list.report
         for host in list.hosts { try add(host) }
         for entry in state.ownEntries.sorted(by: { $0.address < $1.address }) {
             guard let label = entry.name?.labels.first, !isListedInPlace(entry) else { continue }
@@ -192,7 +193,8 @@ struct ImportPlacement {
     }
 
     private mutating func consider(_ move: Move) {
-        let (entry, mac) = (move.entry, move.rows.lazy.compactMap(\.interfaceMAC).first)
+        let entry = move.entry
+        let mac = move.rows.lazy.compactMap(\.interfaceMAC).first
         if mac != nil, mac == entry.mac, state.rules.guardsEntryMoves {
             moves[move.target] = move
             return

@@ -15,7 +15,9 @@ struct ImportedName {
     let written: DomainName?
 
     init(_ text: String, line: Int, at address: ScopedAddress, in state: ReplicatedState) {
-        (self.line, self.text, self.address) = (line, text, address)
+        self.line = line
+        self.text = text
+        self.address = address
         let isWhole =
             text.dropLast().contains(".")
             && text.dropFirst(text.hasPrefix("*.") ? 2 : 0)

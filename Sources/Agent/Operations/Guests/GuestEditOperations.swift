@@ -111,16 +111,16 @@ struct GuestEditOperations: Sendable {
     private static func plan(_ request: GuestHideRequest, isHidden: Bool, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<GuestHideAnswer>
     {
-        let (vmid, comment) = (request.vmid, request.comment ?? "")
+        let vmid = request.vmid
+        let comment = request.comment ?? ""
         guard let id = state.guests.keys.filter({ $0.vmid == vmid }).max() else {
             throw .notFound(
                 "no guest \(vmid) is known",
                 remedy: commandHint("pipamctl guest list shows the guests and their VMIDs"))
         }
         let isSo = state.guests[id]?.hiding?.comment == (isHidden ? comment : nil)
-        let (hiding, before) = (
-            GuestHiding(id, isHidden: isHidden, comment: comment), names(of: id, in: state)
-        )
+        let hiding = GuestHiding(id, isHidden: isHidden, comment: comment)
+        let before = names(of: id, in: state)
         var edit = PlannedEdit(command: isSo ? nil : .hideGuest(hiding)) { result, state in
             GuestHideAnswer(
                 index: result.index, vmid: vmid, isHidden: isHidden,

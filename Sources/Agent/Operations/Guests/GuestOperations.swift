@@ -30,9 +30,8 @@ struct GuestOperations: Sendable {
     func list(_ query: GuestQuery) async throws(ControlError) -> GuestListAnswer {
         let pool = try await store.pool(of: query.filter)
         let state = await store.state
-        let (selection, aliases) = (
-            ListSelection(query.filter, pool: pool, in: state), AliasIndex(state)
-        )
+        let selection = ListSelection(query.filter, pool: pool, in: state)
+        let aliases = AliasIndex(state)
         let ids = query.name.map { state.guests(named: $0) } ?? Array(state.guests.keys)
         var judge = HearingJudge(state)
         let tagged = files?.loaded.configuration.addressTagFilter ?? GuestFilter()
@@ -127,10 +126,11 @@ struct GuestOperations: Sendable {
                 vmid: guest.id.vmid,
                 name: name.map(\.undotted) ?? label
                     ?? "guest_\(guest.id.vmid)", address: "\(address)")
-            (shown.type, shown.node, shown.status) = (
-                guest.kind.rawValue, guest.node, guest.runState.rawValue
-            )
-            (shown.tags, shown.pool) = (guest.tags, guest.pool)
+            shown.type = guest.kind.rawValue
+            shown.node = guest.node
+            shown.status = guest.runState.rawValue
+            shown.tags = guest.tags
+            shown.pool = guest.pool
             return shown
         }.sorted { $0.vmid < $1.vmid }
     }
@@ -167,7 +167,9 @@ extension GuestListAnswer.GuestSummary {
             reason: ceded?.sentence ?? nameless?.words
                 ?? findings.first.map { "\($0.subject): \($0.reason.textForCaller)" },
             code: guest.runState == .running ? nameless?.cause.code?.name : nil)
-        (tags, pool, link) = (guest.tags, guest.pool, state.webLink(of: guest))
+        tags = guest.tags
+        pool = guest.pool
+        link = state.webLink(of: guest)
         cededName = ceded
         isMissing = entry.isMissing ? true : nil
         macs = guest.interfaces.compactMap { $0.mac?.description }

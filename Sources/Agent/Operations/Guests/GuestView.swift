@@ -31,7 +31,8 @@ struct GuestView {
             problem: problem)
         let notes = state.ownEntries(of: guest.id).map(\.note).filter { !$0.isEmpty }
         answer.note = notes.isEmpty ? nil : notes.joined(separator: "; ")
-        (answer.link, answer.fingerprint) = (state.webLink(of: guest), entry.fingerprint)
+        answer.link = state.webLink(of: guest)
+        answer.fingerprint = entry.fingerprint
         answer.cededName = CededNameAnswer(
             state.namelessness(of: guest.id), of: guest.id, in: state)
         let set = guest.overrides
@@ -84,7 +85,8 @@ struct GuestView {
     /// A CNAME record of the operator's or Foreman's that leads to the guest.
     private func alias(_ name: DomainName) -> GuestAnswer.Item {
         let key = RecordSetKey(owner: name, type: .cname)
-        let (set, note) = (state.zones.set(key), state.staticNote(of: key))
+        let set = state.zones.set(key)
+        let note = state.staticNote(of: key)
         return GuestAnswer.Item(
             value: name.description,
             origin: note == nil ? "Foreman's CNAME record" : "your own CNAME record",

@@ -12,7 +12,8 @@ extension GuestEntry {
             + usedAddresses.flatMap { zones.provisioned.keyed.addresses[$0].map(\.owner) }
             + usedAddresses.compactMap { zones.pointerOwner(of: $0.address) }
         return Set(names).sorted().flatMap(zones.keyedSets).compactMap { set, cover in
-            let (key, data) = (set.records.key, set.records.presentations.joined(separator: ", "))
+            let key = set.records.key
+            let data = set.records.presentations.joined(separator: ", ")
             guard cover == nil, RecordType.published.contains(key.type) else { return nil }
             return "\(key) still answers with \(data), which the key \(set.keyName) wrote"
                 + commandHint(

@@ -94,8 +94,10 @@ struct HistoryOperations: Sendable {
     /// Asks other members for the parts of the requested period that this one has no history of.
     private func completed(_ own: HistoryAnswer, _ query: HistoryQuery) async -> HistoryAnswer {
         guard let cluster, !own.isComplete(for: query), query.after == nil else { return own }
-        var (answer, request) = (own, query)
-        (request.isOwn, request.waits) = (true, false)
+        var answer = own
+        var request = query
+        request.isOwn = true
+        request.waits = false
         // Earlier versions refuse this field.
         request.isBrief = false
         let call = HistoryAPI.list(request)

@@ -23,12 +23,14 @@ struct ClientSettings {
         _ key: UpdateKey, secret: String, apexes: Set<DomainName>, domains: KeyDomains,
         servers: [MemberAddress]
     ) {
-        (self.key, self.secret) = (key, secret)
+        self.key = key
+        self.secret = secret
         forward = apexes.sorted().filter { !$0.isReverse }.map(Self.text)
         reverse = apexes.sorted().filter(\.isReverse).map(Self.text)
         let apex = domains.main?.selfAndAncestors.first(where: apexes.contains)
         let zone = (apex ?? apexes.min()).map(Self.text) ?? "ZONE"
-        (self.zone, domain) = (zone, domains.main.map(Self.text) ?? zone)
+        self.zone = zone
+        domain = domains.main.map(Self.text) ?? zone
         keaSubnets = domains.others.map {
             "\n# In the subnet \($0.prefix), set that suffix to \($0.domain)"
         }.joined()

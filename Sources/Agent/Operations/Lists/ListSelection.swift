@@ -17,7 +17,9 @@ struct ListSelection {
     /// Prepares a filter for matching.
     /// - `pool`: the network that the filter names.
     init(_ filter: ListFilter, pool: ClaimPool?, in state: ReplicatedState) {
-        (self.filter, self.pool, self.state) = (filter, pool, state)
+        self.filter = filter
+        self.pool = pool
+        self.state = state
         let known = filter.vlan == nil ? [] : state.networks.all()
         let inVLAN = known.filter { known in
             ([known.network.vlan] + known.ports.map(\.vlan)).contains {

@@ -22,7 +22,8 @@ package struct AgentMetrics: Sendable {
     /// The present values of all metrics. No provider is asked for them.
     package func metrics() async -> [MetricFamily] {
         let overview = await survey.overview(thrift: 50)
-        let (parts, view) = (overview.parts, overview.state)
+        let parts = overview.parts
+        let view = overview.state
         return agentMetrics(parts, view) + sourceMetrics(parts) + providerMetrics(parts, view)
             + (counters.statistics().map(Self.answerMetrics) ?? [])
             + (counters.transfers().map(Self.transferMetrics) ?? [])

@@ -50,7 +50,9 @@ extension AddressHolder {
             self.init(
                 .guest, name: entry.map { $0.guest.name ?? $0.guest.syntheticName } ?? "\(id)",
                 evidence: origin.sentence)
-            (vmid, interface, self.mac) = (id.vmid, key, mac?.description)
+            vmid = id.vmid
+            interface = key
+            self.mac = mac?.description
             status = entry?.statusWord
             dnsName = state.name(of: state.published(address), for: id)?.description
         case .reservation(let reservation):
@@ -62,10 +64,12 @@ extension AddressHolder {
             self.init(
                 .claim, name: claim.guest?.description ?? claim.shownKey ?? "",
                 evidence: claim.evidence)
-            (mac, fence) = (claim.key.mac?.description, claim.grantedAtIndex)
+            mac = claim.key.mac?.description
+            fence = claim.grantedAtIndex
         case .entry(let entry):
             self.init(.entry, name: entry.name?.description ?? "", evidence: "your own entry")
-            (mac, note) = (entry.mac?.description, entry.note.isEmpty ? nil : entry.note)
+            mac = entry.mac?.description
+            note = entry.note.isEmpty ? nil : entry.note
             aliases = entry.aliases.isEmpty ? nil : entry.aliases.map(\.description)
             link = entry.link
         case .gateway(let evidence): self.init(.gateway, name: "", evidence: evidence.phrase)
@@ -83,11 +87,13 @@ extension AddressHolder {
         case .nameServer: self.init(.nameServer, name: "", evidence: "named in the settings")
         case .device(let device):
             self.init(.device, name: "\(device.mac)", evidence: "last seen on \(device.lastDay)")
-            (mac, lastSeen) = ("\(device.mac)", device.lastSeconds)
+            mac = "\(device.mac)"
+            lastSeen = device.lastSeconds
         case .behind(let id, let key):
             let name = state.guests[id]?.guest.name ?? "\(id)"
             self.init(.device, name: "behind \(name)", evidence: "seen on \(key) of guest \(id)")
-            (vmid, interface) = (id.vmid, key)
+            vmid = id.vmid
+            interface = key
             mac = state.guests[id]?.guest.interfaces.first { $0.key == key }?.mac?.description
             lastSeen = state.behindGuests.at(address).first?.lastSeconds
         case .range(let range, .edge): self.init(.reserved, name: "\(range)", evidence: "\(use)")
@@ -107,7 +113,8 @@ extension AddressHolder {
         let day = written.map { ", written \(Wording.day($0))" } ?? ""
         self.init(
             .record, name: "\(set.owner)", evidence: "\(set.type) record of key \(keyName)\(day)")
-        (key, lastWritten) = (keyName, written)
+        key = keyName
+        lastWritten = written
     }
 }
 
@@ -153,16 +160,21 @@ extension NetworkSummary {
     init(_ known: KnownNetwork, _ usage: NetworkUsage, conflicts: Int) {
         let network = known.network
         self.init(prefix: "\(network.prefix)", routingDomain: network.routingDomain.name)
-        (name, isDeclared, bridges) = (network.name, known.isDeclared, network.bridges)
+        name = network.name
+        isDeclared = known.isDeclared
+        bridges = network.bridges
         isAdded = known.isDeclared && known.source == .command ? true : nil
         fingerprint = known.command?.fingerprint
         noNames = known.names == .leftOut ? true : nil
         description = network.summary.isEmpty ? nil : network.summary
         vlan = network.vlan.map { Int($0.number) }
-        (domain, sdnZone) = (network.domain ?? known.domain, network.zone)
-        (searchDomain, guestDomain) = (network.domain, known.domain)
+        domain = network.domain ?? known.domain
+        sdnZone = network.zone
+        searchDomain = network.domain
+        guestDomain = known.domain
         hasOwnDomain = known.namesOrigin == .command && known.domain != nil ? true : nil
-        (probe, group) = (network.probes, network.group)
+        probe = network.probes
+        group = network.group
         gateway = network.gateways.first?.description
         nameServers = network.nameServers.map(\.description)
         let bounds = { (range: AddressRange) in

@@ -11,7 +11,9 @@ struct HearingGaps {
 
     /// - `down`: the hosts whose agents are down.
     init(of known: KnownNetwork, in state: ReplicatedState, down: Set<String>) {
-        (self.known, self.state, self.down) = (known, state, down)
+        self.known = known
+        self.state = state
+        self.down = down
         isShared =
             known.guestPorts.contains { $0.vlan != nil }
             && state.networks.all().map(\.network).contains {

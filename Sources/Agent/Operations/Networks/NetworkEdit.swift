@@ -12,7 +12,8 @@ struct NetworkEdit {
     let given: ClusterSettings
 
     init(_ request: NetworkRequest, in state: ReplicatedState, file: NetworkFile) {
-        (self.request, self.state) = (request, state)
+        self.request = request
+        self.state = state
         networks = NetworkResolver(state, file: file)
         given = state.givenSettings.placed(by: state.sdn.layout)
     }
@@ -43,7 +44,8 @@ struct NetworkEdit {
             new = amendment
             try new.apply(request)
         }
-        (new.network.name, new.network.isAmendment) = (request.network, false)
+        new.network.name = request.network
+        new.network.isAmendment = false
         try checkSections(against: new)
         try settleNames(of: &new, formerly: nil)
         // The same command again changes nothing.
@@ -155,7 +157,8 @@ struct NetworkEdit {
     private func checkOwners(of known: KnownNetwork) throws(ControlError) {
         var wanted = AddedNetwork(known.values(from: []))
         try wanted.apply(request)
-        (wanted.network.name, wanted.network.probes) = (request.name, request.probe)
+        wanted.network.name = request.name
+        wanted.network.probes = request.probe
         // These decide which Proxmox users may claim there, so a section's silence counts too.
         if known.source == .section,
             let field = wanted.network.fields.first(where: {
@@ -185,10 +188,8 @@ struct NetworkEdit {
         for field in request.fields where new.text(of: field) != nil {
             moved.copy(field, from: new)
         }
-        let (before, after) = (
-            state.sdn.layout.routingDomain(of: known.network),
-            state.sdn.layout.routingDomain(of: moved)
-        )
+        let before = state.sdn.layout.routingDomain(of: known.network)
+        let after = state.sdn.layout.routingDomain(of: moved)
         let wanted =
             try request.routingDomain.map(RoutingDomain.checked) ?? (before == after ? nil : after)
         guard let wanted, wanted != new.routingDomain else { return }

@@ -52,9 +52,11 @@ struct NetworkEditOperations: Sendable {
     )
         throws(ControlError) -> PlannedEdit<NetworkChangeAnswer>
     {
-        let (request, file) = (edit.request, edit.networks.file)
+        let request = edit.request
+        let file = edit.networks.file
         let subject = try edit.subject(after: change)
-        let (isSame, waits) = (change.former == change.new, change.waits(in: edit.state))
+        let isSame = change.former == change.new
+        let waits = change.waits(in: edit.state)
         // Without its amendment, a network is still there.
         let done = done == .removed && change.former?.network.isAmendment == true ? .changed : done
         var planned = PlannedEdit<NetworkChangeAnswer>(
@@ -76,7 +78,8 @@ struct NetworkEditOperations: Sendable {
     private func warnings(about change: NetworkChange, of edit: NetworkEdit, _ subject: Network)
         -> @Sendable (ReplicatedState) -> [String]
     {
-        let (request, file) = (edit.request, edit.networks.file)
+        let request = edit.request
+        let file = edit.networks.file
         var news: [String] = []
         if case .inDomain(let domain)? = change.new?.names, !edit.state.zones.holds(domain) {
             news.append(

@@ -8,7 +8,10 @@ struct RangeAdvice {
     private let state: ReplicatedState
     private let file: NetworkFile
 
-    init(_ state: ReplicatedState, file: NetworkFile) { (self.state, self.file) = (state, file) }
+    init(_ state: ReplicatedState, file: NetworkFile) {
+        self.state = state
+        self.file = file
+    }
 
     /// The answer to `address add FIRST-LAST`.
     func refusal(of range: AddressRange, in domain: RoutingDomain?) -> ControlError {

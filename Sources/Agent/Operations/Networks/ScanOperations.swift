@@ -47,7 +47,8 @@ struct ScanOperations: Sendable {
     private static func step(from text: String?, in pool: ClaimPool) throws(ControlError)
         -> AddressRange
     {
-        let (all, hosts) = (pool.subnet.numbers, pool.subnet.hostNumbers)
+        let all = pool.subnet.numbers
+        let hosts = pool.subnet.hostNumbers
         guard pool.space.bitWidth == 32 else {
             throw .invalid(
                 "\(pool) is an IPv6 network, and a scan uses ARP", remedy: "name an IPv4 network")

@@ -40,7 +40,9 @@ package actor MailExchange {
 
     /// Reads the file. If it is damaged, standing problems may be sent once more.
     package init(cluster: ClusterRuntime, logger: Logger, page: @escaping @Sendable () -> String?) {
-        (self.cluster, self.logger, self.page) = (cluster, logger, page)
+        self.cluster = cluster
+        self.logger = logger
+        self.page = page
         do {
             let directory = try DataDirectory.open(cluster.configuration.dataDirectory)
             file = try File.read(File.name, in: directory, remedy: "delete it") ?? File()
@@ -69,7 +71,8 @@ package actor MailExchange {
     @discardableResult
     func exchange(isSending: Bool = false) async -> [Report] {
         self.isSending = isSending
-        let (cluster, request) = (cluster, PeerRequest.mail(report).octets)
+        let cluster = cluster
+        let request = PeerRequest.mail(report).octets
         let members = await cluster.stateStore.read(\.memberList)
         let answers = await members.filter { $0.node != cluster.identity.node }
             .concurrentMap { await cluster.answer(of: $0, to: request) ?? [] }

@@ -25,7 +25,9 @@ package struct Notifier: Sendable {
     private var pause: Range<UInt64>?
 
     package init(survey: ProblemSurvey, members: MailExchange, logger: Logger) {
-        (self.survey, self.members, self.logger) = (survey, members, logger)
+        self.survey = survey
+        self.members = members
+        self.logger = logger
     }
 
     /// Runs until the task is cancelled. While nothing is due, it asks nobody and writes nothing.
@@ -89,7 +91,8 @@ package struct Notifier: Sendable {
     }
 
     private mutating func decide() async -> MailPolicy.Action {
-        let (lead, ledger) = (await survey.store.lead, await members.ledger)
+        let lead = await survey.store.lead
+        let ledger = await members.ledger
         let parts = survey.parts.current
         policy.observe(
             parts.problems.all,

@@ -33,11 +33,18 @@ struct DeviceProblems {
         let subject: Problem.Subject
         let holder: String
         switch conflict.holder {
-        case .host(let name): (subject, holder) = (.host(name), "host \(name)")
+        case .host(let name):
+            subject = .host(name)
+            holder = "host \(name)"
         case .guest(let id, _, _, _):
-            (subject, holder) = (.guest(id.vmid), state.label(of: [id]))
-        case .claim: (subject, holder) = (.agent, "the holder of its claim")
-        case nil: (subject, holder) = (.agent, "a device")
+            subject = .guest(id.vmid)
+            holder = state.label(of: [id])
+        case .claim:
+            subject = .agent
+            holder = "the holder of its claim"
+        case nil:
+            subject = .agent
+            holder = "a device"
         }
         let purpose = conflict.holder == nil ? conflict.purpose.map { "; it \($0.phrase)" } : nil
         let first =

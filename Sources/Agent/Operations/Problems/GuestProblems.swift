@@ -19,7 +19,8 @@ struct NamelessGuests: Sendable {
         file: NetworkFile = NetworkFile()
     ) {
         var groups: [Namelessness.Cause: [GuestID]] = [:]
-        var (waiting, displaced) = ([GuestID](), Set<GuestID>())
+        var waiting: [GuestID] = []
+        var displaced = Set<GuestID>()
         var untrusted: [GuestID: ShellCommand] = [:]
         var ofNamed: [Problem] = []
         var unmapped = UnmappedNetworks()

@@ -194,7 +194,8 @@ struct HearingProblems {
     private func remedies(for refused: RefusedAddress, of guest: Guest, setting: ShellCommand?)
         -> [Remedy]
     {
-        let (address, key) = (refused.heard.address, refused.interface.key)
+        let address = refused.heard.address
+        let key = refused.interface.key
         let agent = "install the QEMU guest agent in it"
         switch refused.objection {
         case .held(let use): return remedies(for: address, heldBy: use, guest, setting: setting)

@@ -154,7 +154,8 @@ package struct ProblemSurvey: Sendable {
             problems.append(.apiNotReadYet)
         }
         if let cluster {
-            let (configuration, node) = (cluster.configuration, cluster.nodeName)
+            let configuration = cluster.configuration
+            let node = cluster.nodeName
             problems.append(
                 await store.read { NameServerCheck.problem($0, configuration, node: node) })
         }

@@ -71,7 +71,8 @@ extension KeyedRemoval {
         let place = try RecordName(
             request.name, type: request.type, in: request.zone, isRemoval: true, state)
         let isWhole = request.type == nil && request.data.isEmpty
-        (names, zone) = (isWhole ? [place.name] : [], place.apex)
+        names = isWhole ? [place.name] : []
+        zone = place.apex
         if !isWhole { records = try request.selected(at: place, in: state)[keyName] ?? [] }
         guard isWhole ? steps(in: state).isEmpty : records.isEmpty else { return }
         throw .notFound(

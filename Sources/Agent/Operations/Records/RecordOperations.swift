@@ -40,7 +40,8 @@ struct RecordOperations: Sendable {
         }
         if !request.isList { return try await editor.run(request, plan: Self.plan) }
         var bare = RecordRemoveRequest(name: "", dryRun: request.dryRun)
-        (bare.records, bare.keyRecords) = (request.records, request.keyRecords)
+        bare.records = request.records
+        bare.keyRecords = request.keyRecords
         bare.seen = request.seen
         guard request == bare else {
             throw .invalid("records goes only with dry_run", remedy: "leave the other fields out")
@@ -67,7 +68,8 @@ struct RecordOperations: Sendable {
         let words = RecordWords(request.data, of: key)
         try words.checkMeaning()
         let data = try words.data(in: place.outer ?? name.apex)
-        let (former, note) = (state.zones.statics[place], state.staticNote(of: place))
+        let former = state.zones.statics[place]
+        let note = state.staticNote(of: place)
         let set = RecordSet(
             owner: key.owner, type: type,
             ttlSeconds: request.ttl ?? former?.ttlSeconds ?? state.settings.zones.times.fixed,

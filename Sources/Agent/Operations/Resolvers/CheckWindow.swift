@@ -20,7 +20,8 @@ struct CheckWindow: Sendable {
             if alarm != nil || failures >= Self.failureLimit { alarm = step }
         } else if alarm != nil, !steps.contains(where: { $0.state == .unreliable }) {
             // With two servers for the zone, a single pass would be luck.
-            (steps, alarm) = ([step], nil)
+            steps = [step]
+            alarm = nil
         }
     }
 }

@@ -33,7 +33,9 @@ struct ResolverCourse: Sendable {
         _ steps: [ResolverCheck.Step], zones: Set<DomainName>, atSeconds now: UInt64
     ) {
         let former = windows
-        (windows, checkedSeconds, self.zones) = ([:], now, zones)
+        windows = [:]
+        checkedSeconds = now
+        self.zones = zones
         for step in steps {
             guard let zone = step.zone.flatMap({ DomainName($0) }) else { continue }
             windows[zone, default: former[zone] ?? CheckWindow()].record(step)

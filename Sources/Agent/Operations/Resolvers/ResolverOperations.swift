@@ -124,7 +124,8 @@ extension ForwardedZone {
     }
 
     private init(_ zone: Zone, in state: ReplicatedState) {
-        let (apex, signed) = (zone.apex, state.zones.signed[zone.apex])
+        let apex = zone.apex
+        let signed = state.zones.signed[zone.apex]
         let isKnown = signed?.keys.contains { $0.parentSinceSeconds != 0 } ?? false
         self.init(
             name: "\(apex)", isReverse: apex.isReverse,

@@ -62,7 +62,8 @@ private struct Search {
         answer.isCut = guests.count > limit
         answer.order = SearchAnswer.Section.allCases
         guard !pattern.octets.isEmpty else { return answer }
-        let (addresses, networks) = (addresses, networks(file))
+        let addresses = addresses
+        let networks = networks(file)
         let records = records.filter { $0.item.type != .ptr || matchesTarget(of: $0.item) }
         answer.addresses = addresses.prefix(limit).map {
             hints.adding(to: AddressRow(state.addressTable.entry(of: $0.item), in: state))
@@ -86,7 +87,8 @@ private struct Search {
     var recordAnswer: SearchAnswer {
         var answer = SearchAnswer(index: state.index, time: nowSeconds)
         let records = records
-        (answer.records, answer.isCut) = (shown(records.map(\.item)), records.count > limit)
+        answer.records = shown(records.map(\.item))
+        answer.isCut = records.count > limit
         return answer
     }
 
@@ -126,7 +128,8 @@ private struct Search {
             var record = SearchAnswer.Record(
                 name: "\(key.owner)", type: "\(key.type)", data: set.records.presentations)
             record.isProvisioned = true
-            (record.key, record.coveredBy) = (set.keyName, cover?.description)
+            record.key = set.keyName
+            record.coveredBy = cover?.description
             record.lastWritten = set.writtenSeconds
             return record
         }

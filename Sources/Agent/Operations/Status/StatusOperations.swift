@@ -19,7 +19,9 @@ package struct StatusOperations: Sendable {
 
     func status() async throws(ControlError) -> StatusAnswer {
         let overview = await survey.overview()
-        let (parts, view, now) = (overview.parts, overview.state, overview.nowSeconds)
+        let parts = overview.parts
+        let view = overview.state
+        let now = overview.nowSeconds
         let all = await survey.explained(parts.problems.all)
         let error = ProblemCode.Severity.error.rawValue
         var answer = StatusAnswer(

@@ -45,7 +45,8 @@ struct ImportPlan: Sendable {
         var selection = ImportSelection(file, request, state)
         if request.merge { selection.keepPresentRecords(file, state) }
         let leases = try selection.settleLeases(file, key: request.key, state)
-        (sets, keyed) = (selection.sets, leases?.steps.keyed ?? [])
+        sets = selection.sets
+        keyed = leases?.steps.keyed ?? []
         let own = leases?.rest ?? Array(sets.values)
         selection.warnOfCopies(among: own, state.zones)
         remarks =
@@ -107,7 +108,8 @@ struct ImportPlan: Sendable {
         if let laterSerial, outcome != .refused {
             commands.insert(.restoreState(Restoration(serials: [apex: laterSerial])), at: 0)
         }
-        (planned.preparations, planned.otherwise) = (commands, outcome ?? .unchanged)
+        planned.preparations = commands
+        planned.otherwise = outcome ?? .unchanged
         return planned
     }
 
@@ -155,7 +157,8 @@ struct ImportPlan: Sendable {
             let size = set.key.proposalOctets(set)
             if octets + size > portionOctets, !portion.isEmpty {
                 portions.append(portion)
-                (portion, octets) = ([], 0)
+                portion = []
+                octets = 0
             }
             portion.append(set)
             octets += size

@@ -126,9 +126,11 @@ struct ImportSelection {
     private mutating func addSecondNames(
         _ file: ZoneFileContent, _ request: ZoneImportRequest, _ state: ReplicatedState
     ) {
-        let (second, present) = (file.secondNames, state.zones.statics.sets)
+        let second = file.secondNames
+        let present = state.zones.statics.sets
         let isTaken = { (set: RecordSet) -> Bool in
-            let (name, alias) = (set.key.owner, RecordSetKey(owner: set.key.owner, type: .cname))
+            let name = set.key.owner
+            let alias = RecordSetKey(owner: set.key.owner, type: .cname)
             guard present[set.key] == nil else { return false }
             if file.sets[alias] != nil || request.merge && present[alias] != nil { return true }
             return name != file.apex && state.zones.obstacle(at: name) == .reserved(name)

@@ -27,7 +27,8 @@ struct RecordView {
                 name: name, pending: ledger.pending, status: statuses[name],
                 wanted: hasView ? Set(state.wantedSets(for: name).keys) : nil)
         }
-        (isPaused, hostsOwn) = (state.isPublishingPaused, state.zones.hostsOwnSets)
+        isPaused = state.isPublishingPaused
+        hostsOwn = state.zones.hostsOwnSets
     }
 
     /// The state of one record set at each provider; empty if it does not go to providers.

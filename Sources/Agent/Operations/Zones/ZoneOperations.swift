@@ -122,7 +122,8 @@ private struct RecordLister {
                 type: set.key.type.description, ttl: set.ttlSeconds, data: data,
                 origin: .provisioned, since: keyed.sinceSeconds,
                 providers: cover == nil ? view.states(of: set.key) : [])
-            (item.key, item.coveredBy) = (keyed.keyName, cover?.description)
+            item.key = keyed.keyName
+            item.coveredBy = cover?.description
             item.lastWritten = keyed.writtenSeconds
             return item
         }

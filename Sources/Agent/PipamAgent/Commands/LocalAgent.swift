@@ -125,7 +125,8 @@ struct LocalAgent: Sendable {
         self.source = source
         self.parts = parts
         var control = Subjects(stateStore: stateStore, parts: parts, host: LocalHost.name())
-        (control.cluster, control.reconcilers) = (runtime, reconcilers)
+        control.cluster = runtime
+        control.reconcilers = reconcilers
         control.collectNow = { await Self.collect(source, proposer, stateStore, parts) }
         self.control = control
     }

@@ -32,12 +32,14 @@ struct WebRenewal: Service {
     func run() async throws {
         try await cancelWhenGracefulShutdown {
             var known: [[UInt8]?] = []
-            var (due, deadline) = (ContinuousClock.now, ContinuousClock.now)
+            var due = ContinuousClock.now
+            var deadline = ContinuousClock.now
             while !Task.isCancelled {
                 do {
                     if let found = readSources(), found != known || .now >= due {
                         try WebPreparation.write(web, loaded, into: folder)
-                        (known, due) = (found, .now + Self.longestPause)
+                        known = found
+                        due = .now + Self.longestPause
                     }
                     deadline = .now + Self.failureTimeout
                 } catch {
@@ -54,7 +56,8 @@ struct WebRenewal: Service {
 
     /// The contents of the files; `nil` while Proxmox's file system is not mounted.
     private func readSources() -> [[UInt8]?]? {
-        let (configuration, root) = (loaded.configuration, Configuration.Cluster.proxmoxRoot)
+        let configuration = loaded.configuration
+        let root = Configuration.Cluster.proxmoxRoot
         guard !FileContent.exists(root) || ProxmoxFileSystem(root: root).isMounted else {
             return nil
         }

@@ -67,9 +67,8 @@ struct NameserverLog {
         var isUsed = false
         while !Task.isCancelled {
             await Task.pause(untilBeat: isUsed ? Self.sampleInterval : Beat.interval)
-            let (notes, secondaries) = (
-                server.drainTransferNotes(), server.transferStatistics.secondaries
-            )
+            let notes = server.drainTransferNotes()
+            let secondaries = server.transferStatistics.secondaries
             isUsed = !notes.isEmpty || !secondaries.isEmpty
             for note in notes { log(note) }
             for secondary in secondaries {

@@ -47,7 +47,8 @@ extension Agent {
         settings.group = configuration.control.group ?? ControlSettings.packageGroup
         var services = [socketService(router, settings, of: .controlSocket)]
         if let web = configuration.web {
-            (settings.socketPath, settings.isForWeb) = (web.socket, true)
+            settings.socketPath = web.socket
+            settings.isForWeb = true
             let isPackaged = web.socket == Configuration.Web().socket
             settings.group = isPackaged ? WebPreparation.user : nil
             services.append(socketService(router, settings, of: .webSocket))

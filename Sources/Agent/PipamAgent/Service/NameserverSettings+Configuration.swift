@@ -20,7 +20,8 @@ extension NameserverSettings {
         self.init(endpoints: endpoints)
         workersPerEndpoint = nameserver.workers
         payloadOctets = nameserver.udpSizeOctets
-        (tcp, answers) = (nameserver.tcp, nameserver.answers)
+        tcp = nameserver.tcp
+        answers = nameserver.answers
         transfer = TransferSettings(nameserver.transfer)
         dnstap = nameserver.dnstap.map { DnstapSettings($0) }
         tls = nameserver.tls.map { secure in

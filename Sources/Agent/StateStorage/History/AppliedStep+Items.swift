@@ -215,7 +215,8 @@ extension AppliedStep {
         let former = Dictionary(context.keys.map { ($0.tag, $0) }, uniquingKeysWith: { $1 })
         let present = Dictionary(keys.map { ($0.tag, $0) }, uniquingKeysWith: { $1 })
         return Set(former.keys).union(present.keys).sorted().compactMap { tag in
-            let (from, to) = (former[tag]?.text, present[tag]?.text)
+            let from = former[tag]?.text
+            let to = present[tag]?.text
             guard from != to else { return nil }
             return HistoryItem(
                 origin, .key, "key \(tag) of \(apex)", from: from.map { [$0] } ?? [],

@@ -96,7 +96,8 @@ package struct AppliedStep: Sendable {
     /// values that a key holds too.
     private mutating func recordUnseenSets(in state: ReplicatedState) {
         guard !editSteps.isEmpty, lostZones.isEmpty else { return }
-        let (zones, seen) = (state.zones, Set(sets.map(\.key)))
+        let zones = state.zones
+        let seen = Set(sets.map(\.key))
         for case .record(let place, let from, let to) in editSteps {
             let key = place.key
             if !zones.holds(key.owner) {

@@ -17,7 +17,8 @@ struct CommandContext: Sendable {
         let aliases: [String]
 
         init(_ entry: GuestEntry) {
-            (node, name) = (entry.guest.node, entry.guest.name)
+            node = entry.guest.node
+            name = entry.guest.name
             isGone = entry.goneAtSeconds != nil
             addresses = isGone ? [] : entry.usedAddresses
             aliases = entry.guest.overrides.aliases + entry.guest.settings.aliases

@@ -44,7 +44,8 @@ package struct HistoryFiles {
     /// Returns the index that the file covers then.
     private mutating func mend(_ segment: Segment) -> UInt64 {
         let lines = FileLines(path: segment.path)
-        var (last, before) = (UInt64?.none, segment.after)
+        var last: UInt64?
+        var before = segment.after
         // Where the lines of the last entry begin, if the file ends with lines of one.
         var end: Int?
         lines.forEachFromTheEnd { line, start in
@@ -54,7 +55,8 @@ package struct HistoryFiles {
                 if last == nil { last = line.index } else { before = line.index }
                 return false
             }
-            (last, end) = (line.index, start)
+            last = line.index
+            end = start
             return true
         }
         let whole = lines.octets.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0

@@ -137,12 +137,15 @@ struct FileLines {
     /// Calls `body` with the index and the items' lines of each log entry, all from the last to the
     /// first, until it returns `false`. Any other line comes alone, without an index.
     func forEachLogEntryFromTheEnd(_ body: (UInt64?, [ArraySlice<UInt8>]) -> Bool) {
-        var (index, lines, goesOn) = (UInt64?.none, [ArraySlice<UInt8>](), true)
+        var index: UInt64?
+        var lines: [ArraySlice<UInt8>] = []
+        var goesOn = true
         forEachFromTheEnd { line, _ in
             let next = HistoryLine.itemIndex(of: line)
             if next == nil || next != index {
                 goesOn = lines.isEmpty || body(index, lines)
-                (index, lines) = (next, [])
+                index = next
+                lines = []
             }
             lines.append(line)
             return goesOn

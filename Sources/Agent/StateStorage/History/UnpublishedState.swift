@@ -55,9 +55,8 @@ struct UnpublishedState: Sendable {
         }
         for (set, isNew, isPublished) in changes where !listed.contains(set.records.key) {
             let remark = isPublished ? "of key \(set.keyName)" : "not published"
-            let (key, data) = (
-                set.records.key, set.records.presentations.map { "\($0), \(remark)" }
-            )
+            let key = set.records.key
+            let data = set.records.presentations.map { "\($0), \(remark)" }
             items.append(
                 HistoryItem(
                     origin, .record, "\(key.owner) \(key.type)",

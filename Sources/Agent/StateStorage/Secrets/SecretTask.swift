@@ -88,8 +88,10 @@ package struct SecretTask: Sendable {
 
         init?(_ state: borrowing ReplicatedState) {
             guard let cluster = state.cluster else { return nil }
-            (self.cluster, secrets) = (cluster, state.secrets)
-            (needsSecret, readers) = (state.needsSecret, state.secretReaders)
+            self.cluster = cluster
+            secrets = state.secrets
+            needsSecret = state.needsSecret
+            readers = state.secretReaders
         }
     }
 

@@ -63,7 +63,8 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
 
     /// Whether any pending guests can be written now.
     package func hasWork() async -> Bool {
-        let (name, parked) = (name, parked)
+        let name = name
+        let parked = parked
         return await stateStore.read { state in
             state.guestLedgers[name]?.pending.contains { parked[$0.key] != $0.value } ?? false
         }

@@ -76,7 +76,10 @@ package struct ReconcilerLoop: Sendable {
             let now = clock.now
             // Only a comparison of everything renews the list of zones in the status.
             let zones = await stateStore.read { $0.addedZones(at: reconciler.name) }
-            if zones != checkedZones { (checkedZones, nextCheck) = (zones, now) }
+            if zones != checkedZones {
+                checkedZones = zones
+                nextCheck = now
+            }
             let isCheck = now >= nextCheck
             var request = isCheck ? check : await task(checksAgain: now >= nextPoll)
             if request == nil, let due = nextRecheck(after: last), now >= due {

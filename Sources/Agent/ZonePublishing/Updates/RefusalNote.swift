@@ -75,7 +75,8 @@ extension RefusalNote {
 
     /// Words a refused signature. No remedy has a name that the sender could choose.
     init(_ failure: SignatureFailure, host: String) {
-        let (key, sender) = (Self.word(failure.key), Self.word(failure.sender))
+        let key = Self.word(failure.key)
+        let sender = Self.word(failure.sender)
         let source: Phrase =
             failure.isConfigured
             ? "[nameserver.keys.\(key)]" : "the output of `pipamctl key set \(key)`"

@@ -21,7 +21,8 @@ struct RefusalTable {
         let former = notes[refusal.topic] ?? []
         var note = refusal
         version = max(version + 1, floor)
-        (note.first, note.version) = (version, version)
+        note.first = version
+        note.version = version
         merge([note], at: now)
         return notes[note.topic]?.count != former.count
     }
@@ -32,7 +33,8 @@ struct RefusalTable {
             $0.topic.cause != nil && $0.key == key && $0.sender == sender && !$0.isMended
         }
         for var note in mended {
-            (note.isMended, note.version) = (true, note.version + 1)
+            note.isMended = true
+            note.version = note.version + 1
             merge([note], at: 0)
         }
         return !mended.isEmpty

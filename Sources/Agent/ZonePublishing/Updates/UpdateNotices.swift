@@ -34,7 +34,10 @@ package final class UpdateNotices: Service {
     package init(
         failures: SignatureFailures, cluster: ClusterRuntime, parts: PartStatus, logger: Logger
     ) {
-        (self.failures, self.cluster, self.parts, self.logger) = (failures, cluster, parts, logger)
+        self.failures = failures
+        self.cluster = cluster
+        self.parts = parts
+        self.logger = logger
     }
 
     package func run() async {
@@ -56,7 +59,8 @@ package final class UpdateNotices: Service {
 
     /// Shows, logs and sends refusals at this host.
     func add(_ notes: [RefusalNote]) async {
-        let (keys, now) = (await cluster.stateStore.read(\.updateKeys), now)
+        let keys = await cluster.stateStore.read(\.updateKeys)
+        let now = now
         for note in notes where note.applies(to: keys[note.key]) {
             let isNew = table.withLock {
                 $0.add(note, floor: WallClock.nowSeconds() << 20, at: now)
@@ -81,7 +85,8 @@ package final class UpdateNotices: Service {
     /// Sets the notices, without those that are over.
     func review(merging notes: [RefusalNote] = []) async {
         await cluster.stateStore.read { [self] state in
-            let (keys, now) = (state.updateKeys, now)
+            let keys = state.updateKeys
+            let now = now
             table.withLock { table in
                 table.merge(notes, at: now)
                 table.prune(for: keys, at: now)

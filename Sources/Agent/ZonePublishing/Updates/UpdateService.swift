@@ -26,7 +26,9 @@ package struct UpdateService: Service {
     private var secrets: SecretStore { cluster.secrets }
 
     package init(queue: UpdateQueue, cluster: ClusterRuntime, notices: UpdateNotices) {
-        (self.queue, self.cluster, self.notices) = (queue, cluster, notices)
+        self.queue = queue
+        self.cluster = cluster
+        self.notices = notices
     }
 
     package func run() async throws {
@@ -72,7 +74,8 @@ package struct UpdateService: Service {
             var reason = "the message is malformed"
             var remedy: Remedy = "correct the client"
             if let (update, why) = refused {
-                (reason, remedy) = ("\(why)", update.remedy(for: why, with: key, in: state))
+                reason = "\(why)"
+                remedy = update.remedy(for: why, with: key, in: state)
             }
             return [
                 .init(reason, remedy: remedy, key: key, from: job.client, in: refused?.update.zone)
@@ -82,7 +85,8 @@ package struct UpdateService: Service {
     }
 
     private func isServed(_ update: ZoneUpdate) async -> Bool {
-        let (apex, names) = (update.zone, Set(update.steps.map(\.key.owner)))
+        let apex = update.zone
+        let names = Set(update.steps.map(\.key.owner))
         let isSigned = await stateStore.wait(within: Self.signingTimeout) { state in
             guard let zone = state.zones.signed[apex], zone.isServed else { return true }
             return !zone.open.contains { names.contains($0.owner) }
@@ -101,7 +105,8 @@ package struct UpdateService: Service {
 
         init(_ state: borrowing ReplicatedState) {
             let zones = state.zones
-            (keys, secrets) = (state.updateKeys, state.secrets)
+            keys = state.updateKeys
+            secrets = state.secrets
             apexes = keys.mapValues { $0.apexes(in: zones) }
         }
     }

@@ -50,7 +50,8 @@ extension ZoneUpdate {
         // A key that is kept to a part of the zone is offered single names.
         let isInZone = key.apexes(in: state.zones).contains(zone)
         for step in steps where step.isChange {
-            let (name, type) = (step.key.owner, step.kind == .deleteName ? nil : step.key.type)
+            let name = step.key.owner
+            let type = step.kind == .deleteName ? nil : step.key.type
             if let type, !wider.types.contains(type) {
                 guard UpdateKey.possibleTypes.contains(type) else { return key }
                 wider.types.append(type)

@@ -85,7 +85,9 @@ struct Applier {
         if isDue, isRestored, progress.position.index == applied, writing.begin() {
             try await beginSnapshot()
             progress.known = progress.configuration
-            (progress.entries, progress.octets, progress.cost) = (0, 0, .zero)
+            progress.entries = 0
+            progress.octets = 0
+            progress.cost = .zero
         }
     }
 
@@ -134,7 +136,8 @@ struct Applier {
         precondition(
             capture.appliedIndex == progress.position.index,
             "a capture at \(capture.appliedIndex), applied is \(progress.position.index)")
-        let (position, configuration) = (progress.position, progress.configuration)
+        let position = progress.position
+        let configuration = progress.configuration
         let continuation = waiting
         waiting = []
         try OwnThread.start("pipam-snapshot") { [store, outlet, writing] in

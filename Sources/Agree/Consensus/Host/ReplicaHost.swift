@@ -63,7 +63,9 @@ package final class ReplicaHost: Sendable {
     package func stop() { _ = mailbox.put(.stop, isUrgent: true) }
 
     private func runThread() async throws {
-        let (settings, mailbox, outlet) = (settings, mailbox, outlet)
+        let settings = settings
+        let mailbox = mailbox
+        let outlet = outlet
         let result: Result<Void, ConsensusError> = await withCheckedContinuation { waiter in
             do throws(ConsensusError) {
                 try OwnThread.start("pipam-replica") {

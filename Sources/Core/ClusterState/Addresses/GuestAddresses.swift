@@ -29,12 +29,15 @@ struct GuestAddresses: Sendable {
 
     /// Records that a guest came, changed or was removed.
     mutating func replace(_ former: GuestEntry?, with entry: GuestEntry?, as id: GuestID) {
-        let (before, after) = (former?.usedAddresses ?? [], entry?.usedAddresses ?? [])
-        let (wasGone, isGone) = (former?.goneAtSeconds != nil, entry?.goneAtSeconds != nil)
+        let before = former?.usedAddresses ?? []
+        let after = entry?.usedAddresses ?? []
+        let wasGone = former?.goneAtSeconds != nil
+        let isGone = entry?.goneAtSeconds != nil
         touched.formUnion(before)
         touched.formUnion(after)
         left.formUnion(before.subtracting(after))
-        let (wasMissing, isMissing) = (former?.isMissing ?? false, entry?.isMissing ?? false)
+        let wasMissing = former?.isMissing ?? false
+        let isMissing = entry?.isMissing ?? false
         guard
             wasGone != isGone || wasMissing != isMissing
                 || former?.guest.interfaces != entry?.guest.interfaces

@@ -76,8 +76,10 @@ extension ReplicatedState {
     }
 
     private mutating func forgetTouchedAddresses() {
-        (guestAddresses.touched, guestAddresses.left) = ([], [])
-        (claimTable.touched, endedClaims.touched) = ([], [])
+        guestAddresses.touched = []
+        guestAddresses.left = []
+        claimTable.touched = []
+        endedClaims.touched = []
     }
 
     /// Completes the table after a snapshot was read, which has nothing left to settle.

@@ -162,7 +162,8 @@ extension ReplicatedState {
     }
 
     private func longestUnused(for request: ClaimRequest) -> IPAddress? {
-        let (table, ranges) = (addressTable, ranges(for: request))
+        let table = addressTable
+        let ranges = ranges(for: request)
         let inner = innerNumbers(of: request.pool, choosingIn: ranges)
         let ended = endedClaims.claims.values.filter { claim in
             claim.pool.space == request.pool.space

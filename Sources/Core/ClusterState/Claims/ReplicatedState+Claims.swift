@@ -155,7 +155,8 @@ extension ReplicatedState {
             ended.isReleased = rules.remembersReleases
             if settlement.action == .release { remember(ended: [ended]) }
         case .confirm:
-            (claim.expiresAtSeconds, claim.followsGuest) = (nil, false)
+            claim.expiresAtSeconds = nil
+            claim.followsGuest = false
             claimTable.put(claim)
         }
         return .claimed(claim)

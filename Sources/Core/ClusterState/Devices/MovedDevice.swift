@@ -53,7 +53,9 @@ package struct MovedDevice: Sendable {
                     || latest.firstSeconds.adding(Self.silenceSeconds) <= own.lastSeconds
             } ?? false
         guard !isShared && !isOwnAddress || successor != nil else { return nil }
-        (self.entry, seen, self.successor) = (entry, latest, successor?.mac)
+        self.entry = entry
+        seen = latest
+        self.successor = successor?.mac
     }
 
     /// Whether a sighting has replaced another, unlike those of two addresses in daily use.

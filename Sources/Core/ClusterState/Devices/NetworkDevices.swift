@@ -64,7 +64,9 @@ struct NetworkDevices: Equatable, Sendable {
             report.wasAsked || admit(count, to: report.pool, isBulk, atSeconds: now)
         else { return noteFlood(atSeconds: now) }
         for var device in arrived {
-            (device.firstSeconds, device.lastSeconds, device.isBulk) = (now, now, isBulk)
+            device.firstSeconds = now
+            device.lastSeconds = now
+            device.isBulk = isBulk
             if isBulk || isFlooded(atSeconds: now) { device.conflict = nil }
             devices[device.key] = device
         }
@@ -116,7 +118,9 @@ struct NetworkDevices: Equatable, Sendable {
         _ range: AddressRange, answering report: DeviceReport, atSeconds now: UInt64
     ) {
         if range.first.number <= report.pool.subnet.hostNumbers.lowerBound {
-            (proxies, floodSeconds, arrivals) = ([:], nil, 0)
+            proxies = [:]
+            floodSeconds = nil
+            arrivals = 0
         }
         let answered = Set(report.devices.map(\.key))
         for (key, device) in devices where range.contains(key.address) && !answered.contains(key) {
@@ -164,7 +168,8 @@ struct NetworkDevices: Equatable, Sendable {
         _ count: Int, to pool: ClaimPool, _ isBulk: Bool, atSeconds now: UInt64
     ) -> Bool {
         if now >= arrivalsSinceSeconds.adding(Self.floodWindowSeconds) {
-            (arrivals, arrivalsSinceSeconds) = (0, now)
+            arrivals = 0
+            arrivalsSinceSeconds = now
         }
         let size = Self.size(of: pool)
         let usual = size > 512 ? min(Self.arrivalLimit, size - 8) : max(64, size / 2)
@@ -177,7 +182,9 @@ struct NetworkDevices: Equatable, Sendable {
     /// What came in bulk just before a flood was its beginning.
     private mutating func noteFlood(atSeconds now: UInt64) {
         guard let last = floodSeconds, isFlooded(atSeconds: now) else {
-            (floodSeconds, arrivals, arrivalsSinceSeconds) = (now, 0, now)
+            floodSeconds = now
+            arrivals = 0
+            arrivalsSinceSeconds = now
             devices = devices.filter { _, device in
                 !device.isBulk || device.firstSeconds.adding(Self.floodWindowSeconds) < now
             }

@@ -56,7 +56,8 @@ package struct SuspectedDuplicate: Sendable {
                 mac: party.mac, user: party.user,
                 elsewhere: elsewhere.sorted().prefix(Self.elsewhereLimit).map(\.address))
         }
-        (self.address, self.askers) = (address, askers)
+        self.address = address
+        self.askers = askers
         self.listings = listings.filter { macs.contains($0.device.mac) }
     }
 

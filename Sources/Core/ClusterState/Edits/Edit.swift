@@ -40,8 +40,10 @@ package struct GuestEdit: Hashable, Sendable {
         _ guest: GuestID, from former: GuestOverrides, to new: GuestOverrides,
         replaces: Bool = false
     ) {
-        (self.guest, self.replaces) = (guest, replaces)
-        (self.former, self.new) = (former, new)
+        self.guest = guest
+        self.replaces = replaces
+        self.former = former
+        self.new = new
     }
 }
 

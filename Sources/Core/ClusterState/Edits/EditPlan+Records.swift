@@ -18,7 +18,8 @@ package struct EntryMove: Sendable {
             guard !entries.isEmpty else { return [] }
             let before = Set(state.zones.statics.sets[key]?.data ?? [])
             let after = Set(set?.data ?? [])
-            let (lost, gained) = (before.subtracting(after), after.subtracting(before))
+            let lost = before.subtracting(after)
+            let gained = after.subtracting(before)
             guard gained.count == 1, let address = gained.first.flatMap({ IPAddress(octets: $0) }),
                 address.isUsable
             else { return [] }
@@ -74,7 +75,8 @@ extension EditPlan {
         let changes = given.filter { state.zones.place(of: $0.key, in: zone).outer == nil }
         records = changes
         let moves = EntryMove.all(in: changes, state)
-        let (moving, names) = (Set(moves.map(\.entry.address)), newNames(in: changes))
+        let moving = Set(moves.map(\.entry.address))
+        let names = newNames(in: changes)
         let touched = changes.keys.flatMap { key in
             state.entries.named(key.owner).filter { $0.recordKey == key }
         }
@@ -154,7 +156,10 @@ extension EditPlan {
         for move in moves {
             var entry = move.entry
             entry.address = move.target
-            if restamping { (entry.sinceSeconds, entry.order) = (state.clockSeconds, state.order) }
+            if restamping {
+                entry.sinceSeconds = state.clockSeconds
+                entry.order = state.order
+            }
             entries[move.target] = entry
             addPointer(of: entry)
         }

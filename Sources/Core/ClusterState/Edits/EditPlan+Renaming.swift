@@ -28,7 +28,8 @@ extension EditPlan {
             }
             for (place, alias) in entry.aliases.enumerated() {
                 guard let new = successor(alias, .cname) else { continue }
-                let (source, target) = (Self.key(ofAlias: alias), Self.key(ofAlias: new))
+                let source = Self.key(ofAlias: alias)
+                let target = Self.key(ofAlias: new)
                 if isFree(new, for: entry, as: .cname, overKeys: isUndo),
                     let data = set(source)?.data.first
                 {
@@ -133,7 +134,9 @@ private struct DomainChange {
             let former = state.domain(of: address) ?? (hasZone ? nil : name.parent),
             former != new
         else { return nil }
-        (self.former, self.new, naming) = (former, new, settings.naming)
+        self.former = former
+        self.new = new
+        naming = settings.naming
     }
 
     /// `nil` for a name in another domain, and for one that would be too long or a domain itself.

@@ -34,7 +34,10 @@ package struct OwnEntry: Hashable, Sendable {
     package init(
         _ address: ScopedAddress, name: DomainName? = nil, mac: MACAddress? = nil, note: String = ""
     ) {
-        (self.address, self.name, self.mac, self.note) = (address, name, mac, note)
+        self.address = address
+        self.name = name
+        self.mac = mac
+        self.note = note
     }
 
     /// Whether the entry is only a note: it names no owner, so it may stand beside any holder.

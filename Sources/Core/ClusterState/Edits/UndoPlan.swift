@@ -26,7 +26,8 @@ struct UndoCheck {
     private let changedLater: Set<Refusal.Subject>
 
     fileprivate init(_ revision: Revision, in state: ReplicatedState) {
-        (self.revision, self.state) = (revision, state)
+        self.revision = revision
+        self.state = state
         let later = state.revisions.filter { $0.order > revision.order }
         undoOrders = Set(
             later.filter(\.isUndone).flatMap { undone in

@@ -7,12 +7,14 @@ package struct VacatedAddress {
 
     /// The addresses that these steps leave without an entry because it has moved, in their order.
     package static func all(after steps: [EditStep]) -> [VacatedAddress] {
-        var (gone, placed): ([OwnEntry], [OwnEntry]) = ([], [])
+        var gone: [OwnEntry] = []
+        var placed: [OwnEntry] = []
         for case .entry(_, let from, let to) in steps {
             if let to { placed.append(to) } else if let from { gone.append(from) }
         }
         guard !gone.isEmpty else { return [] }
-        let (names, macs) = (Set(placed.compactMap(\.name)), Set(placed.compactMap(\.mac)))
+        let names = Set(placed.compactMap(\.name))
+        let macs = Set(placed.compactMap(\.mac))
         // An entry that moves alone may change its name and MAC address on the way.
         let isAlone =
             gone.count == 1

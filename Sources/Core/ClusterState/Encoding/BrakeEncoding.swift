@@ -51,7 +51,8 @@ extension PassedGuests {
         changes.sorted { $0.key < $1.key }.map { name, change in
             var message = MessageZoneBrake.PassedGuest()
             message.name = name.description
-            (message.atSeconds, message.isFromSettings) = (change.atSeconds, change.isFromSettings)
+            message.atSeconds = change.atSeconds
+            message.isFromSettings = change.isFromSettings
             return message
         }
     }

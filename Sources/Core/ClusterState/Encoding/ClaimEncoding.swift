@@ -56,7 +56,9 @@ extension ClaimKey {
         switch self {
         case .mac(let mac): message.mac = mac.bits
         case .token(let token): message.token = token
-        case .owned(let name, let user): (message.owned.name, message.owned.user) = (name, user)
+        case .owned(let name, let user):
+            message.owned.name = name
+            message.owned.user = user
         case .id(let text): message.id = text
         }
         return message

@@ -165,9 +165,17 @@ extension Command.Body {
         case .reportGone(let ids): return .reportGone(.with { $0.guests = ids.map(\.message) })
         case .recordWrites(let report): return .recordWrites(report.message)
         case .markPending(let provider, let keys):
-            return .owe(.with { ($0.provider, $0.keys) = (provider, keys.map(\.message)) })
+            return .owe(
+                .with {
+                    $0.provider = provider
+                    $0.keys = keys.map(\.message)
+                })
         case .approve(let provider, let zone):
-            return .approve(.with { ($0.provider, $0.zone) = (provider, zone) })
+            return .approve(
+                .with {
+                    $0.provider = provider
+                    $0.zone = zone
+                })
         case .releaseBrake(let scope): return .releaseBrake(scope.message)
         case .reportSDN(let publishing): return .reportSdn(publishing.message)
         case .changeSDN(let change): return .changeSdn(change.message)
@@ -177,26 +185,17 @@ extension Command.Body {
         case .requestJoin(let request): return .requestJoin(request.message)
         case .allowReplacement(let name): return .allowReplacement(.with { $0.name = name })
         case .settleSettings(let version, let isApproved):
-            return .settleSettings(.with { ($0.version, $0.isApproved) = (version, isApproved) })
+            return .settleSettings(
+                .with {
+                    $0.version = version
+                    $0.isApproved = isApproved
+                })
         case .raiseLevel(let level): return .raiseLevel(.with { $0.level = level })
         case .claim(let request): return .claimAddress(request.message)
         case .settleClaim(let settlement): return .settleClaim(settlement.message)
-        case .editRecords(let edit): return .editRecords(edit.message)
-        case .stageRecords(let number, let sets):
-            return .stageRecords(.with { ($0.stage, $0.sets) = (number, sets.map(\.message)) })
-        case .importZone(let zoneImport): return .importZone(zoneImport.message)
-        case .removeZone(let removal): return .removeZone(removal.message)
-        case .reverseZone(let reversal): return .reverseZone(reversal.message)
-        case .signZone(let order): return .signZone(order.message)
-        case .publishZone(let publication): return .publishZone(publication.message)
-        case .unsignZone(let apex, let base):
-            return .unsignZone(.with { ($0.apex, $0.base) = (apex.description, base) })
-        case .keepSecret(let offer):
-            return .keepSecret(
-                .with { ($0.id, $0.copies) = (offer.id, offer.copies.map(\.message)) })
-        case .shareSecret(let offer):
-            return .shareSecret(
-                .with { ($0.id, $0.copies) = (offer.id, offer.copies.map(\.message)) })
+        case .editRecords, .stageRecords, .importZone, .removeZone, .reverseZone, .signZone,
+            .publishZone, .unsignZone, .keepSecret, .shareSecret:
+            return zoneMessage
         case .markGuestsPending, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
             .reportDevices, .reportResolver, .forgetProvider, .allocate, .stageBackup,
             .restoreBackup,
@@ -206,11 +205,52 @@ extension Command.Body {
         }
     }
 
+    /// The messages of the commands for records, zones and their signing.
+    private var zoneMessage: MessageCommand.OneOf_Body {
+        switch self {
+        case .editRecords(let edit): return .editRecords(edit.message)
+        case .stageRecords(let number, let sets):
+            return .stageRecords(
+                .with {
+                    $0.stage = number
+                    $0.sets = sets.map(\.message)
+                })
+        case .importZone(let zoneImport): return .importZone(zoneImport.message)
+        case .removeZone(let removal): return .removeZone(removal.message)
+        case .reverseZone(let reversal): return .reverseZone(reversal.message)
+        case .signZone(let order): return .signZone(order.message)
+        case .publishZone(let publication): return .publishZone(publication.message)
+        case .unsignZone(let apex, let base):
+            return .unsignZone(
+                .with {
+                    $0.apex = apex.description
+                    $0.base = base
+                })
+        case .keepSecret(let offer):
+            return .keepSecret(
+                .with {
+                    $0.id = offer.id
+                    $0.copies = offer.copies.map(\.message)
+                })
+        case .shareSecret(let offer):
+            return .shareSecret(
+                .with {
+                    $0.id = offer.id
+                    $0.copies = offer.copies.map(\.message)
+                })
+        default: preconditionFailure("\(self) is no command for zones")
+        }
+    }
+
     /// The messages of the other commands from level 2 on.
     private var laterMessage: MessageCommand.OneOf_Body {
         switch self {
         case .markGuestsPending(let server, let ids):
-            return .oweGuests(.with { ($0.server, $0.guests) = (server, ids.map(\.message)) })
+            return .oweGuests(
+                .with {
+                    $0.server = server
+                    $0.guests = ids.map(\.message)
+                })
         case .recordGuests(let report): return .recordGuests(report.message)
         case .reportLinks(let links): return .reportLinks(links.message)
         case .reportDevices(let report): return .reportDevices(report.message)
@@ -218,17 +258,28 @@ extension Command.Body {
         case .hideGuest(let hiding): return .hideGuest(hiding.message)
         case .restoreState(let restoration): return .restoreState(restoration.message)
         case .keepMarks(let provider, let marks):
-            return .keepMarks(.with { ($0.provider, $0.marks) = (provider, marks.map(\.message)) })
+            return .keepMarks(
+                .with {
+                    $0.provider = provider
+                    $0.marks = marks.map(\.message)
+                })
         case .forgetProvider(let name): return .forgetProvider(.with { $0.provider = name })
         case .provisionRecord(let provision): return .provisionRecord(provision.message)
         case .reserveAddress(let reservation, let acceptsOffer):
             return .reserveAddress(
-                .with { ($0.reservation, $0.takesOffer) = (reservation.message, acceptsOffer) })
+                .with {
+                    $0.reservation = reservation.message
+                    $0.takesOffer = acceptsOffer
+                })
         case .freeAddress(let end): return .freeAddress(end.message)
         case .allocate(let step): return .allocateAddress(step.message)
         case .stageBackup(let part): return .stageBackup(part.message)
         case .restoreBackup(let number, let parts):
-            return .restoreBackup(.with { ($0.number, $0.parts) = (number, parts) })
+            return .restoreBackup(
+                .with {
+                    $0.number = number
+                    $0.parts = parts
+                })
         case .turnClockBack: return .turnClockBack(MessageTurnClockBack())
         case .changeNetwork(let change): return .changeNetwork(change.message)
         case .edit(let edit): return .edit(edit.message)

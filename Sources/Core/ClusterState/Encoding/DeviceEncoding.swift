@@ -7,7 +7,8 @@ extension Device {
         self.init(
             try FieldReading.address(message.address, "device.address"),
             mac: try FieldReading.mac(message.mac, "device.mac"), isReply: message.isReply)
-        (firstSeconds, lastSeconds) = (message.firstSeconds, message.lastSeconds)
+        firstSeconds = message.firstSeconds
+        lastSeconds = message.lastSeconds
         isBulk = message.isBulk
         guard message.hasConflict else { return }
         conflict = Conflict(
@@ -19,9 +20,12 @@ extension Device {
 
     fileprivate var message: MessageDevice {
         var message = MessageDevice()
-        (message.address, message.mac) = (address.description, mac.bits)
-        (message.isReply, message.isBulk) = (isReply, isBulk)
-        (message.firstSeconds, message.lastSeconds) = (firstSeconds, lastSeconds)
+        message.address = address.description
+        message.mac = mac.bits
+        message.isReply = isReply
+        message.isBulk = isBulk
+        message.firstSeconds = firstSeconds
+        message.lastSeconds = lastSeconds
         if let conflict {
             message.conflict.holderMac = conflict.holderMAC.bits
             message.conflict.seconds = conflict.seconds
@@ -60,7 +64,10 @@ extension DeviceTable {
             message.isBehindGuests = senders == .guests
             message.devices = network.devices.sorted { $0.key < $1.key }.map(\.value.message)
             message.proxies = network.proxies.sorted { $0.key < $1.key }.map { mac, seconds in
-                .with { ($0.mac, $0.seconds) = (mac.bits, seconds) }
+                .with {
+                    $0.mac = mac.bits
+                    $0.seconds = seconds
+                }
             }
             message.arrivals = UInt32(clamping: network.arrivals)
             message.arrivalsSinceSeconds = network.arrivalsSinceSeconds

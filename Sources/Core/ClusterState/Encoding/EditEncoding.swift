@@ -23,7 +23,10 @@ extension GuestOverrides {
         message.aliases = aliases
         if let link { message.link = link }
         message.addresses = addresses.map { set in
-            .with { ($0.interface, $0.address) = (set.interface, set.address.description) }
+            .with {
+                $0.interface = set.interface
+                $0.address = set.address.description
+            }
         }
         return message
     }
@@ -38,7 +41,10 @@ extension ScopedAddress {
     }
 
     fileprivate var message: MessageScopedAddress {
-        .with { ($0.address, $0.routingDomain) = (address.description, routingDomain.fieldText) }
+        .with {
+            $0.address = address.description
+            $0.routingDomain = routingDomain.fieldText
+        }
     }
 }
 
@@ -49,7 +55,8 @@ extension OwnEntry {
             name: message.hasName ? try FieldReading.name(message.name, "own_entry.name") : nil,
             mac: message.hasMac ? try FieldReading.mac(message.mac, "own_entry.mac") : nil,
             note: message.note)
-        (sinceSeconds, order) = (message.sinceSeconds, message.order)
+        sinceSeconds = message.sinceSeconds
+        order = message.order
         link = message.hasLink ? message.link : nil
         aliases = try FieldReading.names(message.aliases, "own_entry.aliases")
         if message.hasReverseName {
@@ -65,7 +72,9 @@ extension OwnEntry {
         if let reverseName { message.reverseName = reverseName.description }
         if let mac { message.mac = mac.bits }
         if let link { message.link = link }
-        (message.note, message.sinceSeconds, message.order) = (note, sinceSeconds, order)
+        message.note = note
+        message.sinceSeconds = sinceSeconds
+        message.order = order
         return message
     }
 }
@@ -74,7 +83,10 @@ extension ProblemKey {
     init(_ message: MessageProblemKey) { self.init(code: message.code, subject: message.subject) }
 
     var message: MessageProblemKey {
-        .with { ($0.code, $0.subject) = (code, subject) }
+        .with {
+            $0.code = code
+            $0.subject = subject
+        }
     }
 }
 
@@ -86,7 +98,8 @@ extension Muting {
 
     fileprivate var message: MessageMuting {
         var message = MessageMuting()
-        (message.key, message.isMuted) = (key.message, isMuted)
+        message.key = key.message
+        message.isMuted = isMuted
         if let guest { message.guest = guest.message }
         return message
     }
@@ -156,7 +169,10 @@ extension EditStep.Record {
     }
 
     fileprivate var message: MessageRecordChange {
-        .with { ($0.set, $0.comment) = (set.message, comment) }
+        .with {
+            $0.set = set.message
+            $0.comment = comment
+        }
     }
 }
 
@@ -270,9 +286,12 @@ extension ReplicatedState {
 extension Revision {
     fileprivate var message: MessageRevision {
         var message = MessageRevision()
-        (message.order, message.seconds, message.isUndone) = (order, seconds, isUndone)
+        message.order = order
+        message.seconds = seconds
+        message.isUndone = isUndone
         if let index { message.index = index }
-        (message.person, message.request) = (person, request)
+        message.person = person
+        message.request = request
         message.steps = steps.map(\.message)
         if let hostDomain { message.hostDomain = hostDomain.description }
         if let laterRequest { message.laterRequest = laterRequest }

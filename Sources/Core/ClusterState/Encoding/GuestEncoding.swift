@@ -130,7 +130,8 @@ extension GuestInterface {
         leases = try message.leases.map(Lease.init)
         ended = try message.ended.map(EndedAddress.init)
         silent = try FieldReading.addresses(message.silent, "interface.silent")
-        (lacksDHCPAnswer, usesDHCP) = (message.lacksDhcpAnswer, message.usesDhcp)
+        lacksDHCPAnswer = message.lacksDhcpAnswer
+        usesDHCP = message.usesDhcp
         addressesBeforeMove = try FieldReading.addresses(
             message.addressesBeforeMove, "interface.addresses_before_move")
     }
@@ -154,7 +155,8 @@ extension GuestInterface {
         message.leases = leases.map(\.message)
         message.ended = ended.map(\.message)
         message.silent = silent.map(\.description)
-        (message.lacksDhcpAnswer, message.usesDhcp) = (lacksDHCPAnswer, usesDHCP)
+        message.lacksDhcpAnswer = lacksDHCPAnswer
+        message.usesDhcp = usesDHCP
         message.addressesBeforeMove = addressesBeforeMove.map(\.description)
         return message
     }
@@ -167,8 +169,10 @@ extension GuestAddress {
             origin: try Origin(message.origin), device: message.device,
             deviceMAC: message.hasDeviceMac
                 ? try FieldReading.mac(message.deviceMac, "address.device_mac") : nil)
-        (isAlsoConfigured, isGivenUp) = (message.isAlsoConfigured, message.isGivenUp)
-        (isListedLast, outlivesPrefix) = (message.isListedLast, message.outlivesPrefix)
+        isAlsoConfigured = message.isAlsoConfigured
+        isGivenUp = message.isGivenUp
+        isListedLast = message.isListedLast
+        outlivesPrefix = message.outlivesPrefix
     }
 
     var message: MessageAddress {
@@ -177,8 +181,10 @@ extension GuestAddress {
         message.origin = origin.message
         message.device = device
         if let deviceMAC { message.deviceMac = deviceMAC.bits }
-        (message.isAlsoConfigured, message.isGivenUp) = (isAlsoConfigured, isGivenUp)
-        (message.isListedLast, message.outlivesPrefix) = (isListedLast, outlivesPrefix)
+        message.isAlsoConfigured = isAlsoConfigured
+        message.isGivenUp = isGivenUp
+        message.isListedLast = isListedLast
+        message.outlivesPrefix = outlivesPrefix
         return message
     }
 }

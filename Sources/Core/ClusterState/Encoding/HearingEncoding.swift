@@ -58,7 +58,8 @@ extension AddressDoubt {
 
     var message: MessageAddressDoubt {
         var message = MessageAddressDoubt()
-        (message.old, message.new) = (old.description, new.description)
+        message.old = old.description
+        message.new = new.description
         message.sinceSeconds = sinceSeconds
         return message
     }
@@ -77,7 +78,8 @@ extension Lease {
         var message = MessageLease()
         message.address = address.description
         if let lengthSeconds { message.lengthSeconds = lengthSeconds }
-        (message.isGranted, message.isReleased) = (isGranted, isReleased)
+        message.isGranted = isGranted
+        message.isReleased = isReleased
         return message
     }
 }
@@ -89,6 +91,9 @@ extension EndedAddress {
     }
 
     var message: MessageEndedAddress {
-        .with { ($0.found, $0.cause) = (found.message, UInt32(cause.rawValue)) }
+        .with {
+            $0.found = found.message
+            $0.cause = UInt32(cause.rawValue)
+        }
     }
 }

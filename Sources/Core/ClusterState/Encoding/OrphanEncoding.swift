@@ -11,8 +11,10 @@ extension OrphanedAliases {
 
     var message: MessageOrphanedAliases {
         var message = MessageOrphanedAliases()
-        (message.vmid, message.goneAtSeconds) = (vmid, goneAtSeconds)
-        (message.names, message.aliases) = (names.map(\.description), aliases.map(\.description))
+        message.vmid = vmid
+        message.goneAtSeconds = goneAtSeconds
+        message.names = names.map(\.description)
+        message.aliases = aliases.map(\.description)
         return message
     }
 }

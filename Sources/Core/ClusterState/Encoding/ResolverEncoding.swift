@@ -11,7 +11,8 @@ extension WatchedResolver {
 
     var message: MessageWatchedResolver {
         var message = MessageWatchedResolver()
-        (message.endpoint, message.zones) = ("\(endpoint)", zones.sorted().map(\.description))
+        message.endpoint = "\(endpoint)"
+        message.zones = zones.sorted().map(\.description)
         return message
     }
 }

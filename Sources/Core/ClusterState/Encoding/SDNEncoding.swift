@@ -45,20 +45,25 @@ extension SDNLayout {
         var message = MessageChangeSDN.Layout()
         message.vnets = vnets.sorted { $0.key < $1.key }.map { name, vnet in
             var message = MessageChangeSDN.VNet()
-            (message.name, message.zone) = (name, vnet.zone)
+            message.name = name
+            message.zone = vnet.zone
             message.vlan = UInt32(vnet.vlan?.number ?? 0)
             message.lacksDhcp = vnet.lacksDHCP
             return message
         }
         message.subnets = subnets.map { subnet in
             var message = MessageChangeSDN.Subnet()
-            (message.vnet, message.prefix) = (subnet.vnet, subnet.prefix.description)
+            message.vnet = subnet.vnet
+            message.prefix = subnet.prefix.description
             message.gateways = subnet.gateway.map { [$0.description] } ?? []
             message.dhcpRanges = subnet.dhcpRanges.map(\.message)
             return message
         }
         message.placements = routingDomains.sorted { $0.key < $1.key }.map { name, domain in
-            .with { ($0.name, $0.routingDomain) = (name, domain.fieldText) }
+            .with {
+                $0.name = name
+                $0.routingDomain = domain.fieldText
+            }
         }
         return message
     }
@@ -75,8 +80,11 @@ extension SDNEntry {
 
     fileprivate var message: MessageChangeSDN.Entry {
         var message = MessageChangeSDN.Entry()
-        (message.zone, message.address) = (key.zone, key.address.description)
-        (message.mac, message.vmid, message.hostName) = (mac?.bits ?? 0, vmid ?? 0, hostName ?? "")
+        message.zone = key.zone
+        message.address = key.address.description
+        message.mac = mac?.bits ?? 0
+        message.vmid = vmid ?? 0
+        message.hostName = hostName ?? ""
         return message
     }
 }

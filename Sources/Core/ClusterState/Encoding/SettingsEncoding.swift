@@ -145,7 +145,10 @@ extension NamingPolicy.Mapping {
         message.trustedTags = trustedTags.sorted()
         message.services = services.map(\.text).sorted()
         message.serviceRecords = serviceRecords.sorted { $0.key < $1.key }.map { network, name in
-            .with { ($0.network, $0.name) = (network.description, name.description) }
+            .with {
+                $0.network = network.description
+                $0.name = name.description
+            }
         }
         message.isPublic = isPublic
         message.hasReverse_p = hasReverse

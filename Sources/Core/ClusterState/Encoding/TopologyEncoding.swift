@@ -83,8 +83,10 @@ extension LinkPrefix {
 
     fileprivate func message(on link: Link) -> MessageLinkPrefix {
         var message = MessageLinkPrefix()
-        (message.bridge, message.vlan) = (link.bridge, UInt32(link.vlan?.number ?? 0))
-        (message.prefix, message.router) = (prefix.description, router.description)
+        message.bridge = link.bridge
+        message.vlan = UInt32(link.vlan?.number ?? 0)
+        message.prefix = prefix.description
+        message.router = router.description
         message.status = UInt32(status.rawValue)
         if let validSeconds { message.validSeconds = validSeconds }
         return message

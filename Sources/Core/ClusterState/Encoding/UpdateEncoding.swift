@@ -6,8 +6,10 @@ import Zones
 extension UpdateKey {
     init(_ message: MessageUpdateKey) throws(ClusterStateError) {
         self.init(name: message.name)
-        (client, sealedSecret) = (message.client, Array(message.sealedSecret))
-        (isForChallenges, apexPrefixes) = (message.isForChallenges, message.apexPrefixes)
+        client = message.client
+        sealedSecret = Array(message.sealedSecret)
+        isForChallenges = message.isForChallenges
+        apexPrefixes = message.apexPrefixes
         allowsHashLabels = message.allowsHashLabels
         subtrees = try FieldReading.names(message.subtrees, "update_key.subtrees")
         networks = try FieldReading.networks(message.networks, "update_key.networks")
@@ -19,12 +21,14 @@ extension UpdateKey {
 
     var message: MessageUpdateKey {
         var message = MessageUpdateKey()
-        (message.name, message.client) = (name, client)
+        message.name = name
+        message.client = client
         message.sealedSecret = FieldReading.bytes(sealedSecret)
         message.subtrees = subtrees.map(\.description)
         message.networks = networks.map(\.description)
         message.types = types.map { UInt64($0.rawValue) }
-        (message.isForChallenges, message.apexPrefixes) = (isForChallenges, apexPrefixes)
+        message.isForChallenges = isForChallenges
+        message.apexPrefixes = apexPrefixes
         message.allowsHashLabels = allowsHashLabels
         return message
     }
@@ -49,10 +53,12 @@ extension ZoneUpdate {
 
     var message: MessageKeyedChange.Update {
         var message = MessageKeyedChange.Update()
-        (message.keyName, message.zone) = (keyName, zone.description)
+        message.keyName = keyName
+        message.zone = zone.description
         message.steps = steps.map { step in
             var message = MessageKeyedChange.Step()
-            (message.kind, message.key) = (step.kind.rawValue, step.key.message)
+            message.kind = step.kind.rawValue
+            message.key = step.key.message
             message.ttlSeconds = step.ttlSeconds
             message.data = FieldReading.bytes(step.data)
             return message
@@ -111,7 +117,8 @@ extension KeyedRemoval {
 
     var message: MessageKeyedRemoval {
         var message = MessageKeyedRemoval()
-        (message.keyName, message.zone) = (keyName, zone.description)
+        message.keyName = keyName
+        message.zone = zone.description
         message.names = names.sorted().map(\.description)
         message.records = records.map(\.message)
         if let untilSeconds { message.untilSeconds = untilSeconds }
@@ -170,8 +177,10 @@ extension KeyedSet {
 
     var message: MessageKeyedSet {
         var message = MessageKeyedSet()
-        (message.keyName, message.set) = (keyName, records.message)
-        (message.sinceSeconds, message.isImported) = (sinceSeconds, isImported)
+        message.keyName = keyName
+        message.set = records.message
+        message.sinceSeconds = sinceSeconds
+        message.isImported = isImported
         if let writtenSeconds { message.writtenSeconds = writtenSeconds }
         return message
     }

@@ -34,7 +34,8 @@ package struct OrphanedAliases: Hashable, Sendable {
 extension OrphanedAliases {
     /// What a guest leaves behind; `nil` if it has no aliases.
     init?(of entry: GuestEntry, in state: ReplicatedState) {
-        let (guest, naming) = (entry.guest, state.settings.naming)
+        let guest = entry.guest
+        let naming = state.settings.naming
         guard state.rules.remembersAliases,
             !guest.overrides.aliases.isEmpty || !guest.settings.aliases.isEmpty
         else { return nil }

@@ -71,13 +71,15 @@ extension ReplicatedState {
             entry.cededLabels = before.cededLabels
         }
         for key in muted where goesOn || before == nil { mutes[key] = true }
-        let (former, used) = (entry.guest, awaitsAddresses ? entry.usedAddresses : [])
+        let former = entry.guest
+        let used = awaitsAddresses ? entry.usedAddresses : []
         let reported = entry.reported.updated(by: report, under: rules)
         if rules.remembersLostIPv4 {
             entry.past.ipv4Losses.note(reported, after: entry.reported, atSeconds: clockSeconds)
         }
         entry.set(reported, overrides)
-        (entry.goneAtSeconds, entry.awaitedUntilSeconds) = (nil, nil)
+        entry.goneAtSeconds = nil
+        entry.awaitedUntilSeconds = nil
         if former.stoppedAtSeconds == nil, let stop = entry.guest.stoppedAtSeconds {
             for address in entry.usedAddresses { devices.forget(at: address, before: stop) }
         }

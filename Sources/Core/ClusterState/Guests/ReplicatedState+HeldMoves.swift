@@ -16,8 +16,10 @@ extension ReplicatedState {
 
     private func isMove(_ set: HeldSet) -> Bool {
         guard set.key.type == .a || set.key.type == .aaaa else { return false }
-        let (current, wanted) = (addresses(in: set.current), addresses(in: set.wanted))
-        let (left, new) = (current.subtracting(wanted), wanted.subtracting(current))
+        let current = addresses(in: set.current)
+        let wanted = addresses(in: set.wanted)
+        let left = current.subtracting(wanted)
+        let new = wanted.subtracting(current)
         guard !left.isEmpty, !new.isEmpty else { return false }
         let entries = zones.occupants(of: set.key.owner).compactMap { guests[$0] }
         // After a change of translations, the guest still has the former address.

@@ -90,7 +90,8 @@ extension ReplicatedState {
                 ?? counted.first,
             let interface = guest.interfaces.first(where: { $0.key == first.interface })
         else { return nil }
-        let (address, found) = (first.address.address, first.found.address)
+        let address = first.address.address
+        let found = first.found.address
         let usual = address.bitWidth == 32 ? 24 : 64
         guard
             let prefix = InterfaceAddress(

@@ -85,7 +85,8 @@ extension DerivationRules {
             }
         }
         if !hasNamingOptions {
-            (readable.naming.inheritsIPv4Names, readable.naming.usesHostNames) = (nil, false)
+            readable.naming.inheritsIPv4Names = nil
+            readable.naming.usesHostNames = false
             for index in settings.naming.mappings.indices {
                 readable.naming.mappings[index].serviceRecords = [:]
             }

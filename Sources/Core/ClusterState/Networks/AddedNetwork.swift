@@ -190,7 +190,8 @@ extension NamingPolicy {
         }
         var mapping =
             mappings.first { $0.domain == domain } ?? Mapping(domain: domain, networks: [])
-        (mapping.networks, mapping.routingDomain) = ([network.prefix], network.routingDomain)
+        mapping.networks = [network.prefix]
+        mapping.routingDomain = network.routingDomain
         mapping.serviceRecords = [:]
         mapping.hasReverse = network.routingDomain == .global
         mappings.append(mapping)

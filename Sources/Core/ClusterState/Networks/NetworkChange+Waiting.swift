@@ -23,7 +23,8 @@ extension NetworkChange {
         guard let subject = former ?? new, let held = waiting.successor(of: subject, in: given)
         else { return self }
         let blank = AddedNetwork(amending: subject.firstPool)
-        let (before, after) = (former ?? blank, new ?? blank)
+        let before = former ?? blank
+        let after = new ?? blank
         guard before.names == after.names, before.network.pool == after.network.pool,
             before.network.isAmendment == after.network.isAmendment
         else { return NetworkChange(from: held, to: new) }

@@ -144,7 +144,8 @@ extension NetworkResolver {
 
     private func resolve(_ pool: ClaimPool, _ sightings: Sightings) -> KnownNetwork {
         var known = stated(pool)
-        let (said, vnets) = (known.network, state.sdn.layout.vnets)
+        let said = known.network
+        let vnets = state.sdn.layout.vnets
         let seen = Self.ranked(sightings, of: pool)
         known.ports = Set(seen.compactMap(\.port))
             .union(said.bridges.map { .init(bridge: $0, vlan: said.vlan ?? vnets[$0]?.vlan) })

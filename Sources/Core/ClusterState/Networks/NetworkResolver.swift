@@ -21,7 +21,8 @@ package struct NetworkResolver {
 
     /// Do not keep the resolver for long: it retains a copy of the state.
     package init(_ state: ReplicatedState, file: NetworkFile) {
-        (self.state, self.file) = (state, file)
+        self.state = state
+        self.file = file
     }
 
     var table: StatedNetworks { state.statedNetworks }
@@ -93,7 +94,8 @@ package struct NetworkResolver {
 
     /// Subnets on other vnets than the network's own are not its.
     private func addSubnet(to known: inout KnownNetwork) {
-        let (pool, bridges) = (known.network.pool, known.network.bridges)
+        let pool = known.network.pool
+        let bridges = known.network.bridges
         let subnets = state.sdn.networkIndex.overlapping(pool).filter { $0.pool == pool }
         known.isSubnet = !subnets.isEmpty
         let own = subnets.first { bridges.isEmpty || $0.bridges.contains(where: bridges.contains) }
@@ -105,7 +107,8 @@ package struct NetworkResolver {
     }
 
     private func addNames(to known: inout KnownNetwork) {
-        let (pool, command) = (known.network.pool, known.command)
+        let pool = known.network.pool
+        let command = known.command
         let first = state.published(ScopedAddress(pool.subnet.network, in: pool.routingDomain))
         var domain = state.settings.naming.mapping(for: first)?.domain
         known.isMapped = domain != nil || table.mappedIndex.hasPool(inside: pool)
@@ -119,16 +122,19 @@ package struct NetworkResolver {
         if !isCovered, command?.replacedPrefix == nil,
             known.mapping?.networks.contains(pool.subnet) == true
         {
-            (domain, known.mapping) = (nil, nil)
+            domain = nil
+            known.mapping = nil
         }
         let isOverruled = known.mapping.map {
             $0.networks.contains(pool.subnet) && !($0.isPlain && command?.replacedPrefix != nil)
         }
         if let names = command?.names, names != .unsaid, isOverruled != true {
-            (known.names, known.namesOrigin) = (names, .command)
+            known.names = names
+            known.namesOrigin = .command
         } else if let domain {
             let isFiled = state.givenSettings.naming.mappings.contains { $0.domain == domain }
-            (known.names, known.namesOrigin) = (.inDomain(domain), isFiled ? .mapping : .command)
+            known.names = .inDomain(domain)
+            known.namesOrigin = isFiled ? .mapping : .command
         }
     }
 }

@@ -29,7 +29,8 @@ package struct NetworkUsage: Sendable {
         let network = known.network
         let seen = seen ?? SeenInfrastructure(state, overlapping: network.pool)
         self.network = network
-        let (pool, table) = (network.pool, state.addressTable)
+        let pool = network.pool
+        let table = state.addressTable
         let own = (network.gateways + network.nameServers).filter(network.prefix.contains)
         let numbers = { (addresses: [IPAddress]) in addresses.map { $0.number...$0.number } }
         used = TakenNumbers(usedIn: pool, of: table, seen: seen, besides: numbers(own)).runs
@@ -74,7 +75,8 @@ package struct NetworkUsage: Sendable {
     ///
     /// `next` is the first address of the row after `limit` rows, if there is one.
     package func rows(from start: IPAddress?, limit: Int) -> (rows: [Row], next: IPAddress?) {
-        let (space, hosts) = (network.pool.space, network.prefix.hostNumbers)
+        let space = network.pool.space
+        let hosts = network.prefix.hostNumbers
         var shown = (used + left).joined(within: hosts)[...]
         var number = max(hosts.lowerBound, start?.number ?? 0)
         var rows: [Row] = []

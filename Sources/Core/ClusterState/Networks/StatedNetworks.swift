@@ -23,7 +23,8 @@ struct StatedNetworks: Sendable {
         var others = Dictionary(given.addedNetworks.map { ($0.network.pool, $0) }) { $1 }
         for network in settings.networks {
             if !filed.contains(network.name), let command = added[network.name ?? ""]?.first {
-                (commands[network.pool], others[command.network.pool]) = (command, nil)
+                commands[network.pool] = command
+                others[command.network.pool] = nil
             } else {
                 sections[network.pool] = network
             }

@@ -24,14 +24,16 @@ extension ReplicatedState {
         case .refuse(let reason): applied.refusal = reason
         case .repeated(let entry):
             applied.isRepeat = true
-            (applied.firstIndex, applied.outcomes) = (entry.index, entry.outcomes)
+            applied.firstIndex = entry.index
+            applied.outcomes = entry.outcomes
         case .apply:
             for command in proposal.commands {
                 note(command, of: proposal.node)
                 let (outcome, changes) = carryOut(command, by: proposal.node)
                 applied.steps.append(.init(command: command, outcome: outcome, changes: changes))
             }
-            (applied.firstIndex, applied.outcomes) = (index, applied.steps.map(\.outcome))
+            applied.firstIndex = index
+            applied.outcomes = applied.steps.map(\.outcome)
             // There is no ledger if the proposer was removed meanwhile: nobody will ask for the
             // outcome.
             ledgers[proposal.node]?.entries[proposal.sequence] = ProposalLedger.Entry(

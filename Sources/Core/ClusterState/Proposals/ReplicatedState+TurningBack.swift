@@ -33,7 +33,8 @@ extension ReplicatedState {
 
     /// Whatever began later than `now` begins now.
     mutating func setClock(backTo now: UInt64) {
-        (clockSeconds, advancedSeconds) = (now, now)
+        clockSeconds = now
+        advancedSeconds = now
         turnGuestsBack()
         for claim in claimTable.claims.values where claim.grantedAtSeconds > now {
             claimTable.put(claim.granted(atSeconds: now))

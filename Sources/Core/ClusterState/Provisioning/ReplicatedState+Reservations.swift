@@ -81,7 +81,8 @@ extension ReplicatedState {
             guard isOfHost(claim, wanted, acceptsOffer: acceptsOffer) else {
                 return .held(.claim(claim))
             }
-            (claim.expiresAtSeconds, claim.followsGuest) = (nil, false)
+            claim.expiresAtSeconds = nil
+            claim.followsGuest = false
             claimTable.put(claim)
             return nil
         }

@@ -9,7 +9,8 @@ package struct WatchedResolver: Hashable, Sendable {
     package fileprivate(set) var zones: Set<DomainName>
 
     package init(_ endpoint: Endpoint, zones: Set<DomainName> = []) {
-        (self.endpoint, self.zones) = (endpoint, zones)
+        self.endpoint = endpoint
+        self.zones = zones
     }
 }
 

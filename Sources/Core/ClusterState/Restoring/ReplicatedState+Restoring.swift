@@ -63,7 +63,8 @@ extension ReplicatedState {
         keepMembership(of: present)
         restamp()
         if clockSeconds > present.clockSeconds { setClock(backTo: present.clockSeconds) }
-        (clockSeconds, advancedSeconds) = (present.clockSeconds, present.advancedSeconds)
+        clockSeconds = present.clockSeconds
+        advancedSeconds = present.advancedSeconds
         // The zones are replaced as a whole, so single changes are of no interest.
         _ = level < present.level ? raiseLevel(to: present.level) : []
         keepNetworks(of: present)
@@ -87,17 +88,27 @@ extension ReplicatedState {
 
     /// What belongs to the members and their log.
     private mutating func keepMembership(of present: ReplicatedState) {
-        (index, leaderTerm, knownLevels) = (present.index, present.leaderTerm, present.knownLevels)
-        (members, voters, learners) = (present.members, present.voters, present.learners)
-        (pendingJoins, replaceable) = (present.pendingJoins, present.replaceable)
-        (formerMembers, ledgers) = (present.formerMembers, present.ledgers)
-        (secrets, beforeLeapSeconds) = (present.secrets, present.beforeLeapSeconds)
-        (backupStage, staticIndex.stages, pendingSettings) = (nil, [:], nil)
+        index = present.index
+        leaderTerm = present.leaderTerm
+        knownLevels = present.knownLevels
+        members = present.members
+        voters = present.voters
+        learners = present.learners
+        pendingJoins = present.pendingJoins
+        replaceable = present.replaceable
+        formerMembers = present.formerMembers
+        ledgers = present.ledgers
+        secrets = present.secrets
+        beforeLeapSeconds = present.beforeLeapSeconds
+        backupStage = nil
+        staticIndex.stages = [:]
+        pendingSettings = nil
         lastSettingsVersion = present.lastSettingsVersion + 1
         settingsVersion = lastSettingsVersion
         guard !present.hosts.isEmpty else { return }
         let former = present.rules.endsAddresses ? links : [:]
-        (hosts, links) = (present.hosts, present.links)
+        hosts = present.hosts
+        links = present.links
         // A prefix that nobody knows would never end, nor would the backup's addresses in it.
         for (node, host) in former {
             links[node]?.prefixes.merge(host.prefixes) { new, old in
@@ -170,7 +181,8 @@ extension ReplicatedState {
             }
             store(report)
             guard var kept = guests[id] else { continue }
-            (kept.hiding, kept.goneAtSeconds) = (hiding, entry.goneAtSeconds)
+            kept.hiding = hiding
+            kept.goneAtSeconds = entry.goneAtSeconds
             kept.cededLabels.formUnion(entry.cededLabels)
             if !entry.guest.overrides.isEmpty { kept.set(kept.reported, entry.guest.overrides) }
             derive(kept, atSeconds: clockSeconds)

@@ -29,7 +29,8 @@ extension ReplicatedState {
     mutating func apply(_ change: NetworkChange, undoing revision: Revision? = nil) -> CommandResult
     {
         if let refusal = objection(to: change) { return (.refused(refusal), []) }
-        let (waiting, given) = (pendingSettings, givenSettings)
+        let waiting = pendingSettings
+        let given = givenSettings
         let result = replaceSettings(
             by: givenSettings.applying(change), mayWait: revision == nil,
             as: revision == nil ? .unreviewed : .approved, undoing: revision)
@@ -162,7 +163,8 @@ extension ReplicatedState {
     /// The domain to propose where none is given: that of guests in the hosts' zone, else another
     /// one of guests, else that zone.
     package var mainDomain: DomainName? {
-        let (home, mapped) = (hostDomain(under: settings), settings.naming.mappings.map(\.domain))
+        let home = hostDomain(under: settings)
+        let mapped = settings.naming.mappings.map(\.domain)
         return mapped.first { $0 == home } ?? mapped.first { $0.isAtOrBelow(home ?? .root) }
             ?? mapped.first ?? home
     }

@@ -145,7 +145,10 @@ extension ReplicatedState {
 
 extension SerialNumber {
     func message(for apex: DomainName) -> MessageZoneSerial {
-        .with { ($0.apex, $0.serial) = (apex.description, number) }
+        .with {
+            $0.apex = apex.description
+            $0.serial = number
+        }
     }
 }
 

@@ -129,7 +129,8 @@ package struct SnapshotWriter: Sendable {
     }
 
     private var staticsPart: Part {
-        let (statics, notes) = (state.zones.statics, state.staticIndex.notes)
+        let statics = state.zones.statics
+        let notes = state.staticIndex.notes
         var places = Self.ordered(statics.sets.keys).map { StaticKey($0) }
         for (outer, sets) in statics.cuts.sorted(by: { $0.key < $1.key }) {
             places += Self.ordered(sets.keys).map { StaticKey($0, outer: outer) }

@@ -74,7 +74,8 @@ extension ReplicatedState {
     private func settleZone(
         _ record: ZoneChangeRecord, _ plan: inout ZoneReversalPlan, _ isLater: IsLater
     ) {
-        let (apex, present) = (plan.apex, zones.statics.zones[plan.apex])
+        let apex = plan.apex
+        let present = zones.statics.zones[plan.apex]
         plan.zone = present == record.presentZone ? record.formerZone : present
         // A zone whose end has passed would be removed again at once.
         if let end = plan.zone?.endsAtSeconds, end <= advancedSeconds {

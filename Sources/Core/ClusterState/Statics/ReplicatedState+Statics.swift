@@ -226,7 +226,8 @@ extension ReplicatedState {
     private mutating func apply(
         _ zoneImport: ZoneImport, _ sets: [RecordSet], by node: NodeID?
     ) -> CommandResult {
-        let (apex, isNew) = (zoneImport.apex, zones.zones[zoneImport.apex] == nil)
+        let apex = zoneImport.apex
+        let isNew = zones.zones[zoneImport.apex] == nil
         var handover: ImportedLeases.Handover?
         do throws(Refusal) {
             if let key = zoneImport.leaseKey {

@@ -70,7 +70,8 @@ extension ReplicatedState {
         guard let former = statedNetworks.command(for: old), former.network.isAmendment,
             statedNetworks.command(for: new) == nil
         else { return }
-        var (moved, rest) = (AddedNetwork(former.network), former)
+        var moved = AddedNetwork(former.network)
+        var rest = former
         moved.network.routingDomain = new.routingDomain
         givenSettings = givenSettings.applying(NetworkChange(from: former, to: moved))
         guard former.names != .unsaid else { return }

@@ -37,12 +37,16 @@ package struct SDNTable: Sendable {
         where entries.count < SDNEntry.limit || entries[entry.key] != nil {
             entries[entry.key] = entry
         }
-        if let new = change.layout { (layout, networks) = (new, new.subnets.map(new.network)) }
+        if let new = change.layout {
+            layout = new
+            networks = new.subnets.map(new.network)
+        }
         index()
     }
 
     private mutating func index() {
-        (addresses, unmanaged) = (AddressIndex(), AddressIndex())
+        addresses = AddressIndex()
+        unmanaged = AddressIndex()
         let zonesWithoutDHCP = Set(layout.vnets.values.filter(\.lacksDHCP).map(\.zone))
         networkIndex = PrefixIndex(networks)
         let lengths = Set(networks.map(\.prefix.prefixLength)).sorted(by: >)

@@ -26,7 +26,9 @@ package struct ImportedLeases {
     private var zones: ZoneSet { state.zones }
 
     package init(_ sets: [RecordSet], in apex: DomainName, _ state: ReplicatedState) {
-        (file, self.apex, self.state) = (sets, apex, state)
+        file = sets
+        self.apex = apex
+        self.state = state
         let names = Set(sets.filter { $0.isLeaseMark || $0.key.type == .ptr }.map(\.key.owner))
         let parts = sets.filter { $0.isLeasePart && names.contains($0.key.owner) }
         byName = Dictionary(grouping: parts, by: \.key.owner).filter { name, sets in
@@ -116,7 +118,8 @@ package struct ImportedLeases {
         else { return [] }
         return sets.compactMap { set in
             var new = KeyedSet(keyName: keyName, records: set, sinceSeconds: state.clockSeconds)
-            (new.writtenSeconds, new.isImported) = (state.clockSeconds, true)
+            new.writtenSeconds = state.clockSeconds
+            new.isImported = true
             guard let former = present.first(where: { $0.records.key == set.key }) else {
                 return KeyedStep(new).reversed
             }

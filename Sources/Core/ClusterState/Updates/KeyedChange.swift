@@ -46,7 +46,10 @@ package struct ZoneUpdate: Hashable, Sendable {
 
         package init(_ kind: Kind, _ key: RecordSetKey, ttlSeconds: UInt32 = 0, data: [UInt8] = [])
         {
-            (self.kind, self.key, self.ttlSeconds, self.data) = (kind, key, ttlSeconds, data)
+            self.kind = kind
+            self.key = key
+            self.ttlSeconds = ttlSeconds
+            self.data = data
         }
 
         package var isChange: Bool { kind.rawValue >= Kind.add.rawValue }
@@ -62,7 +65,9 @@ package struct ZoneUpdate: Hashable, Sendable {
     package let steps: [Step]
 
     package init(keyName: String, zone: DomainName, steps: [Step]) {
-        (self.keyName, self.zone, self.steps) = (keyName, zone, steps)
+        self.keyName = keyName
+        self.zone = zone
+        self.steps = steps
     }
 
     /// Whether it requires a lease's mark and adds nothing (RFC 4703 section 5.5).

@@ -11,13 +11,16 @@ package struct KeyedStep: Hashable, Sendable {
 
     /// Changes a set, or removes it if `new` is `nil`.
     init(_ set: KeyedSet, to new: KeyedSet? = nil) {
-        (keyName, key) = (set.keyName, set.records.key)
-        (former, self.new) = (set, new)
+        keyName = set.keyName
+        key = set.records.key
+        former = set
+        self.new = new
     }
 
     var reversed: KeyedStep {
         var step = self
-        (step.former, step.new) = (new, former)
+        step.former = new
+        step.new = former
         return step
     }
 }
@@ -45,7 +48,8 @@ struct KeyedUndo {
         for case .rights(_, let key) in all { keys[key.name] = key }
         let keyed = all.keyed
         let impossible = keyed.filter { !Self.isPossible($0, for: keys[$0.keyName], state.zones) }
-        (kept, obstacle) = (Set(impossible.map(\.key.owner)), impossible.first)
+        kept = Set(impossible.map(\.key.owner))
+        obstacle = impossible.first
         // A PTR record shares the fate of its name.
         kept.formUnion(
             keyed.filter { ($0.new ?? $0.former)?.records.pointee.map(kept.contains) ?? false }
@@ -57,7 +61,8 @@ struct KeyedUndo {
 
     private static func isPossible(_ step: KeyedStep, for key: UpdateKey?, _ zones: ZoneSet) -> Bool
     {
-        let (name, type) = (step.key.owner, step.key.type)
+        let name = step.key.owner
+        let type = step.key.type
         let present = zones.provisioned.keyed.sets(at: name, of: step.keyName).first {
             $0.records.key.type.clashes(with: type)
         }

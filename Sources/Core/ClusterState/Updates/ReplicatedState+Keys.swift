@@ -22,7 +22,8 @@ extension ReplicatedState {
             }
             setRights(key)
         case (.remove, .some):
-            (updateKeys[name], keySuccessSeconds[name]) = (nil, nil)
+            updateKeys[name] = nil
+            keySuccessSeconds[name] = nil
             removeSets(zones.provisioned.keyed.all.filter { $0.keyName == name })
         case (.reseal(_, let former, let sealed), let key?):
             if key.sealedSecret == former { updateKeys[name]?.sealedSecret = sealed }

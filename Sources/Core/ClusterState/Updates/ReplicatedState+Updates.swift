@@ -27,7 +27,8 @@ extension ReplicatedState {
         var wanted = former
         for step in update.steps { Self.carryOut(step, in: &wanted[step.key.owner, default: [:]]) }
         let changes = names.flatMap { name in
-            let (old, new) = (former[name] ?? [:], wanted[name] ?? [:])
+            let old = former[name] ?? [:]
+            let new = wanted[name] ?? [:]
             return Set(old.keys).union(new.keys).sorted().filter { old[$0] != new[$0] }.map {
                 SetChange(key: RecordSetKey(owner: name, type: $0), old: old[$0], new: new[$0])
             }
@@ -136,7 +137,8 @@ extension ReplicatedState {
     /// RFC 2136 section 3.4.2: a CNAME beside other records is ignored, and they beside it. The
     /// latest TTL is that of the whole set.
     private static func carryOut(_ step: ZoneUpdate.Step, in sets: inout [RecordType: RecordSet]) {
-        let (owner, type) = (step.key.owner, step.key.type)
+        let owner = step.key.owner
+        let type = step.key.type
         switch step.kind {
         case .add:
             guard !sets.keys.contains(where: { $0 != type && $0.clashes(with: type) }) else {

@@ -161,7 +161,8 @@ package struct GuestInterface: Hashable, Sendable {
 
     /// Puts the NIC, as it was configured, in the VLAN that its frames are in.
     package mutating func place(in found: VLANID?) {
-        (inheritsVLAN, vlan) = (vlan == nil && found != nil, found)
+        inheritsVLAN = vlan == nil && found != nil
+        vlan = found
     }
 
     /// The VLAN tag in its configuration; `nil` for none.

@@ -15,7 +15,8 @@ extension GuestReport {
     /// The report without the fields of level 5.
     package var atLevelFour: GuestReport {
         var report = self
-        (report.guest.isBooting, report.guest.stoppedAtSeconds) = (false, nil)
+        report.guest.isBooting = false
+        report.guest.stoppedAtSeconds = nil
         for index in report.guest.interfaces.indices {
             report.guest.interfaces[index].dropLevelFive()
         }
@@ -62,22 +63,29 @@ extension Guest {
 
 extension GuestInterface {
     fileprivate mutating func dropLevelSix() {
-        (usesDHCP, addressesBeforeMove) = (false, [])
+        usesDHCP = false
+        addressesBeforeMove = []
         ended.removeAll(where: \.cause.isOfLevelSix)
         for index in addresses.indices { addresses[index].outlivesPrefix = false }
     }
 
     fileprivate mutating func dropLevelFive() {
-        (leases, ended, silent, lacksDHCPAnswer, inheritsVLAN) = ([], [], [], false, false)
+        leases = []
+        ended = []
+        silent = []
+        lacksDHCPAnswer = false
+        inheritsVLAN = false
         for index in addresses.indices { addresses[index].isListedLast = false }
     }
 
     fileprivate mutating func dropLevelFour() {
-        (question, doubt) = (nil, nil)
+        question = nil
+        doubt = nil
         heard.removeAll { $0.tag != nil || $0.otherMAC != nil }
         for index in heard.indices { heard[index].evidence = min(heard[index].evidence, .lease) }
         for index in addresses.indices {
-            (addresses[index].isAlsoConfigured, addresses[index].isGivenUp) = (false, false)
+            addresses[index].isAlsoConfigured = false
+            addresses[index].isGivenUp = false
         }
     }
 

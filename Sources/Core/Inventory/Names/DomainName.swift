@@ -142,7 +142,8 @@ extension DomainName: Comparable {
             } else if leftEnd - leftStart != rightEnd - rightStart {
                 isLess = leftOffset == leftEnd
             }
-            (leftStart, rightStart) = (leftEnd, rightEnd)
+            leftStart = leftEnd
+            rightStart = rightEnd
         }
         return isLess
     }
@@ -235,7 +236,8 @@ private enum DomainNameText {
     }
 
     private static func write(_ octet: UInt8, to text: inout [UInt8]) {
-        let (backslash, zero) = (UInt8(ascii: "\\"), UInt8(ascii: "0"))
+        let backslash = UInt8(ascii: "\\")
+        let zero = UInt8(ascii: "0")
         switch octet {
         case UInt8(ascii: "."), backslash, UInt8(ascii: "\""), UInt8(ascii: ";"),
             UInt8(ascii: "("), UInt8(ascii: ")"), UInt8(ascii: "@"), UInt8(ascii: "$"):

@@ -10,7 +10,8 @@ struct InheritedDomains {
     private var named: [String: [(found: GuestAddress, domain: DomainName)]] = [:]
 
     init(of guest: Guest, by rules: DerivationRules) {
-        (self.guest, self.rules) = (guest, rules)
+        self.guest = guest
+        self.rules = rules
     }
 
     /// Records that an IPv4 address has a name in a domain.
@@ -30,7 +31,8 @@ struct InheritedDomains {
         guard rules.endsAddresses, verdict.found.origin != .assigned,
             let nic = guest.interfaces.first(where: { $0.key == verdict.interface })
         else { return named.first?.domain }
-        let (device, seen) = (verdict.found.device, nic.sightings(32).filter { !$0.device.isEmpty })
+        let device = verdict.found.device
+        let seen = nic.sightings(32).filter { !$0.device.isEmpty }
         let own = seen.filter { $0.device.prefix { $0 != ":" } == device }
         return named.first { found, _ in
             let address = found.address.address

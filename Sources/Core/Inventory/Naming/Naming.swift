@@ -175,7 +175,8 @@ extension Naming {
     {
         let interface = guest.interfaces.first { $0.key == verdict.interface }
         let address = verdict.found.address.address
-        let (isRunning, isHeard) = (guest.runState == .running, verdict.found.origin == .heard)
+        let isRunning = guest.runState == .running
+        let isHeard = verdict.found.origin == .heard
         return Publication.Evidence(
             mac: interface?.mac, isRunning: isRunning,
             isConfigured: configured[verdict.interface]?.contains(address) ?? false,

@@ -91,7 +91,8 @@ extension Array {
     /// The index of the first element that does not meet a condition, by binary search. All
     /// elements before it must meet the condition, and none after it.
     package func partitionPoint(_ holds: (Element) -> Bool) -> Int {
-        var (low, high) = (0, count)
+        var low = 0
+        var high = count
         while low < high {
             let middle = (low + high) / 2
             if holds(self[middle]) { low = middle + 1 } else { high = middle }

@@ -66,7 +66,8 @@ private struct PrefixTree {
 
     init(_ spans: [Span]) {
         for (position, span) in spans.enumerated() {
-            let (first, last) = (span.numbers.lowerBound, span.numbers.upperBound)
+            let first = span.numbers.lowerBound
+            let last = span.numbers.upperBound
             spaces[span.space, default: []].append(
                 Node(first: first, last: last, position: position))
         }
@@ -85,7 +86,8 @@ private struct PrefixTree {
 
     func positions(overlapping span: Span) -> [Int] {
         guard let nodes = spaces[span.space] else { return [] }
-        let (first, last) = (span.numbers.lowerBound, span.numbers.upperBound)
+        let first = span.numbers.lowerBound
+        let last = span.numbers.upperBound
         let start = nodes.partitionPoint { $0.first < first }
         var found = nodes[start...].prefix { $0.first <= last }.map(\.position)
         // Prefixes nest, so an earlier one that reaches this far contains all nodes in between.

@@ -57,11 +57,13 @@ package struct MailPolicy: Sendable {
             // A guest that joins an older notice has its own five minutes.
             let begin = problem.sinceSeconds.flatMap { $0 >= now ? $0 : nil } ?? time
             for key in keys {
-                (since[key], lastSeen[key]) = (min(former[key] ?? begin, time), time)
+                since[key] = min(former[key] ?? begin, time)
+                lastSeen[key] = time
             }
         }
         roleSince = role == self.role ? min(roleSince, time) : time
-        (self.role, now) = (role, time)
+        self.role = role
+        now = time
     }
 
     /// What is due at the time of the last observation.

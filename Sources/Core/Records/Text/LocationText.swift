@@ -77,8 +77,12 @@ enum LocationText {
 
     /// Centimetres as one digit and a power of ten.
     private static func power(_ centimetres: Int64) -> UInt8 {
-        var (digit, exponent) = (centimetres, UInt8(0))
-        while digit >= 10 { (digit, exponent) = (digit / 10, exponent + 1) }
+        var digit = centimetres
+        var exponent = UInt8(0)
+        while digit >= 10 {
+            digit = digit / 10
+            exponent = exponent + 1
+        }
         return UInt8(digit) << 4 | exponent
     }
 
@@ -112,7 +116,8 @@ enum LocationText {
     }
 
     private static func size(_ octet: UInt8) -> String? {
-        let (digit, exponent) = (Int64(octet >> 4), octet & 15)
+        let digit = Int64(octet >> 4)
+        let exponent = octet & 15
         guard digit < 10, exponent < 10, digit > 0 || exponent == 0 else { return nil }
         return fraction((0..<exponent).reduce(digit) { size, _ in 10 * size }, places: 2) + "m"
     }

@@ -176,7 +176,8 @@ struct ServiceParameters {
         while !rest.isEmpty {
             guard rest.count >= 4 else { return nil }
             let head = numbers(Array(rest.prefix(4)))
-            let (key, count) = (head[0], Int(head[1]))
+            let key = head[0]
+            let count = Int(head[1])
             let value = Array(rest.dropFirst(4).prefix(count))
             guard Int(key) > last, key != invalidKey, value.count == count,
                 isValid(value, key: key)

@@ -16,7 +16,8 @@ struct EvidentChanges: Sendable {
     mutating func note(from former: [StampedClaim], to present: [StampedClaim]) {
         guard !former.isEmpty else { return }
         let all = former + present
-        let (before, after) = (Set(former.map(\.claim.name)), Set(present.map(\.claim.name)))
+        let before = Set(former.map(\.claim.name))
+        let after = Set(present.map(\.claim.name))
         let isDestroyed = all.contains { $0.presence == .gone }
         guard isDestroyed || present.contains(where: \.claim.isHost) else { return }
         let changed = isDestroyed ? before.union(after) : before.symmetricDifference(after)

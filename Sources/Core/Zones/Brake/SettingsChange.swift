@@ -43,7 +43,8 @@ extension ZoneSet {
     func excused(by change: SettingsChange, since before: [DomainName: Zone]) -> Set<RecordSetKey> {
         let effects = effects(since: before)
         let moves = effects.filter(\.completesMove)
-        let (names, addresses) = (Set(moves.map(\.key.owner)), Set(moves.flatMap(\.gained)))
+        let names = Set(moves.map(\.key.owner))
+        let addresses = Set(moves.flatMap(\.gained))
         let excused = effects.filter { effect in
             if change == .approved, effect.before != effect.after { return true }
             let isOfMoved = names.contains(effect.published?.hostName ?? effect.key.owner)

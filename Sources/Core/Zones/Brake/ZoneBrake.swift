@@ -146,7 +146,11 @@ package struct ZoneBrake: Hashable, Sendable {
         defer {
             held.removeAll()
             countedByGuest.removeAll()
-            (counted, removals, reason, sinceSeconds, recoveryEndSeconds) = (0, 0, nil, 0, nil)
+            counted = 0
+            removals = 0
+            reason = nil
+            sinceSeconds = 0
+            recoveryEndSeconds = nil
         }
         return Array(held.values)
     }

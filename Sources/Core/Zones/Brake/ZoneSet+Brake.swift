@@ -138,7 +138,8 @@ extension ZoneSet {
         to brake: ZoneBrake, of apex: DomainName, resultingIn count: Int, atSeconds seconds: UInt64
     ) -> Brake.Reason? {
         guard brake.counted > 0 else { return nil }
-        let (recent, held) = (brake.window.count(atSeconds: seconds), brake.countedByGuest.count)
+        let recent = brake.window.count(atSeconds: seconds)
+        let held = brake.countedByGuest.count
         let (asked, entries) =
             rules.brakesGuests
             ? (brake.guestCount, guestCount(apex, with: brake))

@@ -65,15 +65,20 @@ struct NameClaimant: Hashable, Sendable {
         switch claim.claim {
         case .host(_, let own, _, let evidence):
             if address.map({ own.address < $0 }) ?? true {
-                (address, hasUplink) = (own.address, evidence.hasUplink)
+                address = own.address
+                hasUplink = evidence.hasUplink
             }
             isHost = true
             isPluggedIn = isPluggedIn || evidence.isPluggedIn
             origin = evidence.nameOrigin
             let yields = evidence.nameOrigin == .derived || evidence.nameOrigin == .reported
             isModest = isModest && (yields || evidence.isWeak)
-        case .service: (isService, isModest) = (true, false)
-        case .alias(_, let target): (self.target, isModest) = (target, false)
+        case .service:
+            isService = true
+            isModest = false
+        case .alias(_, let target):
+            self.target = target
+            isModest = false
         }
     }
 

@@ -24,7 +24,8 @@ extension ZoneSet {
     func joins(_ set: KeyedSet, _ earlier: [KeyedSet]) -> Bool {
         let key = set.records.key
         guard rules.sharesChallenges, key.type == .txt else { return false }
-        let (own, others) = (statics.sets[key], earlier.filter { $0.records.key == key })
+        let own = statics.sets[key]
+        let others = earlier.filter { $0.records.key == key }
         let octets = (others + [set]).reduce(own?.answerOctets ?? 0) {
             $0 + $1.records.answerOctets
         }

@@ -23,7 +23,8 @@ extension ZoneSet {
         guard var set = provisioned.keyed[key].first(where: { $0.keyName == keyName }) else {
             return
         }
-        (set.writtenSeconds, set.isImported) = (now, false)
+        set.writtenSeconds = now
+        set.isImported = false
         provisioned.keyed.replace(key, of: keyName, with: set)
     }
 

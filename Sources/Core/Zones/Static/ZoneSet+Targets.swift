@@ -37,7 +37,8 @@ extension ZoneSet {
 
     /// The addresses that a name resolves to; `nil` if other servers answer for it.
     package func addresses(behind name: DomainName) -> [IPAddress]? {
-        let (audit, end) = (ZoneAudit([:], in: self), chain(from: name).last ?? name)
+        let audit = ZoneAudit([:], in: self)
+        let end = chain(from: name).last ?? name
         guard holds(end), division(above: end) == nil, !audit.isDelegation(end) else { return nil }
         let owner = audit.answering(for: end)
         return [RecordType.a, .aaaa].flatMap {

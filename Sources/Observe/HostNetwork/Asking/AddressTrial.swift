@@ -94,7 +94,9 @@ struct AddressTrial: Sendable {
 
     mutating func hear(_ address: IPAddress, _ hearing: Hearing) {
         guard address == contest.old else { return }
-        (oldSign, suspicion, isDecided) = (hearing, nil, false)
+        oldSign = hearing
+        suspicion = nil
+        isDecided = false
     }
 
     /// Returns whether the reply answers a request of ours.
@@ -182,7 +184,9 @@ struct AddressTrial: Sendable {
         let question = AddressQuestion(
             old: contest.old, new: new, answer: answer, seconds: sign.moment.seconds)
         guard answer == .new else { return (question, []) }
-        (isDecided, suspicion, repeated) = (true, nil, [])
+        isDecided = true
+        suspicion = nil
+        repeated = []
         let outdated = ([contest.old].compactMap(\.self) + contest.rivals).filter { address in
             !asked.didAnswerLast(address) && heard[address]?.isFromOtherMAC != true
                 && heard[address]?.moment.instant ?? asked.start <= asked.start

@@ -36,7 +36,11 @@ struct Inquiry: Sendable {
         for targets: [IPAddress], in networks: [CIDR], tag: VLANID?, pace: Pace = .thorough,
         at now: ContinuousClock.Instant
     ) {
-        (self.targets, self.tag, self.pace, start, nextStep) = (targets, tag, pace, now, now)
+        self.targets = targets
+        self.tag = tag
+        self.pace = pace
+        start = now
+        nextStep = now
         self.networks = networks.filter { network in
             (8...30).contains(network.prefixLength) && !targets.contains(network.network)
         }

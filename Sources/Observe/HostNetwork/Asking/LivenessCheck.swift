@@ -17,7 +17,8 @@ struct LivenessCheck: Sendable {
     private(set) var nextStep: ContinuousClock.Instant?
 
     init(_ order: AddressCheck, lastSign: ContinuousClock.Instant?) {
-        (self.order, self.lastSign) = (order, lastSign)
+        self.order = order
+        self.lastSign = lastSign
     }
 
     /// A new lease of another address waits for the answer.
@@ -31,7 +32,10 @@ struct LivenessCheck: Sendable {
 
     mutating func hear(at now: ContinuousClock.Instant) {
         guard !holdsLease else { return }
-        (lastSign, inquiry, nextAttempt, pause) = (now, nil, nil, GrowingPause())
+        lastSign = now
+        inquiry = nil
+        nextAttempt = nil
+        pause = GrowingPause()
         if progress != nil { progress = .answered }
     }
 
@@ -61,9 +65,11 @@ struct LivenessCheck: Sendable {
         if let asked = inquiry, asked.isOver {
             inquiry = nil
             if asked.pace == .thorough {
-                (progress, nextAttempt) = (.silent, now + pause.next())
+                progress = .silent
+                nextAttempt = now + pause.next()
             } else if asked.didAnswerLast(order.address), !asked.isProxy {
-                (progress, lastSign) = (.answered, now)
+                progress = .answered
+                lastSign = now
             }
         }
         nextStep = inquiry?.nextStep ?? due(since: start)

@@ -35,7 +35,8 @@ struct NeighbourCheck: Sendable {
     private var isLeaseOver = false
 
     init(_ order: AddressCheck, at now: ContinuousClock.Instant) {
-        (self.order, nextRound) = (order, now)
+        self.order = order
+        nextRound = now
     }
 
     /// The deadlines at which `advance` has something to do.
@@ -54,7 +55,12 @@ struct NeighbourCheck: Sendable {
     // MARK: Frames
 
     /// The guest has answered for the address, or has used it.
-    mutating func hear() { (isOpen, awaitsLife, misses, progress) = (false, false, 0, nil) }
+    mutating func hear() {
+        isOpen = false
+        awaitsLife = false
+        misses = 0
+        progress = nil
+    }
 
     /// The guest has sent something. A broadcast may come from a system that has just booted.
     mutating func noteLife(isBroadcast: Bool, at now: ContinuousClock.Instant) {
@@ -76,7 +82,10 @@ struct NeighbourCheck: Sendable {
     }
 
     /// The server has taken the lease back, or the guest has declined it.
-    mutating func endLease() { (isOpen, progress) = (false, .leaseRunOut) }
+    mutating func endLease() {
+        isOpen = false
+        progress = .leaseRunOut
+    }
 
     // MARK: Time
 
@@ -99,7 +108,10 @@ struct NeighbourCheck: Sendable {
             conclude(isAlive: isNearQuestion(lastLife), at: now)
         }
         guard !isOpen, now >= nextRound else { return false }
-        (askedAt, isOpen, awaitsLife, nextRound) = (now, true, false, now + pause.next())
+        askedAt = now
+        isOpen = true
+        awaitsLife = false
+        nextRound = now + pause.next()
         return true
     }
 

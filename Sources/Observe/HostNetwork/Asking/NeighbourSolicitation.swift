@@ -19,7 +19,8 @@ package struct NeighbourSolicitation: Hashable, Sendable {
         var message: [UInt8] = [135, 0, 0, 0, 0, 0, 0, 0]
         message += target.octets + [1, 1] + own
         let checksum = 0xFFFF - Octets((ends + message)[...]).icmpSum % 0xFFFF
-        (message[2], message[3]) = (UInt8(checksum >> 8), UInt8(checksum & 0xFF))
+        message[2] = UInt8(checksum >> 8)
+        message[3] = UInt8(checksum & 0xFF)
         let header: [UInt8] = [0x86, 0xDD, 0x60, 0, 0, 0, 0, UInt8(message.count), 58, 255]
         return guest.octets + own + header + ends + message
     }

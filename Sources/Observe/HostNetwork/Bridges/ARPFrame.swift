@@ -21,7 +21,8 @@ package struct ARPFrame: Hashable, Sendable {
             let sender = frame.address(28, 4), let number = frame.number(38, 4)
         else { return nil }
         let target = IPAddress.v4(IPv4Address(bits: UInt32(truncatingIfNeeded: number)))
-        (self.sender, self.mac) = (sender, mac)
+        self.sender = sender
+        self.mac = mac
         asker = operation == 2 && target != sender ? target : nil
     }
 }

@@ -31,7 +31,8 @@ final class BridgeListeners {
         at now: ContinuousClock.Instant
     ) -> Bool {
         guard now >= nextRead || orders.bridges != names else { return false }
-        (nextRead, names) = (now + Self.interval, orders.bridges)
+        nextRead = now + Self.interval
+        names = orders.bridges
         let bridges = names.compactMap { table[$0] }.filter { $0.owner == nil }
         // Open vSwitch hands the host's frames to internal ports, and the bridge's own may be down.
         open(bridges + bridges.flatMap(table.exits).filter { $0.kind == .port && $0.owner == nil })
@@ -122,7 +123,8 @@ final class ARPSocket {
         let descriptor = pipam_arp_open(link)
         guard descriptor != -ENODEV else { return nil }
         guard descriptor >= 0 else { throw .failed("packet socket", descriptor) }
-        (self.link, self.descriptor) = (link, descriptor)
+        self.link = link
+        self.descriptor = descriptor
     }
 
     deinit { close(descriptor) }

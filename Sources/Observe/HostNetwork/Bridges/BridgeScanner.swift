@@ -36,12 +36,14 @@ final class BridgeScanner {
         -> Bool
     {
         guard let order else {
-            (running, nextTurn) = (nil, nil)
+            running = nil
+            nextTurn = nil
             return false
         }
         do throws(HostNetworkError) {
             if order.number != last?.order.number {
-                (last, nextTurn) = ((order, now), now)
+                last = (order, now)
+                nextTurn = now
                 running = try Self.begin(order, on: host)
             }
             guard let due = nextTurn, now >= due else { return false }
@@ -52,7 +54,8 @@ final class BridgeScanner {
         } catch {
             result = ScanAnswers(number: order.number, answers: [], problem: "\(error)")
         }
-        (running, nextTurn) = (nil, nil)
+        running = nil
+        nextTurn = nil
         return true
     }
 
@@ -73,7 +76,8 @@ final class BridgeScanner {
     private func proceed(at now: ContinuousClock.Instant) throws(HostNetworkError) -> Bool {
         guard var scan = running.take() else { return false }
         defer { running = scan }
-        let (order, socket) = (scan.order, scan.socket)
+        let order = scan.order
+        let socket = scan.socket
         socket.read(upTo: Self.answerLimit) { frame, wasTagged in
             guard !wasTagged, frame.asker == order.sender,
                 order.targets.contains(where: { $0.address == frame.sender }),

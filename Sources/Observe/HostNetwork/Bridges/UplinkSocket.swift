@@ -34,7 +34,8 @@ final class UplinkSocket {
         let descriptor = pipam_uplink_open(uplink.link.index, steps, UInt16(steps.count))
         guard descriptor != -ENODEV else { return nil }
         guard descriptor >= 0 else { throw .failed("packet socket", descriptor) }
-        (vlans, self.descriptor) = (uplink.vlans, descriptor)
+        vlans = uplink.vlans
+        self.descriptor = descriptor
     }
 
     deinit { close(descriptor) }
@@ -43,7 +44,8 @@ final class UplinkSocket {
     func read(upTo limit: Int, _ apply: (ARPFrame, VLANID?) -> Void) {
         var buffer = [UInt8](repeating: 0, count: ARPFrame.octets)
         for _ in 0..<limit {
-            var (isOutgoing, tag) = (false, UInt16(0))
+            var isOutgoing = false
+            var tag = UInt16(0)
             let count = pipam_port_receive(descriptor, &buffer, buffer.count, &isOutgoing, &tag)
             guard count != -EAGAIN else { return }
             guard count > 0, let frame = ARPFrame(buffer[..<count]),

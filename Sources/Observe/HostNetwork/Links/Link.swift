@@ -71,9 +71,11 @@ struct Link: Hashable {
     init?(_ body: ArraySlice<UInt8>) {
         guard let index = body.i32(at: 4), index > 0 else { return nil }
         var name: String?
-        var (master, below): (Int32, Int32) = (0, 0)
+        var master: Int32 = 0
+        var below: Int32 = 0
         var namespaceBelow: Int32?
-        var (kind, isService) = (Kind.nic, false)
+        var kind = Kind.nic
+        var isService = false
         for (type, value) in NetlinkAttributes(body, after: Self.headerOctets) {
             switch type {
             case Int(IFLA_IFNAME): name = value.text

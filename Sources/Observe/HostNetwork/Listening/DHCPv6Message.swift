@@ -87,7 +87,8 @@ package struct DHCPv6Message: Hashable, Sendable {
 
     /// `nil` if one is truncated.
     private static func options(in octets: Octets) -> [(code: UInt64, value: Octets)]? {
-        var (rest, options) = (octets, [(code: UInt64, value: Octets)]())
+        var rest = octets
+        var options = [(code: UInt64, value: Octets)]()
         while !rest.octets.isEmpty {
             guard let code = rest.number(0, 2), let length = rest.number(2, 2).map(Int.init),
                 let value = rest.part(4, length)

@@ -42,7 +42,10 @@ final class Port {
             close(socket)
             throw .failed("epoll_ctl", status)
         }
-        (self.tap, self.vmid, self.socket, self.set) = (tap, vmid, socket, set)
+        self.tap = tap
+        self.vmid = vmid
+        self.socket = socket
+        self.set = set
         memory = PortMemory(of: tap.mac, at: now)
         nextTurn = memory.nextChange(after: now)
         budget = ReportBudget(burst: Self.burst, at: now)
@@ -59,7 +62,8 @@ final class Port {
     ) {
         if now >= second.end { second = (now + .seconds(1), 0) }
         while second.frames < Self.framesPerSecond {
-            var (isOutgoing, tag) = (false, UInt16(0))
+            var isOutgoing = false
+            var tag = UInt16(0)
             let count = pipam_port_receive(socket, &buffer, buffer.count, &isOutgoing, &tag)
             guard count != -EAGAIN else { return }
             // An error counts too: a port that is down gives one, and works once it is up.
@@ -87,7 +91,8 @@ final class Port {
         defer { link = new }
         guard link != nil, link != new else { return false }
         memory.noteMove(at: now)
-        (reported, nextTurn) = (memory.heard, now)
+        reported = memory.heard
+        nextTurn = now
         return true
     }
 

@@ -44,7 +44,8 @@ struct PortFilter {
     /// Builds the filter. With `samples` it also passes the headers of IPv4 packets that the guest
     /// originated, judged by their TTL.
     init(for mac: MACAddress, samples: Bool) {
-        let (high, low) = (UInt32(mac.bits >> 16), UInt32(mac.bits & 0xFFFF))
+        let high = UInt32(mac.bits >> 16)
+        let low = UInt32(mac.bits & 0xFFFF)
         let plain: Label = samples ? .plain : .drop
         let fromGuest: [Line] = [
             .load32(Self.direction), .equals(Self.outgoing, then: .drop),

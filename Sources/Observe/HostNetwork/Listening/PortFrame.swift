@@ -63,7 +63,8 @@ package enum PortFrame: Hashable, Sendable {
         guard packet.number(0, 6) == 0x0001_0800_0604, packet.number(8, 6) == source.bits,
             let target = packet.number(24, 4)
         else { return nil }
-        let (operation, isOwn) = (packet.number(6, 2), source == mac)
+        let operation = packet.number(6, 2)
+        let isOwn = source == mac
         if packet.number(14, 4) == 0, operation == 1 { return packet.address(24, 4).map(probe) }
         guard let sender = packet.address(14, 4) else { return nil }
         if packet.number(14, 4) == target { return isOwn ? .announcement(sender) : nil }

@@ -49,7 +49,10 @@ struct PortIPv6: Sendable {
         to now: ContinuousClock.Instant, beside ipv4: AddressCheck?, isProbing: Bool,
         list: inout HeardList
     ) -> [ARPRequest] {
-        if isProbing { (lastLife, witness) = (now, nil) }
+        if isProbing {
+            lastLife = now
+            witness = nil
+        }
         for index in checks.indices {
             let address = checks[index].order.address
             let start = max(startedAt, leases.lastMessage(about: address) ?? startedAt)

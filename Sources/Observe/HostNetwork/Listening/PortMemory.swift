@@ -38,8 +38,12 @@ package struct PortMemory: Sendable {
     private var now: ContinuousClock.Instant
 
     package init(of mac: MACAddress, at now: ContinuousClock.Instant) {
-        (list, ipv6, openedAt) = (HeardList(of: mac), PortIPv6(at: now), now)
-        (nextSample, answersEnd, self.now) = (now, now + Self.answerLength.first, now)
+        list = HeardList(of: mac)
+        ipv6 = PortIPv6(at: now)
+        openedAt = now
+        nextSample = now
+        answersEnd = now + Self.answerLength.first
+        self.now = now
     }
 
     /// The addresses learned on this port and the results of their checks, for the agent.
@@ -257,7 +261,8 @@ package struct PortMemory: Sendable {
         case .leaseRequest(let address, _, _, true):
             firmware = (address, now.instant + Self.firmwareLength)
         case .leaseRequest(let address, let transaction, let isRenewal, false):
-            (firmware, asked[tag]) = (nil, (address, transaction, isRenewal))
+            firmware = nil
+            asked[tag] = (address, transaction, isRenewal)
             leases.endSearch(in: tag)
             guard isRenewal else { return }
             let renewed = HeardAddress(
@@ -289,7 +294,8 @@ package struct PortMemory: Sendable {
 
     private mutating func sample(_ heard: HeardAddress, at now: Moment) {
         guard now.instant >= nextSample else { return }
-        (nextSample, pendingSamples) = (now.instant + Self.samplePause, max(0, pendingSamples - 1))
+        nextSample = now.instant + Self.samplePause
+        pendingSamples = max(0, pendingSamples - 1)
         let isConfirmed =
             sampled.contains(heard.address) || list.isFirm(heard.address)
             || trials[heard.tag]?.contest.old == heard.address
@@ -330,7 +336,11 @@ package struct PortMemory: Sendable {
     /// A new lease outdates all that was heard and asked in its VLAN, but what has just answered.
     private mutating func acceptLease(at now: Moment) {
         guard let (heard, isRenewal) = heldLease.take() else { return }
-        if !isRenewal { (trials[heard.tag], questions[heard.tag], sampled) = (nil, nil, []) }
+        if !isRenewal {
+            trials[heard.tag] = nil
+            questions[heard.tag] = nil
+            sampled = []
+        }
         let alive = checks.filter { $0.progress == .answered }.map(\.order.address).filter {
             $0 != heard.address
         }

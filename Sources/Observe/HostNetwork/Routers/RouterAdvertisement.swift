@@ -32,7 +32,8 @@ package struct RouterAdvertisement: Hashable, Sendable {
     /// Parses an Ethernet frame; `nil` unless every guest of the link would get and accept it (RFC
     /// 4861 section 6.1.2).
     package init?(_ octets: ArraySlice<UInt8>) {
-        let (frame, packet) = (Octets(octets), Octets(octets).from(14))
+        let frame = Octets(octets)
+        let packet = Octets(octets).from(14)
         guard frame.number(0, 6) == 0x3333_0000_0001, frame.number(12, 2) == 0x86DD,
             packet.number(0, 1).map({ $0 >> 4 }) == 6, packet.number(6, 2) == 58 << 8 | 255,
             packet.number(24, 8) == 0xFF02 << 48, packet.number(32, 8) == 1,
@@ -48,7 +49,8 @@ package struct RouterAdvertisement: Hashable, Sendable {
 
     /// `nil` if an option is empty or truncated.
     private static func prefixes(in options: Octets) -> [Prefix]? {
-        var (rest, prefixes) = (options, [Prefix]())
+        var rest = options
+        var prefixes: [Prefix] = []
         while !rest.octets.isEmpty {
             guard let length = rest.number(1, 1).map({ 8 * Int($0) }), length > 0,
                 let option = rest.part(0, length).map(Octets.init)

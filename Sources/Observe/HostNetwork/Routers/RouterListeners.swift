@@ -47,7 +47,9 @@ final class RouterListeners {
         if isOutdated || isWanted != wasWanted || problem != nil {
             open(isWanted ? host.routerPlaces(mayListen: vms.contains) : [])
         }
-        (nextRead, wasWanted, isOutdated) = (now + Self.interval, isWanted, false)
+        nextRead = now + Self.interval
+        wasWanted = isWanted
+        isOutdated = false
         links = Set(sockets.filter { !$0.value.isOnRouter }.keys.map(\.link))
         if !found.isEmpty { heard = found }
         return !found.isEmpty
@@ -103,13 +105,13 @@ private final class AdvertisementSocket {
 
     /// Opens the socket; `nil` if the link has gone meanwhile.
     init?(_ place: RouterListeners.Place) throws(HostNetworkError) {
-        let (open, steps) = (
-            place.isPort ? pipam_port_open : pipam_ipv6_open, PortFilter.advertisements
-        )
+        let open = place.isPort ? pipam_port_open : pipam_ipv6_open
+        let steps = PortFilter.advertisements
         let descriptor = open(place.index, steps, UInt16(steps.count))
         guard descriptor != -ENODEV else { return nil }
         guard descriptor >= 0 else { throw .failed("packet socket", descriptor) }
-        (self.place, self.descriptor) = (place, descriptor)
+        self.place = place
+        self.descriptor = descriptor
     }
 
     deinit { close(descriptor) }
@@ -118,7 +120,9 @@ private final class AdvertisementSocket {
         var buffer = [UInt8](repeating: 0, count: PortFilter.frameOctets)
         var found: [RouterAdvertisement] = []
         for _ in 0..<limit {
-            var (isForGuests, wasTagged, tag) = (true, false, UInt16(0))
+            var isForGuests = true
+            var wasTagged = false
+            var tag = UInt16(0)
             let count =
                 place.isPort
                 ? pipam_port_receive(descriptor, &buffer, buffer.count, &isForGuests, &tag)

@@ -55,9 +55,12 @@ extension FrameReader {
     }
 
     private mutating func scan() throws(FrameError) -> BridgeOrders.Scan {
-        let (number, link, sender) = (try u64(), try text(), try ipv4())
+        let number = try u64()
+        let link = try text()
+        let sender = try ipv4()
         let targets = try list { reader throws(FrameError) in
-            let (address, bits) = (try reader.ipv4(), try reader.u64())
+            let address = try reader.ipv4()
+            let bits = try reader.u64()
             guard let mac = MACAddress(bits: bits) else { throw FrameError.malformed }
             return BridgeOrders.Scan.Target(address, mac: bits == 0 ? nil : mac)
         }

@@ -78,7 +78,8 @@ extension FrameReader {
     mutating func heardPort() throws(FrameError) -> HeardPort {
         var port = HeardPort(addresses: try few { reader throws(FrameError) in try reader.heard() })
         port.questions = try few { reader throws(FrameError) in
-            let (old, new) = (try reader.optionalIP(), try reader.ip())
+            let old = try reader.optionalIP()
+            let new = try reader.ip()
             guard let answer = AddressQuestion.Answer(rawValue: try reader.u8()) else {
                 throw FrameError.malformed
             }
@@ -110,7 +111,8 @@ extension FrameReader {
     }
 
     private mutating func lease() throws(FrameError) -> Lease {
-        let (address, length) = (try ip(), try u32())
+        let address = try ip()
+        let length = try u32()
         var lease = Lease(
             address, lengthSeconds: length == 0 ? nil : length, isGranted: try flag())
         lease.isReleased = try flag()
@@ -121,7 +123,8 @@ extension FrameReader {
         var check = AddressCheck(key: try text(), tag: VLANID(Int(try u32())), address: try ip())
         check.network = try few { reader throws(FrameError) in try reader.network() }.first
         check.delaySeconds = try few { reader throws(FrameError) in try reader.u32() }.first
-        (check.isOfLease, check.mayAsk) = (try flag(), try flag())
+        check.isOfLease = try flag()
+        check.mayAsk = try flag()
         guard check.address.isUsable else { throw .malformed }
         try Self.requireIPv4([check.network?.network])
         return check
@@ -146,7 +149,8 @@ extension FrameReader {
             try reader.network()
         }
         contest.seenSeconds = try u64()
-        (contest.isShared, contest.awaitsGrant) = (try flag(), try flag())
+        contest.isShared = try flag()
+        contest.awaitsGrant = try flag()
         contest.mayAsk = try flag()
         try Self.requireIPv4([contest.old] + contest.rivals + contest.networks.map(\.network))
         return contest

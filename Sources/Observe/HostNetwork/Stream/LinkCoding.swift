@@ -45,7 +45,8 @@ extension FrameReader {
 
     mutating func vlans() throws(FrameError) -> [ClosedRange<UInt16>] {
         try list { reader throws(FrameError) in
-            let (first, last) = (try reader.u16(), try reader.u16())
+            let first = try reader.u16()
+            let last = try reader.u16()
             guard first <= last else { throw FrameError.malformed }
             return first...last
         }

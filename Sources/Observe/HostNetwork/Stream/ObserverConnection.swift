@@ -87,7 +87,8 @@ package final class ObserverConnection: Sendable {
     ) throws(HostNetworkError) {
         var ends: [Int32] = [-1, -1]
         guard pipe(&ends) == 0 else { throw .failed("pipe", errno) }
-        let (waitEnd, stopEnd) = (ends[0], ends[1])
+        let waitEnd = ends[0]
+        let stopEnd = ends[1]
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
         self.stopEnd = stopEnd
         do throws(OwnThreadError) {

@@ -44,7 +44,8 @@ extension FrameReader {
     }
 
     private mutating func advertisement() throws(FrameError) -> RouterAdvertisement {
-        let (router, isDefault) = (try ip(), try flag())
+        let router = try ip()
+        let isDefault = try flag()
         let prefixes = try list { reader throws(FrameError) in
             RouterAdvertisement.Prefix(
                 try reader.network(), validSeconds: try reader.u32(),

@@ -51,8 +51,11 @@ extension FrameReader {
     }
 
     private mutating func sdnEntry() throws(FrameError) -> SDNEntry {
-        let (zone, address) = (try text(), try ip())
-        let (mac, vmid, hostName) = (try u64(), try u32(), try optionalText())
+        let zone = try text()
+        let address = try ip()
+        let mac = try u64()
+        let vmid = try u32()
+        let hostName = try optionalText()
         guard
             let entry = SDNEntry(
                 address, zone: zone, mac: MACAddress(bits: mac), vmid: vmid, hostName: hostName)

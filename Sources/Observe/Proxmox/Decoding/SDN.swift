@@ -30,7 +30,8 @@ struct SDN: Hashable {
     /// Replaces the vnets. If the answer is no list, returns false and changes nothing.
     mutating func updateVNets(_ data: JSONValue) -> Bool {
         guard let items = data.elements else { return false }
-        (vnets, hasVNets) = ([:], true)
+        vnets = [:]
+        hasVNets = true
         for item in items {
             guard let name = item["vnet"]?.text, let zone = item["zone"]?.text else { continue }
             vnets[name] = VNet(zone: zone, tag: item["tag"]?.integer)

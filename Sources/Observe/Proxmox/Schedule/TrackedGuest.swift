@@ -88,7 +88,10 @@ final class TrackedGuest {
         // A node that has been silent lists no uptime.
         if new.runState != .unknown { uptime = newUptime }
         if isStarted || isRestarted || new.runState == .stopped { observation = nil }
-        if new.runState == .stopped { (pollDue, isCrowded) = (nil, false) }
+        if new.runState == .stopped {
+            pollDue = nil
+            isCrowded = false
+        }
         if new.runState == .running, isStarted || isRestarted || hasMoved || pollDue == nil {
             pollDue = now
             pace.stir(at: now)
@@ -201,14 +204,18 @@ final class TrackedGuest {
         _ new: Observation, now: ContinuousClock.Instant, settings: ProxmoxSettings,
         stretch: Double, random: Double
     ) {
-        (observation, polledAt, isCrowded, isSettled) = (new, now, false, false)
+        observation = new
+        polledAt = now
+        isCrowded = false
+        isSettled = false
         var answer: PollPace.Answer?
         if case .interfaces(let all) = new {
             let seen = all.withoutTemporaryAddresses(isWindows: configuration?.isWindows ?? false)
             let own = configuration?.interfaces ?? []
             let origin: GuestAddress.Origin = entry.place.kind == .lxc ? .host : .agent
             let matched = AddressMatch.match(seen, to: own, origin: origin)
-            (observation, isCrowded) = (.interfaces(seen), matched.isCrowded)
+            observation = .interfaces(seen)
+            isCrowded = matched.isCrowded
             isSettled =
                 own.allSatisfy { $0.mac == nil } || AddressMatch.isSettled(matched.interfaces)
             answer = PollPace.Answer(matched.interfaces, isSettled: isSettled)

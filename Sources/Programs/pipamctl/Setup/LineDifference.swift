@@ -7,7 +7,8 @@ enum LineDifference {
 
     /// Each line begins with "+", "-" or a blank.
     static func text(from old: String, to new: String) -> String {
-        let (before, after) = (lines(old), lines(new))
+        let before = lines(old)
+        let after = lines(new)
         let difference = after.difference(from: before)
         var removed: Set<Int> = []
         var inserted: Set<Int> = []
@@ -18,7 +19,8 @@ enum LineDifference {
             }
         }
         var marked: [(mark: Character, line: Substring)] = []
-        var (left, right) = (0, 0)
+        var left = 0
+        var right = 0
         while left < before.count || right < after.count {
             if removed.contains(left) {
                 marked.append(("-", before[left]))
@@ -28,7 +30,8 @@ enum LineDifference {
                 right += 1
             } else {
                 marked.append((" ", before[left]))
-                (left, right) = (left + 1, right + 1)
+                left = left + 1
+                right = right + 1
             }
         }
         return hunks(marked)
@@ -36,7 +39,8 @@ enum LineDifference {
 
     private static func hunks(_ lines: [(mark: Character, line: Substring)]) -> String {
         let changed = lines.indices.filter { lines[$0].mark != " " }
-        var (text, last) = ("", -1)
+        var text = ""
+        var last = -1
         for index in lines.indices
         where changed.contains(where: { abs($0 - index) <= context }) {
             if last >= 0, index > last + 1 { text += "  ...\n" }

@@ -32,7 +32,8 @@ struct NameCheck {
     /// Repeats the check until a name is answered, or waiting longer is of no use.
     func run() async -> Outcome {
         let start = ContinuousClock.now
-        var (obstacles, since) = ([String](), start)
+        var obstacles: [String] = []
+        var since = start
         while true {
             let outcome = await check()
             guard case .obstructed(let lines) = outcome else {
@@ -41,7 +42,10 @@ struct NameCheck {
                 try? await Task.sleep(for: Self.interval)
                 continue
             }
-            if lines != obstacles { (obstacles, since) = (lines, .now) }
+            if lines != obstacles {
+                obstacles = lines
+                since = .now
+            }
             let isLasting = .now - since >= Self.errorTimeout
             if isLasting || .now - start >= timeout { return outcome }
             // Cancelled only when the program ends.

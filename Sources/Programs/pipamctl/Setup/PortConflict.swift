@@ -26,7 +26,8 @@ struct PortConflict {
         guard let place = places.first(where: { $0.port == 53 && Self.holder(of: $0) != nil }),
             let holder = Self.holder(of: place)
         else { return nil }
-        (self.place, self.holder) = (place, holder)
+        self.place = place
+        self.holder = holder
         let known = Self.recipes[holder.prefix { $0 != " " }]
         let isDebian12 = host.words(in: "/etc/debian_version").first?[0].hasPrefix("12") == true
         recipe = known == "powerdns" && isDebian12 ? "powerdns-4" : known

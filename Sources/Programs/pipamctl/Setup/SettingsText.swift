@@ -128,7 +128,8 @@ struct SettingsText {
     private mutating func scan() throws(ControlError) {
         var scanner = SettingsScanner(octets, path: path)
         try scanner.scan()
-        (values, tables) = (scanner.values, scanner.tables)
+        values = scanner.values
+        tables = scanner.tables
     }
 }
 
@@ -205,7 +206,9 @@ struct SettingsScanner {
 
     /// Reads any value, and returns the texts in it.
     private mutating func value() throws(ControlError) -> [String] {
-        var (texts, depth, end) = ([String](), 0, offset)
+        var texts: [String] = []
+        var depth = 0
+        var end = offset
         while let octet = peek {
             switch octet {
             case UInt8(ascii: "\""), UInt8(ascii: "'"): texts.append(try text())
@@ -214,8 +217,12 @@ struct SettingsScanner {
                 UInt8(ascii: "\n") where depth == 0:
                 offset = end
                 return texts
-            case UInt8(ascii: "["), UInt8(ascii: "{"): (depth, offset) = (depth + 1, offset + 1)
-            case UInt8(ascii: "]"), UInt8(ascii: "}"): (depth, offset) = (depth - 1, offset + 1)
+            case UInt8(ascii: "["), UInt8(ascii: "{"):
+                depth = depth + 1
+                offset = offset + 1
+            case UInt8(ascii: "]"), UInt8(ascii: "}"):
+                depth = depth - 1
+                offset = offset + 1
             default: offset += 1
             }
             if octet > UInt8(ascii: " ") { end = offset }

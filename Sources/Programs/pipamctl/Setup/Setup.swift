@@ -258,9 +258,11 @@ struct Setup: AsyncParsableCommand {
             return place
         }
         given.readsAgents = guestAgents
-        (given.listensToGuests, given.servesPage) = (listenToGuests, web)
+        given.listensToGuests = listenToGuests
+        given.servesPage = web
         given.showsProxmoxCertificate = proxmoxCertificate
-        (given.resolver, given.sendsMail) = (resolver, notify)
+        given.resolver = resolver
+        given.sendsMail = notify
         return given
     }
 

@@ -42,7 +42,8 @@ struct SetupHost {
             decoding: name.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
         guard access(folder, F_OK) == 0 else {
             self.name = own.split(separator: ".").first.map(String.init) ?? own
-            (clusterName, isProxmox) = (self.name, false)
+            clusterName = self.name
+            isProxmox = false
             return
         }
         guard let octets = try SettingsFile.read("\(folder)/.members"),
@@ -58,7 +59,8 @@ struct SetupHost {
                 remedy: "start its other hosts, and see pvecm status")
         }
         self.name = members.nodename
-        (clusterName, isProxmox) = (members.cluster?.name ?? members.nodename, true)
+        clusterName = members.cluster?.name ?? members.nodename
+        isProxmox = true
         otherNodes = (members.nodelist ?? [:]).keys.filter { $0 != members.nodename }.sorted()
     }
 

@@ -60,7 +60,8 @@ struct Failures: Sendable {
         case .refused(TSIGError.badSignature.rawValue):
             reason = "has another secret for the key \(name)"
         case .tooLate, .refused(TSIGError.badTime.rawValue):
-            (kind, reason) = (.transient, "has a clock that differs by more than five minutes")
+            kind = .transient
+            reason = "has a clock that differs by more than five minutes"
             remedy = "set the clocks of both, by NTP"
         case .refused(let error):
             reason = "refuses the signature with error \(error)"

@@ -10,7 +10,8 @@ final class DnstapService: Sendable {
     private let stopMark: StopMark
 
     init(_ hub: DnstapHub, answers: AnswerSettings) throws(NameserverError) {
-        let (wakeup, stopMark) = (try DnstapWakeup(), StopMark())
+        let wakeup = try DnstapWakeup()
+        let stopMark = StopMark()
         let encoder = DnstapEncoder(hub.settings, answers: answers)
         do {
             thread = try OwnThread("pipam-dnstap") {
@@ -19,7 +20,9 @@ final class DnstapService: Sendable {
         } catch {
             throw .workerFailed(reason: "no thread for dnstap: \(error.reason)")
         }
-        (self.hub, self.wakeup, self.stopMark) = (hub, wakeup, stopMark)
+        self.hub = hub
+        self.wakeup = wakeup
+        self.stopMark = stopMark
     }
 
     /// Sends what is in the buffers, ends the stream and then the thread. It takes two seconds at

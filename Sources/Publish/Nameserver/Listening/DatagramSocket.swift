@@ -95,7 +95,8 @@ struct DatagramBatch: ~Copyable {
 
     /// Where a later answer to a message has to go.
     func returnPath(_ index: UInt32) -> ReturnPath {
-        var (peer, local): (UnsafePointer<UInt8>?, UnsafePointer<UInt8>?) = (nil, nil)
+        var peer: UnsafePointer<UInt8>?
+        var local: UnsafePointer<UInt8>?
         let peerOctets = pipam_datagrams_peer_address(batch, index, &peer)
         let localOctets = pipam_datagrams_local_address(batch, index, &local)
         // In a `sockaddr_in6`, the scope follows the address.

@@ -38,8 +38,12 @@ package final class Listeners {
         settings: NameserverSettings, store: ZoneStore, streams: StreamService,
         counters: [AnswerCounters], admission: TransferAdmission, dnstap: DnstapService?
     ) {
-        (self.settings, self.store, self.streams) = (settings, store, streams)
-        (self.counters, self.admission, self.dnstap) = (counters, admission, dnstap)
+        self.settings = settings
+        self.store = store
+        self.streams = streams
+        self.counters = counters
+        self.admission = admission
+        self.dnstap = dnstap
         places =
             settings.endpoints.map { Place(endpoint: $0, isTLS: false) }
             + (settings.tls?.endpoints ?? []).map { Place(endpoint: $0, isTLS: true) }
@@ -97,7 +101,8 @@ package final class Listeners {
     func close() async {
         notifier?.service.stop()
         for service in datagrams { service.stop() }
-        (notifier, datagrams) = (nil, [])
+        notifier = nil
+        datagrams = []
         await streams.stop()
     }
 

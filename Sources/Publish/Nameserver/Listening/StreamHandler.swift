@@ -50,7 +50,8 @@ final class StreamHandler: ChannelInboundHandler {
 
     func channelActive(context: ChannelHandlerContext) {
         lastQuery = .now()
-        let (remote, local) = (context.channel.remoteAddress, context.channel.localAddress)
+        let remote = context.channel.remoteAddress
+        let local = context.channel.localAddress
         client.address = ClientAddress(remote) ?? .unspecified
         client.port = UInt16(clamping: remote?.port ?? 0)
         client.server = ClientAddress(local) ?? .unspecified
@@ -169,7 +170,8 @@ final class StreamHandler: ChannelInboundHandler {
     private func wait(for update: UpdateQueue.Admitted, _ context: ChannelHandlerContext) {
         isUpdating = true
         let link = UpdateLink(context.eventLoop) { [self] answer in
-            (isUpdating, lastQuery) = (false, .now())
+            isUpdating = false
+            lastQuery = .now()
             let framed = StreamResponder.framed(answer, context.channel.allocator)
             context.write(wrapOutboundOut(framed), promise: nil)
             answerPending(context)

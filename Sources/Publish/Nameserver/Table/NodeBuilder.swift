@@ -66,7 +66,8 @@ struct NodeBuilder {
     /// Pads the node, and writes its size, its flags and how many sets it has.
     mutating func finish() {
         while node.count % TableView.unitOctets != 0 { node.append(0) }
-        let (flags, setCount) = (flags.rawValue, setCount)
+        let flags = flags.rawValue
+        let setCount = setCount
         node.withUnsafeMutableBytes { octets in
             octets.storeBytes(of: UInt32(octets.count), as: UInt32.self)
             octets.storeBytes(of: flags, toByteOffset: 8, as: UInt8.self)

@@ -39,7 +39,8 @@ struct JournalWalk {
 
     private func content(of part: Int) -> (octets: [UInt8], range: Range<Int>) {
         guard part > 0, part <= 4 * steps.count else { return authority(behind: steps.count) }
-        let (step, kind) = ((part - 1) / 4, (part - 1) % 4)
+        let step = (part - 1) / 4
+        let kind = (part - 1) % 4
         let octets = steps[step].octets
         switch kind {
         case 0: return authority(behind: step)

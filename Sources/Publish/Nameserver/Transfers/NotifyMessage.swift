@@ -45,10 +45,12 @@ enum NotifyMessage {
             switch QueryReader.read(bare.span, name: &name) {
             case .query(let query) where query.type == TypeNumber.soa:
                 guard let zone = DomainName(wire: room.prefix(query.nameOctets)) else { return nil }
-                (apex, understood) = (zone, query)
+                apex = zone
+                understood = query
             case .reject(let query, _) where header.questionCount == 0 && code != 0,
                 .cookieRequest(let query) where code != 0:
-                (apex, understood) = (nil, query)
+                apex = nil
+                understood = query
             case .drop, .reject, .cookieRequest, .query:
                 return nil
             }

@@ -293,7 +293,8 @@ private final class NotifyCore {
     }
 
     private func record(_ refusal: NotifyRefusal, to sent: Sent, id: UInt16) {
-        let (apex, secondary) = (sent.apex, sent.secondary)
+        let apex = sent.apex
+        let secondary = sent.secondary
         let isTaken =
             refusal.isFinal
             ? schedule.acknowledge(apex, secondary: secondary, id: id)

@@ -75,7 +75,10 @@ struct ZoneWalk {
         }
         place = nil
         index += 1
-        if index == zone.index[piece].count { (piece, index) = (piece + 1, 0) }
+        if index == zone.index[piece].count {
+            piece = piece + 1
+            index = 0
+        }
         return true
     }
 

@@ -19,9 +19,12 @@ struct ReturnPath: Sendable {
         var part = iovec(iov_base: octets.baseAddress, iov_len: octets.count)
         withUnsafeMutablePointer(to: &part) { part in
             var header = msghdr()
-            (header.msg_name, header.msg_namelen) = (name.baseAddress, socklen_t(name.count))
-            (header.msg_iov, header.msg_iovlen) = (part, 1)
-            (header.msg_control, header.msg_controllen) = (control.baseAddress, control.count)
+            header.msg_name = name.baseAddress
+            header.msg_namelen = socklen_t(name.count)
+            header.msg_iov = part
+            header.msg_iovlen = 1
+            header.msg_control = control.baseAddress
+            header.msg_controllen = control.count
             _ = sendmsg(socket, &header, Int32(MSG_DONTWAIT) | Int32(MSG_NOSIGNAL))
         }
     }

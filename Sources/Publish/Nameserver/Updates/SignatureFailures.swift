@@ -36,7 +36,8 @@ package final class SignatureFailures: Sendable {
     func add(_ failure: SignatureFailure) {
         let room = Room(cause: failure.cause, key: failure.cause == .unknownKey ? nil : failure.key)
         let isFirst = rooms.withLock { rooms in
-            let (isFirst, kept) = (rooms.isEmpty, rooms[room] ?? [])
+            let isFirst = rooms.isEmpty
+            let kept = rooms[room] ?? []
             if kept.count < Self.roomLimit,
                 !kept.contains(where: { $0.key == failure.key && $0.sender == failure.sender })
             {

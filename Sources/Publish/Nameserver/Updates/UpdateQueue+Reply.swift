@@ -17,7 +17,8 @@ extension UpdateQueue {
         case .verified(let session):
             let bare = frame.empty(.refused, reservedOctets: session.key.answerRecordOctets)
             let answer: @Sendable (UpdateResult) -> [UInt8] = { result in
-                var (octets, signer) = (bare, session)
+                var octets = bare
+                var signer = session
                 octets[3] = octets[3] & 0xF0 | result.rawValue
                 signer.sign(&octets, atSeconds: WallClock.nowSeconds())
                 return octets
@@ -37,7 +38,8 @@ extension UpdateQueue {
         to refusal: TSIGRefusal, _ frame: ReplyFrame, from client: IPAddress?,
         _ admission: TransferAdmission
     ) -> TransferHandler.Reply {
-        let (record, now) = (refusal.record, WallClock.nowSeconds())
+        let record = refusal.record
+        let now = WallClock.nowSeconds()
         let isConfigured = admission.key(record.keyName) != nil
         let cause: SignatureFailure.Cause =
             switch refusal.error {

@@ -14,7 +14,9 @@ package final class UpdateQueue: Sendable {
         let zones: Set<DomainName>
 
         package init(name: String, key: TSIGKey, zones: Set<DomainName>) {
-            (self.name, self.key, self.zones) = (name, key, zones)
+            self.name = name
+            self.key = key
+            self.zones = zones
         }
     }
 
@@ -106,7 +108,8 @@ package final class UpdateQueue: Sendable {
 
     /// Queues an update. Its answer is passed to `send` later, on any thread.
     func put(_ update: Admitted, send: @escaping @Sendable ([UInt8]) -> Void) {
-        let (name, answer) = (update.keyName, update.answer)
+        let name = update.keyName
+        let answer = update.answer
         continuation.yield(
             Job(keyName: name, octets: update.octets, client: update.client) { [self] result in
                 accounts.withLock { $0[name]?.waiting -= 1 }

@@ -214,7 +214,8 @@ extension ZoneLineScanner {
             }
             let isNext = isOpen
             close()
-            (isQuoted, isAttached) = (true, isNext)
+            isQuoted = true
+            isAttached = isNext
         }
 
         /// Text that is not UTF-8 is mostly Latin 1, whose octets are Unicode's first 256 letters.
@@ -236,7 +237,9 @@ extension ZoneLineScanner {
             }
             text.removeAll(keepingCapacity: true)
             letters.removeAll()
-            (isOpen, isQuoted, isAttached) = (false, false, false)
+            isOpen = false
+            isQuoted = false
+            isAttached = false
         }
     }
 }

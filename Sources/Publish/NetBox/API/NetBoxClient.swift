@@ -154,7 +154,8 @@ final class NetBoxClient: Sendable {
         of model: NetBoxModel, _ fields: String, _ filter: String, _ read: (JSONValue) -> Row?
     ) async throws(ProviderError) -> [(id: Int, row: Row)] {
         var rows: [(id: Int, row: Row)] = []
-        var (count, last) = (0, 0)
+        var count = 0
+        var last = 0
         while count < Self.maximumRows {
             var query = "?limit=\(Self.pageRows)&ordering=id&fields=\(fields)"
             // Up to 4.6, NetBox computes it for each VM, though no field asks for it.

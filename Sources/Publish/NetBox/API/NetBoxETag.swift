@@ -23,7 +23,9 @@ struct NetBoxETag: Hashable, Sendable {
         else { return nil }
         let ahead = (shift[0] * 60 + shift[1]) * (offset.hasPrefix("-") ? -1 : 1)
         let minutes = numbers[3] * 60 + numbers[4] - ahead
-        var (year, month, day) = (numbers[0], numbers[1], numbers[2])
+        var year = numbers[0]
+        var month = numbers[1]
+        var day = numbers[2]
         if minutes < 0 {
             day -= 1
             if day == 0 {

@@ -237,7 +237,8 @@ package struct NetBoxAddresses: AddressServer {
     package func rows(
         of claims: [ClaimedAddress]
     ) async throws(ProviderError) -> [UInt64: [ClaimRow]] {
-        let (known, tables) = (ClaimedAddresses(claims), try await tables())
+        let known = ClaimedAddresses(claims)
+        let tables = try await tables()
         let listed = try await client.list(
             .address, fields: "\(NetBoxRow.addressFields),\(NetBoxDescription.field)",
             where: known.addresses.sorted().map { ("address", "\($0)") }
@@ -302,7 +303,8 @@ package struct NetBoxAddresses: AddressServer {
     private func inspected(
         _ number: UInt64
     ) async throws(ProviderError) -> [(row: NetBoxRow, kept: KeptAddress?)] {
-        let (rows, claims) = (try await rows(made: [number]), await lookUp([number]))
+        let rows = try await rows(made: [number])
+        let claims = await lookUp([number])
         let inspector = NetBoxInspector(client: client, settings: settings, claims: claims)
         let inspection = try await inspector.inspect(
             Set(rows.map { NetBoxObject(.address, $0.id) }))

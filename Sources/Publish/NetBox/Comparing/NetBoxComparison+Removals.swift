@@ -12,7 +12,8 @@ extension NetBoxComparison {
         let isAsked = { [self] (row: NetBoxRow) in
             isOurs(row) && row.mark.map { asked?.contains($0) ?? true } ?? false
         }
-        var (deleted, released): (Set<Int>, Set<Int>) = ([], [])
+        var deleted: Set<Int> = []
+        var released: Set<Int> = []
         let vms = index.vms.values.filter { row in
             isAsked(row) && (request.purpose != .bringIntoStep || shownGuest(of: row) == nil)
         }

@@ -40,7 +40,8 @@ extension NetBoxView {
         ) { first, _ in first }
         var heirs: [GuestMark: GuestMark] = [:]
         for mark in vms.compactMap(\.releasedMark) where waiting[mark] != nil {
-            (heirs[mark], waiting[mark]) = (mark, nil)
+            heirs[mark] = mark
+            waiting[mark] = nil
         }
         for row in vms.sorted(by: { ($0.mark == nil ? 1 : 0) < ($1.mark == nil ? 1 : 0) }) {
             guard let mark = row.mark ?? (row.origin == .created ? row.releasedMark : nil),

@@ -29,8 +29,11 @@ struct NetBoxInspector: Sendable {
             _ model: NetBoxModel, to targets: Set<NetBoxModel>, filter: String, fields: String,
             read: @escaping @Sendable (JSONValue) -> [NetBoxObject?]
         ) {
-            (self.model, self.targets, self.filter) = (model, targets, filter)
-            (self.fields, self.read) = (fields, read)
+            self.model = model
+            self.targets = targets
+            self.filter = filter
+            self.fields = fields
+            self.read = read
         }
     }
 
@@ -90,7 +93,8 @@ struct NetBoxInspector: Sendable {
     func obstacles(
         toRemoving ids: [Int], _ model: NetBoxModel
     ) async throws(ProviderError) -> [Int: String] {
-        var (interfaces, addresses): ([NetBoxRow], [NetBoxRow]) = ([], [])
+        var interfaces: [NetBoxRow] = []
+        var addresses: [NetBoxRow] = []
         if model != .address {
             // NetBox refuses a filter by an object that somebody deleted meanwhile.
             let present = try await client.list(

@@ -112,7 +112,9 @@ struct NetBoxReader: Sendable {
     func readVLANs(
         _ context: inout NetBoxContext, for own: Int?
     ) async throws(ProviderError) {
-        (context.groups, context.globalGroups, context.groupScopes) = ([], [], [:])
+        context.groups = []
+        context.globalGroups = []
+        context.groupScopes = [:]
         for value in try await client.list(.vlanGroup, fields: "id,scope_type,scope_id") {
             if let id = value["id"]?.integer {
                 context.groupScopes[id] = NetBoxContext.Scope(value)

@@ -64,7 +64,8 @@ struct NetBoxRow: Sendable {
     /// Counts the row as one with this mark, which the plan then writes.
     mutating func assume(_ mark: GuestMark) {
         guard mark != self.mark else { return }
-        (self.mark, needsMark) = (mark, true)
+        self.mark = mark
+        needsMark = true
     }
 
     /// The name under which `pipam_written` has the origin.

@@ -205,7 +205,8 @@ extension NetBoxWriter {
         var portions = stride(from: 0, to: items.count, by: size).map { start in
             Array(items[start..<min(start + size, items.count)])
         }[...]
-        let (version, touched) = (version, touched)
+        let version = version
+        let touched = touched
         let answers = await withTaskGroup(of: NetBoxRequest.Answer.self) { group in
             var answers: [NetBoxRequest.Answer] = []
             var running = 0

@@ -4,7 +4,9 @@ extension String {
     var withoutTags: String {
         guard contains("<") else { return self }
         let commentOrCode = #/!--.*?(?:-->|$)|\?.*?(?:\?>|$)/#
-        var (rest, kept, depth) = (self[...], "", 0)
+        var rest = self[...]
+        var kept = ""
+        var depth = 0
         var quote: Character?
         while let next = rest.popFirst() {
             if quote != nil {

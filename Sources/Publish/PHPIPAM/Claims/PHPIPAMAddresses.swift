@@ -174,7 +174,8 @@ package struct PHPIPAMAddresses: AddressServer {
     private func rows(
         in place: ClaimPool, _ networks: PHPIPAMNetworks
     ) async throws(ProviderError) -> [PHPIPAMRow] {
-        let (prefix, vrf) = (place.subnet, networks.vrf(of: place.routingDomain))
+        let prefix = place.subnet
+        let vrf = networks.vrf(of: place.routingDomain)
         var listing = try await reader.everything(
             networks, in: [prefix], needing: settings.sections)
         if let gap = listing.gaps.first(where: { $0.subnet.map { $0.vrf == vrf } ?? false }) {

@@ -282,7 +282,8 @@ typealias FieldValues = [PHPIPAMField: String]
 
 extension PHPIPAMComparison {
     /// phpIPAM's ids of the tags that every installation has.
-    static let (offline, used) = ("1", "2")
+    static let offline = "1"
+    static let used = "2"
     /// The length of `owner` in databases from before version 1.5, in characters.
     private static let maximumOwner = 32
 

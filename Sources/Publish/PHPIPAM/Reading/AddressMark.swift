@@ -34,7 +34,10 @@ package struct AddressMark: Hashable, Sendable {
     /// The mark of a claim's address. phpIPAM may still have to choose that, so only the cluster's
     /// state records it.
     init(claim: GuestMark, written: [String: String]) {
-        (guest, self.written, isCreated, address) = (claim, written, true, nil)
+        guest = claim
+        self.written = written
+        isCreated = true
+        address = nil
     }
 
     /// Parses a mark; `nil` if the text is not one.

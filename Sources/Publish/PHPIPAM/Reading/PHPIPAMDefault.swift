@@ -30,7 +30,8 @@ enum PHPIPAMDefault: Sendable {
 
     /// The value of the SQL string with which a text begins.
     private static func unquoted(_ sql: Substring) -> String {
-        var (rest, text) = (sql.dropFirst(), "")
+        var rest = sql.dropFirst()
+        var text = ""
         while var next = rest.popFirst(), next != "'" || rest.first == "'" {
             if next == "\\" || next == "'", let escaped = rest.popFirst() {
                 next = ["n": "\n", "r": "\r"][escaped] ?? escaped

@@ -38,7 +38,8 @@ package struct PHPIPAMRow: Hashable, Sendable {
         self.id = id
         self.subnet = subnet
         self.address = address
-        let (owner, markField) = (value["owner"]?.text ?? "", networks.markField)
+        let owner = value["owner"]?.text ?? ""
+        let markField = networks.markField
         // An app may have custom fields in an object of their own.
         let custom = markField.flatMap { value[$0]?.text ?? value["custom_fields"]?[$0]?.text }
         let inOwner = AddressMark(owner)

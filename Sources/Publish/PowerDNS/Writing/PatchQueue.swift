@@ -88,7 +88,8 @@ struct PatchQueue {
             if isFull, !current.isEmpty {
                 patches.append(Patch(groups: current))
                 current = []
-                (sets, octets) = (0, frame)
+                sets = 0
+                octets = frame
             }
             current.append(group)
             sets += group.setCount

@@ -34,7 +34,8 @@ struct NameKey: Sendable {
             }
             prefix.append(0)
         }
-        (high, low) = (UInt64(prefix.number >> 64), UInt64(truncatingIfNeeded: prefix.number))
+        high = UInt64(prefix.number >> 64)
+        low = UInt64(truncatingIfNeeded: prefix.number)
     }
 
     private struct Prefix {

@@ -92,7 +92,8 @@ extension ChunkWriter {
 
     /// Changes or removes such records. The provider's word has to do.
     private mutating func writeUnlisted(_ steps: [Step]) async throws(ProviderError) {
-        var (taken, gone): ([RecordSet], [RecordSetKey]) = ([], [])
+        var taken: [RecordSet] = []
+        var gone: [RecordSetKey] = []
         // Half of the time is left for the marks.
         let end = ContinuousClock.now + (sender.end - .now) / 2
         for step in steps where end > .now {

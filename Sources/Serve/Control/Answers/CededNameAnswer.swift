@@ -9,7 +9,9 @@ package struct CededNameAnswer: Codable, Hashable, Sendable {
     package let proposal: String
 
     package init(name: String, leadsTo: [String], proposal: String) {
-        (self.name, self.leadsTo, self.proposal) = (name, leadsTo, proposal)
+        self.name = name
+        self.leadsTo = leadsTo
+        self.proposal = proposal
     }
 
     /// Where the name leads.

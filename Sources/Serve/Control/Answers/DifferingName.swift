@@ -11,7 +11,9 @@ package struct DifferingName: Codable, Hashable, Sendable {
         package let isFirst: Bool
 
         package init(type: String, data: String, isFirst: Bool) {
-            (self.type, self.data, self.isFirst) = (type, data, isFirst)
+            self.type = type
+            self.data = data
+            self.isFirst = isFirst
         }
     }
 
@@ -26,6 +28,9 @@ package struct DifferingName: Codable, Hashable, Sendable {
     package let records: [Record]
 
     package init(name: String, listed: [String], answered: [String], records: [Record]) {
-        (self.name, self.listed, self.answered, self.records) = (name, listed, answered, records)
+        self.name = name
+        self.listed = listed
+        self.answered = answered
+        self.records = records
     }
 }

@@ -41,7 +41,10 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
         package let to: [String]
 
         package init(_ item: HistoryItem) {
-            (kind, subject, from, to) = (item.kind, item.subject, item.from, item.to)
+            kind = item.kind
+            subject = item.subject
+            from = item.from
+            to = item.to
         }
     }
 
@@ -58,7 +61,10 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
         package let request: String
 
         package init(index: UInt64?, time: UInt64, user: String, request: String) {
-            (self.index, self.time, self.user, self.request) = (index, time, user, request)
+            self.index = index
+            self.time = time
+            self.user = user
+            self.request = request
         }
     }
 

@@ -57,7 +57,8 @@ package struct SampleName: Codable, Hashable, Sendable {
     package let addresses: [String]
 
     package init(name: String, addresses: [String]) {
-        (self.name, self.addresses) = (name, addresses)
+        self.name = name
+        self.addresses = addresses
     }
 }
 

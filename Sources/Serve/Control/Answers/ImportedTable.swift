@@ -11,7 +11,9 @@ package struct ImportedTable: Codable, Hashable, Sendable {
         package let role: ColumnRole
 
         package init(id: String, title: String, role: ColumnRole) {
-            (self.id, self.title, self.role) = (id, title, role)
+            self.id = id
+            self.title = title
+            self.role = role
         }
     }
 
@@ -25,7 +27,10 @@ package struct ImportedTable: Codable, Hashable, Sendable {
     /// The longest text with which a request chooses roles, in bytes.
     package static let maximumChoiceOctets = 2_000
 
-    package init(place: String, columns: [Column]) { (self.place, self.columns) = (place, columns) }
+    package init(place: String, columns: [Column]) {
+        self.place = place
+        self.columns = columns
+    }
 }
 
 /// What the cells of a column mean to an import.

@@ -179,7 +179,9 @@ package struct NetworkOrigin: Codable, Hashable, Sendable {
     package let fields: [String]
 
     package init(kind: Kind, place: String, fields: [String]) {
-        (self.kind, self.place, self.fields) = (kind, place, fields)
+        self.kind = kind
+        self.place = place
+        self.fields = fields
     }
 }
 

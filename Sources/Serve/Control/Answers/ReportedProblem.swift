@@ -121,7 +121,9 @@ package struct ProblemListAnswer: Codable, Hashable, Sendable {
         package let subjects: [String]
 
         package init(code: String, title: String, subjects: [String]) {
-            (self.code, self.title, self.subjects) = (code, title, subjects)
+            self.code = code
+            self.title = title
+            self.subjects = subjects
         }
     }
 
@@ -133,6 +135,8 @@ package struct ProblemListAnswer: Codable, Hashable, Sendable {
     package let mutes: [MutedCode]
 
     package init(index: UInt64, problems: [ReportedProblem], mutes: [MutedCode]) {
-        (self.index, self.problems, self.mutes) = (index, problems, mutes)
+        self.index = index
+        self.problems = problems
+        self.mutes = mutes
     }
 }

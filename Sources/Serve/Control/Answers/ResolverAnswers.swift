@@ -8,7 +8,9 @@ package struct ResolverStatus: Codable, Hashable, Sendable {
     package let zones: [ResolverZone]
 
     package init(address: String, checkedAt: UInt64? = nil, zones: [ResolverZone] = []) {
-        (self.address, self.checkedAt, self.zones) = (address, checkedAt, zones)
+        self.address = address
+        self.checkedAt = checkedAt
+        self.zones = zones
     }
 }
 
@@ -31,7 +33,9 @@ package struct ResolverZone: Codable, Hashable, Sendable {
     package let message: String?
 
     package init(name: String, state: State, message: String? = nil) {
-        (self.name, self.state, self.message) = (name, state, message)
+        self.name = name
+        self.state = state
+        self.message = message
     }
 }
 
@@ -48,7 +52,9 @@ package struct RecipeListAnswer: Codable, Hashable, Sendable {
         package let text: String
 
         package init(name: String, title: String, text: String) {
-            (self.name, self.title, self.text) = (name, title, text)
+            self.name = name
+            self.title = title
+            self.text = text
         }
     }
 
@@ -57,7 +63,10 @@ package struct RecipeListAnswer: Codable, Hashable, Sendable {
     /// Sorted by name. They leave out the reverse zones.
     package let recipes: [Recipe]
 
-    package init(index: UInt64, recipes: [Recipe]) { (self.index, self.recipes) = (index, recipes) }
+    package init(index: UInt64, recipes: [Recipe]) {
+        self.index = index
+        self.recipes = recipes
+    }
 }
 
 /// The answer of `GET /v1/resolvers/firewall`.

@@ -57,7 +57,8 @@ package struct StatusAnswer: Codable, Hashable, Sendable {
         self.problems = problems
         self.notices = notices
         self.guests = guests
-        (self.muted, self.mutes) = (muted, mutes)
+        self.muted = muted
+        self.mutes = mutes
     }
 }
 

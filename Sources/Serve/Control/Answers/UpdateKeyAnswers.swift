@@ -28,8 +28,13 @@ package struct UpdateKeyItem: Codable, Hashable, Sendable {
         name: String, client: String, algorithm: String, zones: [String], networks: [String],
         types: [String], sets: Int
     ) {
-        (self.name, self.client, self.algorithm) = (name, client, algorithm)
-        (self.zones, self.networks, self.types, self.sets) = (zones, networks, types, sets)
+        self.name = name
+        self.client = client
+        self.algorithm = algorithm
+        self.zones = zones
+        self.networks = networks
+        self.types = types
+        self.sets = sets
     }
 }
 
@@ -40,7 +45,10 @@ package struct UpdateKeyListAnswer: Codable, Hashable, Sendable {
     /// Sorted by name.
     package let keys: [UpdateKeyItem]
 
-    package init(index: UInt64, keys: [UpdateKeyItem]) { (self.index, self.keys) = (index, keys) }
+    package init(index: UInt64, keys: [UpdateKeyItem]) {
+        self.index = index
+        self.keys = keys
+    }
 }
 
 /// The answer of `POST /v1/keys/add`, `set` and `remove`.
@@ -54,6 +62,8 @@ package struct UpdateKeyAnswer: EditResponse, Codable, Hashable {
     package var edit: EditReport?
 
     package init(key: UpdateKeyItem, secret: String? = nil, settings: String? = nil) {
-        (self.key, self.secret, self.settings) = (key, secret, settings)
+        self.key = key
+        self.secret = secret
+        self.settings = settings
     }
 }

@@ -9,7 +9,8 @@ extension ControlError {
                 remedy: "see the agent's log: journalctl -u pipam")
             return
         }
-        let (problem, remedy) = (message.error, message.remedy ?? "")
+        let problem = message.error
+        let remedy = message.remedy ?? ""
         switch status {
         case 400: self = .invalid(problem, remedy: remedy)
         case 403: self = .notPermitted(problem, remedy: remedy)

@@ -20,8 +20,10 @@ package struct ControlOperation<Request: Sendable, Answer: Sendable>: Sendable {
         _ endpoint: ControlEndpoint, defaults: Request, fields: [Field<Request>],
         upload: Upload? = nil
     ) {
-        (self.endpoint, self.defaults) = (endpoint, defaults)
-        (self.fields, self.upload) = (fields, upload)
+        self.endpoint = endpoint
+        self.defaults = defaults
+        self.fields = fields
+        self.upload = upload
     }
 
     /// The part of the HTTP request that carries a field.
@@ -45,7 +47,8 @@ package struct ControlOperation<Request: Sendable, Answer: Sendable>: Sendable {
             }
         }
         if let upload {
-            (call.body, call.bodyType) = (request[keyPath: upload.content], "text/plain")
+            call.body = request[keyPath: upload.content]
+            call.bodyType = "text/plain"
         } else if endpoint.kind == .action {
             call.body = FieldValue.object(members).json
         }

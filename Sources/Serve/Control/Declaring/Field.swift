@@ -20,13 +20,15 @@ package struct Field<Request: Sendable>: Sendable {
     package var isRequired: Bool { ifMissing != nil }
 
     init<Value>(_ name: String, _ path: Path<Value>, _ format: FieldFormat<Value>) {
-        (self.name, rule) = (name, format.rule)
+        self.name = name
+        rule = format.rule
         get = { format.encode($0[keyPath: path]) }
         set = { if let value = format.decode($1) { $0[keyPath: path] = value } }
     }
 
     init<Value>(_ name: String, _ path: Path<Value?>, _ format: FieldFormat<Value>) {
-        (self.name, rule) = (name, format.rule)
+        self.name = name
+        rule = format.rule
         get = { $0[keyPath: path].map(format.encode) }
         set = { $0[keyPath: path] = format.decode($1) }
     }

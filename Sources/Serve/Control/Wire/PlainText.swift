@@ -25,7 +25,8 @@ package enum PlainText {
 
     private static func utf8(_ octets: ArraySlice<UInt8>, isLittle: Bool) -> [UInt8] {
         let units = stride(from: octets.startIndex, to: octets.endIndex - 1, by: 2).map { place in
-            let (first, second) = (UInt16(octets[place]), UInt16(octets[place + 1]))
+            let first = UInt16(octets[place])
+            let second = UInt16(octets[place + 1])
             return isLittle ? second << 8 | first : first << 8 | second
         }
         return Array(String(decoding: units, as: UTF16.self).utf8)

@@ -35,7 +35,8 @@ package struct ForwardedRequest: Hashable, Sendable {
     }
 
     private func encodedRequest() throws(ControlError) -> [UInt8] {
-        let (method, target) = (Array(method.utf8), Array(target.utf8))
+        let method = Array(method.utf8)
+        let target = Array(target.utf8)
         guard let methodLength = UInt8(exactly: method.count),
             target.count <= ControlSettings.maximumTargetOctets,
             3 + method.count + target.count + body.count <= ControlForwarding.maximumOctets

@@ -25,7 +25,8 @@ struct RequestFields: Sendable {
     func request<Request, Answer>(
         of operation: ControlOperation<Request, Answer>
     ) throws(ControlError) -> Request {
-        var (rest, request) = (self, operation.defaults)
+        var rest = self
+        var request = operation.defaults
         for field in operation.fields {
             if let value = try rest.remove(field.name, field.rule, from: operation.place(of: field))
             {

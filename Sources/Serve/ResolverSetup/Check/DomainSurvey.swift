@@ -11,7 +11,8 @@ struct DomainSurvey {
     init(_ domain: String, guests: [String: [String]]) {
         let label = "check-\(UInt32.random(in: 0 ... .max))"
         self.domain = domain
-        (child, sibling) = ("\(label).\(domain)", label + domain.drop { $0 != "." })
+        child = "\(label).\(domain)"
+        sibling = label + domain.drop { $0 != "." }
         for name in guests.keys.filter(ForwardingPlan.isPlain).sorted().prefix(DomainUse.guestLimit)
         {
             self.guests["\(name.lowercased().prefix { $0 != "." }).\(domain)"] = guests[name]
@@ -76,7 +77,8 @@ struct DomainSurvey {
     private func lines(_ answered: [DNSQuestion]) -> [String] {
         var seen: Set<[String]> = []
         return answered.compactMap { question in
-            let (data, guest) = (data(question), guests[question.name])
+            let data = data(question)
+            let guest = guests[question.name]
             guard !Set(data).isSubset(of: guest ?? []), seen.insert([question.name] + data).inserted
             else { return nil }
             let name = question.name == child ? "*.\(domain)" : question.name

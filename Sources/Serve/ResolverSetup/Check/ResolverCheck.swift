@@ -18,7 +18,8 @@ package struct ResolverCheck: Sendable {
     private let opening: Opening
 
     package init(_ forwarding: ForwardingAnswer, opening: @escaping Opening) {
-        (self.forwarding, self.opening) = (forwarding, opening)
+        self.forwarding = forwarding
+        self.opening = opening
     }
 
     /// Checks every forward zone at a resolver.

@@ -136,7 +136,8 @@ extension ResolverFindings {
         // Never for the zone's parent: that query would make Unbound deny the zone.
         let further = [unchecked, probe.authority, probe.wildcard].compactMap(\.self)
         let results = await DNSExchange.ask(further.map { (resolver, $0) })
-        (findings.unchecked, findings.authority) = (results[0], results[1])
+        findings.unchecked = results[0]
+        findings.authority = results[1]
         findings.wildcard = results.dropFirst(2).first
         return findings
     }

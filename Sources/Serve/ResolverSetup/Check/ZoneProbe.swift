@@ -24,7 +24,8 @@ struct ZoneProbe: Sendable {
     var name: String { zone.name.undotted }
 
     init(_ zone: ForwardedZone) {
-        (self.zone, primary) = (zone, zone.primary?.undotted)
+        self.zone = zone
+        primary = zone.primary?.undotted
         // A wildcard has no SOA record, so that question is still denied.
         questions = (0..<(zone.isReverse ? 0 : Self.count)).map { _ in
             DNSQuestion(name: Self.freshName(in: zone), type: zone.hasWildcard == true ? .soa : .a)

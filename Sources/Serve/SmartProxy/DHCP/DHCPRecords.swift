@@ -62,7 +62,8 @@ extension HostLease {
 
     /// "2026-11-29 00:00:00 UTC"
     private static func date(_ seconds: UInt64) -> String {
-        var (time, parts) = (time_t(clamping: seconds), tm())
+        var time = time_t(clamping: seconds)
+        var parts = tm()
         guard gmtime_r(&time, &parts) != nil else { return "\(seconds)" }
         var text = [CChar](repeating: 0, count: 32)
         let count = strftime(&text, text.count, "%Y-%m-%d %H:%M:%S UTC", &parts)

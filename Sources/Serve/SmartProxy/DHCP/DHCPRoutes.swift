@@ -18,7 +18,8 @@ extension ProxyRoute {
 
     private static let hosts: Handler = { call throws(ProxyFailure) in
         let network = try await call.dhcpNetwork()
-        var (reservations, leases): ([ProxyJSON], [ProxyJSON]) = ([], [])
+        var reservations: [ProxyJSON] = []
+        var leases: [ProxyJSON] = []
         // If the path has another address of the network than the first, both lists are empty.
         if network.network.network.description == call["network"] {
             reservations = try await call.reservations(in: network).map { $0.json(in: network) }

@@ -10,9 +10,9 @@ extension ProxyRoute {
     ]
 
     private static let makeRecord: Handler = { call throws(ProxyFailure) in
-        let (name, value, type) = (
-            call.field("fqdn") ?? "", call.field("value") ?? "", call.field("type") ?? ""
-        )
+        let name = call.field("fqdn") ?? ""
+        let value = call.field("value") ?? ""
+        let type = call.field("type") ?? ""
         guard !name.isEmpty, !value.isEmpty, !type.isEmpty else {
             throw ProxyFailure(400, "'create' requires fqdn, value, and type parameters")
         }

@@ -19,7 +19,8 @@ struct LinkSessions: Sendable {
     /// `nil` if the cookie is not of this server, or its session has ended.
     func user(of cookie: Substring, nowSeconds: UInt64) -> RemoteUser? {
         guard let last = cookie.lastIndex(of: ":") else { return nil }
-        let (text, given) = (cookie[..<last], cookie[last...].dropFirst())
+        let text = cookie[..<last]
+        let given = cookie[last...].dropFirst()
         let parts = text.split(separator: ":", maxSplits: 1)
         guard MessageCode.areEqual(Array(given.utf8), Array(signature(of: text).utf8)),
             parts.count == 2, let end = UInt64(parts[0]), nowSeconds < end

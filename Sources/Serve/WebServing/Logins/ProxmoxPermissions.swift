@@ -59,7 +59,8 @@ struct ProxmoxPermissions: PermissionSource {
         var isUntrusted = false
         repeat {
             if isUntrusted { await Task.pause(for: PreparedFiles.interval) }
-            (reasons, isUntrusted) = ([], false)
+            reasons = []
+            isUntrusted = false
             for url in files.current.proxmox.urls {
                 let request = HTTPRequest(
                     .get, "\(url)/api2/json\(target)", headers: [credential.header],

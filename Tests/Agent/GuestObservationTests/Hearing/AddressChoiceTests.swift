@@ -179,7 +179,8 @@ import Testing
     mutating func withoutAnAnswerThereIsADoubtAndFiveMinutesToWait(asks: Bool, answers: [String])
         throws
     {
-        (hosts, alive) = (try ListeningHosts(asks: asks), answers)
+        hosts = try ListeningHosts(asks: asks)
+        alive = answers
         try start()
         try speak("10.0.0.5")
         try hosts.run(100)
@@ -271,7 +272,8 @@ import Testing
     }
 
     @Test mutating func aSecondNICThatOnlyRepliesIsReported() throws {
-        let (mac, second) = (try #require(MACAddress("BC:24:11:00:01:64")), try ip("10.0.0.6"))
+        let mac = try #require(MACAddress("BC:24:11:00:01:64"))
+        let second = try ip("10.0.0.6")
         try start(["net1: virtio=\(mac),bridge=vmbr0"])
         try speak("10.0.0.5")
         #expect(codes == [])

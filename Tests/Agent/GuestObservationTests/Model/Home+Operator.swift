@@ -11,12 +11,15 @@ extension Home {
         var lan = NetworkRequest(network: "lan")
         let isFromSetup = pipam.isFromSetup
         if isFromSetup {
-            (lan.network, lan.name) = ("192.168.1.0/24", "lan")
+            lan.network = "192.168.1.0/24"
+            lan.name = "lan"
         } else {
-            (lan.prefix, lan.domain) = ("192.168.1.0/24", "home.example")
+            lan.prefix = "192.168.1.0/24"
+            lan.domain = "home.example"
         }
         lan.gateways = ["192.168.1.1"]
-        (lan.ranges, lan.dhcp) = (["192.168.1.10-192.168.1.25"], ["192.168.1.100-192.168.1.109"])
+        lan.ranges = ["192.168.1.10-192.168.1.25"]
+        lan.dhcp = ["192.168.1.100-192.168.1.109"]
         lan.bridges = ["vmbr0", "vmbr1"]
         var key = UpdateKeyRequest(name: "router")
         key.client = .kea
@@ -64,7 +67,9 @@ extension Home {
 
     mutating func addNetwork(_ name: String, _ prefix: String, _ domain: String?) async throws {
         var request = NetworkRequest(network: name)
-        (request.prefix, request.domain, request.bridges) = (prefix, domain, ["vmbr0"])
+        request.prefix = prefix
+        request.domain = domain
+        request.bridges = ["vmbr0"]
         let dotted = domain.flatMap { DomainName($0) } ?? .root
         var intention = Intention.network(name, "prefix \(prefix)", "domain \(dotted)")
         intention.mayBeRefused = notebook.lines.contains { $0.value == "prefix \(prefix)" }
@@ -117,7 +122,9 @@ extension Home {
         switch event {
         case .namesDevice(let name):
             guard let device = world.devices[name], let address = device.address else { return }
-            (request.address, request.name, request.mac) = ("\(address)", name, device.mac)
+            request.address = "\(address)"
+            request.name = name
+            request.mac = device.mac
             try await edit(
                 "address add \(address) --name \(name) --mac \(device.mac)",
                 Intention(
@@ -130,7 +137,8 @@ extension Home {
                         || remembered.values.contains { $0.configured == address })
             ) { try await $0.entries.add(request) }
         case .keepsNextAddress(let name):
-            (request.name, request.note) = (name, "spare")
+            request.name = name
+            request.note = "spare"
             let before = notebook
             let answer = try await edit(
                 "address add lan --name \(name) --note spare",
@@ -148,7 +156,8 @@ extension Home {
 
     private mutating func editEntry(_ name: String, _ event: EditEvent) async throws {
         var request = EntryRequest(address: name)
-        let (entry, old) = (entry(named: name), full(name))
+        let entry = entry(named: name)
+        let old = full(name)
         var intention = Intention(mayBeRefused: entry == nil)
         switch event {
         case .renamesEntry(_, let new):
@@ -226,7 +235,8 @@ extension Home {
         default:
             books.removed = books.routers
             var request = RecordRemoveRequest(name: "")
-            (request.key, request.olderThan) = ("router", 30 * 86_400)
+            request.key = "router"
+            request.olderThan = 30 * 86_400
             try await edit("record remove --key router --older-than 30d") {
                 try await $0.records.remove(request)
             }

@@ -45,19 +45,24 @@ extension Home {
 
     private mutating func declareRack() async throws {
         var rack = NetworkRequest(network: "rack")
-        (rack.prefix, rack.domain) = ("10.0.5.0/27", Rack.domain)
-        (rack.gateways, rack.nameServers) = (["10.0.5.1"], ["10.0.5.3"])
-        (rack.ranges, rack.dhcp) = (["10.0.5.1-10.0.5.30"], ["10.0.5.25-10.0.5.30"])
+        rack.prefix = "10.0.5.0/27"
+        rack.domain = Rack.domain
+        rack.gateways = ["10.0.5.1"]
+        rack.nameServers = ["10.0.5.3"]
+        rack.ranges = ["10.0.5.1-10.0.5.30"]
+        rack.dhcp = ["10.0.5.25-10.0.5.30"]
         try await edit(
             "network add rack 10.0.5.0/27",
             .network("rack", "prefix 10.0.5.0/27", "domain \(Rack.domain)")
         ) { try await $0.networkEdits.add(rack) }
         var key = UpdateKeyRequest(name: "rack")
-        (key.client, key.zones) = (.nsupdate, [Rack.domain])
+        key.client = .nsupdate
+        key.zones = [Rack.domain]
         try await edit("key add rack", Intention(makes: [.init("key", "rack")])) {
             try await $0.keys.add(key)
         }
-        (books.rack, edits) = (Rack(), [])
+        books.rack = Rack()
+        edits = []
         world.letDevicesSpeak()
         try pass(0)
     }
@@ -78,7 +83,8 @@ extension Home {
 
     /// Brings a use about, once. Foreman and the operator have to be refused what is in use.
     private mutating func place(_ use: Rack.Use, at number: Int, _ rack: Rack) async throws {
-        let (there, address) = (rack.uses(of: number), IPAddress.rack(number))
+        let there = rack.uses(of: number)
+        let address = IPAddress.rack(number)
         guard rack.placed[use, default: []].isEmpty else { return }
         switch use {
         case .record: try await setRecord("record.\(Rack.domain)", "A", "\(address)")
@@ -120,9 +126,13 @@ extension Installation {
     /// A running VM that no host watches.
     func stranger(_ vmid: UInt32) throws -> Guest {
         let id = GuestID(cluster: try #require(state.cluster), vmid: vmid, incarnation: "")
-        var (guest, nic) = (Guest(id: id, kind: .qemu, node: "pve1"), GuestInterface(key: "net0"))
-        (nic.mac, nic.bridge) = (MACAddress(bits: UInt64(vmid) << 8), "vmbr0")
-        (guest.name, guest.runState, guest.interfaces) = ("stranger", .running, [nic])
+        var guest = Guest(id: id, kind: .qemu, node: "pve1")
+        var nic = GuestInterface(key: "net0")
+        nic.mac = MACAddress(bits: UInt64(vmid) << 8)
+        nic.bridge = "vmbr0"
+        guest.name = "stranger"
+        guest.runState = .running
+        guest.interfaces = [nic]
         return guest
     }
 

@@ -119,15 +119,15 @@ struct Home {
         if world.isHeard, !world.devices.isEmpty { try pipam.bridges.ask(world, on: &pipam.hosts) }
         // backups.md: pipam waits 30 days for the guests of a backup.
         if world.time >= (restoredAt ?? 0) + 30 * 86_400 { books.missing = [:] }
-        let (missing, notebook) = (Array(books.missing.values), notebook)
+        let missing = Array(books.missing.values)
+        let notebook = notebook
         books.rack?.review(world, missing: missing, notebook)
     }
 
     /// The router removes the names that it wrote for an address, and writes the new one.
     private mutating func writeLease(_ label: String?, at address: IPAddress) {
-        let (name, reverse) = (
-            label.map { "\($0).\(notebook.domain)" }, "\(DomainName(reverseOf: address))"
-        )
+        let name = label.map { "\($0).\(notebook.domain)" }
+        let reverse = "\(DomainName(reverseOf: address))"
         if let former = books.written["\(reverse) PTR"],
             books.written["\(former) A"] == "\(address)",
             former != name, pipam.update(former, .a, to: nil)
@@ -176,7 +176,8 @@ struct Home {
         for vmid in world.destroyed.keys where pipam.hosts.unreportedEnds.contains(vmid) {
             world.destroyed[vmid]?.times.power = world.time
         }
-        (world.isHeard, world.silentSeconds) = (true, world.silentSeconds.map { _ in 0 })
+        world.isHeard = true
+        world.silentSeconds = world.silentSeconds.map { _ in 0 }
         try pipam.hosts.start()
         for vmid in world.guests.keys {
             world.guests[vmid]?.times.port = world.time
@@ -199,8 +200,11 @@ struct Home {
         try await pipam.operate {
             try await $0.backups.restore(.init(text: Array(backup.text.utf8)))
         }
-        (world.preferredSeconds, world.silentSeconds) = (0, world.silentSeconds.map { _ in 0 })
-        (books, edits, restoredAt) = (backup.books, [], world.time)
+        world.preferredSeconds = 0
+        world.silentSeconds = world.silentSeconds.map { _ in 0 }
+        books = backup.books
+        edits = []
+        restoredAt = world.time
         books.missing = books.missing.merging(backup.world.guests) { $1 }.filter {
             world.guests[$0.key] == nil
         }

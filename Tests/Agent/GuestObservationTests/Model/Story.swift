@@ -106,7 +106,8 @@ enum PipamEvent {
 extension Story {
     /// Leaves out events and habits as long as the story still fails.
     func shortened(while fails: (Story) async -> Bool) async -> Story {
-        var (best, length) = (self, max(1, events.count / 2))
+        var best = self
+        var length = max(1, events.count / 2)
         while length > 0 {
             let count = best.events.count
             for end in stride(from: count, through: length, by: -length) {

@@ -35,7 +35,8 @@ struct Storyteller {
     private mutating func addingIPv6(to story: Story) -> Story {
         var events: [Event] = []
         for event in story.events {
-            let (vmid, way) = (random.pick(Self.vmids), random.pick(Machine.IPv6.allCases))
+            let vmid = random.pick(Self.vmids)
+            let way = random.pick(Machine.IPv6.allCases)
             let reboot = Event.guest(vmid, .reboots(with: way))
             let changes: [Event] = [
                 reboot, reboot, reboot, reboot, .guest(vmid, .moves), .guest(vmid, .moves),
@@ -85,7 +86,8 @@ struct Storyteller {
     }
 
     private mutating func event(about subject: Subject) -> Event {
-        let (vmid, device) = (random.pick(Self.vmids), random.pick(Self.devices))
+        let vmid = random.pick(Self.vmids)
+        let device = random.pick(Self.devices)
         switch subject {
         case .wire, .proxmox, .muddle: return .guest(vmid, event(of: vmid, about: subject))
         case .leases:
@@ -113,7 +115,8 @@ struct Storyteller {
     }
 
     private mutating func event(of vmid: UInt32, about subject: Subject) -> GuestEvent {
-        let (other, flag) = (random.pick(Self.vmids), random.oneIn(2))
+        let other = random.pick(Self.vmids)
+        let flag = random.oneIn(2)
         let events: [GuestEvent] =
             switch subject {
             case .wire:
@@ -132,8 +135,11 @@ struct Storyteller {
 
     private mutating func edit(about subject: Subject) -> EditEvent {
         let names = Self.names.shuffled(using: &random)
-        let (name, other, some) = (names[0], names[1], Array(names.prefix(3)))
-        let (vmid, number) = (random.pick(Self.vmids), number(18...25))
+        let name = names[0]
+        let other = names[1]
+        let some = Array(names.prefix(3))
+        let vmid = random.pick(Self.vmids)
+        let number = number(18...25)
         let events: [EditEvent] =
             switch subject {
             case .entries:
@@ -161,7 +167,9 @@ struct Storyteller {
     }
 
     private mutating func rackEvent() -> Event {
-        let (vmid, name, place) = (UInt32(number(110...119)), "c\(number(1...20))", number(1...30))
+        let vmid = UInt32(number(110...119))
+        let name = "c\(number(1...20))"
+        let place = number(1...30)
         return switch number(0...20) {
         case 0...4: .rack(.claim(name, nil))
         case 5: .rack(.claim(name, place))

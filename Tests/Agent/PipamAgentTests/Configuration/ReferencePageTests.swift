@@ -74,7 +74,9 @@ import Testing
         let file =
             #filePath.split(separator: "/").dropLast(5).map { "/" + $0 }.joined() + "/" + path
         let found = try String(contentsOfFile: file, encoding: .utf8).components(separatedBy: "\n")
-        var (rest, blocks, wanted) = (found[...], blocks[...], [String]())
+        var rest = found[...]
+        var blocks = blocks[...]
+        var wanted: [String] = []
         while let start = rest.firstIndex(where: begins) {
             let block = blocks.popFirst()
             wanted += rest[..<start] + (try #require(block, "\(path) has a list too many"))

@@ -43,9 +43,8 @@ import Testing
             environment: ["PIPAM_TSIG_BACKUP_EXAMPLE": "YW5vdGhlciBzZWNyZXQsIGFub3RoZXIgZGF5Lg=="])
         #expect(loaded.warnings.isEmpty)
         let settings = try #require(try NameserverSettings(loaded.configuration)).transfer
-        let (xfr, backup) = (
-            try #require(DomainName("xfr.example")), try #require(DomainName("backup.example"))
-        )
+        let xfr = try #require(DomainName("xfr.example"))
+        let backup = try #require(DomainName("backup.example"))
         #expect(
             settings.keys == [
                 TSIGKey(

@@ -60,7 +60,8 @@ import Testing
     }
 
     @Test func itIsReadyOnceDNSAnswersAndAliveFromThenOn() async throws {
-        let (listener, parts) = (try Listener(), PartStatus(startedSeconds: 0))
+        let listener = try Listener()
+        let parts = PartStatus(startedSeconds: 0)
         parts.update { $0.nameserver = .init() }
         let service = try service(listener, parts)
         let work = Task { await service.run() }
@@ -77,7 +78,8 @@ import Testing
     }
 
     @Test func aLoopThatStandsStillIsNotCalledAlive() async throws {
-        let (listener, parts) = (try Listener(), PartStatus(startedSeconds: 0))
+        let listener = try Listener()
+        let parts = PartStatus(startedSeconds: 0)
         let (stream, continuation) = AsyncStream.makeStream(of: Void.self)
         let service = try service(listener, parts, turn: { for await _ in stream { return } })
         let work = Task { await service.run() }

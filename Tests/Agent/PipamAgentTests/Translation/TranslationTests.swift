@@ -39,7 +39,8 @@ import Zones
     @Test func printedSettingsCanBeSaved() throws {
         var settings = ClusterSettings(try configuration(clusterText))
         let saved = ClusterSettings(try configuration(settings.fileText))
-        (settings.providers, settings.ipamServers) = ([:], [:])
+        settings.providers = [:]
+        settings.ipamServers = [:]
         #expect(saved == settings, "\(saved.differences(from: settings))")
     }
 

@@ -111,7 +111,8 @@ package struct LinearizabilityChecker<Model: SequentialModel> {
 
     /// Without a better hint, the operation that returned first most likely happened first.
     private func isLater(_ left: Int, _ right: Int) -> Bool {
-        let (one, other) = (operations[left], operations[right])
+        let one = operations[left]
+        let other = operations[right]
         if let mine = one.hint, let others = other.hint, mine != others { return mine > others }
         return (one.returned ?? .max, left) > (other.returned ?? .max, right)
     }

@@ -77,7 +77,8 @@ struct LevelSchema {
 
     /// A variable-length number (protocol buffers' encoding); `nil` if it has no end.
     private static func number(_ octets: inout ArraySlice<UInt8>) -> UInt64? {
-        var (value, shift): (UInt64, UInt64) = (0, 0)
+        var value: UInt64 = 0
+        var shift: UInt64 = 0
         while let octet = octets.popFirst(), shift < 64 {
             value |= UInt64(octet & 0x7F) << shift
             if octet < 0x80 { return value }

@@ -77,7 +77,8 @@ extension NICChoice {
     /// and what was only heard or hinted at, if a configured address counts.
     private var reconfigured: [GuestAddress] {
         guard !earlier.isEmpty else { return [] }
-        let (follows, new) = (facts.followsConfiguration, facts.newlyConfigured.map(\.bitWidth))
+        let follows = facts.followsConfiguration
+        let new = facts.newlyConfigured.map(\.bitWidth)
         let former = (facts.former?.addresses ?? []).filter(\.origin.isConfigured).map(
             \.address.address)
         let counting = interface.addresses.filter(counts).map(\.address.address.bitWidth)

@@ -14,7 +14,8 @@ struct HeardLink {
     private let candidates: [HeardAddress]
 
     init(_ choice: NICChoice, tag: VLANID?) {
-        (self.choice, self.tag) = (choice, tag)
+        self.choice = choice
+        self.tag = tag
         // Linux sends ARP for one interface's address on the others too.
         let others = ((choice.facts.guest.known?.interfaces ?? []) + choice.guest.interfaces)
             .filter { $0.key != choice.interface.key }
@@ -183,7 +184,8 @@ struct HeardLink {
         var old = known.first { port[$0] == nil } ?? known.first
         if rivals.isEmpty || old == nil, let givenUp, givenUp.address.address.isUsable {
             // It may be in use beside the lease that took its place.
-            (old, rivals) = (givenUp.address.address, heard)
+            old = givenUp.address.address
+            rivals = heard
         }
         guard !rivals.isEmpty else { return nil }
         var contest = AddressContest(

@@ -70,7 +70,8 @@ extension NICChoice {
     /// Most addresses are asked for. A configured IPv6 address is not, but a VM checks it
     /// for duplicates when it takes it. Each stays silent through a migration, until it is heard.
     private func isSilent(_ found: GuestAddress) -> Bool {
-        let (address, port) = (found.address.address, facts.port)
+        let address = found.address.address
+        let port = facts.port
         guard isOnWire, !found.isGivenUp else { return false }
         let wasSilent = facts.former?.silent.contains(address) == true && port[address] == nil
         guard address.bitWidth == 128, !isChecked(found) else {

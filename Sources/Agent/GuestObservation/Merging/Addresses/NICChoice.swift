@@ -19,8 +19,11 @@ struct NICChoice {
     private(set) var replaced: [GuestAddress] = []
 
     init(_ facts: NICFacts, of report: GuestReport, judge: inout HearingJudge) {
-        (self.facts, guest, interface) = (facts, report.guest, facts.reported)
-        (earlier, heard) = (facts.earlier, facts.heard)
+        self.facts = facts
+        guest = report.guest
+        interface = facts.reported
+        earlier = facts.earlier
+        heard = facts.heard
         rules = judge.rules
         usesPort = facts.hasPort && report.addresses != .observed
         interface.ended = []
@@ -50,7 +53,8 @@ struct NICChoice {
     /// that was given up begins again when it is heard or answers.
     private func updated(_ found: GuestAddress) -> GuestAddress {
         guard usesPort, facts.isListenedTo else { return found }
-        var (found, address) = (found, found.address.address)
+        var found = found
+        let address = found.address.address
         if found.origin == .heard, let length = facts.port[address]?.prefixLength {
             found.address = InterfaceAddress(address, prefixLength: length) ?? found.address
         } else if found.origin.isConfigured {

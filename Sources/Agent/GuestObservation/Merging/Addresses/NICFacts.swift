@@ -11,7 +11,8 @@ struct NICFacts {
     let port: HeardPort
 
     fileprivate init(_ reported: GuestInterface, of guest: AddressFacts) {
-        (self.guest, self.reported) = (guest, reported)
+        self.guest = guest
+        self.reported = reported
         former = guest.known?.interfaces.first(where: reported.isSameNIC)
         port = guest.ports?[reported.key] ?? HeardPort()
     }

@@ -98,7 +98,8 @@ extension AddressTable {
 
     /// The guest's link, unless it may have an uplink or the host routes the address there.
     private func island(of user: GuestUse, at address: ScopedAddress) -> Island? {
-        let (nic, node) = (user.interface, user.entry.guest.node)
+        let nic = user.interface
+        let node = user.entry.guest.node
         guard nic.hasUplink == false, let bridge = nic.attachment?.bridge else { return nil }
         let near = (state.links[node]?.links ?? []).filter {
             $0.name == bridge || $0.master == bridge || $0.below == bridge

@@ -73,7 +73,8 @@ package struct AddressTable {
 
     private func claimant(_ use: AddressUse, at address: ScopedAddress) -> AddressClaimant? {
         guard let user = GuestUse(use, at: address, in: state) else { return nil }
-        let (entry, origins) = (user.entry, user.found.map(\.origin))
+        let entry = user.entry
+        let origins = user.found.map(\.origin)
         let evidence = Publication.Evidence(
             mac: user.interface.mac, isRunning: entry.guest.runState == .running,
             isConfigured: origins.contains(where: \.isConfigured),
@@ -101,7 +102,9 @@ struct GuestUse {
         guard let id = use.guest, let entry = state.guests[id],
             let interface = entry.guest.interfaces.first(where: { $0.key == use.interface?.key })
         else { return nil }
-        (self.use, self.entry, self.interface) = (use, entry, interface)
+        self.use = use
+        self.entry = entry
+        self.interface = interface
         self.address = address.address
         found = interface.addresses.filter { $0.address.address == address.address }
     }

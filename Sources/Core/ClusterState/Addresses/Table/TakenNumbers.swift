@@ -50,7 +50,8 @@ struct TakenNumbers {
         _ kind: UseKind, in pool: ClaimPool, of table: AddressTable, _ declared: [Network],
         _ seen: SeenInfrastructure
     ) {
-        let (state, space) = (table.state, pool.space)
+        let state = table.state
+        let space = pool.space
         switch kind {
         case .guest: indexes.append(state.guestAddresses.living.numbers(in: space))
         case .missingGuest: indexes.append(state.guestAddresses.missing.numbers(in: space))

@@ -35,8 +35,11 @@ enum UseKind: CaseIterable, Sendable {
             _ heard: Verdict, _ entry: Verdict
         ) {
             self.title = title
-            (self.chosen, self.byNumber) = (chosen, byNumber)
-            (self.foreman, self.heard, self.entry) = (foreman, heard, entry)
+            self.chosen = chosen
+            self.byNumber = byNumber
+            self.foreman = foreman
+            self.heard = heard
+            self.entry = entry
         }
     }
 

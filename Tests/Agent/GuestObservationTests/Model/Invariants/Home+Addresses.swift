@@ -82,12 +82,14 @@ extension Home {
     /// Asks for every address of the rack as each kind of applicant that has nothing yet.
     private mutating func askAsStrangers(_ rack: Rack) throws {
         typealias Use = Rack.Use
-        let (guest, table) = (try pipam.stranger(999), pipam.state.addressTable)
+        let guest = try pipam.stranger(999)
+        let table = pipam.state.addressTable
         let nic = guest.interfaces[0]
         let request = ClaimRequest(
             pool: try pipam.rackPool, key: .token("stranger"), strategy: .sequential)
         for number in 1...30 {
-            let (address, there) = (ScopedAddress(.rack(number)), rack.uses(of: number))
+            let address = ScopedAddress(.rack(number))
+            let there = rack.uses(of: number)
             let heard = HeardAddress(
                 address.address, evidence: .traffic, sinceSeconds: pipam.hosts.now.seconds)
             let promised = Use.promised.union(Rack.edges.contains(number) ? [.range] : [])

@@ -11,7 +11,8 @@ extension Home {
 
     mutating func checkThatCopiesAnswerAlike(_ answers: Answers) async throws {
         let text = try await pipam.operate { try await $0.backups.backup(.init()) }
-        var (restarted, restored) = (pipam, pipam)
+        var restarted = pipam
+        var restored = pipam
         restarted.hosts.state = try ReplicatedState(snapshot: pipam.state.snapshot())
         try restored.setUp()
         try await restored.operate { try await $0.backups.restore(.init(text: Array(text.utf8))) }
@@ -35,7 +36,8 @@ extension Home {
         // Counters take a byte more now and then.
         while sizes.suffix(3).max() ?? .max > (sizes.dropLast(3).max() ?? 0) + 16 {
             try require(sizes.count < Self.routineMonths, .stateIsStable, "its sizes are \(sizes)")
-            let (vmid, visitor) = (UInt32(150 + sizes.count), "visitor\(10 + sizes.count)")
+            let vmid = UInt32(150 + sizes.count)
+            let visitor = "visitor\(10 + sizes.count)"
             let month: [Event] = [
                 .router(.getsNewPrefix), .device(visitor, .leases(0)), .device(visitor, .leaves),
                 .guest(vmid, .isCreated(.vm, nics: 1, configured: nil)), .guest(vmid, .boots(0)),

@@ -7,7 +7,8 @@ extension Home {
     {
         // name-rules.md: a prefix ends by its successor, which has to be heard for a while.
         guard world.preferredSeconds >= 60 else { return }
-        let (found, present) = (answers[name, "AAAA"], guest.address(in: world.prefix))
+        let found = answers[name, "AAAA"]
+        let present = guest.address(in: world.prefix)
         let dead = found.subtracting(working(of: guest)).subtracting(unknowable(of: guest))
         try require(dead.isEmpty, .namesLeadToMachines, "\(name) leads to the dead \(dead)")
         if guest.isRunning, !guest.isSeenInside, asks { exercised.insert("\(guest.ipv6) IPv6") }

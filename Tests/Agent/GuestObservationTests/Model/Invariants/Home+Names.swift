@@ -68,7 +68,8 @@ extension Home {
         // What a guest did not show before it stopped, nobody knows. name-rules.md: a stopped guest
         // without a lease goes by its configuration.
         guard guest.evidence.isPlain, !hasObstacle(guest, vmid, answers) else { return }
-        let (found, users) = (found(vmid, answers), world.users)
+        let found = found(vmid, answers)
+        let users = world.users
         let lost = guest.lost.filter { found.contains("\($0)") }
         // name-rules.md: a disconnected NIC counts only if no other has an address.
         let kept =

@@ -153,7 +153,9 @@ extension Home {
             try await perform(.hidesGuest(vmid))
         default:
             try await set(vmid, "address \(address)") {
-                ($0.addresses, $0.interface, $0.replace) = (["\(address)"], "net\(nic)", true)
+                $0.addresses = ["\(address)"]
+                $0.interface = "net\(nic)"
+                $0.replace = true
             }
         }
         return true

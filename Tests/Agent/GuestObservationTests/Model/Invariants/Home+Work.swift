@@ -13,9 +13,8 @@ extension Home {
             line.owner != "guest" || present.contains(line)
                 || remembered.keys.contains { line.subject == "guest \($0)" }
         }
-        let (missing, extra) = (
-            notebook.lines.subtracting(present), present.subtracting(notebook.lines)
-        )
+        let missing = notebook.lines.subtracting(present)
+        let extra = present.subtracting(notebook.lines)
         try require(missing.isEmpty, .workIsKept, "\(missing) is in the books, and not in pipam")
         try require(extra.isEmpty, .workIsKept, "\(extra) is in pipam, and not in the books")
     }
@@ -30,16 +29,16 @@ extension Home {
         world.note("the operator runs: \(command)")
         let (before, answer): (Notebook, Answer)
         do {
-            (before, answer) = (notebook, try await pipam.operate(probing: world.users, body))
+            before = notebook
+            answer = try await pipam.operate(probing: world.users, body)
         } catch let error as ControlError {
             world.note("pipam refuses: \(error.problem)")
             try require(intention.mayBeRefused, .workIsKept, "nothing is in the way")
             try checkThatWorkIsKept()
             return nil
         }
-        let (waits, isRefused) = (
-            pipam.state.pendingSettings != nil, answer.edit?.outcome == .refused
-        )
+        let waits = pipam.state.pendingSettings != nil
+        let isRefused = answer.edit?.outcome == .refused
         try require(intention.mayBeRefused || !isRefused, .workIsKept, "nothing is in the way")
         let names = waits ? try await settle(approves: approves) : []
         let isDone = !isRefused && (approves || !waits)
@@ -59,7 +58,8 @@ extension Home {
     private mutating func book(
         _ intention: Intention, announced lines: [String], approved names: [String]
     ) {
-        let (before, present) = (notebook, pipam.belongings.lines)
+        let before = notebook
+        let present = pipam.belongings.lines
         let meant = Notebook(
             lines: before.lines.filter { !intention.removes($0) }.union(intention.makes))
         // names-and-entries.md: entries follow their network to another domain.
@@ -97,7 +97,8 @@ extension Home {
 
     private mutating func tellRouterOfDomain() async throws {
         var key = UpdateKeyRequest(name: "router")
-        (key.adds, key.zones) = (true, [notebook.domain])
+        key.adds = true
+        key.zones = [notebook.domain]
         try await pipam.operate { try await $0.keys.set(key) }
         world.writeLeases()
         exercised.insert("new domain")
@@ -135,10 +136,8 @@ extension Home {
         try checkThatWorkIsKept()
         let isLatest = notebook == last.after
         let isMeant = { (line: Notebook.Line) in isLatest || line.owner == "network" }
-        let (back, away) = (
-            last.before.lines.subtracting(last.after.lines),
-            last.after.lines.subtracting(last.before.lines)
-        )
+        let back = last.before.lines.subtracting(last.after.lines)
+        let away = last.after.lines.subtracting(last.before.lines)
         // names-and-entries.md: what it would bring back may be in use by now.
         let intention = Intention(
             makes: back.filter(isMeant), removes: away.filter(isMeant).contains,

@@ -36,7 +36,8 @@ struct Installation {
     mutating func setUp() throws {
         stop()
         let number = state.index
-        (hosts.state, secrets) = (ReplicatedState(), SecretStore())
+        hosts.state = ReplicatedState()
+        secrets = SecretStore()
         secrets.add(try ClusterSecret.make(id: number))
         var settings = ClusterSettings()
         settings.naming.zones = [try #require(DomainName(Rack.domain))]

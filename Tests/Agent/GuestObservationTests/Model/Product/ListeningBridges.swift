@@ -13,7 +13,8 @@ struct ListeningBridges {
     mutating func hear(_ address: IPAddress, from mac: String, on hosts: inout ListeningHosts)
         throws
     {
-        let (now, state) = (hosts.now.seconds, hosts.state)
+        let now = hosts.now.seconds
+        let state = hosts.state
         guard let mac = MACAddress(mac),
             let pool = state.networks.stated(around: ScopedAddress(address)).narrowest?.network.pool
         else { return }
@@ -31,7 +32,8 @@ struct ListeningBridges {
 
     /// Asks what is due.
     mutating func ask(_ world: World, on hosts: inout ListeningHosts) throws {
-        let (now, hasChanged) = (hosts.now.seconds, index != hosts.state.index)
+        let now = hosts.now.seconds
+        let hasChanged = index != hosts.state.index
         index = hosts.state.index
         for node in ListeningHosts.nodes {
             if hasChanged {

@@ -41,7 +41,8 @@ struct ListeningHosts {
         throws
     {
         var configuration = Configuration()
-        (configuration.listensToGuests, configuration.asksGuests) = (true, asks)
+        configuration.listensToGuests = true
+        configuration.asksGuests = asks
         configuration.usesNeighbours = hints
         self.configuration = configuration
         state = ReplicatedState(knownLevels: 1...level)
@@ -76,7 +77,11 @@ struct ListeningHosts {
         try reportAll()
     }
 
-    mutating func stop() { (merges, ports, prefixes) = ([:], [:], [:]) }
+    mutating func stop() {
+        merges = [:]
+        ports = [:]
+        prefixes = [:]
+    }
 
     mutating func apply(_ body: Command.Body) throws {
         _ = try state.apply(Command(body, atSeconds: now.seconds))
@@ -264,7 +269,8 @@ struct ListeningHosts {
     mutating func pass(_ seconds: Int, _ respond: Responder) throws {
         let end = now.seconds + UInt64(seconds)
         while now.seconds < end {
-            let (orders, asked) = (merges.mapValues(\.orders), questions.count)
+            let orders = merges.mapValues(\.orders)
+            let asked = questions.count
             try tick(respond)
             guard orders == merges.mapValues(\.orders), asked == questions.count else { continue }
             let times =

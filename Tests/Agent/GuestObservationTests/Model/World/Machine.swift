@@ -80,7 +80,8 @@ struct Machine {
 
     /// The address that it has in a prefix, or would have in another way.
     func address(in prefix: Int, _ way: IPv6? = nil) -> String? {
-        let (start, end) = ("2001:db8:1:\(prefix)", String(serial, radix: 16))
+        let start = "2001:db8:1:\(prefix)"
+        let end = String(serial, radix: 16)
         return switch way ?? ipv6 {
         case .fromMAC: "\(start):be24:11ff:fe00:\(end)"
         case .random: "\(start):9a1c:77e2:5b0d:\(end)"

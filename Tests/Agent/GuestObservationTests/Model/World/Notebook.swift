@@ -7,7 +7,10 @@ struct Notebook: Equatable {
         let subject: String
         let value: String
 
-        init(_ subject: String, _ value: String) { (self.subject, self.value) = (subject, value) }
+        init(_ subject: String, _ value: String) {
+            self.subject = subject
+            self.value = value
+        }
 
         var description: String { "\(subject) \(value)" }
         var isRecord: Bool { owner.hasSuffix(".") }

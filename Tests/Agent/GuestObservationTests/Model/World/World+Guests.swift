@@ -17,7 +17,8 @@ extension World {
         case (.isRenamed(let name), _?):
             note("\(vmid) is renamed \(name) in Proxmox")
             configure(vmid) { [isHeard] in
-                ($0.shownName, $0.name) = (isHeard ? nil : $0.shownName ?? $0.name, name)
+                $0.shownName = isHeard ? nil : $0.shownName ?? $0.name
+                $0.name = name
             }
         case (.isDestroyed, let guest?):
             if guest.isRunning { stop(vmid, releases: false) }
@@ -39,7 +40,9 @@ extension World {
         case (.bootsAlone, let guest?) where guest.kind == .container && !guest.isRunning:
             note("\(vmid) boots before the router")
             configure(vmid) { [time] in
-                ($0.isRunning, $0.awaitsRouter, $0.times.power) = (true, true, time)
+                $0.isRunning = true
+                $0.awaitsRouter = true
+                $0.times.power = time
             }
             signs.append(.runs(vmid, true))
             poll(vmid)
@@ -105,7 +108,10 @@ extension World {
                 + (configured.map { ", configured with \($0)" } ?? ""))
         guests[vmid] = Machine(kind: kind, serial: nextSerial(), name: name, nicCount: nics)
         destroyed[vmid] = nil
-        configure(vmid) { ($0.configured, $0.fixed) = (configured, configured) }
+        configure(vmid) {
+            $0.configured = configured
+            $0.fixed = configured
+        }
     }
 
     private mutating func configure(_ vmid: UInt32, _ change: (inout Machine) -> Void) {
@@ -119,8 +125,13 @@ extension World {
     private mutating func boot(_ vmid: UInt32, _ choice: Int) {
         note("\(vmid) boots")
         configure(vmid) { [time] in
-            ($0.isRunning, $0.isUnplugged, $0.client) = (true, false, (false, false))
-            ($0.prefixes, $0.lost, $0.borrowed, $0.times.power) = ([], [], [], time)
+            $0.isRunning = true
+            $0.isUnplugged = false
+            $0.client = (false, false)
+            $0.prefixes = []
+            $0.lost = []
+            $0.borrowed = []
+            $0.times.power = time
             if choice == 1, $0.kind != .container { $0.fixed = nil }
         }
         signs.append(.runs(vmid, true))
@@ -151,7 +162,10 @@ extension World {
     /// A running guest keeps its addresses. Back with its router, it makes them anew.
     private mutating func move(_ vmid: UInt32, _ guest: Machine) {
         note("\(vmid) moves to the bridge \(guest.isMoved ? "with" : "without") IPv6")
-        configure(vmid) { ($0.isMoved, $0.evidence.prefix) = (!guest.isMoved, nil) }
+        configure(vmid) {
+            $0.isMoved = !guest.isMoved
+            $0.evidence.prefix = nil
+        }
         guard guest.isMoved, guest.isRunning else { return }
         guests[vmid]?.prefixes = []
         advertise()
@@ -170,7 +184,9 @@ extension World {
             let wasThere = guest.addresses.contains { past[$0.value]?[other.mac($0.key)] != nil }
             if wasThere { guest.evidence.isPlain = false }
         }
-        (guest.isRunning, guest.hasShared, guest.times.power) = (false, false, time)
+        guest.isRunning = false
+        guest.hasShared = false
+        guest.times.power = time
         guests[vmid] = guest
         signs.append(.runs(vmid, false))
     }
@@ -178,7 +194,9 @@ extension World {
     private mutating func take(_ address: IPAddress, by vmid: UInt32, announces: Bool) {
         guard var guest = guests[vmid] else { return }
         note("\(vmid) takes \(address)\(announces ? ", and announces it" : "")")
-        (guest.addresses[0], guest.fixed, guest.times.change) = (address, address, time)
+        guest.addresses[0] = address
+        guest.fixed = address
+        guest.times.change = time
         guest.evidence = .init(
             tookUnheard: guest.evidence.tookUnheard && guest.nicCount > 1,
             prefix: guest.evidence.prefix)

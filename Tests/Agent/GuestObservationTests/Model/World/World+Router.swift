@@ -6,7 +6,10 @@ extension World {
     mutating func perform(_ event: RouterEvent) {
         switch event {
         case .getsNewPrefix:
-            (prefix, wanReturnsAt, preferredSeconds, silentSeconds) = (prefix + 1, 0, 0, nil)
+            prefix = prefix + 1
+            wanReturnsAt = 0
+            preferredSeconds = 0
+            silentSeconds = nil
             note("the provider replaces the prefix by 2001:db8:1:\(prefix)::/64")
             advertise()
         case .dropsIPv6:
@@ -70,7 +73,8 @@ extension World {
         let address = (keeps ? guest.addresses[nic] : nil) ?? offer(choice, nic: nic)
         note("\(vmid) leases \(address)")
         let isWhole = guest.nicCount == 1 || guest.times.power == time
-        (guest.addresses[nic], guest.times.change) = (address, time)
+        guest.addresses[nic] = address
+        guest.times.change = time
         if nic == 0 { guest.fixed = nil }
         let isKnown = isHeard && (isWhole || guest.evidence.wasHeardLeasing)
         guest.evidence = .init(
@@ -116,8 +120,12 @@ extension World {
         var device = devices[name] ?? Gadget(serial: nextSerial())
         if device.hasLease, let address = device.address { signs.append(.update(nil, address)) }
         switch event {
-        case .leases(let choice): (device.address, device.hasLease) = (offer(choice), true)
-        case .takes(let number): (device.address, device.hasLease) = (.lan(number), false)
+        case .leases(let choice):
+            device.address = offer(choice)
+            device.hasLease = true
+        case .takes(let number):
+            device.address = .lan(number)
+            device.hasLease = false
         case .leaves: device.address = nil
         case .changesMAC: device.serial = nextSerial()
         }

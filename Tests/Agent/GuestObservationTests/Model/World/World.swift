@@ -53,7 +53,10 @@ struct World {
     /// Two hexadecimal digits.
     private var serial = 0x10
 
-    init(habits: [Story.Habit]) { (self.habits, diary) = (habits, habits.map(\.rawValue)) }
+    init(habits: [Story.Habit]) {
+        self.habits = habits
+        diary = habits.map(\.rawValue)
+    }
 
     var leaseSeconds: Int { habits.contains(.shortLeases) ? 100 : 86_400 }
 
@@ -172,7 +175,8 @@ struct World {
 
     /// All evidence is lost that came after an earlier moment.
     mutating func forgetEvidence(since earlier: World) {
-        (heardPrefixes, preferredSeconds) = (earlier.heardPrefixes, 0)
+        heardPrefixes = earlier.heardPrefixes
+        preferredSeconds = 0
         announced = earlier.announced
         for (vmid, guest) in guests {
             let former = earlier.guests[vmid].flatMap {
