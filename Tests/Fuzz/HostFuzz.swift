@@ -118,13 +118,13 @@ private func hear(_ octets: [UInt8]) {
         rest = rest.dropFirst(frame.count)
         now += .seconds(manner >> 1)
         let moment = Moment(now, seconds: 1)
-        let known = memory.heard.addresses.map(\.address).filter { $0.bitWidth == 32 }
+        let known = memory.heard.addresses.map(\.address).filter { $0.isIPv4 }
         var contest = AddressContest(
             key: "net0", tag: nil, old: known.first, rivals: Array(known.dropFirst()))
         contest.mayAsk = true
         let checks = memory.heard.addresses.map(\.address).map { address in
             var check = AddressCheck(key: "net0", tag: nil, address: address)
-            if address.bitWidth == 32 { check.network = CIDR(address, prefixLength: Int(low % 33)) }
+            if address.isIPv4 { check.network = CIDR(address, prefixLength: Int(low % 33)) }
             check.delaySeconds = memory.heard.leases.first?.lengthSeconds ?? 120
             check.isOfLease = manner & 2 == 2
             return check
@@ -185,7 +185,7 @@ private func hearRouter(_ octets: [UInt8]) {
     precondition(advertisement.router.isLinkLocal)
     precondition(70 + 32 * advertisement.prefixes.count <= octets.count)
     for prefix in advertisement.prefixes {
-        precondition(prefix.network.network.bitWidth == 128 && !prefix.network.network.isLinkLocal)
+        precondition(prefix.network.network.isIPv6 && !prefix.network.network.isLinkLocal)
         precondition(prefix.preferredSeconds <= prefix.validSeconds)
     }
     passToAgent(.advertised([LinkPrefix.Link(bridge: "vmbr0"): [advertisement]]))

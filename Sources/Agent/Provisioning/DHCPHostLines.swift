@@ -16,7 +16,7 @@ struct DHCPHostLines: Equatable, Sendable {
     ///   dnsmasq 2.90 exits when it is reloaded while a host with a tag has a lease.
     /// - `servers`: the addresses of boot servers that are given by name.
     init?(_ reservation: Reservation, hasOptions: Bool, servers: [String: IPAddress] = [:]) {
-        guard let mac = reservation.key.mac, reservation.address.bitWidth == 32 else { return nil }
+        guard let mac = reservation.key.mac, reservation.address.isIPv4 else { return nil }
         name = "\(mac)".filter { $0 != ":" }
         let tag = "pipam-\(name)"
         let label = reservation.option("hostname")?.split(separator: ".").first

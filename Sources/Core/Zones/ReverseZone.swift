@@ -105,13 +105,13 @@ package struct ReverseZone: Hashable, Sendable {
     /// Whether a network's reverse zones would replace other people's: no organisation has more
     /// than an IPv4 /8 or an IPv6 /16. Unique local addresses (RFC 4193) may be served as a whole.
     package static func isTooWide(_ network: CIDR, by rules: DerivationRules = .latest) -> Bool {
-        if network.network.bitWidth == 32 { return network.prefixLength < 8 }
+        if network.network.isIPv4 { return network.prefixLength < 8 }
         let isOwn = rules.servesUniqueLocal && AddressClass.isUniqueLocal(network.network)
         return network.prefixLength < (isOwn ? 7 : 16)
     }
 
     private static func cut(_ network: CIDR, isClassless: Bool) -> [ReverseZone] {
-        if isClassless, network.network.bitWidth == 32, network.prefixLength > 24 {
+        if isClassless, network.network.isIPv4, network.prefixLength > 24 {
             return [classless(network)]
         }
         let bits = network.network.bitsPerLabel
@@ -121,7 +121,7 @@ package struct ReverseZone: Hashable, Sendable {
         let count = 1 << max(0, length - network.prefixLength)
         let space = AddressSpace(ScopedAddress(network.network))
         return (0..<count).compactMap { index in
-            let offset = UInt128(index) << (space.bitWidth - length)
+            let offset = UInt128(index) << (space.family.bitWidth - length)
             let first = space.address(network.network.number + offset)
             let apex = DomainName(reverseOf: first, labelCount: length / bits)
             return CIDR(first, prefixLength: length).map { ReverseZone(apex: apex, network: $0) }

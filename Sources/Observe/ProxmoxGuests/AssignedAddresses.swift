@@ -38,8 +38,9 @@ package struct AssignedAddresses: Hashable, Sendable {
         guard !byMAC.isEmpty else { return [:] }
         return guest.interfaces.reduce(into: [:]) { found, interface in
             guard let zone = interface.bridge.flatMap(zone), let mac = interface.mac else { return }
-            let families = guest.leasedFamilies.map { $0[interface.key] ?? [] } ?? [32, 128]
-            let addresses = families.compactMap { address(of: mac, in: zone, bitWidth: $0) }
+            let families =
+                guest.leasedFamilies.map { $0[interface.key] ?? [] } ?? AddressFamily.allCases
+            let addresses = families.compactMap { address(of: mac, in: zone, family: $0) }
                 .sorted()
             if !addresses.isEmpty { found[interface.key] = addresses }
         }
@@ -48,9 +49,11 @@ package struct AssignedAddresses: Hashable, Sendable {
     /// The entry of one family that Proxmox serves, which is the one added last. If the cache names
     /// none, an entry without a VMID goes first, since a person added it after Proxmox made the
     /// guest's own; then the lowest address.
-    private func address(of mac: MACAddress, in zone: String, bitWidth: Int) -> InterfaceAddress? {
+    private func address(of mac: MACAddress, in zone: String, family: AddressFamily)
+        -> InterfaceAddress?
+    {
         let given = byMAC[mac, default: []].filter {
-            $0.zone == zone && $0.address.address.bitWidth == bitWidth
+            $0.zone == zone && $0.address.address.family == family
         }
         let cached = given.filter { served[mac, default: []].contains($0.address.address) }
         return [cached, given.filter { !$0.hasVMID }, given].first { !$0.isEmpty }?
@@ -64,8 +67,8 @@ extension GuestInterface {
     package func assigned(_ given: [InterfaceAddress]) -> GuestInterface {
         guard !given.isEmpty else { return self }
         var interface = self
-        let fixed = Set(addresses.map(\.address.address.bitWidth))
-        interface.addresses += given.filter { !fixed.contains($0.address.bitWidth) }
+        let fixed = Set(addresses.map(\.address.address.family))
+        interface.addresses += given.filter { !fixed.contains($0.address.family) }
             .map { GuestAddress($0, origin: .configured) }
         interface.addresses.sort()
         return interface

@@ -28,9 +28,9 @@ package struct GuestConfiguration: Hashable, Sendable {
     /// The guest's NICs, sorted by key (`net0`), with the addresses that the configuration itself
     /// gives.
     package let interfaces: [GuestInterface]
-    /// For each interface of a container, the families (32, 128) that it asks a DHCP server for.
+    /// For each interface of a container, the address families that it asks a DHCP server for.
     /// `nil` for a VM, which decides that itself.
-    package let leasedFamilies: [String: [Int]]?
+    package let leasedFamilies: [String: [AddressFamily]]?
     /// The guest agent is switched on. False for a container, which has none.
     package let isAgentEnabled: Bool
     /// Whether the VM's `ostype` is a version of Windows.

@@ -35,11 +35,12 @@ enum NetworkDevices {
     }
 
     /// The families that a container's interfaces get by DHCP, by key; none without any.
-    static func leasedFamilies(in members: [String: String]) -> [String: [Int]] {
+    static func leasedFamilies(in members: [String: String]) -> [String: [AddressFamily]] {
         keys.reduce(into: [:]) { found, key in
             guard let properties = members[key.device].map({ PropertyString($0) }) else { return }
-            for (option, bits) in [("ip", 32), ("ip6", 128)] where properties[option] == "dhcp" {
-                found[key.device, default: []].append(bits)
+            for (option, family) in [("ip", AddressFamily.ipv4), ("ip6", .ipv6)]
+            where properties[option] == "dhcp" {
+                found[key.device, default: []].append(family)
             }
         }
     }
@@ -75,7 +76,7 @@ enum NetworkDevices {
     // MARK: Addresses
 
     private static func containerAddresses(_ properties: PropertyString) -> [GuestAddress] {
-        [literal(properties["ip"], bits: 32), literal(properties["ip6"], bits: 128)]
+        [literal(properties["ip"], family: .ipv4), literal(properties["ip6"], family: .ipv6)]
             .compactMap { $0 }.map { GuestAddress($0, origin: .configured) }.sorted()
     }
 
@@ -83,10 +84,10 @@ enum NetworkDevices {
     /// address of its family, or an address no prefix (PVE::QemuServer::Cloudinit).
     private static func cloudInitAddresses(_ properties: PropertyString) -> [GuestAddress] {
         var addresses: [GuestAddress] = []
-        for (key, gateway, bits) in [("ip", "gw", 32), ("ip6", "gw6", 128)] {
+        for (key, gateway, family) in [("ip", "gw", AddressFamily.ipv4), ("ip6", "gw6", .ipv6)] {
             let text = properties[key]
-            let address = literal(text, bits: bits)
-            let isWord = text == nil || text == "dhcp" || (text == "auto" && bits == 128)
+            let address = literal(text, family: family)
+            let isWord = text == nil || text == "dhcp" || (text == "auto" && family == .ipv6)
             guard address != nil || isWord else { return [] }
             guard address != nil || properties[gateway] == nil else { return [] }
             if let address { addresses.append(GuestAddress(address, origin: .cloudInit)) }
@@ -98,9 +99,9 @@ enum NetworkDevices {
         ["gw", "gw6"].compactMap { key in properties[key].flatMap { IPAddress($0) } }.sorted()
     }
 
-    private static func literal(_ text: String?, bits: Int) -> InterfaceAddress? {
+    private static func literal(_ text: String?, family: AddressFamily) -> InterfaceAddress? {
         guard let address = text.flatMap({ InterfaceAddress($0) }),
-            address.address.bitWidth == bits
+            address.address.family == family
         else { return nil }
         return address
     }

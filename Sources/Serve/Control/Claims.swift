@@ -69,7 +69,7 @@ package enum ClaimAPI {
         }
         guard request.strategy == .eui64, let prefix = CIDR(request.subnet) else { return }
         // RFC 4291 appendix A.
-        guard prefix.network.bitWidth == 128, prefix.prefixLength == 64 else {
+        guard prefix.network.isIPv6, prefix.prefixLength == 64 else {
             throw .invalid(
                 "subnet is not an IPv6 /64, as eui64 needs", remedy: "name another strategy")
         }

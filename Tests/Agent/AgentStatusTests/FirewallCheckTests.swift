@@ -96,6 +96,6 @@ import Testing
 
     @Test func allOfIPv6IsOneNetwork() {
         #expect(
-            AddressSet.all(bitWidth: 128).networks(bitWidth: 128).map(\.description) == ["::/0"])
+            AddressSet.all(family: .ipv6).networks(family: .ipv6).map(\.description) == ["::/0"])
     }
 }

@@ -29,7 +29,7 @@ import Testing
             "[OPTIONS]\n\(options)\n\(Self.definitions)\n[RULES]\n\(rules)\n")
         let verdict = ProxmoxFirewall(cluster: cluster, host: FirewallFile(host)) { nil }?.verdict(
             on: .init(
-                isInbound: isInbound, transport: "tcp", port: 53, bitWidth: 32, interface: "vmbr0",
+                isInbound: isInbound, transport: "tcp", port: 53, family: .ipv4, interface: "vmbr0",
                 local: IPAddress("10.0.1.11")))
         guard let verdict, !verdict.possible.contains(0x0A00_010C) else { return nil }
         return verdict.stoppedByHost.contains(0x0A00_010C) ? .host : .cluster

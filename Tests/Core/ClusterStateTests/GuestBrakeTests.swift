@@ -84,7 +84,7 @@ import Zones
         try report(0..<10) { guest in
             let nic = guest.interfaces[0]
             guest.interfaces[0].addressesBeforeMove = nic.addresses.map(\.address.address)
-            guest.interfaces[0].addresses = isSeen ? nic.addresses(32) : []
+            guest.interfaces[0].addresses = isSeen ? nic.addresses(of: .ipv4) : []
         }
         #expect(try test.lookUp("web0.example.com", .aaaa).isEmpty == isSeen)
         #expect(test.state.zones.brakes.isEmpty == isSeen)

@@ -110,7 +110,7 @@ import Testing
         }
         #expect(accepted.count > 50 && accepted.allSatisfy { $0.router.isLinkLocal })
         for prefix in accepted.flatMap(\.prefixes) {
-            #expect(prefix.network.network.isUsable && prefix.network.network.bitWidth == 128)
+            #expect(prefix.network.network.isUsable && prefix.network.network.isIPv6)
             #expect(prefix.preferredSeconds <= prefix.validSeconds)
         }
     }

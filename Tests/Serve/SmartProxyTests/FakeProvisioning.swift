@@ -35,7 +35,7 @@ final class FakeProvisioning: ProvisioningService {
         let (name, value): (String, String) =
             switch record {
             case .address(let name, let address):
-                (try key(name) + (address.bitWidth == 32 ? " A" : " AAAA"), "\(address)")
+                (try key(name) + (address.isIPv4 ? " A" : " AAAA"), "\(address)")
             case .alias(let name, let target): (try key(name) + " CNAME", "\(target)")
             case .pointer(let address, let name): ("\(address) PTR", "\(name)")
             case .service(let name, _, _, let port, _): (try key(name) + " SRV", "\(port)")
@@ -95,7 +95,7 @@ final class FakeProvisioning: ProvisioningService {
         guard !state.withLock({ $0.isFull }) else { return nil }
         return request.from
             ?? IPAddress(
-                request.network.network.network.bitWidth == 32 ? "192.168.50.40" : "2001:db8::2")
+                request.network.network.network.isIPv4 ? "192.168.50.40" : "2001:db8::2")
     }
 
     func reserve(

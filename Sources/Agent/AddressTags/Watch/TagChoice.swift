@@ -44,8 +44,9 @@ extension TagChoice {
         if !tags.isEmpty {
             self.init(
                 tags: tags.reduce(into: Set()) { if $0.count < AddressTag.limit { $0.insert($1) } })
-        } else if guest.interfaces.contains(where: { !$0.isOtherNIC && !$0.sightings(32).isEmpty })
-        {
+        } else if guest.interfaces.contains(where: {
+            !$0.isOtherNIC && !$0.sightings(of: .ipv4).isEmpty
+        }) {
             self.init(tags: [], reason: "your settings leave out its IPv4 addresses")
         } else {
             self.init(reason: "its IPv4 address is not known")

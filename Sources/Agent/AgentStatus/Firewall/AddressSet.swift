@@ -13,10 +13,12 @@ extension AddressSet {
         self.init(numbers: addresses.map { $0.number...$0.number })
     }
 
-    static func all(bitWidth: Int) -> Self { Self(numbers: [0 ... .max >> (128 - bitWidth)]) }
+    static func all(family: AddressFamily) -> Self {
+        Self(numbers: [0 ... .max >> (128 - family.bitWidth)])
+    }
 
     /// The fewest networks that make up the set.
-    func networks(bitWidth: Int) -> [CIDR] {
+    func networks(family: AddressFamily) -> [CIDR] {
         var networks: [CIDR?] = []
         for range in ranges {
             let last = range.upperBound == .max ? UInt128.max : range.upperBound - 1
@@ -24,8 +26,8 @@ extension AddressSet {
             while true {
                 var mask = UInt128.max >> (128 - first.trailingZeroBitCount)
                 while first | mask > last { mask >>= 1 }
-                let address = AddressSpace(.global, bitWidth: bitWidth).address(first)
-                networks.append(CIDR(address, prefixLength: bitWidth - mask.nonzeroBitCount))
+                let address = AddressSpace(.global, family: family).address(first)
+                networks.append(CIDR(address, prefixLength: family.bitWidth - mask.nonzeroBitCount))
                 guard first | mask < last else { break }
                 first = (first | mask) + 1
             }

@@ -70,7 +70,7 @@ extension FirewallCheck {
     {
         let interface = host.interface(to: resolver)
         let isAnywhere = endpoints.contains(where: \.isWildcard)
-        return host.reachable(endpoints).filter { $0.address.bitWidth == resolver.bitWidth }.map {
+        return host.reachable(endpoints).filter { $0.address.family == resolver.family }.map {
             ($0.port, verdict(transport, $0, on: interface, isAnywhere: isAnywhere))
         }
     }
@@ -78,11 +78,13 @@ extension FirewallCheck {
     private func admitted(_ endpoints: [Endpoint], _ transport: String) -> String {
         var names: [String] = []
         for endpoint in host.reachable(endpoints) {
-            let width = endpoint.address.bitWidth
+            let family = endpoint.address.family
             for interface in interfaces {
                 let sources = verdict(transport, endpoint, on: interface).admitted
-                for network in sources.networks(bitWidth: width).prefix(Self.namedNetworks + 1) {
-                    let name = network.prefixLength == width ? "\(network.network)" : "\(network)"
+                for network in sources.networks(family: family).prefix(Self.namedNetworks + 1) {
+                    let name =
+                        network.prefixLength == family.bitWidth
+                        ? "\(network.network)" : "\(network)"
                     let placed = interface.isEmpty ? name : "\(name) on \(interface)"
                     if !names.contains(name), !names.contains(placed) { names.append(placed) }
                 }

@@ -130,7 +130,7 @@ package struct FirewallCheck {
 
     private func isBlocked(_ peer: [Endpoint], at endpoints: [Endpoint], isAnywhere: Bool) -> Bool {
         let passes = peer.map(\.address).flatMap { source in
-            endpoints.filter { $0.address.bitWidth == source.bitWidth }.map {
+            endpoints.filter { $0.address.family == source.family }.map {
                 verdict("tcp", $0, on: host.interface(to: source), isAnywhere: isAnywhere)
                     .possible.contains(source.number)
             }
@@ -153,10 +153,11 @@ package struct FirewallCheck {
     }
 
     private func neighbours(of endpoint: Endpoint) -> [CIDR] {
-        let width = endpoint.address.bitWidth
-        let resolvers = host.resolvers.filter { AddressClass.isPrivate($0) && $0.bitWidth == width }
+        let family = endpoint.address.family
+        let resolvers = host.resolvers.filter { AddressClass.isPrivate($0) && $0.family == family }
         return
-            ([host.network(of: endpoint.address)] + resolvers.map { CIDR($0, prefixLength: width) })
+            ([host.network(of: endpoint.address)]
+            + resolvers.map { CIDR($0, prefixLength: family.bitWidth) })
             .compactMap(\.self)
     }
 
@@ -166,7 +167,7 @@ package struct FirewallCheck {
             let verdicts = host.reachable(peer).map { endpoint in
                 let flow = ProxmoxFirewall.Flow(
                     isInbound: false, transport: "tcp", port: endpoint.port,
-                    bitWidth: endpoint.address.bitWidth,
+                    family: endpoint.address.family,
                     interface: host.interface(to: endpoint.address))
                 return (number: endpoint.address.number, verdict: firewall.verdict(on: flow))
             }
@@ -194,7 +195,7 @@ package struct FirewallCheck {
     ) -> ProxmoxFirewall.Verdict {
         firewall.verdict(
             on: .init(
-                transport: transport, port: endpoint.port, bitWidth: endpoint.address.bitWidth,
+                transport: transport, port: endpoint.port, family: endpoint.address.family,
                 interface: interface, local: isAnywhere ? nil : endpoint.address))
     }
 
@@ -236,19 +237,19 @@ package struct FirewallCheck {
             let operators = operators(at: endpoint.ofProxmox)
             if !operators.isEmpty { return operators }
         }
-        return [(nil, networks.filter { $0.network.bitWidth == endpoint.address.bitWidth })]
+        return [(nil, networks.filter { $0.network.family == endpoint.address.family })]
     }
 
     /// Who may reach Proxmox's page: through every interface, and beyond that through single ones.
     private func operators(at endpoint: Endpoint) -> [Sources] {
-        let width = endpoint.address.bitWidth
+        let family = endpoint.address.family
         let names = firewall.interfaces.union([host.interface(to: endpoint.address)]).sorted()
         let admitted = { verdict("tcp", endpoint, on: $0).admitted }
         let common = names.reduce(admitted("")) { $0.intersection(admitted($1)) }
         let further = names.filter { !$0.isEmpty && admitted($0) != common }
         let all: [Sources] =
-            [(nil, common.networks(bitWidth: width))]
-            + further.map { ($0, admitted($0).networks(bitWidth: width)) }
+            [(nil, common.networks(family: family))]
+            + further.map { ($0, admitted($0).networks(family: family)) }
         return all.filter { !$0.networks.isEmpty }
     }
 
@@ -257,10 +258,10 @@ package struct FirewallCheck {
     /// - `options`: they end with the one that takes the networks.
     func commands(_ options: ShellCommand, _ networks: [CIDR], isForHost: Bool) -> [ShellCommand] {
         let place = isForHost ? "/nodes/\(node)" : "/cluster"
-        return [32, 128].flatMap { width in
+        return AddressFamily.allCases.flatMap { family in
             var list: [CIDR] = []
             for network in networks
-            where network.network.bitWidth == width && list.count < Self.networkLimit {
+            where network.network.family == family && list.count < Self.networkLimit {
                 if !list.contains(where: { $0.contains(network) }) { list.append(network) }
             }
             return stride(from: 0, to: list.count, by: Self.networksPerRule).map {

@@ -38,7 +38,7 @@ struct HostSurroundings {
     func reachable(_ endpoints: [Endpoint]) -> [Endpoint] {
         endpoints.flatMap { endpoint -> [Endpoint] in
             guard !endpoint.isWildcard else {
-                return addresses.filter { endpoint.isIPv6 || $0.bitWidth == 32 }
+                return addresses.filter { endpoint.isIPv6 || $0.isIPv4 }
                     .map { Endpoint(address: $0, port: endpoint.port) }
             }
             return endpoint.address.isLoopback ? [] : [endpoint]

@@ -11,7 +11,7 @@ struct ProxmoxFirewall {
         let transport: String
         /// The server's.
         let port: UInt16
-        let bitWidth: Int
+        let family: AddressFamily
         let interface: String
         /// This host's address; `nil` for any.
         var local: IPAddress?
@@ -43,8 +43,8 @@ struct ProxmoxFirewall {
     private let cluster: FirewallFile
     let host: FirewallFile
     private var aliases: [String: String]
-    /// The IP sets, keyed by name and bit width.
-    private var sets: [String: [Int: AddressSet]] = [:]
+    /// The IP sets, keyed by name and address family.
+    private var sets: [String: [AddressFamily: AddressSet]] = [:]
 
     /// `nil` if the firewall is off.
     ///
@@ -57,7 +57,7 @@ struct ProxmoxFirewall {
         aliases = cluster.aliases
         aliases["local_network"] = aliases["local_network"] ?? localNetwork()?.description
         sets = cluster.sets.merging(["management": ["local_network"]], uniquingKeysWith: +)
-            .mapValues { [32: members($0, bitWidth: 32), 128: members($0, bitWidth: 128)] }
+            .mapValues { [.ipv4: members($0, family: .ipv4), .ipv6: members($0, family: .ipv6)] }
     }
 
     /// The interfaces that rules are limited to.
@@ -66,7 +66,7 @@ struct ProxmoxFirewall {
     /// For each address, the first rule that matches decides.
     func verdict(on flow: Flow) -> Verdict {
         var verdict = Verdict()
-        var undecided = AddressSet.all(bitWidth: flow.bitWidth)
+        var undecided = AddressSet.all(family: flow.family)
         let (far, near) = flow.isInbound ? ("source", "dest") : ("dest", "source")
         let own = rules(in: host, for: flow)
         for (place, rule) in (own + rules(in: cluster, for: flow)).enumerated() {
@@ -98,9 +98,9 @@ struct ProxmoxFirewall {
         let policy =
             flow.isInbound
             ? cluster.options["policy_in"] ?? "drop" : cluster.options["policy_out"] ?? "accept"
-        if policy == "accept" { return .all(bitWidth: flow.bitWidth) }
+        if policy == "accept" { return .all(family: flow.family) }
         guard flow.isInbound, flow.port == Self.proxmoxPort else { return AddressSet() }
-        return sets["management"]?[flow.bitWidth] ?? AddressSet()
+        return sets["management"]?[flow.family] ?? AddressSet()
     }
 
     /// The rules for the flow's direction, interface and port, with groups replaced by theirs.
@@ -135,26 +135,26 @@ struct ProxmoxFirewall {
     ///
     /// - `text`: a list, an alias, or an IP set after "+"; `nil` for all.
     private func addresses(_ text: String?, _ flow: Flow) -> AddressSet? {
-        guard let text = text?.lowercased() else { return .all(bitWidth: flow.bitWidth) }
+        guard let text = text?.lowercased() else { return .all(family: flow.family) }
         guard text.hasPrefix("+") else {
-            return members(text.split(separator: ",").map(String.init), bitWidth: flow.bitWidth)
+            return members(text.split(separator: ",").map(String.init), family: flow.family)
         }
         let isOfSDN =
             text.hasPrefix("+sdn/")
             || ["-all", "-gateway", "-dhcp"].contains(where: text.hasSuffix)
-        return sets[String(text.dropFirst().trimmingPrefix("dc/"))]?[flow.bitWidth]
+        return sets[String(text.dropFirst().trimmingPrefix("dc/"))]?[flow.family]
             ?? (isOfSDN ? nil : AddressSet())
     }
 
     /// The narrowest entry decides whether an address is a member, or excepted by "!".
-    private func members(_ entries: [String], bitWidth: Int) -> AddressSet {
+    private func members(_ entries: [String], family: AddressFamily) -> AddressSet {
         var bySize: [UInt128: [Bool: [ClosedRange<UInt128>]]] = [:]
         for entry in entries {
             let name = String(entry.lowercased().trimmingPrefix("!").trimmingPrefix("dc/"))
             let text = aliases[name] ?? name
             guard
                 let range = AddressRange(text: InterfaceAddress(text)?.network.description ?? text),
-                range.first.bitWidth == bitWidth
+                range.first.family == family
             else { continue }
             let size = range.last.number - range.first.number
             bySize[size, default: [:]][entry.hasPrefix("!"), default: []].append(range.numbers)

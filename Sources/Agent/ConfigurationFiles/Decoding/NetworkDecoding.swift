@@ -55,7 +55,7 @@ extension ConfigurationDecoder {
     private mutating func warnOfMistakes(in network: Network, _ section: ConfigurationSection) {
         let prefix = network.prefix
         for gateway in network.gateways
-        where gateway.bitWidth == 32 && prefix.prefixLength < 31 && prefix.contains(gateway)
+        where gateway.isIPv4 && prefix.prefixLength < 31 && prefix.contains(gateway)
             && [prefix.numbers.lowerBound, prefix.numbers.upperBound].contains(gateway.number)
         {
             let kind = gateway == prefix.network ? "network's own" : "broadcast"
@@ -106,7 +106,7 @@ extension ConfigurationDecoder {
         }
         // A gateway may be outside: link-local, or as routed hosting has it.
         network.gateways = hostAddresses(section, "gateway", in: nil)
-        if network.gateways.contains(where: { $0.bitWidth != prefix.network.bitWidth }) {
+        if network.gateways.contains(where: { $0.family != prefix.network.family }) {
             report(section, "gateway", "must be of the same IP version as \(prefix)")
         }
         network.nameServers = hostAddresses(section, "name_servers", in: nil)

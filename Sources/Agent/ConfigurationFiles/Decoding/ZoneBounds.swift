@@ -78,6 +78,6 @@ extension CIDR {
     /// The shortest prefix for a reverse zone, that of the largest blocks that single organisations
     /// hold. Unique local addresses are free for everybody.
     var shortestReversePrefixLength: Int {
-        network.bitWidth == 32 ? 8 : AddressClass.isUniqueLocal(network) ? 7 : 16
+        network.isIPv4 ? 8 : AddressClass.isUniqueLocal(network) ? 7 : 16
     }
 }

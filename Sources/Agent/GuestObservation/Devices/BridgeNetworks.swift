@@ -40,7 +40,7 @@ struct BridgeNetworks: Sendable {
     private(set) var bridges: [String] = []
 
     init(_ networks: [KnownNetwork] = []) {
-        for known in networks where known.network.prefix.network.bitWidth == 32 {
+        for known in networks where known.network.prefix.network.isIPv4 {
             let untagged = Set(known.ports.map(known.untaggedBridge))
             entries[known.network.prefix, default: []].append(
                 Entry(

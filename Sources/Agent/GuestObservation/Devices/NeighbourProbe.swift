@@ -51,7 +51,7 @@ enum NeighbourProbe {
             {
                 return .answered(found.mac)
             }
-            if let channel, channel.isIdle, known.address.bitWidth == 32,
+            if let channel, channel.isIdle, known.address.isIPv4,
                 let own = own(beside: known.address, in: network)
             {
                 let asker = DeviceAsker(link: own.link, own: own.address)
@@ -70,7 +70,7 @@ enum NeighbourProbe {
     /// Returns the `errno` of a failure.
     private static func send(to target: IPAddress, from own: HostKernel.OwnAddress) -> Int32? {
         let kind = Int32(SOCK_DGRAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
-        let descriptor = socket(target.bitWidth == 32 ? AF_INET : AF_INET6, kind, 0)
+        let descriptor = socket(target.isIPv4 ? AF_INET : AF_INET6, kind, 0)
         guard descriptor >= 0 else { return errno }
         defer { close(descriptor) }
         // Either keeps the datagram away from routers. Linux before 5.7 refuses the second.
@@ -88,7 +88,7 @@ enum NeighbourProbe {
     private static func withSocketAddress(
         _ address: IPAddress, port: [UInt8], _ body: (UnsafePointer<sockaddr>?, socklen_t) -> Bool
     ) -> Bool {
-        let isFour = address.bitWidth == 32
+        let isFour = address.isIPv4
         var octets = withUnsafeBytes(of: sa_family_t(isFour ? AF_INET : AF_INET6), Array.init)
         octets += port + [UInt8](repeating: 0, count: isFour ? 0 : 4)
         octets += address.octets + [UInt8](repeating: 0, count: isFour ? 8 : 4)

@@ -60,7 +60,7 @@ struct EndingWatch {
             all.compactMap { state.guest(numbered: $0)?.guest }
                 .filter { $0.interfaces.contains(where: \.hasIPv6) }
         }
-        let fixed = guests.flatMap(\.interfaces).flatMap { $0.addresses(128) }
+        let fixed = guests.flatMap(\.interfaces).flatMap { $0.addresses(of: .ipv6) }
             .filter { $0.origin.isConfigured || $0.isAlsoConfigured }
         fixedNetworks = Set(fixed.compactMap { CIDR($0.address.address, prefixLength: 64) })
         return Set(guests.map(\.id.vmid))
@@ -70,6 +70,6 @@ struct EndingWatch {
 extension GuestInterface {
     fileprivate var hasIPv6: Bool {
         ((addresses + ended.map(\.found)).map(\.address.address) + heard.map(\.address))
-            .contains { $0.bitWidth == 128 && !$0.isLinkLocal }
+            .contains { $0.isIPv6 && !$0.isLinkLocal }
     }
 }

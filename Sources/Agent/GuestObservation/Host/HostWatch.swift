@@ -245,7 +245,7 @@ extension Guest {
     var needsReview: Bool {
         interfaces.contains { nic in
             nic.heard.contains { $0.evidence > .reply && !nic.has($0.address) }
-                || nic.silent.contains { $0.bitWidth == 128 }
+                || nic.silent.contains { $0.isIPv6 }
                 || runState == .stopped && nic.hasIPv6Lease
         }
     }

@@ -160,9 +160,9 @@ struct HostReport {
 extension GuestInterface {
     /// The only IPv4 address of a container with `ip=dhcp` is a lease, whose length is not known.
     fileprivate var withLease: GuestInterface {
-        guard usesDHCP, sightings(32).count == 1 else { return self }
+        guard usesDHCP, sightings(of: .ipv4).count == 1 else { return self }
         var interface = self
-        interface.leases = sightings(32).map { Lease($0.address.address, isGranted: true) }
+        interface.leases = sightings(of: .ipv4).map { Lease($0.address.address, isGranted: true) }
         return interface
     }
 

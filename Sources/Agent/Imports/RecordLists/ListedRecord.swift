@@ -45,7 +45,7 @@ struct ListedRecord: Equatable {
         let ttlSeconds = try statedSeconds(of: key) ?? usual
         // A fast path, since most records of a long list are addresses.
         if type == .a || type == .aaaa, let address = IPAddress(data),
-            (address.bitWidth == 32) == (type == .a)
+            address.isIPv4 == (type == .a)
         {
             return ZoneTextRecord(
                 key: key, ttlSeconds: ttlSeconds, data: address.octets, line: line)
@@ -124,7 +124,7 @@ struct ListedRecord: Equatable {
     }
 
     private static func type(for data: String) -> String {
-        IPAddress(data).map { $0.bitWidth == 32 ? "A" : "AAAA" } ?? "CNAME"
+        IPAddress(data).map { $0.isIPv4 ? "A" : "AAAA" } ?? "CNAME"
     }
 }
 

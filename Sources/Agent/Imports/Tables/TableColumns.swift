@@ -212,7 +212,7 @@ struct TableColumns {
     private func distinctCount(_ column: Int) -> Int { Set(values[column].map(\.text)).count }
 
     private func hasIPv4(_ column: Int) -> Bool {
-        values[column].contains { AddressCell($0.text).hosts.contains { $0.bitWidth == 32 } }
+        values[column].contains { AddressCell($0.text).hosts.contains { $0.isIPv4 } }
     }
 
     private func hasMACs(_ column: Int) -> Bool { mostly(column) { MACAddress($0) != nil } }

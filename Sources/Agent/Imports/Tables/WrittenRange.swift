@@ -26,7 +26,7 @@ package enum WrittenRange {
         rest = rest.dropFirst(joiner.count).drop(while: \.isWhitespace)
         let end = address(atStartOf: rest)
         rest = rest[end.endIndex...]
-        let number = first.bitWidth == 32 ? UInt8(end.drop { $0 == "." }) : nil
+        let number = first.isIPv4 ? UInt8(end.drop { $0 == "." }) : nil
         let last =
             IPAddress(end) ?? number.flatMap { IPAddress(octets: first.octets.dropLast() + [$0]) }
         guard let last, first < last, rest.first?.isLetter != true else { return nil }

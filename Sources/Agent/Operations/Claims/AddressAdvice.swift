@@ -122,7 +122,7 @@ package struct AddressAdvice: Sendable {
         guest.domain = network.domain ?? known.domain ?? named.map(\.undotted)
         guest.bridge = place.bridge
         guest.vlan = place.tag.map { Int($0.number) }
-        let six = address.bitWidth == 128 ? "6" : ""
+        let six = address.isIPv6 ? "6" : ""
         guest.ipconfig = "ip\(six)=\(guest.address)" + (gateway.map { ",gw\(six)=\($0)" } ?? "")
         let port = [guest.bridge.map { "bridge=\($0)" }, guest.vlan.map { "tag=\($0)" }]
         guest.net = (["name=eth0"] + port.compactMap(\.self) + [guest.ipconfig]).joined(

@@ -143,7 +143,7 @@ struct ImportPlacement {
                 let mac = host.interfaceMAC,
                 state.ownEntry(at: address)?.mac != mac,
                 let twin = byMAC[mac]?.map(\.address).filter({
-                    $0.address.bitWidth == address.address.bitWidth
+                    $0.address.family == address.address.family
                 }).min()
             else { continue }
             report.add(
@@ -179,7 +179,7 @@ struct ImportPlacement {
                 let isSameDevice = mac != nil && mac == entry.mac
                 return entry.address != target
                     && entry.address.routingDomain == target.routingDomain
-                    && entry.address.address.bitWidth == target.address.bitWidth
+                    && entry.address.address.family == target.address.family
                     && (given.name == entry.name
                         || isSameDevice
                             && ImportedName(text, line: 0, at: entry.address, in: state).name

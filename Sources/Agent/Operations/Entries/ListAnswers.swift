@@ -58,9 +58,9 @@ struct ListAnswers {
 
     /// Addresses of a family that the list does not have are no difference.
     private func leads(_ name: DomainName, to listed: Set<IPAddress>) -> Bool {
-        let families = Set(listed.map(\.bitWidth))
+        let families = Set(listed.map(\.family))
         let found = zones.addresses(behind: name) ?? []
-        return Set(found.filter { families.contains($0.bitWidth) }) == listed
+        return Set(found.filter { families.contains($0.family) }) == listed
     }
 
     private func difference(_ name: DomainName) -> DifferingName {
@@ -69,7 +69,7 @@ struct ListAnswers {
         let plain = listed.map { address in
             DifferingName.Record(
                 type: "\(address.recordType)", data: "\(address)",
-                isFirst: listed.first { $0.bitWidth == address.bitWidth } == address)
+                isFirst: listed.first { $0.family == address.family } == address)
         }
         let records = target.map { [.init(type: "CNAME", data: "\($0)", isFirst: true)] } ?? plain
         let answered =

@@ -9,13 +9,13 @@ extension GuestAnswer.Heard {
         let evidence =
             switch heard.evidence {
             case .lease, .grant: "a DHCP lease"
-            case .request: heard.address.bitWidth == 32 ? "ARP requests" : "neighbour discovery"
+            case .request: heard.address.isIPv4 ? "ARP requests" : "neighbour discovery"
             case .traffic: "the source of its packets"
             case .announcement: "gratuitous ARP"
             case .reply: "ARP replies"
             }
         let family = interface.addresses.filter {
-            $0.address.address.bitWidth == heard.address.bitWidth && !$0.address.address.isLinkLocal
+            $0.address.address.family == heard.address.family && !$0.address.address.isLinkLocal
                 && !$0.isGivenUp
         }
         let other = family.first.map { "\($0.address.address) is known from \($0.origin.sentence)" }

@@ -42,9 +42,9 @@ struct GuestEditOperations: Sendable {
             let address = try state.assignment(text, on: request.interface, of: entry.reported)
             if !addresses.contains(address) { addresses.append(address) }
         }
-        let families = Set(addresses.map(\.address.address.bitWidth))
+        let families = Set(addresses.map(\.address.address.family))
         new.addresses =
-            new.addresses.filter { !families.contains($0.address.address.bitWidth) } + addresses
+            new.addresses.filter { !families.contains($0.address.address.family) } + addresses
         return try plan(
             entry, to: new, replaces: request.replace, in: state)
     }
@@ -206,7 +206,7 @@ extension ReplicatedState {
         }
         let around = networks.filter { $0.network.routingDomain == interface.routingDomain }
         let known = around.deciding.narrowest?.network.prefix.prefixLength
-        let usual = address.bitWidth == 32 ? 24 : 64
+        let usual = address.family.usualPrefixLength
         if length == nil { try refuseEdge(ScopedAddress(address, in: interface.routingDomain)) }
         // A length that was only guessed rules no address out.
         let lengths: [Int] = [length ?? known ?? usual, address.bitWidth]

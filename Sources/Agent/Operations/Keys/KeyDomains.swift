@@ -26,6 +26,6 @@ struct KeyDomains: Sendable {
             preferred.first(where: ofNetworks.contains)
             ?? (ofNetworks + preferred + key.subtrees).first(where: mayWrite)
         self.main = main
-        others = mapped.filter { $0.domain != main && $0.prefix.network.bitWidth == 32 }
+        others = mapped.filter { $0.domain != main && $0.prefix.network.isIPv4 }
     }
 }

@@ -79,7 +79,7 @@ extension AddedNetwork {
                 remedy: "give a range of that network's addresses")
         }
         // A gateway may be outside: link-local, or as routed hosting has it.
-        if let other = network.gateways.first(where: { $0.bitWidth != prefix.network.bitWidth }) {
+        if let other = network.gateways.first(where: { $0.family != prefix.network.family }) {
             throw .invalid(
                 "the gateway \(other) is of another IP version than \(prefix)",
                 remedy: "add one network for IPv4 and one for IPv6")

@@ -25,7 +25,7 @@ struct HearingGaps {
     /// A phrase for each cause, with the hosts and the remedy. Hosts that lack the network's
     /// bridges are left out.
     var phrases: [String] {
-        guard known.network.prefix.network.bitWidth == 32 else {
+        guard known.network.prefix.network.isIPv4 else {
             return ["on any host: it listens for ARP, which IPv6 does not use"]
         }
         let nodes = Set(state.hosts.map(\.name)).union(state.links.keys).sorted().filter { node in

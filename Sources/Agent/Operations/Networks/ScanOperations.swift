@@ -49,7 +49,7 @@ struct ScanOperations: Sendable {
     {
         let all = pool.subnet.numbers
         let hosts = pool.subnet.hostNumbers
-        guard pool.space.bitWidth == 32 else {
+        guard pool.space.family == .ipv4 else {
             throw .invalid(
                 "\(pool) is an IPv6 network, and a scan uses ARP", remedy: "name an IPv4 network")
         }

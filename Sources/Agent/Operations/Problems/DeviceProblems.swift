@@ -78,7 +78,7 @@ extension CIDR {
     /// Whether the network is IPv4, small enough for a scan, and has an address of a host.
     func canBeScanned(in state: ReplicatedState) -> Bool {
         let own = state.links.values.flatMap(\.links).flatMap(\.addresses)
-        return network.bitWidth == 32 && (22..<32).contains(prefixLength)
+        return network.isIPv4 && (22..<32).contains(prefixLength)
             && own.contains { contains($0.address) }
     }
 }

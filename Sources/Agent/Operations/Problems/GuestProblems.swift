@@ -114,7 +114,7 @@ extension Problem {
         let isSeen = guest.hasBeenObserved && guest.addressProblem == nil
         let start: Phrase = "\(state.label(of: [guest.id])) has no A record: its \(nic.placedKey) "
         if nic.lacksDHCPAnswer
-            || isSeen && nic.addresses(32).allSatisfy({ !$0.origin.isConfigured })
+            || isSeen && nic.addresses(of: .ipv4).allSatisfy({ !$0.origin.isConfigured })
         {
             self.init(
                 .guestDHCPUnanswered, .guest(guest.id.vmid),

@@ -19,7 +19,7 @@ struct HearingProblems {
     var isUnsettled: Bool {
         state.guests.values.contains { entry in
             entry.guest.interfaces.contains { nic in
-                nic.addresses(32).isEmpty
+                nic.addresses(of: .ipv4).isEmpty
                     && HearingJudge(state).replies(on: nic).contains(where: isFresh)
             }
         }
@@ -60,7 +60,8 @@ struct HearingProblems {
                 return notice(about: guest, doubt, on: nic)
             }
             if nic.lacksDHCPAnswer,
-                let address = nic.addresses(32).map(\.address.address).first(where: isPublished)
+                let address = nic.addresses(of: .ipv4).map(\.address.address).first(
+                    where: isPublished)
             {
                 return notice(about: guest, unanswered: nic, at: address)
             }
@@ -114,7 +115,7 @@ struct HearingProblems {
             $0.origin == .cloudInit && $0.address.address == address
         }
         let (cause, remedy) =
-            if address.bitWidth == 128, !nic.isConfigured(address) {
+            if address.isIPv6, !nic.isConfigured(address) {
                 ("no longer answers there, and has no other address", "check its network settings")
             } else if nic.lease(of: address) != nil {
                 (
@@ -129,7 +130,7 @@ struct HearingProblems {
             } else {
                 (
                     "has not fetched that address from Proxmox's SDN",
-                    "turn on \(address.bitWidth == 32 ? "DHCP" : "DHCPv6") in it, or remove the "
+                    "turn on \(address.isIPv4 ? "DHCP" : "DHCPv6") in it, or remove the "
                         + "entry in Proxmox's IPAM"
                 )
             }
@@ -176,7 +177,7 @@ struct HearingProblems {
         if refused.objection == .onlyReply {
             // Addresses that are set take the place of those that were found.
             addresses += guest.interfaces.flatMap { nic in
-                nic.addresses(32).map { ($0.address.address, nic) }
+                nic.addresses(of: .ipv4).map { ($0.address.address, nic) }
             }
         }
         guard !addresses.contains(where: HearingJudge(state).isFromDHCP),

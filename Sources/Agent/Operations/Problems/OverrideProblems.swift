@@ -24,7 +24,7 @@ extension ReplicatedState {
         guard let place = guest.place(ofInterface: set.interface) else { return nil }
         let interface = guest.interfaces[place]
         let family = interface.addresses.filter { found in
-            found.address.address.bitWidth == address.bitWidth && !found.isGivenUp
+            found.address.address.family == address.family && !found.isGivenUp
                 && !found.address.address.isLinkLocal && found.deviceMAC == nil
         }
         // What is only configured says less than what was seen.

@@ -29,7 +29,7 @@ struct SplitNetworks {
 
     private func hasNameWithoutIPv4(_ id: GuestID) -> Bool {
         let claims = state.zones.hostClaims(of: id)
-        let withIPv4 = claims.filter { $0.address.bitWidth == 32 }.map(\.name)
+        let withIPv4 = claims.filter { $0.address.isIPv4 }.map(\.name)
         return claims.contains { !withIPv4.contains($0.name) }
     }
 

@@ -10,7 +10,7 @@ extension HearingJudge {
     package func prefixStatus(of address: IPAddress, on nic: GuestInterface, of guest: Guest)
         -> LinkPrefix.Status?
     {
-        guard address.bitWidth == 128, !address.isLinkLocal else { return nil }
+        guard address.isIPv6, !address.isLinkLocal else { return nil }
         let status = { (prefixes: [LinkPrefix]) in
             prefixes.filter { $0.prefix.contains(address) }.map(\.status).min {
                 $0.rawValue < $1.rawValue
@@ -32,7 +32,7 @@ extension HearingJudge {
         (state.guests[guest.id]?.guest.interfaces ?? []).contains { other in
             other.addresses.contains { found in
                 let address = found.address.address
-                return (found.origin == .assigned || other.key != nic.key && address.bitWidth == 32)
+                return (found.origin == .assigned || other.key != nic.key && address.isIPv4)
                     && !found.isGivenUp && isMapped(address, on: other)
             }
         }
@@ -76,7 +76,7 @@ extension HearingJudge {
         else { return false }
         return guest.interfaces.contains { nic in
             nic.addresses.map(\.address.address).contains {
-                ($0.bitWidth == 32 || nic.lease(of: $0) != nil)
+                ($0.isIPv4 || nic.lease(of: $0) != nil)
                     && isReused($0, on: nic, ofStopped: guest)
             }
         }

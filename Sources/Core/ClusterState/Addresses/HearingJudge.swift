@@ -70,7 +70,7 @@ package struct HearingJudge {
         let prefix = prefixStatus(of: heard.address, on: interface, of: guest)
         if let objection = objection(to: heard, on: interface, in: prefix) { return objection }
         let mayBeUnmapped =
-            heard.address.bitWidth == 32
+            heard.address.isIPv4
             ? rules.weighsEvidence
             : rules.endsAddresses && state.settings.naming.mayInherit(heard.address)
         guard mayBeUnmapped || isMapped(heard.address, on: interface) else { return .unmapped }
@@ -85,7 +85,7 @@ package struct HearingJudge {
     private func objection(
         to heard: HeardAddress, on interface: GuestInterface, in prefix: LinkPrefix.Status?
     ) -> HearingObjection? {
-        guard heard.address.bitWidth == 128, prefix?.isValid != true else { return nil }
+        guard heard.address.isIPv6, prefix?.isValid != true else { return nil }
         if prefix == .ended || prefix != nil && !heard.isIPv6Lease { return .prefixEnded }
         // Guests keep their addresses through a move, and may go on sending from them.
         if interface.addressesBeforeMove.contains(heard.address) { return .formerLink }
@@ -122,7 +122,7 @@ package struct HearingJudge {
     package mutating func completed(
         _ heard: HeardAddress, on interface: GuestInterface
     ) -> InterfaceAddress? {
-        let usual = heard.address.bitWidth == 32 ? 24 : 64
+        let usual = heard.address.family.usualPrefixLength
         let known = network(of: heard.address, on: interface)?.network.prefix.prefixLength
         let found = InterfaceAddress(
             heard.address, prefixLength: heard.prefixLength ?? known ?? usual)
@@ -177,7 +177,7 @@ package struct HearingJudge {
         let address = ScopedAddress(heard.address, in: interface.routingDomain)
         let port = KnownNetwork.Port(bridge: bridge, vlan: heard.tag ?? interface.vlan)
         let around = networks.byPrefix.containing(address)
-        guard let hasDeclared = networks.hasDeclared[port]?[address.address.bitWidth],
+        guard let hasDeclared = networks.hasDeclared[port]?[address.address.family],
             !around.contains(where: { $0.ports.contains(port) })
         else { return false }
         return hasDeclared || around.contains { !$0.ports.isEmpty }
@@ -187,15 +187,15 @@ package struct HearingJudge {
 /// Finds known networks by address and by port.
 private struct KnownNetworkIndex {
     let byPrefix: PrefixIndex<KnownNetwork>
-    /// Whether one of a port's networks is declared, keyed by port and by the addresses' bit width.
-    private(set) var hasDeclared: [KnownNetwork.Port: [Int: Bool]] = [:]
+    /// Whether one of a port's networks is declared, keyed by port and address family.
+    private(set) var hasDeclared: [KnownNetwork.Port: [AddressFamily: Bool]] = [:]
 
     init(_ networks: [KnownNetwork]) {
         byPrefix = PrefixIndex(networks, prefix: { ($0.network.prefix, $0.network.routingDomain) })
         for known in networks {
-            let bitWidth = known.network.prefix.network.bitWidth
-            for port in known.ports where hasDeclared[port]?[bitWidth] != true {
-                hasDeclared[port, default: [:]][bitWidth] = known.isDeclared
+            let family = known.network.prefix.network.family
+            for port in known.ports where hasDeclared[port]?[family] != true {
+                hasDeclared[port, default: [:]][family] = known.isDeclared
             }
         }
     }

@@ -27,7 +27,7 @@ extension HearingJudge {
         var refused: [RefusedAddress] = []
         for interface in guest.interfaces {
             for heard in interface.heard
-            where heard.address.bitWidth == 32 && heard.evidence > .reply
+            where heard.address.isIPv4 && heard.evidence > .reply
                 && (!isNamed || heard.isFirm)
             {
                 guard let objection = refusal(of: heard, on: interface, of: guest) else { continue }
@@ -48,7 +48,7 @@ extension HearingJudge {
             }
             .map { HeardAddress($0.address, evidence: .reply, sinceSeconds: $0.firstSeconds) }
         return (interface.heard + scanned).filter {
-            $0.address.bitWidth == 32 && $0.evidence == .reply
+            $0.address.isIPv4 && $0.evidence == .reply
         }
     }
 
@@ -56,7 +56,7 @@ extension HearingJudge {
     /// by the first of two NICs in one network, so the second is heard only in replies, as a quiet
     /// VM is.
     private func answeredOnly(on interface: GuestInterface, of guest: Guest) -> RefusedAddress? {
-        guard !interface.addresses.contains(where: { $0.address.address.bitWidth == 32 }) else {
+        guard !interface.addresses.contains(where: { $0.address.address.isIPv4 }) else {
             return nil
         }
         let open = replies(on: interface).filter { heard in
@@ -74,7 +74,7 @@ extension HearingJudge {
     ) -> HearingObjection? {
         let counted = interface.addresses.filter { found in
             let tag = interface.heard.first { $0.address == found.address.address }?.tag
-            return found.address.address.bitWidth == 32 && !found.isGivenUp
+            return found.address.address.isIPv4 && !found.isGivenUp
                 && (tag == heard.tag || found.origin != .heard)
         }
         guard !counted.isEmpty else {

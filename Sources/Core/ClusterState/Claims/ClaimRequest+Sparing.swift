@@ -18,7 +18,7 @@ extension ClaimRequest {
     package func sparing(_ held: [AddressRange]) -> [ClaimRequest] {
         let wanted = range?.numbers ?? pool.subnet.numbers
         let space = pool.space
-        let runs = (excluded + held).filter { $0.first.bitWidth == space.bitWidth }.map(\.numbers)
+        let runs = (excluded + held).filter { $0.first.family == space.family }.map(\.numbers)
             .joined(within: wanted)
         let room = Self.excludedLimit
         guard runs.count > room else {

@@ -137,7 +137,7 @@ extension ReplicatedState {
         let servers =
             request.pool.routingDomain == .global && !rules.sharesAddressTable
             ? settings.zones.nameServers.flatMap(\.addresses) : []
-        return (request.excluded + known).filter { $0.first.bitWidth == subnet.network.bitWidth }
+        return (request.excluded + known).filter { $0.first.family == subnet.network.family }
             .map(\.numbers)
             + (hosts + servers).filter(subnet.contains).map { $0.number...$0.number }
     }

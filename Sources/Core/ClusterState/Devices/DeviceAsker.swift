@@ -12,7 +12,7 @@ package struct DeviceAsker: Hashable, Sendable {
 
     /// Whether an address is a neighbour's on the link.
     package func reaches(_ address: ScopedAddress) -> Bool {
-        address.routingDomain == .global && address.address.bitWidth == 32
+        address.routingDomain == .global && address.address.isIPv4
             && address.address != own.address && own.network.contains(address.address)
     }
 

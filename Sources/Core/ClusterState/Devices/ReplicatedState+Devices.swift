@@ -83,7 +83,7 @@ extension ReplicatedState {
             && running.flatMap(\.interfaces).contains { nic in
                 nic.mac == mac
                     && (nic.addresses.map(\.address.address) + nic.heard.map(\.address)).allSatisfy
-                    { $0.bitWidth == 128 }
+                    { $0.isIPv6 }
             }
     }
 
@@ -218,7 +218,7 @@ extension Guest {
     fileprivate func shares(_ found: GuestAddress, on interface: GuestInterface) -> Bool {
         let address = found.address.address
         let isConfigured = interface.isConfigured(address)
-        let hasAnother = interface.sightings(address.bitWidth).count > 1
+        let hasAnother = interface.sightings(of: address.family).count > 1
         guard settings.service == nil else { return !isConfigured || !hasAnother }
         return found.deviceMAC != nil || !isConfigured && hasAnother && !found.address.showsNetwork
     }

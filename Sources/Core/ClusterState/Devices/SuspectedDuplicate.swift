@@ -74,7 +74,7 @@ package struct SuspectedDuplicate: Sendable {
         return running.map(\.guest).flatMap { guest in
             guest.interfaces.compactMap { nic -> SoleUser? in
                 guard let mac = nic.mac,
-                    nic.addresses.allSatisfy({ $0.address.address.bitWidth == 128 }),
+                    nic.addresses.allSatisfy({ $0.address.address.isIPv6 }),
                     scanned.contains(mac) || nic.heard.map(\.address).contains(address.address)
                 else { return nil }
                 return .guest(guest.id, node: guest.node, mac: mac, isObserved: false)

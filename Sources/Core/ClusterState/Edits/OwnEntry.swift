@@ -119,7 +119,7 @@ extension ReplicatedState {
     /// The address of another entry with the same MAC address and IP version.
     package func otherAddress(withMACOf entry: OwnEntry) -> ScopedAddress? {
         entries.all.values.filter { $0.mac == entry.mac }.map(\.address).filter {
-            $0 != entry.address && $0.address.bitWidth == entry.address.address.bitWidth
+            $0 != entry.address && $0.address.family == entry.address.address.family
         }.min()
     }
 

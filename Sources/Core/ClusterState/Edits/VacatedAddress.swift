@@ -30,7 +30,7 @@ package struct VacatedAddress {
     /// `nil` if a claim holds the address.
     func endedClaim(in state: ReplicatedState) -> Claim? {
         // Claims look for ended ones by address, so any prefix around it will do.
-        let length = address.address.bitWidth == 32 ? 24 : 64
+        let length = address.address.family.usualPrefixLength
         guard state.claim(on: address) == nil,
             let prefix = InterfaceAddress(address.address, prefixLength: length)?.network
         else { return nil }

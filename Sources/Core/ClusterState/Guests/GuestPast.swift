@@ -57,7 +57,7 @@ struct GuestPast: Hashable, Sendable {
     /// The guest lost no other IPv6 address recently. If it did, a new address is a new lease and
     /// not a floating one.
     func isSteady(but address: ScopedAddress) -> Bool {
-        !addresses.keys.contains { $0 != address && $0.address.bitWidth == 128 }
+        !addresses.keys.contains { $0 != address && $0.address.isIPv6 }
     }
 }
 

@@ -65,7 +65,7 @@ extension Guest {
     fileprivate var nicsByIPv4Address: [ScopedAddress: String] {
         var keys: [ScopedAddress: String] = [:]
         for nic in interfaces where !nic.isOtherNIC {
-            for address in nic.addresses(32).map(\.address.address) where address.isUsable {
+            for address in nic.addresses(of: .ipv4).map(\.address.address) where address.isUsable {
                 keys[ScopedAddress(address, in: nic.routingDomain)] = nic.key
             }
         }
@@ -75,7 +75,9 @@ extension Guest {
     fileprivate var isConfiguredForIPv4: Bool {
         interfaces.contains { nic in
             nic.usesDHCP
-                || nic.addresses(32).contains { $0.origin.isConfigured || $0.isAlsoConfigured }
+                || nic.addresses(of: .ipv4).contains {
+                    $0.origin.isConfigured || $0.isAlsoConfigured
+                }
         }
     }
 }

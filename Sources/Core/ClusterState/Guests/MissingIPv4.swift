@@ -14,14 +14,14 @@ package enum MissingIPv4: Hashable, Sendable {
     /// `nil` if the guest has an A record or no name at all, is booting, or wants no IPv4 address.
     package init?(of id: GuestID, in state: ReplicatedState) {
         let claims = state.zones.hostClaims(of: id)
-        guard claims.allSatisfy({ $0.address.bitWidth == 128 }), state.hasName(id),
+        guard claims.allSatisfy({ $0.address.isIPv6 }), state.hasName(id),
             let entry = state.guests[id], entry.guest.runState == .running, !entry.guest.isBooting,
             // The brake may hold it, or it may be the operator's.
             claims.allSatisfy({ state.zones.set(RecordSetKey(owner: $0.name, type: .a)) == nil })
         else { return nil }
         let naming = state.settings.naming
         let verdicts = entry.verdicts(under: naming, state.rules).filter {
-            $0.address.address.bitWidth == 32
+            $0.address.address.isIPv4
         }
         let unmapped = verdicts.filter {
             ($0.isAccepted || $0.outcome == .withheld(.noMapping))

@@ -275,10 +275,10 @@ extension Guest {
     /// all guests at once, also with a prefix that the host has not followed.
     fileprivate func lapsedIPv6(since former: Guest) -> [IPAddress] {
         interfaces.flatMap { nic -> [IPAddress] in
-            guard nic.addresses(128).contains(where: { !$0.address.address.isLinkLocal }),
+            guard nic.addresses(of: .ipv6).contains(where: { !$0.address.address.isLinkLocal }),
                 let before = former.interfaces.first(where: { $0.key == nic.key })
             else { return [] }
-            return before.addresses(128).map(\.address.address)
+            return before.addresses(of: .ipv6).map(\.address.address)
                 .filter { !nic.has($0) && !before.isConfigured($0) }
         }
     }

@@ -34,7 +34,7 @@ extension ReplicatedState {
     /// another guest.
     mutating func noteDepartures(from id: GuestID) {
         guard let addresses = guests[id]?.past.addresses.keys.sorted() else { return }
-        for address in addresses where address.address.bitWidth == 128 && hasLost(id, address) {
+        for address in addresses where address.address.isIPv6 && hasLost(id, address) {
             for other in zones.guests(having: address) where other != id {
                 guard var entry = guests[other], entry.guest.runState == .running,
                     entry.past.moved[address] == nil, entry.past.isSteady(but: address),
@@ -65,7 +65,7 @@ extension GuestEntry {
     /// IPv6 addresses that were seen without a prefix of their own, as they are published.
     fileprivate func singleAddresses(under policy: NamingPolicy) -> Set<ScopedAddress> {
         addresses { found in
-            guard found.isSingle, found.address.address.bitWidth == 128 else { return nil }
+            guard found.isSingle, found.address.address.isIPv6 else { return nil }
             return policy.selection.published(for: found.address.address)
         }
     }

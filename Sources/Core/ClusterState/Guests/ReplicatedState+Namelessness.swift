@@ -68,7 +68,7 @@ extension ReplicatedState {
         let isMapped = counted.contains { settings.naming.mapping(for: $0.address) != nil }
         // Whoever skips a guest's IPv4 network means its IPv6 addresses too.
         if !isMapped, let network = network(ofFirst: counted, in: entry.guest),
-            first(.skipped) == nil || network.prefix.network.bitWidth == 32
+            first(.skipped) == nil || network.prefix.network.isIPv4
         {
             return Namelessness(cause: .unmapped, reason: .noMapping, network: network)
         }
@@ -86,13 +86,13 @@ extension ReplicatedState {
     /// The network of the first of a guest's addresses, IPv4 before IPv6.
     func network(ofFirst counted: [AddressVerdict], in guest: Guest) -> Network? {
         guard
-            let first = counted.first(where: { $0.address.address.bitWidth == 32 })
+            let first = counted.first(where: { $0.address.address.isIPv4 })
                 ?? counted.first,
             let interface = guest.interfaces.first(where: { $0.key == first.interface })
         else { return nil }
         let address = first.address.address
         let found = first.found.address
-        let usual = address.bitWidth == 32 ? 24 : 64
+        let usual = address.family.usualPrefixLength
         guard
             let prefix = InterfaceAddress(
                 address, prefixLength: found.showsNetwork ? found.prefixLength : usual)?.network
@@ -112,7 +112,7 @@ extension Guest {
     /// The address is of IPv6, and the guest may well have or get one of IPv4, whose name it would
     /// share.
     fileprivate func awaitsIPv4(beside found: GuestAddress) -> Bool {
-        found.address.address.bitWidth == 128
+        found.address.address.isIPv6
             && (found.origin == .heard || isBooting
                 || interfaces.contains(where: \.lacksDHCPAnswer))
     }

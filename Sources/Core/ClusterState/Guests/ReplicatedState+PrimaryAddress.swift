@@ -43,8 +43,8 @@ extension GuestEntry {
         let address = verdict.found.address.address
         let requests = [
             isNamed, guest.settings.primaryMAC.map { $0 == interface?.mac } ?? true,
-            address.bitWidth == 32, interface?.isLinkDown != true,
-            interface?.gateways.contains { $0.bitWidth == address.bitWidth } ?? false,
+            address.isIPv4, interface?.isLinkDown != true,
+            interface?.gateways.contains { $0.family == address.family } ?? false,
         ]
         return requests.map { $0 ? 0 : 1 } + [
             UInt64(verdict.interface.dropFirst("net".count)) ?? .max,

@@ -26,8 +26,8 @@ package struct DualStack: Hashable, Sendable {
                 else { return nil }
                 return Side(pool: network.pool, domain: domain)
             }
-            let ipv4 = sides.filter { $0.pool.space.bitWidth == 32 }
-            for ipv6 in sides where ipv6.pool.space.bitWidth == 128 {
+            let ipv4 = sides.filter { $0.pool.space.family == .ipv4 }
+            for ipv6 in sides where ipv6.pool.space.family == .ipv6 {
                 guard let partner = ipv4.first(where: { $0.domain == ipv6.domain }) ?? ipv4.first
                 else { continue }
                 all.insert(DualStack(ipv4: partner, ipv6: ipv6))

@@ -99,5 +99,5 @@ extension [KnownNetwork] {
 
 extension CIDR {
     /// Whether the prefix is small enough for a single link: at most a /16, or a /64 in IPv6.
-    package var isOneNetwork: Bool { prefixLength >= (network.bitWidth == 32 ? 16 : 64) }
+    package var isOneNetwork: Bool { prefixLength >= (network.isIPv4 ? 16 : 64) }
 }

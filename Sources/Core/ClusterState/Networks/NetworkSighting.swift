@@ -50,7 +50,7 @@ extension GuestInterface {
             source: isTrunk ? .trunk : hasUplink == false ? .isolatedGuest : .guest,
             port: bridge.map { .init(bridge: $0, vlan: inner ?? vlan) },
             tag: inner ?? configuredTag,
-            gateway: isHeard ? nil : gateways.first { $0.bitWidth == prefix.network.bitWidth },
+            gateway: isHeard ? nil : gateways.first { $0.family == prefix.network.family },
             isHeard: isHeard)
     }
 }
@@ -86,7 +86,7 @@ extension GuestAddress {
     /// prefix of an address that was heard may be that of a wide mapping.
     fileprivate var shownNetwork: CIDR? {
         guard origin != .heard || address.prefixLength == 128 else {
-            let usual = address.address.bitWidth == 32 ? 24 : 64
+            let usual = address.address.family.usualPrefixLength
             return CIDR(address.address, prefixLength: max(address.prefixLength, usual))
         }
         let isLeased = (origin.isObserved || origin == .heard) && address.prefixLength == 128

@@ -42,7 +42,7 @@ package struct PartialLosses: Sendable {
             let named = claims.compactMap(\.address).first { $0.address == address }
             let domain = named.flatMap { naming.mapping(for: $0)?.domain }
             // A name with only an A record works for everybody.
-            guard domain != nil || address.bitWidth == 32 else { continue }
+            guard domain != nil || address.isIPv4 else { continue }
             leftBehind.updateValue(domain, forKey: other)
         }
     }

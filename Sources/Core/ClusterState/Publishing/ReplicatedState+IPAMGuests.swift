@@ -90,8 +90,9 @@ extension IPAMGuest {
         guard chosen.count == 1, let addresses = chosen.first?.addresses.map(\.scoped) else {
             return []
         }
-        let first = { (bits: Int) in addresses.first { $0.address.bitWidth == bits } }
-        return [first(32), first(128)].compactMap(\.self)
+        return AddressFamily.allCases.compactMap { family in
+            addresses.first { $0.address.family == family }
+        }
     }
 }
 

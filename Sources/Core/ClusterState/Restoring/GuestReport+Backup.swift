@@ -13,13 +13,13 @@ extension GuestReport {
             let hasMoved =
                 rules.followsMoves && !former.addresses.isEmpty
                 && !nic.hasConfiguredLink(of: former)
-            let widths = (hasMoved ? [32] : [32, 128]).filter {
-                isUnseen && !nic.contradicts(former, bitWidth: $0)
+            let families = (hasMoved ? [.ipv4] : AddressFamily.allCases).filter {
+                isUnseen && !nic.contradicts(former, family: $0)
             }
             if nic.addressesBeforeMove.isEmpty {
                 nic.addressesBeforeMove = former.addressesBeforeMove
             }
-            let isKept = { (address: IPAddress) in widths.contains(address.bitWidth) }
+            let isKept = { (address: IPAddress) in families.contains(address.family) }
             nic.addresses.removeAll { isKept($0.address.address) }
             nic.addresses = (nic.addresses + former.addresses.filter { isKept($0.address.address) })
                 .sorted()
@@ -39,7 +39,7 @@ extension GuestReport {
                 nic.lease(of: $0) ?? former.lease(of: $0)
             }
             guest.interfaces[index] = nic
-            isUnchanged = isUnchanged && widths.count == 2
+            isUnchanged = isUnchanged && families.count == 2
         }
         if isUnseen {
             guest.hasBeenObserved = backup.hasBeenObserved && isUnchanged
@@ -58,11 +58,11 @@ extension GuestInterface {
     fileprivate var numbers: Set<IPAddress> { Set(addresses.map(\.address.address)) }
 
     /// It has or uses an address that it did not, or lacks one that it was configured with.
-    fileprivate func contradicts(_ former: GuestInterface, bitWidth: Int) -> Bool {
+    fileprivate func contradicts(_ former: GuestInterface, family: AddressFamily) -> Bool {
         let used = former.addresses.filter { !$0.isGivenUp }.map(\.address.address)
         return numbers.subtracting(former.numbers)
             .union(Set(heard.filter(\.isFirm).map(\.address)).subtracting(used))
             .union(former.numbers.filter(former.isConfigured).subtracting(numbers))
-            .contains { $0.bitWidth == bitWidth }
+            .contains { $0.family == family }
     }
 }

@@ -22,7 +22,7 @@ package struct CIDR: Hashable, Sendable {
     /// Whether the address lies in this network. Addresses of the other family never do; an
     /// IPv4-mapped IPv6 address is IPv6.
     package func contains(_ address: IPAddress) -> Bool {
-        address.bitWidth == network.bitWidth && address.masked(to: prefixLength) == network
+        address.family == network.family && address.masked(to: prefixLength) == network
     }
 
     /// Whether every address of `other` lies in this network.

@@ -25,7 +25,7 @@ package struct Endpoint: Hashable, Sendable {
     /// Whether the address is 0.0.0.0 or ::, meaning all of a host's addresses of that family.
     package var isWildcard: Bool { address.isWildcard }
 
-    package var isIPv6: Bool { address.bitWidth == 128 }
+    package var isIPv6: Bool { address.isIPv6 }
 }
 
 extension Endpoint: CustomStringConvertible {

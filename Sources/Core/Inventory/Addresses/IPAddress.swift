@@ -25,13 +25,16 @@ package enum IPAddress: Hashable, Comparable, Sendable {
         }
     }
 
-    /// The address's length in bits: 32 or 128.
-    package var bitWidth: Int {
+    /// The version of IP that the address belongs to.
+    package var family: AddressFamily {
         switch self {
-        case .v4: 32
-        case .v6: 128
+        case .v4: .ipv4
+        case .v6: .ipv6
         }
     }
+
+    /// The address's length in bits: 32 or 128.
+    package var bitWidth: Int { family.bitWidth }
 
     /// The address as 4 or 16 octets in network order.
     package var octets: [UInt8] {
@@ -42,7 +45,10 @@ package enum IPAddress: Hashable, Comparable, Sendable {
     }
 
     /// Whether the address has 32 bits.
-    package var isIPv4: Bool { bitWidth == 32 }
+    package var isIPv4: Bool { family == .ipv4 }
+
+    /// Whether the address has 128 bits.
+    package var isIPv6: Bool { family == .ipv6 }
 
     /// Whether this is 0.0.0.0 or ::, which stand for every address of the host.
     package var isWildcard: Bool { octets.allSatisfy { $0 == 0 } }

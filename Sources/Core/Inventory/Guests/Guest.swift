@@ -179,10 +179,8 @@ package struct GuestInterface: Hashable, Sendable {
     }
 
     /// The addresses of a family, from any source.
-    ///
-    /// - `bitWidth`: 32 or 128.
-    package func addresses(_ bitWidth: Int) -> [GuestAddress] {
-        addresses.filter { $0.address.address.bitWidth == bitWidth }
+    package func addresses(of family: AddressFamily) -> [GuestAddress] {
+        addresses.filter { $0.address.address.family == family }
     }
 
     /// Whether it has the address, from any source.
@@ -208,11 +206,9 @@ package struct GuestInterface: Hashable, Sendable {
     package func lease(of address: IPAddress) -> Lease? { leases.first { $0.address == address } }
 
     /// The addresses of a family that were seen in use, without link-local ones.
-    ///
-    /// - `bitWidth`: 32 or 128.
-    package func sightings(_ bitWidth: Int) -> [GuestAddress] {
+    package func sightings(of family: AddressFamily) -> [GuestAddress] {
         addresses.filter {
-            $0.origin.isObserved && $0.address.address.bitWidth == bitWidth
+            $0.origin.isObserved && $0.address.address.family == family
                 && !$0.address.address.isLinkLocal
         }
     }

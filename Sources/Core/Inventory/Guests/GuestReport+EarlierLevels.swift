@@ -112,10 +112,10 @@ extension GuestInterface {
     fileprivate mutating func yieldSightings(to present: GuestInterface, _ new: [IPAddress]) {
         let staying = Set(present.addresses.map(\.address.address))
         let undone = Set(addresses.filter(\.origin.isConfigured).map(\.address.address))
-        let families = Set(new.map(\.bitWidth))
+        let families = Set(new.map(\.family))
         addresses.removeAll { found in
             let address = found.address.address
-            let isReplaced = families.contains(address.bitWidth) && !address.isLinkLocal
+            let isReplaced = families.contains(address.family) && !address.isLinkLocal
             return !staying.contains(address) && (undone.contains(address) || isReplaced)
         }
     }

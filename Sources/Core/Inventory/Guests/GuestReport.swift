@@ -44,7 +44,7 @@ extension Guest {
         if !report.isChosen { updated.keepSightings(of: self, silentFor: reason, under: rules) }
         // An IPv6 address that was only heard says nothing about IPv4.
         let isHeardIPv6 = { (found: GuestAddress) in
-            rules.endsAddresses && found.origin == .heard && found.address.address.bitWidth == 128
+            rules.endsAddresses && found.origin == .heard && found.address.address.isIPv6
         }
         if updated.interfaces.allSatisfy({ $0.addresses.allSatisfy(isHeardIPv6) }) {
             updated.addressProblem = reason

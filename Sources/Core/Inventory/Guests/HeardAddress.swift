@@ -54,7 +54,7 @@ package struct HeardAddress: Hashable, Sendable {
     package var weight: Int { otherMAC == nil ? 2 * Int(evidence.rawValue) : 3 }
 
     /// The address is from a DHCPv6 lease.
-    package var isIPv6Lease: Bool { address.bitWidth == 128 && evidence >= .lease }
+    package var isIPv6Lease: Bool { address.isIPv6 && evidence >= .lease }
 
     /// The interface itself sent from the address, and did more than announce it.
     package var isFirm: Bool { otherMAC == nil && evidence > .announcement }

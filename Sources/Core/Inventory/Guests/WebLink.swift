@@ -20,9 +20,9 @@ package enum WebLink {
             if host.isEmpty { return true }
         }
         if host.first == "[", host.last == "]" {
-            return IPAddress(String(host.dropFirst().dropLast()))?.bitWidth == 128
+            return IPAddress(String(host.dropFirst().dropLast()))?.family == .ipv6
         }
-        return IPAddress(String(host))?.bitWidth == 32
+        return IPAddress(String(host))?.family == .ipv4
             || host.contains(where: \.isLetter)
                 && host.allSatisfy { $0.isLetter || $0.isNumber || "-._".contains($0) }
     }

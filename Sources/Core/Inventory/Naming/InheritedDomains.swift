@@ -32,7 +32,7 @@ struct InheritedDomains {
             let nic = guest.interfaces.first(where: { $0.key == verdict.interface })
         else { return named.first?.domain }
         let device = verdict.found.device
-        let seen = nic.sightings(32).filter { !$0.device.isEmpty }
+        let seen = nic.sightings(of: .ipv4).filter { !$0.device.isEmpty }
         let own = seen.filter { $0.device.prefix { $0 != ":" } == device }
         return named.first { found, _ in
             let address = found.address.address

@@ -11,7 +11,7 @@ package struct Naming {
     private var found: Set<Publication.Finding> = []
     private var inherited: InheritedDomains
     /// The families, as 32 and 128, in which the guest has a mapped address. Empty before level 3.
-    private var mappedFamilies: Set<Int> = []
+    private var mappedFamilies: Set<AddressFamily> = []
     /// The addresses that the operator gave each interface.
     private let configured: [String: Set<IPAddress>]
 
@@ -91,7 +91,7 @@ package struct Naming {
         let ordered = verdicts.filter(\.isIPv4) + verdicts.filter { !$0.isIPv4 }
         if rules.derivesNames {
             let mapped = verdicts.filter { $0.isAccepted && policy.mapping(for: $0.address) != nil }
-            mappedFamilies = Set(mapped.map(\.address.address.bitWidth))
+            mappedFamilies = Set(mapped.map(\.address.address.family))
         }
         var refused: [AddressVerdict] = []
         for verdict in ordered {
@@ -198,7 +198,7 @@ extension Naming {
         case .failure(let reason):
             // A name that is already full needs no mapping, unless a mapped address goes first.
             guard case .full = chosen.given, case .noMapping = reason,
-                !mappedFamilies.contains(verdict.address.address.bitWidth),
+                !mappedFamilies.contains(verdict.address.address.family),
                 policy.mayInherit(verdict.address.address), !inherited.excludes(verdict)
             else { return .failure(reason) }
             domain = nil

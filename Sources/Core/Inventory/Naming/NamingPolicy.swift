@@ -147,7 +147,7 @@ package struct NamingPolicy: Hashable, Sendable {
 
     /// An address outside the mappings may have a name that the guest has otherwise.
     package func mayInherit(_ address: IPAddress) -> Bool {
-        address.bitWidth == 32 || inheritsIPv4Names ?? !AddressClass.isUniqueLocal(address)
+        address.isIPv4 || inheritsIPv4Names ?? !AddressClass.isUniqueLocal(address)
     }
 
     /// The zone that a name lies in: the longest one.

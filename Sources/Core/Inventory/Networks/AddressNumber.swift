@@ -1,17 +1,16 @@
 /// The IPv4 or the IPv6 addresses of one routing domain. Only numbers of one space are compared.
 package struct AddressSpace: Hashable, Sendable {
     package let routingDomain: RoutingDomain
-    /// The length of an address in bits: 32 or 128.
-    package let bitWidth: Int
+    package let family: AddressFamily
 
-    package init(_ routingDomain: RoutingDomain, bitWidth: Int) {
+    package init(_ routingDomain: RoutingDomain, family: AddressFamily) {
         self.routingDomain = routingDomain
-        self.bitWidth = bitWidth
+        self.family = family
     }
 
     /// The space that the address is in.
     package init(_ address: ScopedAddress) {
-        self.init(address.routingDomain, bitWidth: address.address.bitWidth)
+        self.init(address.routingDomain, family: address.address.family)
     }
 
     /// The addresses that numbers stand for.
@@ -21,7 +20,7 @@ package struct AddressSpace: Hashable, Sendable {
 
     /// The address that a number stands for.
     package func address(_ number: UInt128) -> IPAddress {
-        bitWidth == 32
+        family == .ipv4
             ? .v4(IPv4Address(bits: UInt32(truncatingIfNeeded: number)))
             : .v6(
                 IPv6Address(
@@ -54,6 +53,6 @@ extension CIDR {
     package var hostNumbers: ClosedRange<UInt128> {
         let all = numbers
         guard network.bitWidth - prefixLength > 1 else { return all }
-        return all.lowerBound + 1...all.upperBound - (network.bitWidth == 32 ? 1 : 0)
+        return all.lowerBound + 1...all.upperBound - (network.isIPv4 ? 1 : 0)
     }
 }

@@ -5,7 +5,7 @@ package struct AddressRange: Hashable, Sendable {
 
     /// Makes an inclusive range; `nil` if `last` is below `first` or of another family.
     package init?(first: IPAddress, last: IPAddress) {
-        guard first.bitWidth == last.bitWidth, first <= last else { return nil }
+        guard first.family == last.family, first <= last else { return nil }
         self.first = first
         self.last = last
     }
@@ -17,7 +17,7 @@ package struct AddressRange: Hashable, Sendable {
 
     /// Whether the address is in the range; `false` for one of the other family.
     package func contains(_ address: IPAddress) -> Bool {
-        first.bitWidth == address.bitWidth && first <= address && address <= last
+        first.family == address.family && first <= address && address <= last
     }
 }
 
@@ -26,7 +26,7 @@ extension AddressRange {
     package static func joining(_ addresses: some Collection<IPAddress>) -> [AddressRange] {
         var ranges: [AddressRange] = []
         for address in Set(addresses).sorted() {
-            if let last = ranges.last, last.last.bitWidth == address.bitWidth,
+            if let last = ranges.last, last.last.family == address.family,
                 last.last.number + 1 == address.number,
                 let longer = AddressRange(first: last.first, last: address)
             {

@@ -23,7 +23,7 @@ extension ClaimPool {
     }
 
     package var space: AddressSpace {
-        AddressSpace(routingDomain, bitWidth: subnet.network.bitWidth)
+        AddressSpace(routingDomain, family: subnet.network.family)
     }
 }
 

@@ -44,7 +44,7 @@ private struct PrefixTree {
         let numbers: ClosedRange<UInt128>
 
         init(_ scoped: (prefix: CIDR, domain: RoutingDomain)) {
-            space = AddressSpace(scoped.domain, bitWidth: scoped.prefix.network.bitWidth)
+            space = AddressSpace(scoped.domain, family: scoped.prefix.network.family)
             numbers = scoped.prefix.numbers
         }
 

@@ -28,7 +28,7 @@ package struct SDNLayout: Hashable, Sendable {
         package init(vnet: String, prefix: CIDR, gateway: IPAddress?, dhcpRanges: [AddressRange]) {
             self.vnet = vnet
             self.prefix = prefix
-            self.gateway = gateway?.bitWidth == prefix.network.bitWidth ? gateway : nil
+            self.gateway = gateway?.family == prefix.network.family ? gateway : nil
             self.dhcpRanges = dhcpRanges.filter { prefix.contains($0.first) }
                 .prefix(Network.rangeLimit).sorted { $0.first < $1.first }
         }

@@ -69,7 +69,7 @@ package enum AddressKind: Hashable, Sendable {
         self =
             if address.isLinkLocal {
                 .linkLocal
-            } else if address.bitWidth == 32 {
+            } else if address.isIPv4 {
                 .ipv4
             } else { AddressClass.isUniqueLocal(address) ? .uniqueLocal : .global }
     }

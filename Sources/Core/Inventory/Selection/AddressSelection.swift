@@ -89,7 +89,7 @@ package struct AddressSelection {
         let grown = grownIPv6(among: unspoilt, on: interface)
         let prefixed = Set(
             unspoilt.map(\.address).filter { $0.prefixLength < $0.address.bitWidth }
-                .map(\.address.bitWidth))
+                .map(\.address.family))
         let verdicts = candidates.map { candidate in
             AddressVerdict(
                 interface: interface.key, found: candidate,
@@ -125,9 +125,10 @@ package struct AddressSelection {
             policy.selection.published(for: candidate.address.address), in: interface.routingDomain)
     }
 
-    /// - `widths`: 32 and 128, for the families in which the interface has a shorter prefix.
+    /// - `families`: those in which the interface has a shorter prefix.
     private func outcome(
-        of candidate: GuestAddress, on interface: GuestInterface, besidePrefixes widths: Set<Int>,
+        of candidate: GuestAddress, on interface: GuestInterface,
+        besidePrefixes families: Set<AddressFamily>,
         grown: [IPAddress: Withholding]
     ) -> AddressVerdict.Outcome {
         if candidate.origin == .assigned { return .accepted }
@@ -137,7 +138,7 @@ package struct AddressSelection {
         if let mac = candidate.deviceMAC, mac.isVirtualRouter {
             return .floating(.virtualRouter(mac))
         }
-        if candidate.isSingle, widths.contains(candidate.address.address.bitWidth),
+        if candidate.isSingle, families.contains(candidate.address.address.family),
             let reason = floats(candidate, on: interface)
         {
             return .floating(reason)
@@ -166,7 +167,7 @@ package struct AddressSelection {
         if let primary = guest.primaryMAC(by: rules), interface.mac != primary {
             return .notPrimary(primary)
         }
-        if candidate.origin == .heard, address.bitWidth == 32 || !rules.endsAddresses,
+        if candidate.origin == .heard, address.isIPv4 || !rules.endsAddresses,
             policy.mapping(for: scoped(candidate, on: interface)) == nil
         {
             return .noMapping
@@ -176,7 +177,7 @@ package struct AddressSelection {
         if candidate.origin == .heard, rules.weighsEvidence { return nil }
         guard !candidate.origin.isObserved,
             guest.hasBeenObserved
-                || rules.yieldsSightings && !interface.sightings(address.bitWidth).isEmpty
+                || rules.yieldsSightings && !interface.sightings(of: address.family).isEmpty
         else { return nil }
         return candidate.origin.isConfigured ? .notInUse : .notReported
     }
@@ -191,7 +192,7 @@ package struct AddressSelection {
         for other in guest.interfaces {
             let set = other.addresses.first { set in
                 set.origin == .assigned
-                    && set.address.address.bitWidth == candidate.address.address.bitWidth
+                    && set.address.address.family == candidate.address.address.family
                     && (other.key == interface.key || domain == nil
                         || policy.mapping(for: scoped(set, on: other))?.domain == domain)
             }
@@ -208,7 +209,7 @@ package struct AddressSelection {
     private func floats(
         _ candidate: GuestAddress, on interface: GuestInterface
     ) -> Withholding? {
-        guard rules.believesLeases, candidate.address.address.bitWidth == 128 else {
+        guard rules.believesLeases, candidate.address.address.isIPv6 else {
             return .hostRoute
         }
         guard hasMoved(scoped(candidate, on: interface)) else { return nil }

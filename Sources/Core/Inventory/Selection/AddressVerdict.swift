@@ -20,7 +20,7 @@ package struct AddressVerdict: Hashable, Sendable {
     /// The address may be published under the guest's own name.
     package var isAccepted: Bool { outcome == .accepted }
 
-    var isIPv4: Bool { address.address.bitWidth == 32 }
+    var isIPv4: Bool { address.address.isIPv4 }
 
     func withheld(_ reason: Withholding) -> AddressVerdict {
         AddressVerdict(

@@ -11,7 +11,7 @@ package struct SelectionRules: Hashable, Sendable {
         /// Maps `seen` to `published`; `nil` unless both have the same family and prefix length.
         package init?(seen: CIDR, published: CIDR) {
             guard seen.prefixLength == published.prefixLength,
-                seen.network.bitWidth == published.network.bitWidth
+                seen.network.family == published.network.family
             else { return nil }
             self.seen = seen
             self.published = published

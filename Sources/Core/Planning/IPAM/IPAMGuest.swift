@@ -93,8 +93,8 @@ package struct IPAMGuest: Hashable, Sendable {
     /// Whether an IPv6 address is without a name while an IPv4 address, whose name it would
     /// inherit, has ended. The brake does not count that as a renaming.
     package func hasEndedName(_ address: Address) -> Bool {
-        address.name == nil && address.scoped.address.bitWidth == 128
-            && endedAddresses.contains { $0.bitWidth == 32 }
+        address.name == nil && address.scoped.address.isIPv6
+            && endedAddresses.contains { $0.isIPv4 }
     }
 
     /// The guest by its name and number, for people.

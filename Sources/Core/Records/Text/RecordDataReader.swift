@@ -38,8 +38,8 @@ struct RecordDataReader {
         case .strings: try readStrings()
         case .tag: try readTag()
         case .text: data += try next("a text between quotes").octets()
-        case .ipv4: data += try address(bitWidth: 32).octets
-        case .ipv6: data += try address(bitWidth: 128).octets
+        case .ipv4: data += try address(family: .ipv4).octets
+        case .ipv6: data += try address(family: .ipv6).octets
         case .groups: try readGroups()
         case .hyphenated(let octets): try readHyphenated(octets)
         case .digits: data += try digits()
@@ -108,10 +108,10 @@ struct RecordDataReader {
         try DomainName(written: try next("a domain name").text, in: origin)
     }
 
-    private mutating func address(bitWidth: Int) throws(ZoneTextError) -> IPAddress {
-        let wanted = bitWidth == 32 ? "an IPv4 address" : "an IPv6 address"
+    private mutating func address(family: AddressFamily) throws(ZoneTextError) -> IPAddress {
+        let wanted = family == .ipv4 ? "an IPv4 address" : "an IPv6 address"
         let word = try next(wanted)
-        guard let address = IPAddress(word.text), address.bitWidth == bitWidth else {
+        guard let address = IPAddress(word.text), address.family == family else {
             throw ZoneTextError("\"\(word.text)\" is not \(wanted)")
         }
         return address

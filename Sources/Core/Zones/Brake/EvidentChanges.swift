@@ -23,13 +23,13 @@ struct EvidentChanges: Sendable {
         let changed = isDestroyed ? before.union(after) : before.symmetricDifference(after)
         names.formUnion(changed)
         let kept = Set(present.compactMap(\.claim.address))
-        let seenFamilies = Set(GuestChanges.seenAddresses(of: present).map(\.bitWidth))
+        let seenFamilies = Set(GuestChanges.seenAddresses(of: present).map(\.family))
         for claim in all.map(\.claim) {
             if claim.target.map(changed.contains) ?? false { names.insert(claim.name) }
             guard let address = claim.address else { continue }
             if changed.contains(claim.name) {
                 addresses.insert(address.address)
-            } else if !kept.contains(address), seenFamilies.contains(address.address.bitWidth) {
+            } else if !kept.contains(address), seenFamilies.contains(address.address.family) {
                 thinnedNames.insert(claim.name)
             }
         }

@@ -53,13 +53,13 @@ struct GuestChanges: Sendable {
     private mutating func noteNames(
         of new: Set<IPAddress>, from former: [StampedClaim], to present: [StampedClaim]
     ) {
-        let families = Set(former.compactMap { $0.hostAddress?.address.bitWidth })
+        let families = Set(former.compactMap { $0.hostAddress?.address.family })
         for claim in present {
             guard let address = claim.claim.address?.address, new.contains(address) else {
                 continue
             }
             seenNames.insert(claim.claim.name)
-            if !families.contains(address.bitWidth) { regainedNames.insert(claim.claim.name) }
+            if !families.contains(address.family) { regainedNames.insert(claim.claim.name) }
         }
     }
 

@@ -58,7 +58,7 @@ struct HeardList: Sendable {
         let leased = addresses.filter { $0.evidence >= .lease && !$0.isIPv6Lease }.map(\.address)
         let isKnown = (leased + outdated).contains(lease.address)
         remove { [hearings] other in
-            guard other.address.bitWidth == 32, other.tag == lease.tag, other.otherMAC == nil,
+            guard other.address.isIPv4, other.tag == lease.tag, other.otherMAC == nil,
                 !alive.contains(other.address)
             else {
                 return false
@@ -75,7 +75,7 @@ struct HeardList: Sendable {
         on tag: VLANID?, quietSince start: ContinuousClock.Instant, but kept: IPAddress
     ) {
         remove { [hearings] other in
-            other.address.bitWidth == 32 && other.tag == tag && other.address != kept
+            other.address.isIPv4 && other.tag == tag && other.address != kept
                 && hearings[other.address]?.moment.instant ?? start < start
         }
     }
@@ -88,7 +88,7 @@ struct HeardList: Sendable {
     /// Removes the address that is worth least, unless the new one is worth less.
     private mutating func makeRoom(for new: HeardAddress, _ now: ContinuousClock.Instant) -> Bool {
         let ipv6 =
-            new.address.bitWidth == 128 ? addresses.filter { $0.address.bitWidth == 128 } : []
+            new.address.isIPv6 ? addresses.filter { $0.address.isIPv6 } : []
         let isCrowded = ipv6.count >= HeardAddress.ipv6Limit
         guard isCrowded || addresses.count >= HeardAddress.limit else { return true }
         let time = { [hearings] (heard: HeardAddress) in

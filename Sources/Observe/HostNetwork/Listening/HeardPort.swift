@@ -29,7 +29,7 @@ package struct HeardPort: Hashable, Sendable {
     package var withoutIPv6Leases: HeardPort {
         var port = self
         port.addresses.removeAll(where: \.isIPv6Lease)
-        port.leases.removeAll { $0.address.bitWidth == 128 }
+        port.leases.removeAll { $0.address.isIPv6 }
         return port
     }
 

@@ -80,7 +80,7 @@ struct PortIPv6: Sendable {
         hasAskedWitness = true
         guard let ipv4 else {
             let other = list.hearings.filter { address, _ in
-                address.bitWidth == 128 && !checks.contains { $0.order.address == address }
+                address.isIPv6 && !checks.contains { $0.order.address == address }
             }.max { $0.value.order < $1.value.order }
             if let other { solicitations.append(NeighbourSolicitation(target: other.key)) }
             return

@@ -77,7 +77,7 @@ package struct PortMemory: Sendable {
 
     private var needsSamples: Bool {
         pendingSamples > 0 || open.contains(where: \.wantsSamples)
-            || !list.addresses.contains { $0.address.bitWidth == 32 && $0.isFirm }
+            || !list.addresses.contains { $0.address.isIPv4 && $0.isFirm }
     }
 
     /// The next deadline at which `advance` has to be called; `nil` if there is none.
@@ -92,8 +92,8 @@ package struct PortMemory: Sendable {
 
     /// Replaces the orders for this port.
     package mutating func hold(_ orders: PortOrders) {
-        ipv6.hold(orders.checks.filter { $0.address.bitWidth == 128 }, at: now)
-        let ipv4 = orders.checks.filter { $0.address.bitWidth == 32 }
+        ipv6.hold(orders.checks.filter { $0.address.isIPv6 }, at: now)
+        let ipv4 = orders.checks.filter { $0.address.isIPv4 }
         checks = ipv4.prefix(HeardAddress.limit).map { order in
             var check =
                 checks.first { $0.order.address == order.address }
@@ -123,7 +123,7 @@ package struct PortMemory: Sendable {
     /// The port has moved to another bridge or VLAN, where nothing is known of IPv6 yet.
     package mutating func noteMove(at now: ContinuousClock.Instant) {
         ipv6 = PortIPv6(at: now)
-        list.remove { $0.address.bitWidth == 128 }
+        list.remove { $0.address.isIPv6 }
     }
 
     /// Removes and returns the neighbour solicitations that `advance` has found due.

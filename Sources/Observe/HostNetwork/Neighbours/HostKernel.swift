@@ -45,7 +45,7 @@ package enum HostKernel {
     }
 
     private static func neighbours(like address: IPAddress) -> LinkRequest {
-        address.bitWidth == 32 ? .neighbours : .neighboursOfIPv6
+        address.isIPv4 ? .neighbours : .neighboursOfIPv6
     }
 
     /// The MAC address with which the host has one of its addresses; `nil` if `other` is the

@@ -158,7 +158,7 @@ extension FrameReader {
 
     /// Root sends ARP from and about these addresses, so they have to be usable ones of IPv4.
     private static func requireIPv4(_ addresses: [IPAddress?]) throws(FrameError) {
-        guard addresses.compactMap(\.self).allSatisfy({ $0.bitWidth == 32 && $0.isUsable }) else {
+        guard addresses.compactMap(\.self).allSatisfy({ $0.isIPv4 && $0.isUsable }) else {
             throw .malformed
         }
     }

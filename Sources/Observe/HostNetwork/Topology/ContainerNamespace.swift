@@ -98,7 +98,7 @@ struct LinkAddress: Hashable {
         }
         // On a point-to-point link, IFA_LOCAL is our address and IFA_ADDRESS that of the other end.
         guard found == namespace, flags & Self.unusable == 0, let own = local ?? remote,
-            own.bitWidth == 32 || flags & Self.temporary == 0,
+            own.isIPv4 || flags & Self.temporary == 0,
             // An address that moves between guests counts without its network.
             let address = InterfaceAddress(
                 own, prefixLength: isCarried ? own.bitWidth : Int(prefix))

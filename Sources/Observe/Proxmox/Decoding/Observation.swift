@@ -74,7 +74,7 @@ extension Observation {
                 let prefix = entry["prefix"]?.integer
             else { return nil }
             // Older agents for Windows say -1.
-            let unknown = address.bitWidth == 32 ? 32 : 64
+            let unknown = address.isIPv4 ? 32 : 64
             return InterfaceAddress(address, prefixLength: prefix == -1 ? unknown : prefix)
         }
     }

@@ -49,7 +49,7 @@ struct Topology {
         let network = liveNetwork(of: name)
         guard let known else { return network?.gatewayAddresses ?? [] }
         let siblings = network?.addresses.values.first { $0.contains(known) } ?? []
-        let others = siblings.filter { $0.bitWidth != known.bitWidth }
+        let others = siblings.filter { $0.family != known.family }
         return Set([known] + others).sorted()
     }
 }

@@ -16,7 +16,7 @@ struct PollPace {
 
         /// Evaluates interfaces that have the observed addresses in place of the configured ones.
         init(_ interfaces: [GuestInterface], isSettled: Bool) {
-            let bare = interfaces.filter { $0.sightings(32).isEmpty }
+            let bare = interfaces.filter { $0.sightings(of: .ipv4).isEmpty }
             self.isSettled = isSettled
             nicsWithIPv4 = interfaces.count - bare.count
             lacksIPv4 = nicsWithIPv4 == 0 || bare.contains { !$0.isLinkDown }

@@ -284,7 +284,7 @@ extension ZoneTextContext {
         guard let address = IPAddress(word) else {
             return ZoneTextError("\(owner): \(word) is not a TTL such as 3600")
         }
-        let type = address.bitWidth == 32 ? "A" : "AAAA"
+        let type = address.isIPv4 ? "A" : "AAAA"
         return ZoneTextError("\(owner): the record type is missing, \(type) before \(word)")
     }
 

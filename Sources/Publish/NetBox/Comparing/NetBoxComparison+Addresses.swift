@@ -254,7 +254,7 @@ extension NetBoxComparison {
             let vm = index.vmsByNumber[former], let address = row.host,
             !(place.map { isPart($0, of: vm) } ?? false)
         else { return nil }
-        let field = address.bitWidth == 32 ? NetBoxField.primary4 : .primary6
+        let field = address.isIPv4 ? NetBoxField.primary4 : .primary6
         guard vm.fields[field] == address.description else { return nil }
         var operation = NetBoxOperation(.release, .machine, .change(.known(former)))
         operation.body = [field.rawValue: .null]

@@ -4,22 +4,22 @@ import Planning
 // MARK: - Primary addresses of VMs with several NICs
 
 extension NetBoxComparison {
-    private static let families = [(NetBoxField.primary4, 32), (.primary6, 128)]
+    private static let families = [(NetBoxField.primary4, AddressFamily.ipv4), (.primary6, .ipv6)]
 
     /// The guest with a primary address of each family for which it names none: the VM's present
     /// one, or else the first one of the NIC that had it.
     func withPrimaries(_ guest: IPAMGuest, in vm: NetBoxRow) -> IPAMGuest {
         guard guest.interfaces.count > 1, !movesPrimaries(guest, in: vm) else { return guest }
         var guest = guest
-        for (field, bits) in Self.families
-        where !guest.primary.contains(where: { $0.address.bitWidth == bits }) {
+        for (field, family) in Self.families
+        where !guest.primary.contains(where: { $0.address.family == family }) {
             let present = vm.fields[field] ?? ""
             let key = nic(with: present, in: vm) ?? vm.written[Self.nicName(of: field)]
             let kept = guest.interfaces.flatMap(\.addresses).first {
                 $0.scoped.address.description == present
             }
             let next = guest.interfaces.first { $0.key == key }?.addresses.first {
-                $0.scoped.address.bitWidth == bits
+                $0.scoped.address.family == family
             }
             if let address = kept ?? next { guest.primary.append(address.scoped) }
         }
@@ -49,7 +49,7 @@ extension NetBoxComparison {
             nics[Self.nicName(of: family.0)] =
                 guest.interfaces.first { nic in
                     nic.addresses.contains {
-                        $0.scoped.address.bitWidth == family.1 && guest.primary.contains($0.scoped)
+                        $0.scoped.address.family == family.1 && guest.primary.contains($0.scoped)
                     }
                 }?.key
         }

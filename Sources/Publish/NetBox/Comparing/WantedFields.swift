@@ -64,8 +64,8 @@ struct WantedFields: Sendable {
         if guest.diskBytes > 0, !hasDisks {
             fields[.disk] = "\(guest.diskBytes / Self.octetsInMegabyte)"
         }
-        for (field, bits) in [(NetBoxField.primary4, 32), (.primary6, 128)] {
-            let address = guest.primary.first { $0.address.bitWidth == bits }
+        for (field, family) in [(NetBoxField.primary4, AddressFamily.ipv4), (.primary6, .ipv6)] {
+            let address = guest.primary.first { $0.address.family == family }
             if let address { fields[field] = address.address.description }
         }
         return chosen(fields)

@@ -5,7 +5,7 @@ import Inventory
 extension ProxyCall {
     /// The IPv4 networks, the only ones that Foreman's DHCP module supports.
     func dhcpNetworks() async -> [HostNetwork] {
-        await service.networks().filter { $0.network.network.bitWidth == 32 }
+        await service.networks().filter { $0.network.network.isIPv4 }
     }
 
     /// The network that the path names by its first address or any other one.

@@ -80,7 +80,7 @@ import Zones
         alive = []
         try wait(4_000)
         #expect(six == [Self.own] && codes == [])
-        #expect((5...12).contains(hosts.questions.count { $0.bitWidth == 128 }))
+        #expect((5...12).contains(hosts.questions.count { $0.isIPv6 }))
     }
 
     @Test mutating func anAddressThatAnswersCostsNoARPAndNoLogEntry() throws {
@@ -88,7 +88,7 @@ import Zones
         try wait(200)
         let index = hosts.state.index
         try wait(4_000)
-        #expect(hosts.state.index == index && hosts.questions.allSatisfy { $0.bitWidth == 128 })
+        #expect(hosts.state.index == index && hosts.questions.allSatisfy { $0.isIPv6 })
     }
 
     @Test mutating func theLastAddressStaysWithANotice() throws {

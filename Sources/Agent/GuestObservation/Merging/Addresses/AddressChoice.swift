@@ -41,7 +41,7 @@ struct AddressChoice {
     private mutating func noteTimes(_ facts: AddressFacts) {
         let nics = report.guest.interfaces
         let ipv4 = { (nic: GuestInterface) in
-            nic.addresses(32).map(\.address.address).filter(\.isUsable)
+            nic.addresses(of: .ipv4).map(\.address.address).filter(\.isUsable)
         }
         let canBeSeen = facts.ports != nil || report.addresses != .unknown(reason: .agentDisabled)
         report.guest.isBooting = facts.boot == .underWay && canBeSeen && nics.flatMap(ipv4).isEmpty

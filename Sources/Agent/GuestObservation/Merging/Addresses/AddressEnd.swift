@@ -33,7 +33,7 @@ extension NICChoice {
 
     func addresses(endedBy rule: AddressEnd, _ judge: inout HearingJudge) -> [GuestAddress] {
         switch rule {
-        case .prefixEnded: interface.addresses(128).filter { isInEndedPrefix($0, judge) }
+        case .prefixEnded: interface.addresses(of: .ipv6).filter { isInEndedPrefix($0, judge) }
         case .moved: leftOnFormerLink(judge)
         case .notReported: notReported(judge)
         case .reconfigured: reconfigured
@@ -78,18 +78,18 @@ extension NICChoice {
     private var reconfigured: [GuestAddress] {
         guard !earlier.isEmpty else { return [] }
         let follows = facts.followsConfiguration
-        let new = facts.newlyConfigured.map(\.bitWidth)
+        let new = facts.newlyConfigured.map(\.family)
         let former = (facts.former?.addresses ?? []).filter(\.origin.isConfigured).map(
             \.address.address)
-        let counting = interface.addresses.filter(counts).map(\.address.address.bitWidth)
+        let counting = interface.addresses.filter(counts).map(\.address.address.family)
         return earlier.filter { found in
             let address = found.address.address
             guard found.origin.isObserved else {
-                return tag(of: address) == nil && counting.contains(address.bitWidth)
+                return tag(of: address) == nil && counting.contains(address.family)
             }
             return follows && !facts.reported.has(address)
                 && (former.contains(address)
-                    || !address.isLinkLocal && new.contains(address.bitWidth))
+                    || !address.isLinkLocal && new.contains(address.family))
         }
     }
 

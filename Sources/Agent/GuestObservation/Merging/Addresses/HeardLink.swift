@@ -20,7 +20,7 @@ struct HeardLink {
         let others = ((choice.facts.guest.known?.interfaces ?? []) + choice.guest.interfaces)
             .filter { $0.key != choice.interface.key }
         candidates = choice.heard.filter { entry in
-            entry.address.bitWidth == 32 && entry.tag == tag && entry.evidence > .reply
+            entry.address.isIPv4 && entry.tag == tag && entry.evidence > .reply
                 && choice.isCurrent(entry)
                 && (choice.facts.port[entry.address]?.evidence ?? .reply >= .lease
                     || !others.contains { $0.has(entry.address) })
@@ -32,7 +32,7 @@ struct HeardLink {
     private var port: HeardPort { choice.facts.port }
 
     /// The addresses that the link is known by.
-    private var present: [GuestAddress] { own(among: interface.addresses(32)) }
+    private var present: [GuestAddress] { own(among: interface.addresses(of: .ipv4)) }
 
     private func own(among addresses: [GuestAddress]) -> [GuestAddress] {
         addresses.filter { found in
@@ -117,7 +117,7 @@ struct HeardLink {
     /// A guest that has left an address for another one has given up its configured ones too.
     private func ending(_ ended: [GuestAddress]) -> [GuestAddress] {
         ended.isEmpty || tag != nil
-            ? ended : ended + interface.addresses(32).filter(\.origin.isConfigured)
+            ? ended : ended + interface.addresses(of: .ipv4).filter(\.origin.isConfigured)
     }
 
     // MARK: What begins

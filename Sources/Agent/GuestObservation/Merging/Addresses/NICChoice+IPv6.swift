@@ -14,14 +14,14 @@ extension NICChoice {
         guard usesPort, isAwake else { return false }
         return guest.hasBeenObserved
             ? judge.rules.endsAddresses
-            : interface.addresses(128).allSatisfy { $0.origin == .heard }
+            : interface.addresses(of: .ipv6).allSatisfy { $0.origin == .heard }
     }
 
     /// What the port has of IPv6, the latest first. A guest agent that is silent has seen what came
     /// before its last answer.
     private var currentIPv6: [HeardAddress] {
         heard.filter { entry in
-            guard entry.address.bitWidth == 128, let since = facts.port[entry.address]?.sinceSeconds
+            guard entry.address.isIPv6, let since = facts.port[entry.address]?.sinceSeconds
             else { return false }
             return !guest.hasBeenObserved || since >= facts.guest.seenSeconds
         }
@@ -32,7 +32,7 @@ extension NICChoice {
     /// one in a preferred prefix, only another such counts.
     func laterIPv6(_ judge: inout HearingJudge) -> [GuestAddress] {
         guard hearsIPv6(judge) else { return [] }
-        let known = interface.addresses(128).filter { $0.origin != .heard }
+        let known = interface.addresses(of: .ipv6).filter { $0.origin != .heard }
         let latest = currentIPv6.filter { entry in
             !entry.isIPv6Lease && !known.contains { $0.address.network.contains(entry.address) }
         }
@@ -142,7 +142,7 @@ extension NICChoice {
         guard !facts.isSeen else {
             // A guest that starts is seen before it has set its addresses.
             let isStarting =
-                facts.reported.sightings(32).isEmpty
+                facts.reported.sightings(of: .ipv4).isEmpty
                 && !facts.guest.overdue.contains(facts.family(of: found))
             return found.outlivesPrefix && (facts.reported.has(address) || isStarting)
         }
@@ -174,7 +174,7 @@ extension NICChoice {
     /// The checks of the addresses that the port decides, and of those that may answer again.
     func ipv6Checks(_ judge: HearingJudge) -> [AddressCheck] {
         guard judge.rules.checksIPv6, usesPort, facts.isListenedTo, isOnWire else { return [] }
-        let checked = (interface.addresses(128) + awaitedIPv6(judge)).filter(isChecked)
+        let checked = (interface.addresses(of: .ipv6) + awaitedIPv6(judge)).filter(isChecked)
         let leases = leases(judge)
         return checked.prefix(HeardAddress.limit).compactMap {
             var check = AddressCheck(key: interface.key, tag: nil, address: $0.address.address)
@@ -191,7 +191,7 @@ extension NICChoice {
     }
 
     func ipv6(checkedAs progress: AddressCheck.Progress) -> [GuestAddress] {
-        interface.addresses(128).filter {
+        interface.addresses(of: .ipv6).filter {
             isChecked($0) && facts.port.checks[$0.address.address] == progress
         }
     }

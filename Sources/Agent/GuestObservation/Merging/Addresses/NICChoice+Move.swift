@@ -32,9 +32,10 @@ extension NICChoice {
     func leftOnFormerLink(_ judge: HearingJudge) -> [GuestAddress] {
         guard !interface.addressesBeforeMove.isEmpty else { return [] }
         let hasArrived =
-            !facts.reported.sightings(32).isEmpty || !facts.reported.sightings(128).isEmpty
+            !facts.reported.sightings(of: .ipv4).isEmpty
+            || !facts.reported.sightings(of: .ipv6).isEmpty
             || facts.lacksAgent && facts.port.addresses.contains(where: \.isFirm)
-        return interface.addresses(128).filter { found in
+        return interface.addresses(of: .ipv6).filter { found in
             interface.addressesBeforeMove.contains(found.address.address)
                 && !facts.reported.has(found.address.address)
                 && prefixStatus(of: found, judge)?.isValid != true
@@ -44,10 +45,10 @@ extension NICChoice {
 
     /// Guests keep an IPv6 address when their cable is moved, so that having it proves little.
     private func worksAfterMove(_ address: IPAddress, _ judge: HearingJudge) -> Bool {
-        let reported = facts.reported.sightings(address.bitWidth).first {
+        let reported = facts.reported.sightings(of: address.family).first {
             $0.address.address == address
         }
-        guard address.bitWidth == 128 else { return reported != nil }
+        guard address.isIPv6 else { return reported != nil }
         if reported != nil, facts.former?.has(address) == false { return true }
         guard facts.isOnConfiguredLink else { return false }
         // The port forgets DHCPv6 when it arrives on another link.
@@ -77,9 +78,11 @@ extension NICFacts {
     fileprivate var hasOtherIPv4Network: Bool {
         guard let former else { return false }
         let present =
-            reported.sightings(32).map(\.address.address)
-            + newlyConfigured.filter { $0.bitWidth == 32 }
-        let before = former.sightings(32).isEmpty ? former.addresses(32) : former.sightings(32)
+            reported.sightings(of: .ipv4).map(\.address.address)
+            + newlyConfigured.filter { $0.isIPv4 }
+        let before =
+            former.sightings(of: .ipv4).isEmpty
+            ? former.addresses(of: .ipv4) : former.sightings(of: .ipv4)
         return !present.isEmpty && !before.isEmpty
             && !before.contains { present.contains(where: $0.address.network.contains) }
     }

@@ -28,7 +28,7 @@ extension NICChoice {
         nic.heard = (counted.sorted { $0.address < $1.address } + others).prefix(HeardAddress.limit)
             .sorted { $0.address < $1.address }
         nic.lacksDHCPAnswer =
-            isOnWire && facts.port.lacksDHCPAnswer && facts.reported.sightings(32).isEmpty
+            isOnWire && facts.port.lacksDHCPAnswer && facts.reported.sightings(of: .ipv4).isEmpty
         guard usesPort else { return nic }
         nic.silent = Set(nic.addresses.filter(isSilent).map(\.address.address)).sorted()
         nic.question = question
@@ -74,7 +74,7 @@ extension NICChoice {
         let port = facts.port
         guard isOnWire, !found.isGivenUp else { return false }
         let wasSilent = facts.former?.silent.contains(address) == true && port[address] == nil
-        guard address.bitWidth == 128, !isChecked(found) else {
+        guard address.isIPv6, !isChecked(found) else {
             return facts.guest.mayAsk
                 && (port.checks[address] == .silent
                     || wasSilent && port.checks[address] != .answered)

@@ -40,7 +40,7 @@ struct NICChoice {
             interface.addresses.append(found)
             judge.give(found.address.address, to: interface, of: guest)
         }
-        if let hint, interface.addresses(32).isEmpty { interface.addresses.append(hint) }
+        if let hint, interface.addresses(of: .ipv4).isEmpty { interface.addresses.append(hint) }
         // What is heard stands in for the same, configured address.
         let numbers = interface.addresses.filter { $0.origin == .heard }.map(\.address.address)
         interface.addresses.removeAll {
@@ -101,7 +101,8 @@ struct NICChoice {
         guard usesPort, facts.isListenedTo, isAwake else { return [] }
         guard judge.rules.weighsEvidence else {
             let isKnown =
-                guest.hasBeenObserved || interface.addresses(32).contains { $0.origin != .heard }
+                guest.hasBeenObserved
+                || interface.addresses(of: .ipv4).contains { $0.origin != .heard }
             return isKnown ? [] : [HeardLink(self, tag: nil)]
         }
         let tags = Set(heard.compactMap(\.tag)).sorted { $0.number < $1.number }
@@ -112,8 +113,8 @@ struct NICChoice {
     /// else does.
     var hint: GuestAddress? {
         guard usesPort, let hint = facts.guest.hints?[interface.key], !guest.hasBeenObserved,
-            interface.addresses(32).allSatisfy({ $0.origin == .neighbour }),
-            !heard.contains(where: { $0.isFirm && $0.address.bitWidth == 32 })
+            interface.addresses(of: .ipv4).allSatisfy({ $0.origin == .neighbour }),
+            !heard.contains(where: { $0.isFirm && $0.address.isIPv4 })
         else { return nil }
         return GuestAddress(hint, origin: .neighbour)
     }
@@ -121,7 +122,7 @@ struct NICChoice {
     /// The address would be published as it is configured.
     func counts(configured found: GuestAddress) -> Bool {
         found.origin.isConfigured && !found.isGivenUp && !guest.hasBeenObserved
-            && interface.sightings(found.address.address.bitWidth).isEmpty
+            && interface.sightings(of: found.address.address.family).isEmpty
     }
 
     /// The VLAN tag that the guest put on the frames of an address.
@@ -132,7 +133,7 @@ struct NICChoice {
         facts.port[entry.address] != nil
             || isAwake
                 && !facts.port.addresses.contains {
-                    $0.tag == entry.tag && $0.address.bitWidth == entry.address.bitWidth
+                    $0.tag == entry.tag && $0.address.family == entry.address.family
                 }
     }
 }

@@ -73,7 +73,7 @@ struct NICFacts {
         guard isSeen, guest.known?.hasBeenObserved == false, !guest.report.guest.isInTransition
         else { return [] }
         return reported.addresses.filter {
-            $0.origin.isConfigured && reported.sightings($0.address.address.bitWidth).isEmpty
+            $0.origin.isConfigured && reported.sightings(of: $0.address.address.family).isEmpty
         }.map(family)
     }
 
@@ -108,7 +108,7 @@ struct NICFacts {
     func hasBootedWithout(_ address: IPAddress) -> Bool {
         guest.boot == .justOver && port[address] == nil
             && (1..<HeardAddress.limit).contains(port.addresses.count)
-            && port.addresses.count { $0.address.bitWidth == 128 } < HeardAddress.ipv6Limit
+            && port.addresses.count { $0.address.isIPv6 } < HeardAddress.ipv6Limit
     }
 
     /// The VM was asked for the address since its last new lease, and has answered.
@@ -149,5 +149,5 @@ extension HeardAddress {
 }
 
 extension GuestInterface {
-    var hasIPv6Lease: Bool { leases.contains { $0.address.bitWidth == 128 } }
+    var hasIPv6Lease: Bool { leases.contains { $0.address.isIPv6 } }
 }

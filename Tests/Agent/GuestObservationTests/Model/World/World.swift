@@ -103,7 +103,7 @@ struct World {
 
     func answers(_ vmid: UInt32, for address: IPAddress) -> Bool {
         guard let guest = guests[vmid] else { return false }
-        guard address.bitWidth == 32 else { return guest.ipv6Addresses.contains("\(address)") }
+        guard address.isIPv4 else { return guest.ipv6Addresses.contains("\(address)") }
         return !hasLostAddresses(guest)
             && (guest.addresses.values.contains(address) || served[address] == guest.serial
                 || guest.hasShared && address == Self.shared)
