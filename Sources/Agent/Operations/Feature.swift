@@ -1,5 +1,6 @@
 import ClusterState
 import Control
+import Inventory
 
 /// What a request needs of the cluster's level, and what its user is told while that is too low.
 ///
@@ -47,28 +48,30 @@ struct Feature {
 }
 
 extension Feature {
-    static let hiding = task("hide guests", level: 2)
-    static let forgettingProviders = task("forget providers", level: 2)
-    static let zoneUndo = Feature(level: 2) {
+    static let hiding = task("hide guests", level: Level.v020)
+    static let forgettingProviders = task("forget providers", level: Level.v020)
+    static let zoneUndo = Feature(level: Level.v020) {
         .unavailable(
             "zone undo needs cluster level 2; the cluster is at level \($0)", remedy: everyMember)
     }
-    private static let zoneExpiry = Feature(level: 2) {
+    private static let zoneExpiry = Feature(level: Level.v020) {
         .unavailable(
             "a zone that expires needs cluster level 2; the cluster is at level \($0)",
             remedy: "upgrade every member, or add the zone without an expiry and remove it by hand")
     }
-    static let restoring = task("restore backups", level: 3)
-    static let keys = task("have keys", level: 4)
+    static let restoring = task("restore backups", level: Level.v030)
+    static let keys = task("have keys", level: Level.v040)
     static let scanning = Feature(
-        level: 4, "a scan needs level 4, and a member runs an earlier version", remedy: allHosts)
+        level: Level.v040, "a scan needs level 4, and a member runs an earlier version",
+        remedy: allHosts)
     private static let networkAmendments = Feature(
-        level: 6, "this change of a network needs version 0.6.0 on every host",
+        level: Level.v060, "this change of a network needs version 0.6.0 on every host",
         remedy: "\(olderHosts), or use pipamctl network add or the settings file")
     static let watchingResolvers = Feature(
-        level: 6, "watching resolvers needs version 0.6.0 on every host", remedy: olderHosts)
+        level: Level.v060, "watching resolvers needs version 0.6.0 on every host",
+        remedy: olderHosts)
     static let linksWithoutHost = Feature(
-        level: 6, "such a link needs version 0.6.0 on every host",
+        level: Level.v060, "such a link needs version 0.6.0 on every host",
         remedy: "\(olderHosts), or give a whole URL")
     static let links = version5("links need")
     static let entryAliases = version5("aliases of entries need")
@@ -78,25 +81,27 @@ extension Feature {
     /// One of the edits of level 4, such as "guest set".
     static func edit(_ name: String) -> Feature {
         Feature(
-            level: 4, "\(name) has to wait for the upgrade: it needs version 0.4.0 on every host",
+            level: Level.v040,
+            "\(name) has to wait for the upgrade: it needs version 0.4.0 on every host",
             remedy: olderHosts)
     }
 
     static func addedNetworks(settingsPath: String) -> Feature {
         Feature(
-            level: 4, "networks can be added by command once every host runs version 0.4.0",
+            level: Level.v040,
+            "networks can be added by command once every host runs version 0.4.0",
             remedy: "\(olderHosts), or declare the network in \(settingsPath)")
     }
 
     private static func addressTable(_ name: String) -> Feature {
         Feature(
-            level: 3,
+            level: Level.v030,
             "\(name) needs a newer version of pipam on every host (level 3), and a member runs an "
                 + "earlier version", remedy: allHosts)
     }
 
     private static func version5(_ words: String) -> Feature {
-        Feature(level: 5, "\(words) version 0.5.0 on every host", remedy: olderHosts)
+        Feature(level: Level.v050, "\(words) version 0.5.0 on every host", remedy: olderHosts)
     }
 
     private static func task(_ task: String, level: UInt32) -> Feature {

@@ -13,20 +13,20 @@ extension Command.Body {
             .pausePublishing, .reportMember, .requestJoin, .allowReplacement, .raiseLevel,
             .removeZone, .signZone, .publishZone, .unsignZone, .keepSecret,
             .shareSecret:
-            1
+            Level.v010
         case .reverseZone, .markGuestsPending, .recordGuests, .reportLinks, .hideGuest,
             .restoreState, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
             .freeAddress, .allocate:
-            2
-        case .stageBackup, .restoreBackup, .turnClockBack: 3
-        case .changeSDN, .reportDevices: 4
-        case .reportResolver: 6
-        case .changeNetwork(let change): change.new?.level ?? 4
+            Level.v020
+        case .stageBackup, .restoreBackup, .turnClockBack: Level.v030
+        case .changeSDN, .reportDevices: Level.v040
+        case .reportResolver: Level.v060
+        case .changeNetwork(let change): change.new?.level ?? Level.v040
         case .claim(let request): request.level
         case .settleClaim(let settlement): settlement.key.level
         case .stageRecords(_, let sets): sets.level
         case .editRecords(let edit):
-            max(edit.keyed.isEmpty ? 1 : 5, edit.changes.compactMap(\.set).level)
+            max(edit.keyed.isEmpty ? Level.v010 : Level.v050, edit.changes.compactMap(\.set).level)
         case .importZone(let zoneImport): max(zoneImport.level, zoneImport.sets.level)
         case .edit(let edit): edit.level
         case .keyed(let change): change.level
@@ -37,44 +37,53 @@ extension Command.Body {
 extension [RecordSet] {
     /// An earlier name server would stop at a CAA record without a value.
     fileprivate var level: UInt32 {
-        contains { $0.data.contains(where: $0.key.type.isEmptyCAA) } ? 6 : 1
+        contains { $0.data.contains(where: $0.key.type.isEmptyCAA) } ? Level.v060 : Level.v010
     }
 }
 
 extension AddedNetwork {
     fileprivate var level: UInt32 {
-        network.isAmendment || network.probes != nil || replacedPrefix != nil ? 6 : 4
+        network.isAmendment || network.probes != nil || replacedPrefix != nil
+            ? Level.v060 : Level.v040
     }
 }
 
 extension ClaimKey {
     fileprivate var level: UInt32 {
         switch self {
-        case .mac, .token: 1
-        case .owned: 3
-        case .id: 4
+        case .mac, .token: Level.v010
+        case .owned: Level.v030
+        case .id: Level.v040
         }
     }
 }
 
 extension ClaimRequest {
-    fileprivate var level: UInt32 { guest != nil ? 4 : max(key.level, followsGuest ? 3 : 1) }
+    fileprivate var level: UInt32 {
+        guest != nil ? Level.v040 : max(key.level, followsGuest ? Level.v030 : Level.v010)
+    }
 }
 
 extension ZoneImport {
     fileprivate var level: UInt32 {
-        if leaseKey != nil { 5 } else if zone?.endsAtSeconds != nil { 2 } else { 1 }
+        if leaseKey != nil {
+            Level.v050
+        } else if zone?.endsAtSeconds != nil {
+            Level.v020
+        } else {
+            Level.v010
+        }
     }
 }
 
 extension Edit {
     fileprivate var level: UInt32 {
         switch self {
-        case .undo, .forget: 4
-        case .guest(let edit): edit.new.link == nil ? 4 : 5
+        case .undo, .forget: Level.v040
+        case .guest(let edit): edit.new.link == nil ? Level.v040 : Level.v050
         case .entries(let edit): edit.level
-        case .mute: 5
-        case .resolver: 6
+        case .mute: Level.v050
+        case .resolver: Level.v060
         }
     }
 }
@@ -82,17 +91,17 @@ extension Edit {
 extension EntryEdit {
     fileprivate var level: UInt32 {
         let isPlain = changes.compactMap(\.new).allSatisfy { $0.link == nil && $0.aliases.isEmpty }
-        return isPlain && records.isEmpty ? 4 : max(5, records.level)
+        return isPlain && records.isEmpty ? Level.v040 : max(Level.v050, records.level)
     }
 }
 
 extension KeyedChange {
     fileprivate var level: UInt32 {
         switch self {
-        case .add, .setRights, .remove, .reseal: 4
+        case .add, .setRights, .remove, .reseal: Level.v040
         case .update(let update):
-            max(4, update.steps.filter { $0.kind == .add }.map(\.record).level)
-        case .replaceSecret: 5
+            max(Level.v040, update.steps.filter { $0.kind == .add }.map(\.record).level)
+        case .replaceSecret: Level.v050
         }
     }
 }

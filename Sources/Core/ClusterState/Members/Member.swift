@@ -47,7 +47,7 @@ package struct Member: Hashable, Sendable {
     /// Creates a member, which is a learner until the Raft configuration makes it a voter.
     package init(
         node: NodeID, replica: UInt64, name: String, kind: Kind = .full, addresses: [String] = [],
-        version: String = "", level: UInt32 = 1, joinedAtSeconds: UInt64 = 0
+        version: String = "", level: UInt32 = Level.v010, joinedAtSeconds: UInt64 = 0
     ) {
         self.node = node
         self.replica = replica

@@ -14,7 +14,7 @@ extension ReplicatedState {
 extension ReplicatedState {
     /// Makes a record, or removes those of its name and type that were made this way.
     mutating func apply(_ provision: RecordProvision) -> Outcome {
-        guard rules.provisionsHosts else { return .refused(.levelUnsupported(.level(1))) }
+        guard rules.provisionsHosts else { return .refused(.levelUnsupported(.level(Level.v010))) }
         guard ProvisionedRecords.types.contains(provision.key.type),
             provision.data.map({ !$0.isEmpty && $0.count <= RecordProvision.dataLimitOctets })
                 ?? true,

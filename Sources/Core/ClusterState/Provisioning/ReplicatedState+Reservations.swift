@@ -30,7 +30,7 @@ extension ReplicatedState {
     ///
     /// - `acceptsOffer`: a claim on the address that was not confirmed counts as the host's.
     mutating func reserve(_ wanted: Reservation, acceptsOffer: Bool) -> Outcome {
-        guard rules.provisionsHosts else { return .refused(.levelUnsupported(.level(1))) }
+        guard rules.provisionsHosts else { return .refused(.levelUnsupported(.level(Level.v010))) }
         let request = ClaimRequest(
             pool: wanted.pool, key: wanted.key, strategy: .exactly(wanted.address))
         if let refusal = wanted.objection ?? objection(to: request) { return .refused(refusal) }
