@@ -226,8 +226,8 @@ let agent: [Target] = [
     part(
         "Agent/ClusterMembership", "Problems", "ConfigurationFiles", "NodeEnrolment",
         "StateStorage", "AgentStatus", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
-        "ClusterState", "Proxmox", "Consensus", "PeerConnections", "Nameserver", "DynamicUpdate",
-        "NetBox", "PHPIPAM", "Control", "ControlServing", "OpenSSL", "TerminalText", "Threads",
+        "ClusterState", "Proxmox", "Consensus", "PeerConnections", "Nameserver", "Control",
+        "ControlServing", "OpenSSL", "TerminalText", "Threads",
         "CSystemCalls", log, lifecycle),
     part(
         "Agent/ZonePublishing", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",

@@ -198,8 +198,8 @@ enum ImportRules {
             [
                 "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AgentStatus",
                 "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState",
-                "Proxmox", "Consensus", "PeerConnections", "Nameserver", "DynamicUpdate", "NetBox",
-                "PHPIPAM", "Control", "ControlServing", "OpenSSL", "TerminalText", "Threads",
+                "Proxmox", "Consensus", "PeerConnections", "Nameserver", "Control",
+                "ControlServing", "OpenSSL", "TerminalText", "Threads",
                 "CSystemCalls", "Logging", "ServiceLifecycle",
             ]),
         Target(

@@ -23,9 +23,7 @@ package actor DynamicUpdateProvider: Provider {
     package typealias Content = RecordSet
 
     /// The provider's name in settings and messages.
-    package static let name = "rfc2136"
-    /// The provider's name in settings and messages.
-    package nonisolated var name: String { Self.name }
+    package nonisolated var name: String { ProviderName.dynamicUpdate }
     /// The size limit of a chunk: what fits into eight UPDATE messages.
     package nonisolated let chunkLimit = ChunkLimit(
         steps: 1_000, octets: 8 * UpdateQueue.maximumOctets)

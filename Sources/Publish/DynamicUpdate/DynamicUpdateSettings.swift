@@ -29,10 +29,6 @@ package struct DynamicUpdateSettings: Sendable {
     }
 
     /// The server's name in messages.
-    var place: String { Self.place(host: host, port: port) }
+    var place: String { Endpoint.text(host: host, port: port) }
 
-    /// Formats a server's address for messages: "[2001:db8::1]:53".
-    package static func place(host: String, port: UInt16) -> String {
-        host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
-    }
 }

@@ -13,9 +13,7 @@ package actor NetBoxProvider: IPAMProvider {
     private static let fewGuests = 30
 
     /// The provider's name in settings and messages.
-    package nonisolated let name: String = NetBoxProvider.name
-    /// The provider's name in settings and messages.
-    package static let name = "netbox"
+    package nonisolated let name = ProviderName.netBox
 
     private let settings: NetBoxSettings
     private let client: NetBoxClient

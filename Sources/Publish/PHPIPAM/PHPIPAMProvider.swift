@@ -13,9 +13,7 @@ package actor PHPIPAMProvider: IPAMProvider {
     private static let fewGuests = 30
 
     /// The provider's name in settings and messages.
-    package nonisolated let name: String = PHPIPAMProvider.name
-    /// The provider's name in settings and messages.
-    package static let name = "phpipam"
+    package nonisolated let name = ProviderName.phpIPAM
 
     private let settings: PHPIPAMSettings
     private let client: PHPIPAMClient
@@ -43,7 +41,7 @@ package actor PHPIPAMProvider: IPAMProvider {
         guard request.only != [] else {
             // Checks only that the server answers and accepts the login.
             _ = try await client.send(.get, "sections/").list()
-            var plan = IPAMPlan<[PHPIPAMOperation]>(place: Self.name)
+            var plan = IPAMPlan<[PHPIPAMOperation]>(place: ProviderName.phpIPAM)
             plan.server = "phpIPAM"
             return plan
         }

@@ -19,7 +19,7 @@ package actor PowerDNSProvider: Provider {
     package typealias Content = RecordSet
 
     /// The provider's name in settings and messages.
-    package nonisolated let name = "powerdns"
+    package nonisolated let name = ProviderName.powerDNS
     /// The size limit of a chunk: what fits into one PATCH.
     package nonisolated let chunkLimit = ChunkLimit(
         steps: PatchQueue.maximumSets, octets: PatchQueue.maximumOctets)

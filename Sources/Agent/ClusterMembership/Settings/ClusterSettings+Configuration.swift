@@ -1,9 +1,6 @@
 package import ClusterState
 package import ConfigurationFiles
-import DynamicUpdate
 import Inventory
-import NetBox
-import PHPIPAM
 import Planning
 import Zones
 
@@ -38,15 +35,15 @@ extension ClusterSettings {
     private mutating func addProviders(of configuration: Configuration) {
         let isOpen = !configuration.zones.areListed
         if let powerDNS = configuration.powerDNS {
-            providers[Configuration.powerDNSName] = ProviderSettings(
+            providers[ProviderName.powerDNS] = ProviderSettings(
                 isAutomaticallyApproved: powerDNS.isAutomaticallyApproved, address: powerDNS.url,
                 view: powerDNS.view.map { ProviderView($0, hasNameServers: true) },
                 getsAddedZones: isOpen && powerDNS.view?.zones.isEmpty ?? true)
         }
         if let server = configuration.dynamicUpdate {
-            providers[DynamicUpdateProvider.name] = ProviderSettings(
+            providers[ProviderName.dynamicUpdate] = ProviderSettings(
                 isAutomaticallyApproved: server.isAutomaticallyApproved,
-                address: DynamicUpdateSettings.place(host: server.host, port: server.port),
+                address: Endpoint.text(host: server.host, port: server.port),
                 view: server.view.map { ProviderView($0, hasNameServers: true) },
                 getsAddedZones: isOpen && server.view?.zones.isEmpty ?? true)
         }
@@ -57,11 +54,11 @@ extension ClusterSettings {
         }
 
         if let server = configuration.netBox {
-            ipamServers[NetBoxProvider.name] = ProviderSettings(
+            ipamServers[ProviderName.netBox] = ProviderSettings(
                 isAutomaticallyApproved: server.isAutomaticallyApproved, address: server.url)
         }
         if let server = configuration.phpIPAM {
-            ipamServers[PHPIPAMProvider.name] = ProviderSettings(
+            ipamServers[ProviderName.phpIPAM] = ProviderSettings(
                 isAutomaticallyApproved: server.isAutomaticallyApproved, address: server.url)
         }
     }

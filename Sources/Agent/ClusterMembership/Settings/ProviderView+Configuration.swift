@@ -2,11 +2,6 @@ package import ClusterState
 package import ConfigurationFiles
 import Inventory
 
-extension Configuration {
-    /// PowerDNS's name in the state and in messages.
-    package static let powerDNSName = "powerdns"
-}
-
 extension Configuration.Webhook {
     /// The webhook's name in the state and in messages.
     package var providerName: String { "webhook.\(name)" }

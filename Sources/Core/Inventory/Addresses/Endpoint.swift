@@ -32,3 +32,10 @@ extension Endpoint: CustomStringConvertible {
     /// `192.0.2.1:53` or `[2001:db8::1]:53`.
     package var description: String { isIPv6 ? "[\(address)]:\(port)" : "\(address):\(port)" }
 }
+
+extension Endpoint {
+    /// Joins a host name or address and a port: "ns.example:53", "[2001:db8::1]:53".
+    package static func text(host: String, port: UInt16) -> String {
+        host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+    }
+}
