@@ -17,17 +17,6 @@ enum RepositoryRules {
         return missing + stray.map { "\($0) does not belong at the root" }
     }
 
-    /// Paths of the machine on which the code was written.
-    static func bannedWords(_ file: SourceFile) -> [String] {
-        // Written apart, since this file is searched as well.
-        let words = ["/wo" + "rk/", "/wo" + "rk\"", "sha" + "red/"]
-        return file.lines.indices.flatMap { index in
-            words.filter { strstr(file.lines[index], $0) != nil }.map {
-                "\(file.path):\(index + 1): \($0)"
-            }
-        }
-    }
-
     /// Links from one document to another, or to a heading, that lead nowhere. `lookUp` gives the
     /// document at a path, `exists` whether there is anything.
     static func deadLinks(

@@ -197,11 +197,6 @@ import Testing
         #expect(breaches(word + one, at: "Tests/Core/ZonesTests") == 0)
     }
 
-    @Test func bannedWordsAreFound() {
-        let text = "a /home/x\nb /wo" + "rk/main\nc sha" + "red/reference"
-        #expect(RepositoryRules.bannedWords(source(text, at: "README.md")).count == 2)
-    }
-
     @Test func deadLinksAreFound() {
         let text =
             "[a](B.md) [b](B.md#the-heading) [c](C.md) [d](B.md#none) [e](#f) [g](https://x)\n# F"

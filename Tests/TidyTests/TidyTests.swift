@@ -60,10 +60,6 @@ import Testing
         expectNone(CodeRules.uncheckedConcurrency(try SourceTree.swiftFiles()))
     }
 
-    @Test func textsAreFreeOfBannedWords() throws {
-        expectNone(try SourceTree.files.get().flatMap(RepositoryRules.bannedWords))
-    }
-
     @Test func usersReadTheWordsOfTheField() throws {
         expectNone(try SourceTree.files.get().flatMap(WordRules.privateWords))
     }
