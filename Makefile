@@ -1,29 +1,29 @@
-# One short line each; `make help` lists them.
+# `make help` lists every target that has a ## comment.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 # Debian's packages: what the sources need, and what the Swift toolchain needs.
 SOURCE_PACKAGES := $(shell cut -d ' ' -f 1 tools/build-packages)
-# Huge pages save the compiler a tenth of its time, and tcmalloc more.
+# The compiler runs with huge pages, which save a tenth of its time, and with tcmalloc, which saves more.
 TCMALLOC := libtcmalloc-minimal4$(if $(filter 12.%,$(file < /etc/debian_version)),,t64)
 BUILD_PACKAGES := $(SOURCE_PACKAGES) ca-certificates git libncurses6 libsqlite3-0 libxml2 tzdata $(TCMALLOC)
-# SwiftPM compiles all manifests again if any variable has changed, so it does not get those of make.
-# It leaves folders in TMPDIR.
+# SwiftPM recompiles all manifests when any environment variable changes, so make's variables are unset.
+# TMPDIR is below .build, because SwiftPM leaves folders behind in it.
 SWIFT := env $(addprefix -u ,MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES MAKE_TERMOUT MAKE_TERMERR SHLVL \
     OLDPWD ARGS DEMO FINAL JOBS OLD ONCE ONLY PRODUCTS STAGES PIPAM_NO_SKIPS PIPAM_PROGRAMS PIPAM_SEEDS) \
     LD_PRELOAD=libtcmalloc_minimal.so.4 \
     TMPDIR="$(CURDIR)/.build/tmp" GLIBC_TUNABLES=glibc.malloc.hugetlb=1 swift
-# ONCE=1 is quicker for a checkout that nobody edits or debugs afterwards. A change of it
-# compiles everything again, so the checkout keeps it until it is given as ONCE=.
+# ONCE=1 compiles whole modules without debug information: quicker in a fresh clone, slower after an edit.
+# Switching recompiles everything, so .build/once remembers the choice until ONCE= is given.
 ONCE ?= $(file < .build/once)
 DEBUG := $(SWIFT) build $(if $(ONCE),-debug-info-format none $(addprefix -Xswiftc ,\
     -whole-module-optimization -disable-batch-mode -num-threads 2 -no-emit-module-separately-wmo \
     -index-ignore-system-modules))
-# Libraries that an `import Foundation` in a dependency would link: half of the program, ICU above
-# all. Nothing of ours needs them; if that changes, the link fails (decision 6).
+# A dependency's `import Foundation` would link these libraries, and double the program's size. pipam calls
+# none of them, so they are left out; if that changes, the link fails (decision 6).
 UNLINKED := Foundation FoundationInternationalization CoreFoundation _FoundationICU
-# No flag of the link may change what a program does: TOMLKit, for one, needs the tables for unwinding.
-# Debian wants all symbols bound at the start; equal sources make equal programs in any folder.
+# Add no linker flag that drops unwind tables: TOMLKit's C++ exceptions need them. `-z now` is Debian's
+# hardening. The prefix maps keep the checkout's path out of the programs, for reproducible builds.
 RELEASE := $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -use-ld=lld \
     -Xlinker -z -Xlinker now -Xcc -ffile-prefix-map=$(CURDIR)=. \
     $(addprefix -Xswiftc ,-file-prefix-map $(CURDIR)=.) $(foreach library,$(UNLINKED),\
@@ -122,7 +122,7 @@ pictures: servers build ## Save pictures of the demo's page in .build/pictures, 
 include Tests/rules.mk
 
 .PHONY: mixed-test
-mixed-test: servers ## One cluster of etcd 3.4 and 3.5 (OLD=pipam of Debian 12 NEW=of 13)
+mixed-test: servers ## Test a cluster that mixes etcd 3.4 and 3.5 (OLD=pipam of Debian 12 NEW=of 13)
 	@[ -n "$(OLD)" ] && [ -n "$(NEW)" ] || { sed -n '2,20p' Tests/Scenarios/upgrades/mixed_cluster.py; exit 2; }
 	.build/servers/bin/python Tests/Scenarios/upgrades/mixed_cluster.py --old '$(OLD)' --new '$(NEW)'
 
@@ -132,14 +132,14 @@ upgrade-test: servers ## Upgrade a cluster under queries (OLD=pipam of the relea
 	.build/servers/bin/python Tests/Scenarios/upgrades/upgrade_cluster.py --old '$(OLD)' --new '$(NEW)'
 
 .PHONY: compare-test
-compare-test: servers ## Type random commands at two versions (OLD and NEW as above, ARGS="--seeds 1-200"; root)
+compare-test: servers ## Compare two versions on random commands (OLD and NEW as above, ARGS="--seeds 1-200"; root)
 	@[ -n "$(OLD)" ] && [ -n "$(NEW)" ] || { echo 'name two programs pipam, as OLD= and NEW=' >&2; exit 2; }
 	PIPAM_PROGRAMS='$(dir $(NEW))' .build/servers/bin/python -B \
 	    Tests/Scenarios/upgrades/random_commands.py '$(dir $(OLD))' $(ARGS)
 
 .PHONY: netbox-test
 netbox-test: BUILD_PACKAGES += debhelper
-netbox-test: servers $(PROGRAMS) ## Show guests at a real NetBox (ARGS="--guests 60 --rounds 5" for less)
+netbox-test: servers $(PROGRAMS) ## Test against a real NetBox (ARGS="--guests 60 --rounds 5" for less)
 	PIPAM_TESTS=NetBoxTests $(DEBUG) --product pipamPackageTests
 	Tests/NetBox/server swift test --skip-build --no-parallel --filter '^NetBoxTests\.'
 	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/netbox_guests.py \
@@ -157,12 +157,12 @@ build-benchmarks: dependencies
 
 .PHONY: bench
 bench: BENCHED := $(if $(filter netbox,$(ONLY)),netbox-bench,$(BENCHMARKS))
-# It builds its programs itself, and no package.
+# Benchmarks run the optimised programs directly, so no package is built.
 bench: export PIPAM_PROGRAMS := $(CURDIR)/.build/release
-bench: servers ## Measure against others (ONLY=name for one of them, ARGS= for its options)
-	@# The one of NetBox has no agent.
+bench: servers ## Compare speed with other programs (ONLY=name for one benchmark, ARGS= for its options)
+	@# The NetBox benchmark does not start the agent.
 	$(if $(filter netbox,$(ONLY)),,$(call build_with,$(RELEASE)))
-	@# These run the agent alone.
+	@# The benchmarks in this list need only the agent, and no program of their own.
 	@for product in $(if $(filter footprint scale host page smartproxy updates,$(ONLY)),,$(BENCHED)); do \
 	    PIPAM_BENCHMARKS=1 $(RELEASE) --product $$product || exit 1; \
 	done
@@ -185,7 +185,7 @@ simulate: dependencies ## Simulate clusters (SEEDS=n from FIRST=n on, NODES=3|5,
 	    $(if $(SEED),--first $(SEED) --seeds 1,--first $(or $(FIRST),0) --seeds $(or $(SEEDS),500))
 
 .PHONY: mutants
-mutants: dependencies ## Plant faults and demand that simulation or model finds each (ONLY=name for one)
+mutants: dependencies ## Check that the tests catch each bug in Tests/Mutants (ONLY=name for one)
 	@Tests/Mutants/run $(ONLY)
 
 include Tests/Fuzz/rules.mk
@@ -195,10 +195,10 @@ on_swift_files := tools/project-files | grep '\.swift$$' | xargs -n 500 -d '\n'
 
 .PHONY: lint
 lint: BUILD_PACKAGES += $(LINTERS)
-lint: dependencies ## Check Swift's format and the scripts; TidyTests checks the walls between modules
+lint: dependencies ## Check Swift's format and the scripts; TidyTests checks which module imports which
 	@set -o pipefail; $(on_swift_files) swift format lint --strict --parallel
 	@Tests/Lint/run
 
 .PHONY: format
-format: ## Bring the sources into the format
+format: ## Format the Swift sources
 	@set -o pipefail; $(on_swift_files) swift format --in-place --parallel

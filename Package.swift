@@ -5,7 +5,11 @@ import PackageDescription
     #error("pipam is built on Debian only; use the container in .devcontainer")
 #endif
 
-/// Every target of ours: no warning survives, the upcoming features of the style guide.
+// docs/development/ARCHITECTURE.md says what each target does, and which others it may import.
+
+// MARK: - Compiler settings
+
+/// The settings of all Swift that we write: warnings are errors, and imports are explicit.
 let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
     .enableUpcomingFeature("ExistentialAny"),
@@ -14,16 +18,21 @@ let strict: [SwiftSetting] = [
     .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
 ]
 
-/// Small rather than fast.
-let compact = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
+let optimiseForSize = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
 
-/// Targets that wait for people, their servers and the kernel.
-let small = strict + [compact]
+/// Optimised for size, for targets that mostly wait for I/O.
+let small = strict + [optimiseForSize]
 
-/// The core row: besides, no unsafe pointer compiles.
-let pure: [SwiftSetting] = strict + [.strictMemorySafety()]
+/// Forbids unsafe pointers, for targets that only compute and do no I/O.
+let memorySafe = strict + [.strictMemorySafety()]
+
+/// For the output of protoc, which is exempt from the strict settings.
+let generated = [optimiseForSize]
+
+// MARK: - Libraries
 
 let log = Target.Dependency.product(name: "Logging", package: "swift-log")
+let deque = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
 let nioCore = Target.Dependency.product(name: "NIOCore", package: "swift-nio")
 let nioPosix = Target.Dependency.product(name: "NIOPosix", package: "swift-nio")
 let protobuf = Target.Dependency.product(name: "WithProtobuf", package: "Dependencies")
@@ -35,114 +44,86 @@ let hummingbirdCore = Target.Dependency.product(name: "WithHummingbird", package
 let httpTypes = Target.Dependency.product(name: "HTTPTypes", package: "swift-http-types")
 let argumentParser = Target.Dependency.product(name: "WithArgumentParser", package: "Dependencies")
 
+// MARK: - Targets that are shipped
+
 /// A target has the name of its folder.
 func targetName(_ folder: String) -> String {
     folder.split(separator: "/").suffix(1).joined()
 }
 
-/// A small target in its folder below Sources: "Serve/Control".
-func part(_ folder: String, _ dependencies: Target.Dependency...) -> Target {
+/// A Swift library in a folder below Sources, such as "Serve/Control".
+func module(
+    _ folder: String, _ dependencies: Target.Dependency..., exclude: [String] = [],
+    settings: [SwiftSetting] = small
+) -> Target {
     .target(
-        name: targetName(folder), dependencies: dependencies,
-        path: "Sources/\(folder)", swiftSettings: small)
+        name: targetName(folder), dependencies: dependencies, path: "Sources/\(folder)",
+        exclude: exclude, swiftSettings: settings)
 }
 
+/// The rules and the replicated state. These targets use no clock, file or socket.
 let core: [Target] = [
-    .target(name: "Problems", path: "Sources/Core/Problems", swiftSettings: pure),
-    .target(name: "Inventory", path: "Sources/Core/Inventory", swiftSettings: pure),
-    .target(
-        name: "Planning", dependencies: ["Problems", "Inventory"], path: "Sources/Core/Planning",
-        swiftSettings: pure),
-    .target(
-        name: "Records", dependencies: ["Inventory", "Planning"], path: "Sources/Core/Records",
-        swiftSettings: pure),
-    .target(
-        name: "Zones", dependencies: ["Inventory", "Planning", "Records"],
-        path: "Sources/Core/Zones",
-        swiftSettings: pure),
-    // Generated code: exempt from the strict settings.
-    .target(
-        name: "ClusterMessages", dependencies: [protobuf], path: "Sources/Core/ClusterMessages",
-        exclude: ["cluster.proto"], swiftSettings: [compact]),
-    .target(
-        name: "ClusterState",
-        dependencies: [
-            "Problems", "Inventory", "Planning", "Records", "Zones", "ClusterMessages", protobuf,
-        ],
-        path: "Sources/Core/ClusterState", swiftSettings: pure),
+    module("Core/Problems", settings: memorySafe),
+    module("Core/Inventory", settings: memorySafe),
+    module("Core/Planning", "Problems", "Inventory", settings: memorySafe),
+    module("Core/Records", "Inventory", "Planning", settings: memorySafe),
+    module("Core/Zones", "Inventory", "Planning", "Records", settings: memorySafe),
+    module("Core/ClusterMessages", protobuf, exclude: ["cluster.proto"], settings: generated),
+    module(
+        "Core/ClusterState", "Problems", "Inventory", "Planning", "Records", "Zones",
+        "ClusterMessages", protobuf, settings: memorySafe),
 ]
 
+/// Targets that each talk to one outside system: Proxmox, DNS clients, providers or other members.
 let edges: [Target] = [
-    // What both sources of guests have in common.
-    .target(
-        name: "ProxmoxGuests", dependencies: ["Inventory"], path: "Sources/Observe/ProxmoxGuests",
-        swiftSettings: pure),
-    .target(
-        name: "Proxmox",
-        dependencies: [
-            "Problems", "ProxmoxGuests", "Inventory", "HTTPClient",
-            .product(name: "DequeModule", package: "swift-collections"),
-        ],
-        path: "Sources/Observe/Proxmox", swiftSettings: strict),
-    part(
+    // Parses guests' configurations, which come from Proxmox's API or from the host's files.
+    module("Observe/ProxmoxGuests", "Inventory", settings: memorySafe),
+    module(
+        "Observe/Proxmox", "Problems", "ProxmoxGuests", "Inventory", "HTTPClient", deque,
+        settings: strict),
+    module(
         "Observe/HostNetwork", "ProxmoxGuests", "Inventory", "Threads", "CNetlink", "CSystemCalls"),
-    .target(
-        name: "Nameserver",
-        dependencies: [
-            "Inventory", "Records", "Zones", "InternationalNames", "OpenSSL", "DNSWire",
-            "DnstapMessages", "Threads", "CLDNS", "CSystemCalls", nioCore, nioPosix, protobuf,
-        ],
-        path: "Sources/Publish/Nameserver", swiftSettings: strict),
-    part("Publish/Signing", "Inventory", "Records", "Zones", "OpenSSL", "Threads", "CSystemCalls"),
-    // Control, ControlText and ResolverSetup are everything that pipamctl links: no server, no TLS,
-    // and no library that is slow to load.
-    part(
-        "Serve/Control", "TerminalText", "Threads", "CSystemCalls", "Inventory"),
-    part("Serve/ControlText", "Problems", "Control", "TerminalText"),
-    part(
+    module(
+        "Publish/Nameserver", "Inventory", "Records", "Zones", "InternationalNames", "OpenSSL",
+        "DNSWire", "DnstapMessages", "Threads", "CLDNS", "CSystemCalls", nioCore, nioPosix,
+        protobuf, settings: strict),
+    module(
+        "Publish/Signing", "Inventory", "Records", "Zones", "OpenSSL", "Threads", "CSystemCalls"),
+    // pipamctl links the next three. To start quickly, they use no server or TLS library.
+    module("Serve/Control", "TerminalText", "Threads", "CSystemCalls", "Inventory"),
+    module("Serve/ControlText", "Problems", "Control", "TerminalText"),
+    module(
         "Serve/ResolverSetup", "Problems", "Control", "Inventory", "TerminalText", "Threads",
-        "Sockets",
-        "CSystemCalls"),
-    .target(
-        name: "ControlServing",
-        dependencies: [
-            "Control", "Inventory", "HTTPClient", "HTTPServer", "InternationalNames",
-            "TerminalText", "COpenAPI",
-            "CSystemCalls", log, lifecycle,
-        ],
-        path: "Sources/Serve/ControlServing", exclude: ["openapi.yaml"], swiftSettings: small),
-    part("Serve/SmartProxy", "Inventory", "HTTPServer", "TerminalText", log, lifecycle),
-    .target(
-        name: "WebServing",
-        dependencies: [
-            "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles", "Inventory",
-            "Threads", log, lifecycle,
-        ],
-        path: "Sources/Serve/WebServing", exclude: ["page"], swiftSettings: small),
-    // What providers of DNS have in common.
-    part("Publish/ForeignZones", "Inventory", "Planning", "Records", "OpenSSL"),
-    // What providers have in common that speak HTTP.
-    part("Publish/ProviderHTTP", "Planning", "HTTPClient"),
-    part(
+        "Sockets", "CSystemCalls"),
+    module(
+        "Serve/ControlServing", "Control", "Inventory", "HTTPClient", "HTTPServer",
+        "InternationalNames", "TerminalText", "COpenAPI", "CSystemCalls", log, lifecycle,
+        exclude: ["openapi.yaml"]),
+    module("Serve/SmartProxy", "Inventory", "HTTPServer", "TerminalText", log, lifecycle),
+    module(
+        "Serve/WebServing", "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles",
+        "Inventory", "Threads", log, lifecycle, exclude: ["page"]),
+    // Code that the DNS providers share.
+    module("Publish/ForeignZones", "Inventory", "Planning", "Records", "OpenSSL"),
+    // Code that the providers with an HTTP API share.
+    module("Publish/ProviderHTTP", "Planning", "HTTPClient"),
+    module(
         "Publish/PowerDNS", "Problems", "ForeignZones", "ProviderHTTP", "Inventory", "Planning",
-        "Records",
-        "HTTPClient", "Threads"),
-    part(
+        "Records", "HTTPClient", "Threads"),
+    module(
         "Publish/DynamicUpdate", "ForeignZones", "Inventory", "Planning", "Records", "DNSWire",
         "Threads", nioCore, nioPosix),
-    part(
+    module(
         "Publish/Webhook", "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records",
         "HTTPClient", "Threads"),
-    // What providers of IPAM have in common, as ForeignZones is for DNS.
-    part("Publish/ForeignInventory", "Inventory", "Planning"),
-    part(
+    // Code that the IPAM providers share.
+    module("Publish/ForeignInventory", "Inventory", "Planning"),
+    module(
         "Publish/NetBox", "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
-        "HTTPClient"
-    ),
-    part(
-        "Publish/PHPIPAM", "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
-        "Records",
         "HTTPClient"),
+    module(
+        "Publish/PHPIPAM", "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
+        "Records", "HTTPClient"),
     .target(
         name: "Consensus",
         dependencies: ["GuardedFiles", "OpenSSL", "Threads", "CEtcdRaft", "CSystemCalls", log],
@@ -151,45 +132,36 @@ let edges: [Target] = [
             .unsafeFlags(["-L", Context.packageDirectory + "/.build/etcdraft"]),
             .linkedLibrary("pipamraft"),
         ], plugins: ["BuildEngine"]),
-    .target(
-        name: "PeerConnections",
-        dependencies: ["Inventory", "Consensus", "OpenSSL", "Threads", log, nioCore, nioPosix],
-        path: "Sources/Agree/PeerConnections", swiftSettings: strict),
+    module(
+        "Agree/PeerConnections", "Inventory", "Consensus", "OpenSSL", "Threads", log, nioCore,
+        nioPosix, settings: strict),
 ]
 
+/// Wrappers of libraries and protocols, which know nothing of guests and zones.
 let platform: [Target] = [
-    .target(name: "TerminalText", path: "Sources/Platform/TerminalText", swiftSettings: small),
-    .target(
-        name: "Threads", dependencies: ["CSystemCalls"], path: "Sources/Platform/Threads",
-        swiftSettings: strict),
-    .target(
-        name: "OpenSSL", dependencies: ["COpenSSL", nioCore], path: "Sources/Platform/OpenSSL",
-        swiftSettings: strict),
-    part("Platform/Sockets"),
-    part("Platform/GuardedFiles", "CSystemCalls"),
-    part("Platform/InternationalNames", "CIDN2"),
-    part("Platform/Workbooks", "CMinizip", "XMLReading"),
-    part("Platform/XMLReading", "CExpat"),
-    part("Platform/HardwareDatabase", "CSystemd"),
-    .target(
-        name: "DNSWire", dependencies: ["OpenSSL"], path: "Sources/Platform/DNSWire",
-        swiftSettings: strict),
-    // Generated code: exempt from the strict settings.
-    .target(
-        name: "DnstapMessages", dependencies: [protobuf],
-        path: "Sources/Platform/DnstapMessages", exclude: ["dnstap.proto"],
-        swiftSettings: [compact]),
-    part("Platform/HTTPClient", "OpenSSL", "Threads", "CCurl", "CJansson"),
-    part(
+    module("Platform/TerminalText"),
+    module("Platform/Threads", "CSystemCalls", settings: strict),
+    module("Platform/OpenSSL", "COpenSSL", nioCore, settings: strict),
+    module("Platform/Sockets"),
+    module("Platform/GuardedFiles", "CSystemCalls"),
+    module("Platform/InternationalNames", "CIDN2"),
+    module("Platform/Workbooks", "CMinizip", "XMLReading"),
+    module("Platform/XMLReading", "CExpat"),
+    module("Platform/HardwareDatabase", "CSystemd"),
+    module("Platform/DNSWire", "OpenSSL", settings: strict),
+    module("Platform/DnstapMessages", protobuf, exclude: ["dnstap.proto"], settings: generated),
+    module("Platform/HTTPClient", "OpenSSL", "Threads", "CCurl", "CJansson"),
+    module(
         "Platform/HTTPServer", "OpenSSL", "Threads", "CSystemCalls", hummingbirdCore, httpTypes,
         nioCore, nioPosix, log),
 ]
 
-/// Headers and a module map. Debian's packages for them are listed in tools/build-packages.
+/// The module map of a C library. tools/build-packages lists Debian's package for each.
 func library(_ name: String) -> Target {
     .systemLibrary(name: name, path: "Sources/System/\(name)")
 }
 
+/// C code, and the headers of system libraries.
 let system: [Target] = [
     library("CLDNS"), library("CIDN2"), library("COpenSSL"), library("CYAML"), library("CJansson"),
     library("CMinizip"), library("CExpat"), library("CSystemd"), library("CEtcdRaft"),
@@ -197,75 +169,72 @@ let system: [Target] = [
     .target(name: "CCurl", path: "Sources/System/CCurl", linkerSettings: [.linkedLibrary("curl")]),
     .target(name: "CSystemCalls", path: "Sources/System/CSystemCalls"),
     .target(name: "CNetlink", path: "Sources/System/CNetlink"),
-    // Text of ours that the C compiler embeds in no time, where Swift's takes half a minute.
+    // Embeds openapi.yaml. As a Swift literal, it would take half a minute to compile.
     .target(name: "COpenAPI", path: "Sources/System/COpenAPI"),
 ]
 
+/// The jobs of the agent, which connect the core with the edges.
 let agent: [Target] = [
-    part("Agent/Documents", "Inventory", "CYAML", "TOMLKit"),
-    part(
+    module("Agent/Documents", "Inventory", "CYAML", "TOMLKit"),
+    module(
         "Agent/ConfigurationFiles", "Problems", "Documents", "Nameserver", "GuardedFiles",
-        "Inventory",
-        "Records", "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads", "Sockets",
-        "CSystemCalls"),
-    part(
+        "Inventory", "Records", "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads",
+        "Sockets", "CSystemCalls"),
+    module(
         "Agent/NodeEnrolment", "Problems", "ConfigurationFiles", "GuardedFiles", "ClusterState",
-        "Inventory",
-        "Control", "OpenSSL", "Threads", "CSystemCalls"),
-    part(
+        "Inventory", "Control", "OpenSSL", "Threads", "CSystemCalls"),
+    module(
         "Agent/StateStorage", "NodeEnrolment", "GuardedFiles", "Inventory", "Planning", "Records",
         "Zones", "ClusterState", "Consensus", "Control", "ControlServing", "HTTPClient", "OpenSSL",
         "TerminalText", "Threads", "CSystemCalls", log),
-    part(
+    module(
         "Agent/AddressAllocation", "StateStorage", "Inventory", "Planning", "ClusterState",
         "Threads", log, lifecycle),
-    part(
+    module(
         "Agent/AgentStatus", "Problems", "ConfigurationFiles", "GuardedFiles", "Inventory",
         "Planning", "Records", "Zones", "ClusterState", "Proxmox", "PeerConnections", "Nameserver",
         "Control", "OpenSSL", "TerminalText", "Threads", log, lifecycle),
-    part(
+    module(
         "Agent/ClusterMembership", "Problems", "ConfigurationFiles", "NodeEnrolment",
         "StateStorage", "AgentStatus", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
         "ClusterState", "Proxmox", "Consensus", "PeerConnections", "Nameserver", "Control",
-        "ControlServing", "OpenSSL", "TerminalText", "Threads",
-        "CSystemCalls", log, lifecycle),
-    part(
+        "ControlServing", "OpenSSL", "TerminalText", "Threads", "CSystemCalls", log, lifecycle),
+    module(
         "Agent/ZonePublishing", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
         "ClusterMembership", "Inventory", "Planning", "Records", "Zones", "ClusterState",
         "Nameserver", "Signing", "PowerDNS", "DynamicUpdate", "Webhook", "NetBox", "PHPIPAM",
         "Control", "HTTPClient", "OpenSSL", "DNSWire", "TerminalText", "Threads",
         "AddressAllocation", log, lifecycle),
-    part(
+    module(
         "Agent/GuestObservation", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "ProxmoxGuests", "GuardedFiles", "Inventory",
         "Planning", "ClusterState", "Proxmox", "HostNetwork", "HTTPClient", "Threads",
         "CSystemCalls", log),
-    part(
+    module(
         "Agent/AddressTags", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
         "ProxmoxGuests", "GuardedFiles", "Inventory", "Planning", "ClusterState", "HostNetwork",
         "Control", "OpenSSL", "TerminalText", "Threads", "CSystemCalls"),
-    part(
+    module(
         "Agent/Provisioning", "ConfigurationFiles", "StateStorage", "AddressAllocation",
-        "AgentStatus", "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState",
-        "Planning", "SmartProxy", "HTTPServer", "OpenSSL", "Threads", "Sockets", log, lifecycle),
-    part(
+        "AgentStatus", "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState", "Planning",
+        "SmartProxy", "HTTPServer", "OpenSSL", "Threads", "Sockets", log, lifecycle),
+    module(
         "Agent/Imports", "Inventory", "Records", "Zones", "ClusterState", "Nameserver", "Control",
         "InternationalNames", "TerminalText", "Documents", "Workbooks", "XMLReading"),
-    part(
+    module(
         "Agent/Operations", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles",
-        "Inventory", "Planning", "Records", "Zones", "ClusterState", "Consensus",
-        "PeerConnections", "Nameserver", "Signing", "Webhook", "Control", "ControlServing",
-        "InternationalNames", "OpenSSL", "TerminalText", "Threads", "DNSWire", "Imports",
-        "SmartProxy", "HTTPClient", "ResolverSetup", "AddressTags", "ProxmoxGuests", log),
-    part(
+        "Inventory", "Planning", "Records", "Zones", "ClusterState", "Consensus", "PeerConnections",
+        "Nameserver", "Signing", "Webhook", "Control", "ControlServing", "InternationalNames",
+        "OpenSSL", "TerminalText", "Threads", "DNSWire", "Imports", "SmartProxy", "HTTPClient",
+        "ResolverSetup", "AddressTags", "ProxmoxGuests", log),
+    module(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
         "GuestObservation", "Provisioning", "Operations", "GuardedFiles", "Inventory", "Records",
-        "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox",
-        "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire", "WebServing",
-        "OpenSSL", "TerminalText", "Threads", "AddressTags", "HardwareDatabase", log, lifecycle,
-        unixSignals),
+        "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox", "Control",
+        "ControlServing", "SmartProxy", "HTTPServer", "DNSWire", "WebServing", "OpenSSL",
+        "TerminalText", "Threads", "AddressTags", "HardwareDatabase", log, lifecycle, unixSignals),
 ]
 
 let programs: [Target] = [
@@ -284,13 +253,15 @@ let programs: [Target] = [
             "Problems", "ProxmoxGuests", "TerminalText", argumentParser,
         ],
         path: "Sources/Programs/pipamctl", swiftSettings: small),
-    // Runs as root beside the agent: as little as possible.
+    // This program runs as root, so it links as little code as possible.
     .executableTarget(
         name: "pipam-observer", dependencies: ["HostNetwork"],
         path: "Sources/Programs/pipam-observer", swiftSettings: small),
 ]
 
-/// Tests in their folder below Tests: "Core/ZonesTests".
+// MARK: - Tests and benchmarks
+
+/// A test target in a folder below Tests, such as "Core/ZonesTests".
 func suite(
     _ folder: String, _ dependencies: Target.Dependency..., exclude: [String] = []
 ) -> Target {
@@ -322,58 +293,52 @@ let tests: [Target] = [
         ], path: "Tests/Support/AgentTestSupport",
         swiftSettings: strict),
     suite(
-        "Agent/ConfigurationFilesTests", "Documents", "ConfigurationFiles",
-        "Inventory", "DNSWire", "TestSupport", "AgentTestSupport"),
+        "Agent/ConfigurationFilesTests", "Documents", "ConfigurationFiles", "Inventory", "DNSWire",
+        "TestSupport", "AgentTestSupport"),
     suite(
         "Agent/NodeEnrolmentTests", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
-        "GuardedFiles",
-        "Inventory", "ClusterState", "OpenSSL", "AgentTestSupport"),
+        "GuardedFiles", "Inventory", "ClusterState", "OpenSSL", "AgentTestSupport"),
     suite(
         "Agent/StateStorageTests", "StateStorage", "GuardedFiles", "Inventory", "Records", "Zones",
         "ClusterState", "Consensus", "Control", "ControlText", "ControlServing", "OpenSSL",
         "AgentTestSupport", log),
     suite(
         "Agent/AddressAllocationTests", "StateStorage", "AddressAllocation", "Inventory",
-        "Planning",
-        "ClusterState", "Threads", "AgentTestSupport", log),
+        "Planning", "ClusterState", "Threads", "AgentTestSupport", log),
     suite(
         "Agent/AgentStatusTests", "Problems", "Control", "ConfigurationFiles", "AgentStatus",
-        "Inventory",
-        "Planning", "Records", "Zones", "ClusterState", "PeerConnections", "Nameserver", "OpenSSL",
-        "AgentTestSupport", "TestServers"),
+        "Inventory", "Planning", "Records", "Zones", "ClusterState", "PeerConnections",
+        "Nameserver", "OpenSSL", "AgentTestSupport", "TestServers"),
     suite(
         "Agent/ClusterMembershipTests", "Problems", "ConfigurationFiles", "NodeEnrolment",
-        "StateStorage",
-        "ClusterMembership", "Inventory", "ClusterState", "Consensus", "AgentTestSupport", log),
+        "StateStorage", "ClusterMembership", "Inventory", "ClusterState", "Consensus",
+        "AgentTestSupport", log),
     suite(
         "Agent/ZonePublishingTests", "Documents", "ConfigurationFiles", "StateStorage",
-        "AgentStatus",
-        "ClusterMembership", "ZonePublishing", "Inventory", "Planning", "Records", "Zones",
-        "ClusterState", "Consensus", "Nameserver", "PowerDNS", "DynamicUpdate", "HTTPClient",
-        "DNSWire", "Threads", "AgentTestSupport", "TestServers", log),
+        "AgentStatus", "ClusterMembership", "ZonePublishing", "Inventory", "Planning", "Records",
+        "Zones", "ClusterState", "Consensus", "Nameserver", "PowerDNS", "DynamicUpdate",
+        "HTTPClient", "DNSWire", "Threads", "AgentTestSupport", "TestServers", log),
     suite(
         "Agent/GuestObservationTests", "Problems", "ConfigurationFiles", "StateStorage",
-        "AgentStatus",
-        "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory", "Records", "Zones",
-        "ClusterState", "Proxmox", "HostNetwork", "Operations", "TestSupport", "Control",
-        "ControlServing", "ZonePublishing", "AgentTestSupport", log),
+        "AgentStatus", "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory",
+        "Records", "Zones", "ClusterState", "Proxmox", "HostNetwork", "Operations", "TestSupport",
+        "Control", "ControlServing", "ZonePublishing", "AgentTestSupport", log),
     suite("Agent/ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy"),
     suite(
         "Agent/ImportsTests", "Inventory", "Records", "Zones", "ClusterState", "Control",
         "Imports"),
     suite(
         "Agent/OperationsTests", "ResolverSetup", "Problems", "StateStorage", "AgentStatus",
-        "ZonePublishing",
-        "Operations", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Signing",
-        "Control", "ControlText", "ControlServing", "OpenSSL", "Threads", "AgentTestSupport",
-        "TestServers", "Consensus", "Nameserver", "Proxmox", "TerminalText", "TestSupport",
-        "HTTPClient", "ClusterMembership", "ConfigurationFiles", "NodeEnrolment",
+        "ZonePublishing", "Operations", "Inventory", "Planning", "Records", "Zones", "ClusterState",
+        "Signing", "Control", "ControlText", "ControlServing", "OpenSSL", "Threads",
+        "AgentTestSupport", "TestServers", "Consensus", "Nameserver", "Proxmox", "TerminalText",
+        "TestSupport", "HTTPClient", "ClusterMembership", "ConfigurationFiles", "NodeEnrolment",
         "PeerConnections", log),
     suite(
-        "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationFiles",
-        "StateStorage", "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent",
-        "Inventory", "Records", "Zones", "ClusterState", "Proxmox", "Nameserver", "HTTPClient",
-        "DNSWire", "NodeEnrolment", "AgentTestSupport", "TestServers", log, lifecycle),
+        "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
+        "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent", "Inventory",
+        "Records", "Zones", "ClusterState", "Proxmox", "Nameserver", "HTTPClient", "DNSWire",
+        "NodeEnrolment", "AgentTestSupport", "TestServers", log, lifecycle),
     suite("TidyTests"),
     // Appends to a log until it is killed.
     .executableTarget(
@@ -386,25 +351,24 @@ let tests: [Target] = [
         "TestServers", log, nioCore, nioPosix),
     suite(
         "Publish/SigningTests", "Inventory", "Records", "Zones", "Signing", "OpenSSL",
-        "TestServers",
-        "TestSupport"),
+        "TestServers", "TestSupport"),
     suite("Platform/InternationalNamesTests", "InternationalNames"),
     suite("Platform/ThreadsTests", "Threads"),
     suite("Platform/DNSWireTests", "DNSWire", "TestSupport"),
     suite(
         "Publish/NameserverTests", "Inventory", "Records", "Zones", "Nameserver", "HTTPClient",
-        "OpenSSL",
-        "DNSWire", "DnstapMessages", "TestServers", "TestSupport", "zone-server", protobuf),
-    // Our zones at other people's servers.
+        "OpenSSL", "DNSWire", "DnstapMessages", "TestServers", "TestSupport", "zone-server",
+        protobuf),
+    // Transfers our zones to real secondary name servers.
     suite(
         "Publish/TransferTests", "Inventory", "Records", "Zones", "Nameserver", "OpenSSL",
-        "DNSWire",
-        "TestServers", "TestSupport"),
-    // The name server alone, for comparisons with others.
+        "DNSWire", "TestServers", "TestSupport"),
+    // Loads records from files, for zone-server and the DNS benchmark.
     .target(
         name: "RecordFiles", dependencies: ["Inventory", "Records", "Zones"],
         path: "Tests/Support/RecordFiles",
         swiftSettings: strict),
+    // The name server without the agent, for comparisons with other name servers.
     .executableTarget(
         name: "zone-server",
         dependencies: [
@@ -419,13 +383,10 @@ let tests: [Target] = [
     suite("Platform/HTTPClientTests", "HTTPClient", "OpenSSL", "TestServers"),
     suite(
         "Observe/ProxmoxTests", "Problems", "Proxmox", "ProxmoxGuests", "Inventory", "HTTPClient",
-        "TestServers",
-        exclude: ["Fixtures"]),
+        "TestServers", exclude: ["Fixtures"]),
     suite(
         "Observe/HostNetworkTests", "ProxmoxGuests", "Inventory", "HostNetwork", "CNetlink",
-        "TestServers",
-        "TestSupport",
-        exclude: ["Dumps"]),
+        "TestServers", "TestSupport", exclude: ["Dumps"]),
     suite(
         "Publish/PowerDNSTests", "ForeignZones", "Inventory", "Planning", "Records", "PowerDNS",
         "HTTPClient", "TestServers", "TestSupport"),
@@ -438,8 +399,7 @@ let tests: [Target] = [
         "TestSupport"),
     suite(
         "Publish/DynamicUpdateTests", "ForeignZones", "Inventory", "Planning", "Records",
-        "DynamicUpdate",
-        "HTTPClient", "DNSWire", "TestSupport", "TestServers"),
+        "DynamicUpdate", "HTTPClient", "DNSWire", "TestSupport", "TestServers"),
     suite(
         "Publish/WebhookTests", "Inventory", "Planning", "Records", "Webhook", "HTTPClient",
         "TestServers"),
@@ -456,10 +416,9 @@ let tests: [Target] = [
     suite(
         "Serve/SmartProxyTests", "SmartProxy", "Inventory", "HTTPServer", "HTTPClient", "OpenSSL",
         "TestServers", log),
-    // What `pipamctl setup` does to a host, and the manual against the programs.
-    suite(
-        "Programs/SetupTests", "Control", "Inventory", "pipamctl", "TestServers", argumentParser),
-    // The whole cluster in one process, with virtual time and everything that can go wrong.
+    // Tests `pipamctl setup`, and checks the manual's examples against the programs.
+    suite("Programs/SetupTests", "Control", "Inventory", "pipamctl", "TestServers", argumentParser),
+    // The whole cluster in one process, with virtual time and injected faults.
     .target(
         name: "Simulation",
         dependencies: [
@@ -470,7 +429,7 @@ let tests: [Target] = [
         name: "simulate", dependencies: ["Simulation"], path: "Tests/Simulation/simulate",
         exclude: ["run"], swiftSettings: strict),
     suite("Simulation/SimulationTests", "Simulation", "simulate", "TestServers", "TestSupport"),
-    // Whole programs against real ones.
+    // Runs our programs against real servers.
     suite("Programs/IntegrationTests", "HTTPClient", "TestServers"),
 ]
 
@@ -483,7 +442,7 @@ let chosenTests: [Target] =
     case let names?: tests.filter { !$0.isTest || names.contains($0.name[...]) }
     }
 
-/// What `make bench` runs and nobody installs.
+/// The programs of `make bench`. They exist only if PIPAM_BENCHMARKS is set.
 let benchmarks: [Target] =
     Context.environment["PIPAM_BENCHMARKS"] == nil
     ? []
