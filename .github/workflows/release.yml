@@ -1,6 +1,6 @@
-# For a tag such as v0.5.0: builds the package on Debian 12, so that it runs on Proxmox VE 8 and 9,
-# tries it on Debian 12 and 13, and publishes it if all three tiers of tests pass. Started by hand,
-# it does all but publish.
+# For a tag such as v0.7.0: builds and tries the packages, and publishes them if all three tiers of
+# tests pass on amd64. If arm64 fails, amd64 is published alone. Started by hand, it does all but
+# publish.
 #
 # With the secret APT_KEY, an armoured secret key of gpg's without a passphrase, the release's files
 # are a signed apt repository too.
@@ -21,19 +21,39 @@ jobs:
   test-release:
     uses: ./.github/workflows/test-release.yml
 
-  build:
+  amd64:
+    uses: ./.github/workflows/package.yml
+    with:
+      architecture: amd64
+      runner: ubuntu-24.04
+
+  arm64:
+    uses: ./.github/workflows/package.yml
+    with:
+      architecture: arm64
+      runner: ubuntu-24.04-arm
+
+  downloads:
+    needs: [amd64, arm64]
+    if: ${{ !cancelled() && needs.amd64.result == 'success' }}
     runs-on: ubuntu-24.04
-    container: swift:6.3.1-bookworm
-    timeout-minutes: 90
+    container: debian:bookworm
+    timeout-minutes: 10
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - name: Install make and gpg
-        run: tools/install-packages make gnupg
-      - name: Build the package
-        run: make deb FINAL=1
-      - name: Add checksums and the apt repository
+      - run: tools/install-packages apt-utils gnupg xz-utils
+      - uses: actions/download-artifact@v7
+        with:
+          name: amd64
+          path: .build/packages
+      - if: needs.arm64.result == 'success'
+        uses: actions/download-artifact@v7
+        with:
+          name: arm64
+          path: .build/packages
+      - name: Add checksums, the apt repository and the notes
         env:
           APT_KEY: ${{ secrets.APT_KEY }}
           TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
@@ -45,39 +65,25 @@ jobs:
           else
             echo "::warning::Without the secret APT_KEY the release is no apt repository."
           fi
-          make downloads TAG="$TAG" KEY="$key" \
-            URL="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/latest/download"
+          project=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
+          packaging/downloads "$project/releases/latest/download" "$key" "$TAG"
+          packaging/release-notes "$project" > .build/notes.md
+          cat .build/notes.md >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v6
         with:
           name: downloads
-          path: .build/downloads
+          path: |
+            .build/downloads
+            .build/notes.md
           include-hidden-files: true
           if-no-files-found: error
 
-  try:
-    needs: build
-    runs-on: ubuntu-24.04
-    strategy:
-      matrix:
-        suite: [bookworm, trixie]
-    container: debian:${{ matrix.suite }}
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-      - uses: actions/download-artifact@v7
-        with:
-          name: downloads
-          path: /tmp
-      - name: Install, upgrade and purge the package
-        run: apt-get update -q && sh -ex Tests/Package/in-chroot ${{ matrix.suite }}
-      - name: Run the demo with its programs
-        run: tools/install-packages make ca-certificates && make demo PACKAGE="$(echo /tmp/pipam_*.deb)"
-
   publish:
-    if: github.event_name == 'push'
-    needs: [check, test-release, try]
+    needs: [check, test-release, downloads]
+    # Without !cancelled(), a failure of arm64 would skip this job too.
+    if: >-
+      !cancelled() && github.event_name == 'push' && needs.check.result == 'success'
+      && needs.test-release.result == 'success' && needs.downloads.result == 'success'
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -90,6 +96,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
+          cd downloads
           sha256sum --check SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --verify-tag --title "pipam ${GITHUB_REF_NAME#v}" \
-            --notes "CHANGELOG.md says what to do and what is new." ./*
+            --notes-file ../notes.md ./*
