@@ -88,6 +88,7 @@ package enum ListeningProgram {
         var buffer = [CChar](repeating: 0, count: 64)
         let count = readlink(link, &buffer, buffer.count)
         return String(
-            decoding: buffer.prefix(max(0, count)).map(UInt8.init(bitPattern:)), as: UTF8.self)
+            decoding: buffer.prefix(max(0, count)).map(UInt8.init(truncatingIfNeeded:)),
+            as: UTF8.self)
     }
 }

@@ -33,7 +33,8 @@ final class ThreadProgress: Sendable {
         let count = readlink("/proc/thread-self", &path, path.count)
         guard count > 0 else { return nil }
         return "/proc/"
-            + String(decoding: path.prefix(count).map(UInt8.init(bitPattern:)), as: UTF8.self)
+            + String(
+                decoding: path.prefix(count).map(UInt8.init(truncatingIfNeeded:)), as: UTF8.self)
     }
 
     /// Whether the kernel lets nothing interrupt the thread: state D of proc_pid_stat(5), which

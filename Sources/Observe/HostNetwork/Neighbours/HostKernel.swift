@@ -19,7 +19,7 @@ package enum HostKernel {
         }.compactMap { found in
             var name = [CChar](repeating: 0, count: Int(IF_NAMESIZE))
             guard if_indextoname(UInt32(bitPattern: found.link), &name) != nil else { return nil }
-            let octets = name.prefix { $0 != 0 }.map(UInt8.init(bitPattern:))
+            let octets = name.prefix { $0 != 0 }.map(UInt8.init(truncatingIfNeeded:))
             return OwnAddress(address: found.address, link: String(decoding: octets, as: UTF8.self))
         }
     }

@@ -13,7 +13,8 @@ struct AgentService {
         var path = [CChar](repeating: 0, count: Int(PATH_MAX))
         let count = readlink("/proc/self/exe", &path, path.count - 1)
         let own = String(
-            decoding: path.prefix(max(0, count)).map(UInt8.init(bitPattern:)), as: UTF8.self)
+            decoding: path.prefix(max(0, count)).map(UInt8.init(truncatingIfNeeded:)), as: UTF8.self
+        )
         let beside = own.split(separator: "/").dropLast().map { "/\($0)" }.joined() + "/pipam"
         let found =
             access(beside, X_OK) == 0 ? ChildProgram(path: beside) : ChildProgram(named: "pipam")

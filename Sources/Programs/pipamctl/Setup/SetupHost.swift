@@ -39,7 +39,7 @@ struct SetupHost {
         var name = [CChar](repeating: 0, count: 256)
         gethostname(&name, name.count - 1)
         let own = String(
-            decoding: name.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
+            decoding: name.prefix { $0 != 0 }.map(UInt8.init(truncatingIfNeeded:)), as: UTF8.self)
         guard access(folder, F_OK) == 0 else {
             self.name = own.split(separator: ".").first.map(String.init) ?? own
             clusterName = self.name

@@ -106,7 +106,7 @@ struct DNSReply: Hashable, Sendable {
             var text = [CChar](repeating: 0, count: 1025)
             let octets = pipam_dns_name(message, message.count, offset, &text, text.count)
             guard octets >= 0 else { return nil }
-            let letters = text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }
+            let letters = text.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }
             return (String(decoding: letters, as: UTF8.self), offset + Int(octets))
         }
 
