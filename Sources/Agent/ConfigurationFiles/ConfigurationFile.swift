@@ -93,6 +93,16 @@ package enum ConfigurationFile {
             .boolean("enabled")
     }
 
+    /// Whether the file has keys that only the earlier Go program needs: `[raft]`, or the token's
+    /// realm as a key of its own. It need not be valid; `false` if it cannot be parsed.
+    package static func isForGoProgram(path: String?, environment: [String: String]) -> Bool {
+        guard let path = path ?? (try? find(environment: environment)),
+            let file = try? content(of: path),
+            let document = try? read(file.octets, DocumentFormat(path: path), path: path).asMeant()
+        else { return false }
+        return document["raft"] != nil || document["proxmox"]?["realm"] != nil
+    }
+
     private static func content(of path: String) throws(ConfigurationError) -> FileContent {
         do {
             return try FileContent(path: path, maximumOctets: maximumOctets)

@@ -110,6 +110,13 @@ struct CheckConfig: AsyncParsableCommand {
         try await failing {
             // The unit runs this at a reload, as the agent's user.
             await FileCopies.awaitSharedSettings()
+            if ConfigurationFile.isForGoProgram(
+                path: common.config, environment: common.environment)
+            {
+                StandardStreams.complain(
+                    "this file has keys of the Go program of the same name; for what differs, see "
+                        + "/usr/share/doc/pipam/start/from-the-go-program.md")
+            }
             let (path, warnings) = try OneShot.check(
                 path: common.config, environment: common.environment)
             warnings.forEach(StandardStreams.complain)

@@ -36,6 +36,19 @@ import Testing
         #expect(try check("", in: directory).isEmpty)
     }
 
+    @Test(arguments: [
+        ("config.toml", "[proxmox]\nuser = \"automation\"\nrealm = \"pve\"", true),
+        ("config.yaml", "raft:\n  node_id: not a number", true),
+        ("config.toml", "proxmox.token_id = \"pipam@pve!agent\"", false),
+        ("config.toml", "[raft", false),
+    ])
+    func aFileOfTheGoProgramIsRecognised(name: String, text: String, expected: Bool) throws {
+        let directory = try TemporaryDirectory()
+        try directory.write(Array(text.utf8), to: name, mode: 0o600)
+        let path = "\(directory.path)/\(name)"
+        #expect(ConfigurationFile.isForGoProgram(path: path, environment: [:]) == expected)
+    }
+
     @Test func aWitnessNeedsNoProxmox() throws {
         let directory = try TemporaryDirectory()
         let text = "[cluster]\nrole = \"witness\"\ndirectory = \"\"\n"
