@@ -11,7 +11,7 @@ import Proxmox
 package import StateStorage
 import Threads
 
-/// Hands what `pipam-observer` reports to the proposer, as soon as something changes.
+/// Receives this host's guests from `pipam-observer`, and proposes each change to the cluster.
 package struct HostWatch: Sendable {
     let view: HostView
     let configuration: Configuration
@@ -36,23 +36,24 @@ package struct HostWatch: Sendable {
     private static let packagedPath = "/run/pipam-observer/socket"
     private static let idleInterval = Duration.seconds(30)
     private static let retryInterval = Duration.seconds(1)
-    /// It reports its own guests only.
+    /// An empty assignment, since this task reports only its own host's guests.
     private static let assignment = WatchAssignment(
         node: "", others: [], silent: [], isLeader: false)
 
     /// The state kept between iterations of the loop.
     struct Progress {
         var hadAuthority = false
-        /// The cluster when all guests were last reported. At a higher level it stores more of
-        /// them, and after a restore it knows more.
+        /// The cluster's feature level and pre-restore ID when all guests were last reported. If
+        /// either changes, all are reported again: a higher level stores more about each guest, and
+        /// a restore adds to what the cluster knows.
         var era: (level: UInt32, former: ClusterID?) = (0, nil)
-        /// When to check next whether the state has all of this host's guests on this host.
+        /// When to next check that the cluster state places all local guests on this host.
         var nextReview = ContinuousClock.now
         /// The log index at which the VMs to listen to were last chosen.
         var listenedIndex: UInt64?
-        /// The log index at which the guests with contests were last reported.
+        /// The log index at which the guests with competing addresses were last reported.
         var contestedIndex: UInt64?
-        /// The last turn has changed a guest.
+        /// Whether the last proposal changed a guest in the cluster state.
         var hasChanged = false
         var endings = EndingWatch()
         var routers = HostRouters()
@@ -91,8 +92,8 @@ package struct HostWatch: Sendable {
         withExtendedLifetime(connection) {}
     }
 
-    /// The observer's socket; `nil` on other hosts than those of Proxmox, unless the configuration
-    /// names one.
+    /// The path of the observer's socket; `nil` if none is configured and this is not a Proxmox
+    /// host.
     package var expectedPath: String? {
         let isProxmox = FileContent.exists(Configuration.Cluster.proxmoxRoot)
         return configuration.observerSocket ?? (isProxmox ? Self.packagedPath : nil)
@@ -137,12 +138,13 @@ package struct HostWatch: Sendable {
         }
     }
 
-    /// This host's guests that Proxmox no longer lists. If an API is configured, that decides.
+    /// Returns this host's guests that Proxmox's files no longer list. If an API is configured, it
+    /// detects deleted guests instead, and this returns none.
     private func goneGuests(by findings: Findings) async -> [GuestID] {
         guard case .heard(let node, _, let places?)? = findings.hostNews,
             configuration.proxmox.urls.isEmpty
         else { return [] }
-        // The state may still lack such a guest, so the next turn has to look again.
+        // A replica that is catching up may not have the deleted guest yet, so check again later.
         if !proposer.isCurrent { view.withValues { $0.changesPlaces = true } }
         return await stateStore.read { state in
             state.guests(missingFrom: places) { $0 == node }
@@ -158,12 +160,14 @@ package struct HostWatch: Sendable {
         }
     }
 
-    /// Reports that this host hears no devices without its observer; `false` if that failed.
+    /// If the observer is down, reports that this host cannot discover devices. Returns `false` if
+    /// the report failed.
     private func reportSilence() async -> Bool {
         let (isSilent, named) = view.withValues { ($0.silence != nil, $0.picture.node) }
         let node = named.isEmpty ? configuration.cluster.node ?? LocalHost.name() : named
         guard isSilent else { return true }
-        // The links are written back whole, so they must not be those of a half-read log.
+        // Catch up with the log first: the links are replaced as a whole, so a stale copy would
+        // overwrite newer data.
         do { try await proposer.catchUp() } catch { return false }
         guard var links = await stateStore.read({ $0.links[node] }), links.hearing != hearing
         else { return true }
@@ -172,7 +176,8 @@ package struct HostWatch: Sendable {
         return (try? await proposer.propose(findings, assignment: Self.assignment)) != nil
     }
 
-    /// This host's VMs that are not left out; `nil` if they cannot have changed.
+    /// Returns the local VMs whose traffic may be captured: those not ignored, hidden or filtered
+    /// out. `nil` means that the current selection stays.
     private func vmsToListenTo(_ progress: inout Progress) async -> Set<UInt32>? {
         guard configuration.listensToGuests == true else { return [] }
         let index = await stateStore.read(\.index)
@@ -184,8 +189,10 @@ package struct HostWatch: Sendable {
         return await stateStore.read { state in Set(vms.filter { state.mayListen(to: $0) }) }
     }
 
-    /// Guests to report although nothing changed: all after a new level or a restore, those that
-    /// the state still has on their former host, and those that need a review.
+    /// Returns the guests to report even though the observer saw no change. After a new feature
+    /// level or a restore, that is all of them. Otherwise it is those whose addresses may have
+    /// ended or are contested and, periodically, those that the state does not place on this host
+    /// or that have `needsReview`.
     private func guestsToReportAgain(
         _ progress: inout Progress, _ now: ContinuousClock.Instant
     ) async -> Set<UInt32> {
@@ -229,7 +236,7 @@ package struct HostWatch: Sendable {
 }
 
 extension HostLinks {
-    /// Adds those of the routers that are in the networks of the links.
+    /// Sets `routers` to those of the given addresses that are in one of the host's networks.
     fileprivate mutating func addRouters(_ all: @autoclosure () -> [IPAddress]) {
         let networks = links.flatMap(\.addresses).map(\.network)
         guard !networks.isEmpty else { return }
@@ -240,8 +247,9 @@ extension HostLinks {
 }
 
 extension Guest {
-    /// Its addresses may change without news of it: one that was heard may become free, a silent
-    /// one may no longer be its last, and a lease that outlasts its prefix may run out.
+    /// Whether the guest's addresses can change without an event from the observer. A heard address
+    /// may become free, a silent one may no longer be the guest's last, and a lease that outlasts
+    /// its prefix may expire.
     var needsReview: Bool {
         interfaces.contains { nic in
             nic.heard.contains { $0.evidence > .reply && !nic.has($0.address) }

@@ -3,7 +3,7 @@ import Inventory
 
 /// What Proxmox is doing with a guest.
 enum GuestPhase: Hashable {
-    /// The guest was started, and what its guest agent said before counts no longer.
+    /// The VM has started and its guest agent was not polled since, so earlier answers are stale.
     case starting
     case running, paused, stopped
     /// No source can tell.
@@ -31,13 +31,14 @@ struct GuestCourse {
     private(set) var host: HostGuest?
     private(set) var api: Reported?
     private(set) var file: (guest: HostGuest, node: String)?
-    /// When this host saw it start.
+    /// When this host saw the guest start.
     private var startedAt: ContinuousClock.Instant?
     /// When its guest agent last answered, or may have.
     var seenAt: ContinuousClock.Instant?
-    /// It ran when its present backup began. In the mode "stop", it is stopped and started again.
+    /// Whether the guest was running when its current backup began. A backup in "stop" mode stops
+    /// and restarts it.
     private(set) var ranBeforeBackup = false
-    /// The cluster has had it on the node that the facts name.
+    /// Whether, at the last merge, the cluster state and the facts agreed on the guest's node.
     var wasHere = false
     /// No fact has come since the last report.
     var isMerged = false
@@ -48,7 +49,8 @@ struct GuestCourse {
 
     init(isNewOnHost: Bool = false) { self.isNewOnHost = isNewOnHost }
 
-    /// What outlasts a reload: the VM's boot. `nil` if none is under way or about to be noted.
+    /// Returns the boot state to keep across a configuration reload; `nil` if no boot is under way
+    /// or about to be recorded.
     func afterReload(at now: ContinuousClock.Instant) -> GuestCourse? {
         guard boot(at: now) != .over || isNewOnHost && !isMerged else { return nil }
         var course = GuestCourse(isNewOnHost: isNewOnHost)
@@ -68,14 +70,15 @@ struct GuestCourse {
             host = guest
         case .file(let guest, let node): file = (guest, node)
         case .departure:
-            // The file at the guest's new host may have been read before this host let go.
+            // Keep the configuration from the guest's new host, which may have been read before
+            // this host reported the departure.
             let arrived = host == nil ? nil : file
             self = GuestCourse(isNewOnHost: true)
             file = arrived
         }
     }
 
-    /// The API's report, without what it knows only from before the guest's last start.
+    /// The API's report, with the run state and addresses unknown if they predate the last start.
     var reported: GuestReport? {
         guard let api, let startedAt else { return api?.report }
         var report = api.report
@@ -94,7 +97,7 @@ struct GuestCourse {
     ) {
         if guest.runState == .stopped { bootedAt = nil }
         guard guest.kind == .qemu, guest.runState == .running else { return }
-        // A VM that gets its memory back does not boot.
+        // A VM that resumes from hibernation or from a snapshot with RAM does not boot.
         if known?.lock == "suspended" || known?.lock == "rollback" { return }
         if known.map({ $0.runState == .stopped }) ?? (isNewOnHost && guest.node == node) {
             bootedAt = now
@@ -106,13 +109,14 @@ struct GuestCourse {
             return .over
         }
         if now < end { return .underWay }
-        // Later the port's memory may have been lost, as by a restart of the observer.
+        // `justOver` is brief, since what was captured during the boot may be lost later, for
+        // example when the observer restarts.
         return startedAt != nil && now < end + .seconds(15) ? .justOver : .over
     }
 
     /// Decides what the guest's phase is.
     ///
-    /// - `report`: what the facts say, taken at their word.
+    /// - `report`: the combined facts, before any correction for the phase.
     /// - `known`: the guest that the cluster has under the VMID.
     mutating func phase(of report: GuestReport, after known: Guest?, isGone: Bool) -> GuestPhase {
         let guest = report.guest

@@ -4,7 +4,8 @@ import HostNetwork
 package import Inventory
 import ProxmoxGuests
 
-/// Decides what is known of each guest, from the facts of all sources and from what was known.
+/// Merges the data from the observer, the Proxmox API and the guests' configuration files with the
+/// cluster state, into one report per guest.
 ///
 ///     add(findings) ──> the VMIDs concerned ──> draft(of:known:) for each ──> reports(of:in:)
 ///
@@ -13,20 +14,20 @@ import ProxmoxGuests
 package struct GuestMerge: Sendable {
     private var builder: HostReport
     private let keepsNeighbours: Bool
-    /// What was heard on guests' ports counts.
+    /// Whether addresses captured on guests' ports are used.
     private let keepsHeard: Bool
     private let asksGuests: Bool
-    /// This host's configuration has NetBox show the guests' notes; `nil` if it has no NetBox.
+    /// Whether this host is configured to export guests' notes to NetBox; `nil` without NetBox.
     let showsNotes: Bool?
     private var gracePeriods: GracePeriods?
     private let notes = GuestNotesReader()
     private let ownsAddressTags: Bool
     private var courses: [UInt32: GuestCourse] = [:]
-    /// Where Proxmox's files have the guests; `nil` while the host is silent.
+    /// Each guest's node according to Proxmox's files; `nil` while the observer is not reporting.
     private var places: GuestPlaces?
-    /// Where they had them before a reload, until the host reports again.
+    /// The value of `places` before a configuration reload, kept until the observer reports again.
     private var formerPlaces: GuestPlaces?
-    /// What the observer has to find out, by VMID.
+    /// The address checks to request from the observer, keyed by VMID.
     private(set) var orders: [UInt32: PortOrders] = [:]
 
     /// Creates an empty merge. `isOnce` is for commands that read the guests once, and cannot wait
@@ -43,7 +44,7 @@ package struct GuestMerge: Sendable {
         gracePeriods = isOnce ? nil : GracePeriods()
     }
 
-    /// Goes on from the merge of an earlier configuration, so that VMs keep their time to boot.
+    /// Carries boot times over a configuration reload, so that booting VMs keep their grace period.
     mutating func resume(from former: GuestMerge, at now: ContinuousClock.Instant) {
         courses = former.courses.compactMapValues { $0.afterReload(at: now) }
         formerPlaces = former.places ?? former.formerPlaces
@@ -52,13 +53,14 @@ package struct GuestMerge: Sendable {
     /// The routing domains of the configuration, by bridge, VLAN, vnet or zone.
     var routingDomains: [String: RoutingDomain] { builder.routingDomains }
 
-    /// The guests with contests, whose addresses depend on those of others.
+    /// The guests with competing addresses on a NIC. The outcome depends on other guests'
+    /// addresses.
     var contested: Set<UInt32> { Set(orders.filter { !$0.value.contests.isEmpty }.keys) }
 
-    /// When time alone may change a report; `nil` if it cannot.
+    /// When the next grace period ends, which may change a report; `nil` if none is running.
     var nextReview: ContinuousClock.Instant? { gracePeriods?.nextReview }
 
-    /// The guests whose reports time alone may have changed.
+    /// Returns the guests to report again because a grace period has ended.
     func due(at now: ContinuousClock.Instant) -> Set<UInt32> { gracePeriods?.due(at: now) ?? [] }
 
     /// Stores the facts. Returns the guests to report, and those that count as gone.
@@ -87,7 +89,8 @@ package struct GuestMerge: Sendable {
         return (vmids.sorted(), gone)
     }
 
-    /// The API still has a guest on this host that Proxmox's files have on another.
+    /// Whether this is a stale API report, which places a guest on this host although Proxmox's
+    /// files place it on another.
     private func isOutdated(_ fact: GuestFact) -> Bool {
         guard case .api(let report, _) = fact, report.guest.node == builder.node,
             courses[fact.vmid]?.host == nil
@@ -95,7 +98,8 @@ package struct GuestMerge: Sendable {
         return places?.nodes[fact.vmid].map { $0 != builder.node } ?? false
     }
 
-    /// From now on the API's facts count alone. Returns the guests that have such facts.
+    /// Drops the observer's data and falls back to the API. Returns the VMIDs whose data was
+    /// dropped.
     private mutating func dropObserverData() -> Set<UInt32> {
         places = nil
         let own = courses.filter { $0.value.host != nil }
@@ -108,8 +112,8 @@ package struct GuestMerge: Sendable {
         return Set(own.keys)
     }
 
-    /// The reports of these guests did not reach the cluster. Returns those of this host. Facts
-    /// about others are dropped, since they may be out of date by the next attempt.
+    /// Handles reports that did not reach the cluster, and returns the local guests to retry. Facts
+    /// about other hosts' guests are dropped, since they may be stale by the next attempt.
     mutating func abandon(_ vmids: some Sequence<UInt32>) -> [UInt32] {
         vmids.filter { vmid in
             if courses[vmid]?.host == nil { forget(vmid) }
@@ -123,8 +127,8 @@ package struct GuestMerge: Sendable {
         gracePeriods?.end(of: vmid)
     }
 
-    /// What the cluster should know of a guest, before its addresses are chosen; `nil` if nothing
-    /// speaks against what it knows.
+    /// Builds a guest's report and collects the evidence from which its addresses will be chosen.
+    /// Returns `nil` if the cluster's record should be left as it is.
     ///
     /// - `known`: the guest that the cluster has under the VMID.
     /// - `isGone`: that guest was destroyed.
@@ -139,7 +143,7 @@ package struct GuestMerge: Sendable {
             return nil
         }
         let before = known?.id == report.guest.id ? known : nil
-        // The host that a guest has moved to reports it, although this one still has facts.
+        // After a migration the new host reports the guest, even if this one still has facts.
         let hasLeft = course.wasHere && before.map { $0.node != report.guest.node } ?? false
         if hasLeft, course.host != nil, report.guest.lock == "migrate" { return nil }
         let phase = course.phase(of: report, after: known, isGone: isGone)
@@ -156,7 +160,8 @@ package struct GuestMerge: Sendable {
         gracePeriods?.apply(to: &report, in: phase, known: before, at: now)
         course.wasHere = before?.node == report.guest.node
         course.isMerged = true
-        // What was heard before this agent started may be older than the guest agent's last answer.
+        // Assume that the guest agent answered just now: traffic captured before pipam's agent
+        // started may be older than its last answer.
         if before?.hasBeenObserved ?? false { course.seenAt = course.seenAt ?? now }
         course.noteBoot(of: report.guest, after: before, on: builder.node, at: now)
         courses[vmid] = course
@@ -178,7 +183,8 @@ package struct GuestMerge: Sendable {
             boot: gracePeriods == nil ? .over : course.boot(at: now.instant))
     }
 
-    /// Chooses the addresses of the drafts. This is apart from `draft`, since it holds the state.
+    /// Chooses the addresses of the drafts, and returns the finished reports. It is separate from
+    /// `draft` because only this step needs to hold the replicated state.
     mutating func reports(
         of drafts: [AddressFacts], in state: borrowing ReplicatedState,
         at now: ContinuousClock.Instant
@@ -186,7 +192,7 @@ package struct GuestMerge: Sendable {
         var judge = HearingJudge(copy state)
         var reports: [GuestReport] = []
         for var facts in drafts {
-            // A command that reads the guests once cannot wait for what is missing.
+            // A one-shot command cannot wait out a grace period, so it ignores earlier addresses.
             if gracePeriods == nil, facts.report.addresses == .observed { facts.known = nil }
             let choice = AddressChoice(facts, judge: &judge)
             reports.append(choice.report)
@@ -206,14 +212,15 @@ package struct GuestMerge: Sendable {
         orders[vmid] = choice.orders.count == 0 || course.host == nil ? nil : choice.orders
         let isNeeded =
             course.host != nil || course.ranBeforeBackup || gracePeriods?.runs(for: vmid) ?? false
-        // A fact that has come since the draft is still to be merged.
+        // Keep the entry if a fact has arrived since the draft and still has to be merged.
         if !isNeeded, course.isMerged { courses[vmid] = nil }
     }
 
-    /// The facts in one report, each part from the source that knows it best.
+    /// Combines the facts into one report, taking each part from its most reliable source. The
+    /// caller still has to allow for backups, restores and grace periods.
     private func literalReport(_ course: GuestCourse, _ known: Guest?, isGone: Bool) -> GuestReport?
     {
-        // A configuration without an identity is no other guest.
+        // A configuration without an incarnation ID is taken to be the known guest, not a new one.
         let identity = { (id: GuestID, kind: Guest.Kind) -> GuestID in
             guard id.incarnation.isEmpty, !isGone, let known, known.kind == kind else { return id }
             return known.id
@@ -238,7 +245,8 @@ package struct GuestMerge: Sendable {
 }
 
 extension Guest {
-    /// This guest as it was, with a lock under which the cluster changes nothing else.
+    /// Returns the report to use during a restore: the guest as it was known, on the stub's node,
+    /// with a lock that keeps the cluster from changing anything else.
     fileprivate func restored(under stub: Guest) -> GuestReport {
         var guest = self
         guest.lock = stub.isInTransition ? stub.lock : "create"

@@ -1,8 +1,8 @@
 package import Inventory
 
-/// What a DHCPv6 message says about a guest's own addresses (IA_NA, RFC 8415). The message is
-/// hostile, and is read by root: every read is checked, and nothing but addresses and numbers is
-/// kept.
+/// The parts of a DHCPv6 message that concern a guest's own addresses (IA_NA, RFC 8415). Messages
+/// are untrusted input that is parsed as root, so every read is bounds-checked and only addresses
+/// and numbers are kept.
 package struct DHCPv6Message: Hashable, Sendable {
     /// The kinds of message that say something about a lease (RFC 8415 section 7.3).
     package enum Kind: Hashable, Sendable {
@@ -85,7 +85,7 @@ package struct DHCPv6Message: Hashable, Sendable {
         }
     }
 
-    /// `nil` if one is truncated.
+    /// Parses a sequence of DHCPv6 options; `nil` if any is truncated.
     private static func options(in octets: Octets) -> [(code: UInt64, value: Octets)]? {
         var rest = octets
         var options = [(code: UInt64, value: Octets)]()
@@ -99,7 +99,8 @@ package struct DHCPv6Message: Hashable, Sendable {
         return options
     }
 
-    /// `nil` for an address that clients discard.
+    /// Parses an IA Address option; `nil` if it is truncated or unusable, or if its preferred
+    /// lifetime exceeds its valid lifetime, which makes clients discard it.
     private static func address(in option: Octets) -> Address? {
         guard let address = option.address(0, 16), let preferred = option.number(16, 4),
             let valid = option.number(20, 4), preferred <= valid

@@ -1,18 +1,20 @@
 import Inventory
 
-/// The addresses that were heard on one port, each with its best evidence and its last time.
+/// A bounded list of the addresses heard on one port, each with its strongest evidence and the time
+/// it was last heard.
 struct HeardList: Sendable {
-    /// How long an address has to be quiet before the renewal of another one's lease outdates it.
+    /// How long an address must be idle before a lease renewal for another address removes it.
     private static let quietLength = Duration.seconds(300)
-    /// How long an address has to be quiet before one with equal evidence evicts it. A firewall may
-    /// have more VLANs, and a bridge more devices behind it, than there is room for.
+    /// How long an address must be idle before one with equal evidence from another VLAN or MAC
+    /// address evicts it. A firewall VM may have more VLANs, and a bridging VM more devices behind
+    /// it, than the list can hold.
     private static let crowdedLength = Duration.seconds(3_600)
 
     private let mac: MACAddress
     /// The addresses heard, sorted, at most `HeardAddress.limit`.
     private(set) var addresses: [HeardAddress] = []
     private(set) var hearings: [IPAddress: Hearing] = [:]
-    /// The latest leases that another one has outdated.
+    /// The leased addresses that were most recently displaced by another lease.
     private var outdated: [IPAddress] = []
     private var count: UInt64 = 0
 
@@ -24,7 +26,8 @@ struct HeardList: Sendable {
         addresses.contains { $0.address == address && $0.isFirm }
     }
 
-    /// A hearing that comes after all before it.
+    /// Returns a timestamp with the next sequence number, which orders frames read at the same
+    /// time.
     mutating func next(at now: Moment) -> Hearing {
         count += 1
         return Hearing(moment: now, order: count)
@@ -49,8 +52,10 @@ struct HeardList: Sendable {
         return hearing
     }
 
-    /// Removes what a lease outdates in its VLAN. A renewal leaves what is in use beside it. If it
-    /// is of a lease that was heard before, two DHCP clients may run, and other leases stay too.
+    /// Removes the NIC's IPv4 addresses that a lease displaces in its VLAN, except those in
+    /// `alive`. A new lease displaces all of them, while a renewal keeps those in recent use.
+    /// Renewing an already known lease also keeps other leases, since the guest may run two DHCP
+    /// clients.
     mutating func makeWay(
         for lease: HeardAddress, isRenewal: Bool, sparing alive: [IPAddress],
         at now: ContinuousClock.Instant
@@ -70,7 +75,7 @@ struct HeardList: Sendable {
         outdated = (outdated + leased.filter { hearings[$0] == nil }).suffix(HeardAddress.limit)
     }
 
-    /// Removes the IPv4 addresses of a VLAN that were not heard since then, except one.
+    /// Removes a VLAN's IPv4 addresses that were not heard since `start`, except `kept`.
     mutating func remove(
         on tag: VLANID?, quietSince start: ContinuousClock.Instant, but kept: IPAddress
     ) {
@@ -85,7 +90,8 @@ struct HeardList: Sendable {
         addresses.removeAll { hearings[$0.address] == nil }
     }
 
-    /// Removes the address that is worth least, unless the new one is worth less.
+    /// Returns whether `new` fits. If the list is full, this evicts the entry with the weakest
+    /// evidence, oldest first, but never one that is stronger than `new`.
     private mutating func makeRoom(for new: HeardAddress, _ now: ContinuousClock.Instant) -> Bool {
         let ipv6 =
             new.address.isIPv6 ? addresses.filter { $0.address.isIPv6 } : []

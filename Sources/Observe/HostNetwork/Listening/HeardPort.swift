@@ -2,10 +2,11 @@ package import Inventory
 
 /// The addresses seen in the traffic of one VM NIC, as the observer reports them to the agent.
 package struct HeardPort: Hashable, Sendable {
-    /// The addresses heard, sorted, at most `HeardAddress.limit`. A new lease, or the end of a
-    /// contest, takes out the addresses that it outdates.
+    /// The addresses heard, sorted, at most `HeardAddress.limit`. An address is removed when a new
+    /// lease or an ARP check shows that it is out of date.
     package var addresses: [HeardAddress]
-    /// The result of the last ARP check in each of the guest's own VLANs, and without a tag.
+    /// The result of the last ARP check between a published address and a competing one. There is
+    /// at most one for untagged traffic and one for each VLAN that the guest tags itself.
     package var questions: [AddressQuestion] = []
     /// Published addresses that have been silent for a minute since another one was heard.
     package var doubts: [AddressDoubt] = []
@@ -13,19 +14,19 @@ package struct HeardPort: Hashable, Sendable {
     package var missing: [IPAddress] = []
     /// The latest leases that the guest has got, renewed or released, sorted.
     package var leases: [Lease] = []
-    /// The guest searches for a DHCP server in vain, and has used no address meanwhile.
+    /// Whether the guest's DHCPDISCOVERs go unanswered, and it has used no address meanwhile.
     package var lacksDHCPAnswer = false
     /// The checks that have begun, by address.
     package var checks: [IPAddress: AddressCheck.Progress] = [:]
-    /// Proxmox's firewall drops what the guest sends from other MAC addresses. It is looked up only
-    /// if such an address was heard.
+    /// Whether Proxmox's firewall drops what the guest sends from MAC addresses other than the
+    /// NIC's. It is looked up only if such a frame was captured.
     package var filtersMACs = false
 
     package init(addresses: [HeardAddress] = []) {
         self.addresses = addresses
     }
 
-    /// The port as clusters before level 6 know it.
+    /// A copy without DHCPv6 leases, which clusters below feature level 6 do not support.
     package var withoutIPv6Leases: HeardPort {
         var port = self
         port.addresses.removeAll(where: \.isIPv6Lease)

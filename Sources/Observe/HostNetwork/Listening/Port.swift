@@ -5,9 +5,10 @@ import Threads
 
 /// The packet socket on one VM's tap interface, with rate limits on the work a guest can cause.
 final class Port {
-    /// Further frames of one second stay in the kernel, which drops them when its buffer is full.
+    /// The most frames read per second. The rest stay in the socket's buffer, and the kernel drops
+    /// frames when that is full.
     private static let framesPerSecond = 50
-    /// So many changes are reported at once.
+    /// How many changes may be reported in a row before the rate limit applies.
     private static let burst = 10
 
     let tap: PortListeners.Tap
@@ -15,7 +16,7 @@ final class Port {
     let socket: Int32
     private let set: Int32
     private var memory: PortMemory
-    /// The guest's contests and checks, including those of its other ports.
+    /// The address checks that the agent has requested for this guest, on any of its ports.
     var orders = PortOrders()
     /// What was last reported to the agent.
     private(set) var reported = HeardPort()
@@ -52,10 +53,11 @@ final class Port {
         second = (now, 0)
     }
 
-    /// A new lease waits for a check, so that `nextTurn` is urgent.
+    /// Whether a new lease is held back for an ARP check. If so, `nextTurn` must not be delayed.
     var holdsLease: Bool { memory.holdsLease }
 
-    /// Reads the frames that wait. Passes on the ARP frames of the VM's own NIC, with their tags.
+    /// Reads and records the queued frames, up to the rate limit. Calls `arp` with each ARP frame
+    /// from the NIC's own MAC address, and its VLAN tag.
     func read(
         into buffer: inout [UInt8], at now: ContinuousClock.Instant,
         arp: (ARPFrame, VLANID?) -> Void
@@ -66,7 +68,8 @@ final class Port {
             var tag = UInt16(0)
             let count = pipam_port_receive(socket, &buffer, buffer.count, &isOutgoing, &tag)
             guard count != -EAGAIN else { return }
-            // An error counts too: a port that is down gives one, and works once it is up.
+            // Errors count towards the limit but do not close the socket: a port that is down
+            // returns an error, and works again once it is up.
             second.frames += 1
             guard count > 0,
                 let frame = PortFrame(buffer[..<count], isOutgoing: isOutgoing, of: tap.mac)
@@ -84,8 +87,9 @@ final class Port {
         }
     }
 
-    /// Notes where the port is. Returns whether it has moved, which changes `reported` at once: the
-    /// agent must not take what was heard on the former link for news of this one.
+    /// Records the port's bridge and VLAN, and returns whether they changed. A move updates
+    /// `reported` at once, so that the agent does not attribute addresses from the previous link to
+    /// the new one.
     func attach(_ attachment: Attachment?, at now: ContinuousClock.Instant) -> Bool {
         guard let new = attachment?.link else { return false }
         defer { link = new }
@@ -96,8 +100,8 @@ final class Port {
         return true
     }
 
-    /// Advances the contests and checks, and sends the questions that are due. Returns whether
-    /// there is news to report.
+    /// Advances the address checks, sends the ARP requests and neighbour solicitations that are
+    /// due, and sets `nextTurn`. Returns whether `reported` changed.
     func review(at now: ContinuousClock.Instant) -> Bool {
         memory.hold(orders[tap.key])
         for request in memory.advance(to: Moment(now, seconds: WallClock.nowSeconds())) {
@@ -122,7 +126,8 @@ final class Port {
         return isReported
     }
 
-    /// Sends a question. One that cannot be sent stays unanswered, which alone decides nothing.
+    /// Sends a request to the guest from the tap's own MAC address. Errors are ignored: the request
+    /// then goes unanswered, which by itself decides nothing.
     private func send(_ encode: (_ port: MACAddress, _ guest: MACAddress) -> [UInt8]) {
         var octets = [UInt8](repeating: 0, count: 6)
         guard pipam_port_address(socket, &octets) == 0, let own = MACAddress(octets: octets[...])
@@ -131,7 +136,7 @@ final class Port {
         _ = Glibc.send(socket, frame, frame.count, 0)
     }
 
-    /// Lets the socket pass what is needed now, and no more.
+    /// Turns the capture of DHCP replies and of packet samples on or off, as currently needed.
     private func adjust(at now: ContinuousClock.Instant) {
         if memory.wantsAnswers(at: now) != hearsAnswers,
             pipam_port_hear_outgoing(socket, !hearsAnswers) == 0

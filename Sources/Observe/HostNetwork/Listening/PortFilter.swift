@@ -1,12 +1,13 @@
 import CNetlink
 import Inventory
 
-/// The BPF program that the kernel runs on each frame of a port. It passes the guest's ARP,
-/// neighbour discovery, DHCP and DHCPv6 from its MAC address, and servers' answers for that.
+/// The classic BPF program that the kernel runs on each frame of a VM's tap interface. It passes
+/// all ARP that the guest sends; neighbour discovery, DHCP and DHCPv6 from the NIC's MAC address;
+/// and DHCP and DHCPv6 replies for that address.
 struct PortFilter {
-    /// The most octets of a frame that are passed on.
+    /// The snapshot length: the kernel truncates captured frames to this size.
     static let frameOctets = 1_518
-    /// The octets of a sample: the headers of Ethernet and IPv4, and no content.
+    /// The snapshot length of a sampled packet: its Ethernet and IPv4 headers, without payload.
     static let sampleOctets = 34
 
     private enum Label { case other, dhcpv6, arp, plain, client, keep, own, drop }
@@ -22,7 +23,8 @@ struct PortFilter {
         case pass(octets: Int)
     }
 
-    /// What the kernel knows beside the frame (SKF_AD_OFF in linux/filter.h).
+    /// The offset that loads the kernel's packet type instead of frame data (SKF_AD_OFF +
+    /// SKF_AD_PKTTYPE in linux/filter.h). On a tap, "outgoing" means towards the guest.
     private static let direction: UInt32 = 0xFFFF_F004
     private static let outgoing: UInt32 = 4
 

@@ -1,7 +1,8 @@
 package import Inventory
 
-/// What one frame on a guest's port says about its addresses. The frame is hostile, and is read by
-/// root: every read is checked, and nothing but addresses and numbers is kept.
+/// A frame captured on a guest's port, reduced to what it shows about the guest's addresses. Frames
+/// are untrusted input that is parsed as root, so every read is bounds-checked and only addresses
+/// and numbers are kept.
 package enum PortFrame: Hashable, Sendable {
     /// An ARP request for another address (RFC 826).
     case request(sender: IPAddress)
@@ -14,7 +15,7 @@ package enum PortFrame: Hashable, Sendable {
     case probe(IPAddress)
     /// A gratuitous ARP (RFC 5227 section 2.3).
     case announcement(IPAddress)
-    /// The source of a packet that the guest made itself.
+    /// The source address of an IPv4 packet that the guest originated rather than forwarded.
     case source(IPAddress)
     /// An address that the guest uses or checks in neighbour discovery (RFC 4861).
     case discovery(IPAddress)
@@ -24,7 +25,8 @@ package enum PortFrame: Hashable, Sendable {
     /// DHCPREQUEST (RFC 2131 section 4.3.2).
     ///
     /// - `isRenewal`: the guest has the address already.
-    /// - `isFirmware`: it is for booting over the network, and the system may get another one.
+    /// - `isFirmware`: it comes from PXE or HTTP boot firmware. The operating system may later get
+    ///   a different address.
     case leaseRequest(IPAddress, transaction: UInt32, isRenewal: Bool, isFirmware: Bool)
     /// DHCPACK to the guest. `seconds` is the lease time; `nil` if that is missing or infinite.
     case leaseGrant(IPAddress, transaction: UInt32, prefixLength: Int?, seconds: UInt32? = nil)
@@ -37,8 +39,8 @@ package enum PortFrame: Hashable, Sendable {
     /// Any other message of the guest to DHCP servers.
     case leaseSearch
 
-    /// Parses an Ethernet frame; `nil` if it is irrelevant, truncated, or neither ARP nor from or
-    /// for this MAC address.
+    /// Parses an Ethernet frame; `nil` if it is irrelevant or truncated. Except for ARP, it must be
+    /// from or for `mac`. `isOutgoing` means that the frame travels towards the guest.
     package init?(_ octets: ArraySlice<UInt8>, isOutgoing: Bool, of mac: MACAddress) {
         let frame = Octets(octets)
         guard let source = frame.number(6, 6).flatMap({ MACAddress(bits: $0) }) else { return nil }
@@ -83,7 +85,8 @@ package enum PortFrame: Hashable, Sendable {
         }
         guard !isOutgoing, packet.number(6, 2) == 58 << 8 | 255, packet.number(60, 4) != nil
         else { return nil }
-        // Without a source it checks for duplicates of the target (RFC 4862 section 5.4.2).
+        // A solicitation from the unspecified address is duplicate address detection for its target
+        // (RFC 4862 section 5.4.2).
         let hasSource = packet.number(8, 8) != 0
         switch packet.number(40, 1) {
         case 135 where !hasSource && packet.number(48, 8) == 0xFE80 << 48: return .linkLocalProbe
@@ -102,7 +105,8 @@ package enum PortFrame: Hashable, Sendable {
         if isUDP, datagram.number(0, 4) == (isOutgoing ? 67 << 16 | 68 : 68 << 16 | 67) {
             return dhcp(datagram.from(8), isOutgoing: isOutgoing, mac)
         }
-        // A router has lowered the TTL of what it forwards.
+        // Only the usual initial TTLs count: a guest that routes decrements the TTL of the packets
+        // it forwards, whose source addresses are not its own.
         guard !isOutgoing, [64, 128, 255].contains(packet.number(8, 1)) else { return nil }
         return packet.address(12, 4).map(source)
     }
@@ -137,7 +141,7 @@ package enum PortFrame: Hashable, Sendable {
             address, transaction: transaction, isRenewal: own != nil, isFirmware: isFirmware)
     }
 
-    /// `nil` for a mask with holes, or one that no link has.
+    /// Converts a subnet mask to a prefix length; `nil` if it is non-contiguous or shorter than /8.
     private static func prefixLength(of mask: UInt64) -> Int? {
         let length = mask.nonzeroBitCount
         return length >= 8 && mask.trailingZeroBitCount == 32 - length ? length : nil
@@ -156,7 +160,7 @@ struct Octets {
         offset + count <= octets.count ? octets.dropFirst(offset).prefix(count) : nil
     }
 
-    /// Up to 8 octets in network order.
+    /// Reads a big-endian integer of up to 8 octets; `nil` if it is truncated.
     func number(_ offset: Int, _ count: Int) -> UInt64? {
         part(offset, count)?.reduce(0) { $0 << 8 | UInt64($1) }
     }
@@ -167,7 +171,8 @@ struct Octets {
             .flatMap { AddressClass.rejection(of: $0) == nil ? $0 : nil }
     }
 
-    /// The sum behind ICMPv6's checksum, of both addresses and the message (RFC 8200 section 8.1).
+    /// The unfolded sum for the ICMPv6 checksum (RFC 8200 section 8.1). The octets must be the
+    /// source address, the destination address and the message.
     var icmpSum: UInt64 {
         stride(from: 0, to: octets.count, by: 2).compactMap { number($0, 2) }
             .reduce(UInt64(max(0, octets.count - 32) + 58), +)

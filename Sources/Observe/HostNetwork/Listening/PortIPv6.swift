@@ -11,9 +11,10 @@ struct PortIPv6: Sendable {
     private var startedAt: ContinuousClock.Instant
     /// When the guest's operating system last sent something.
     private var lastLife: ContinuousClock.Instant?
-    /// Asks for an IPv4 address, to tell a silent address from a silent guest.
+    /// An ARP check of the guest's IPv4 address. A reply shows that the guest is up, so that an
+    /// unanswered solicitation means that the IPv6 address is gone.
     private var witness: Inquiry?
-    /// The guest has been asked for another address since the last solicitation.
+    /// Whether a test that the guest is up was attempted since the last check's solicitation.
     private var hasAskedWitness = false
     /// The solicitations that are due.
     var solicitations: [NeighbourSolicitation] = []
@@ -40,11 +41,11 @@ struct PortIPv6: Sendable {
         }
     }
 
-    /// Advances the checks, and takes what has ended out of the list. Returns the ARP requests to
-    /// send.
+    /// Advances the checks, and removes silent and expired addresses from `list`. Returns the ARP
+    /// requests to send.
     ///
     /// - `ipv4`: a published IPv4 address that the guest may be asked for.
-    /// - `isProbing`: the guest has just checked an IPv4 address, and so is alive.
+    /// - `isProbing`: the guest has just sent an ARP probe, which shows that it is up.
     mutating func advance(
         to now: ContinuousClock.Instant, beside ipv4: AddressCheck?, isProbing: Bool,
         list: inout HeardList
@@ -73,7 +74,8 @@ struct PortIPv6: Sendable {
         return witness?.advance(to: now) ?? []
     }
 
-    /// A guest without IPv4 is asked for the latest of its other addresses.
+    /// Tests whether the guest is up, with ARP for its IPv4 address. Without one, it solicits the
+    /// most recently heard IPv6 address that is not itself being checked.
     private mutating func askWitness(
         _ ipv4: AddressCheck?, among list: HeardList, at now: ContinuousClock.Instant
     ) {
@@ -97,9 +99,10 @@ struct PortIPv6: Sendable {
         witness?.record(replyFor: address, to: asker) ?? false
     }
 
-    /// Asks again if a frame shows that the guest is awake, or that its network changes.
+    /// Lets the checks run again if a frame shows that the guest is up or its addresses are
+    /// changing.
     ///
-    /// - `isNew`: whether the port has not heard an address yet.
+    /// - `isNew`: returns true for an address that was not heard on this port before.
     mutating func react(
         to frame: PortFrame, isBroadcast: Bool, at now: ContinuousClock.Instant,
         isNew: (IPAddress) -> Bool
@@ -117,7 +120,8 @@ struct PortIPv6: Sendable {
 
     /// Records an address from neighbour discovery.
     mutating func discover(_ address: IPAddress, in list: inout HeardList, at now: Moment) {
-        // The reply may have passed before answers were heard, or confirms without naming it.
+        // Using a requested address implies a lease. The Reply may have passed before the socket
+        // began to capture replies, and a Reply to Confirm does not list the address.
         let isRequested =
             request?.kind == .request && request?.addresses.map(\.address).contains(address) == true
         if isRequested, leases.lastMessage(about: address) == nil {
@@ -156,7 +160,7 @@ struct PortIPv6: Sendable {
             $0.validSeconds > 0
                 && ($0.isPreferred || !succeeded.contains(AddressKind(of: $0.address)))
         }
-        // A new lease outdates the former ones of its kind.
+        // A new lease replaces earlier leases of the same kind (global or unique local).
         let outdated = list.addresses.filter {
             !isRenewal && $0.isIPv6Lease && succeeded.contains(AddressKind(of: $0.address))
         }
@@ -196,7 +200,8 @@ struct PortIPv6: Sendable {
 }
 
 extension PortFrame {
-    /// The guest's operating system has sent it, and neither its firmware nor a server.
+    /// Whether the frame comes from the guest's operating system, not its firmware or a DHCP
+    /// server.
     fileprivate var isFromSystem: Bool {
         switch self {
         case .leaseGrant, .leaseSearch, .leaseRequest(_, _, _, isFirmware: true): false
@@ -205,7 +210,7 @@ extension PortFrame {
         }
     }
 
-    /// The guest gets or renews a lease, or takes another address.
+    /// Whether the frame shows the guest getting or renewing a lease, or taking another address.
     fileprivate func showsChange(isNew: (IPAddress) -> Bool) -> Bool {
         switch self {
         case .leaseGrant, .leaseRequest(_, _, _, isFirmware: false), .probe: true

@@ -1,36 +1,37 @@
 import Inventory
 
-/// The leases of the guest on one port, and whether it searches for a DHCP server in vain.
+/// Tracks the guest's DHCP leases on one port, and whether its DHCPDISCOVERs go unanswered.
 struct PortLeases: Sendable {
     /// The guest's DHCPDISCOVERs in one VLAN since its last request.
     private struct Search {
         let start: ContinuousClock.Instant
-        /// How many it has sent since it last used an address.
+        /// The number of DHCPDISCOVERs since the guest last used an address.
         var count = 0
-        /// How many show that it has none. A guest that keeps using one needs more each time.
+        /// The count at which the guest is assumed to have no address. It is quadrupled each time
+        /// the guest then uses one after all.
         var limit = 3
         /// When `count` reached `limit`.
         var reached: ContinuousClock.Instant?
     }
 
-    /// How long a server may take to answer, and the guest when it is asked for its address.
+    /// How long to wait for a DHCP server's answer, and for the guest's ARP reply.
     private static let timeouts = (server: Duration.seconds(20), guest: Duration.seconds(2))
 
     private struct Entry {
         let lease: Lease
-        /// The last message about it.
+        /// When the lease was last obtained, renewed or released.
         var time: ContinuousClock.Instant
-        /// The one before that, if the last is a renewal to which no answer was heard.
+        /// The previous value of `time`, if the last message is a renewal with no captured reply.
         let timeBeforeRenewal: ContinuousClock.Instant?
     }
 
-    /// The latest last.
+    /// The leases, with the most recently recorded one last.
     private var entries: [Entry] = []
     private var searches: [VLANID?: Search] = [:]
 
     var leases: [Lease] { entries.map(\.lease).sorted { $0.address < $1.address } }
 
-    /// From when on the guest's search counts as unanswered; `nil` if there is no such search.
+    /// When the guest's DHCPDISCOVERs start to count as unanswered; `nil` if it has sent too few.
     var unansweredFrom: ContinuousClock.Instant? {
         searches.values.compactMap { search in
             search.reached.map {
@@ -44,7 +45,8 @@ struct PortLeases: Sendable {
         entries.first { $0.lease.address == address }?.time
     }
 
-    /// A renewal never shortens a lease: some servers answer it with the time that is left.
+    /// Adds or updates a lease. A renewal never shortens the lease time, since some servers answer
+    /// it with the remaining time.
     mutating func record(_ new: Lease, isRenewal: Bool, at now: ContinuousClock.Instant) {
         var lease = new
         let before = isRenewal && !new.isGranted ? lastMessage(about: new.address) : nil
@@ -58,7 +60,7 @@ struct PortLeases: Sendable {
         entries.append(Entry(lease: lease, time: now, timeBeforeRenewal: before))
     }
 
-    /// The guest repeats its last renewal, which so has not extended the lease.
+    /// Undoes the last renewal: the guest is retransmitting it, so it did not extend the lease.
     mutating func retractRenewal(of address: IPAddress) {
         guard let index = entries.firstIndex(where: { $0.lease.address == address }) else { return }
         entries[index].time = entries[index].timeBeforeRenewal ?? entries[index].time
@@ -82,10 +84,10 @@ struct PortLeases: Sendable {
         return search.count == search.limit
     }
 
-    /// A server has answered.
+    /// Stops counting DHCPDISCOVERs in a VLAN, because a server has answered.
     mutating func endSearch(in tag: VLANID?) { searches[tag] = nil }
 
-    /// The guest has used an address, and so needs no lease.
+    /// Resets the count of DHCPDISCOVERs, because the guest has used an address and needs no lease.
     mutating func noteAddress(in tag: VLANID?) {
         guard let search = searches[tag] else { return }
         searches[tag] = Search(

@@ -3,8 +3,8 @@ import Glibc
 import Inventory
 import Threads
 
-/// Listens on the ports of VMs, with one socket for each. It sends nothing but the questions of
-/// contests and checks. Only one thread may use it.
+/// Captures frames on VMs' tap interfaces, with one packet socket for each. It sends only the ARP
+/// requests and neighbour solicitations of address checks. It is not thread-safe.
 final class PortListeners {
     /// A port to listen on.
     struct Tap: Hashable {
@@ -15,9 +15,9 @@ final class PortListeners {
         let mac: MACAddress
     }
 
-    /// Readable when a port has frames.
+    /// An epoll descriptor that is readable when any port has queued frames.
     let descriptor: Int32
-    /// When `turn` has something to do though no frame arrives; `nil` if never.
+    /// The next timer deadline, at which `turn` has to be called; `nil` if there is none.
     private(set) var nextTurn: ContinuousClock.Instant?
     private var ports: [Int32: Port] = [:]
     private var portsByGuest: [UInt32: [Port]] = [:]
@@ -25,7 +25,7 @@ final class PortListeners {
     private var failures: [UInt32: String] = [:]
     private var buffer = [UInt8](repeating: 0, count: PortFilter.frameOctets)
     private var closer: SocketCloser?
-    /// The contests and checks that the agent last sent, keyed by VMID.
+    /// The address checks that the agent last requested, keyed by VMID.
     private var orders: [UInt32: PortOrders] = [:]
 
     init() throws(HostNetworkError) {
@@ -38,19 +38,19 @@ final class PortListeners {
         for socket in ports.keys { close(socket) }
     }
 
-    /// Why a port is not listened on; `nil` if all are.
+    /// The error for one of the ports that could not be opened; `nil` if all are open.
     var problem: String? { failures.min { $0.key < $1.key }?.value }
 
     /// The guests whose ports should be tried again.
     var failedGuests: [UInt32] { Array(failures.keys) }
 
-    /// What was heard of a guest, by the interface's key.
+    /// Returns the non-empty reports of a guest's ports, keyed by NIC, such as `net0`.
     func heard(of vmid: UInt32) -> [String: HeardPort] {
         let heard = (portsByGuest[vmid] ?? []).filter { $0.reported != HeardPort() }
         return Dictionary(heard.map { ($0.tap.key, $0.reported) }) { $1 }
     }
 
-    /// Replaces the contests and checks. Returns the guests of which something new is known.
+    /// Replaces the requested address checks. Returns the VMIDs whose reports changed.
     func hold(_ new: [UInt32: PortOrders], at now: ContinuousClock.Instant) -> Set<UInt32> {
         let vmids = Set(orders.keys).union(new.keys).filter { orders[$0] != new[$0] }
         orders = new
@@ -61,7 +61,7 @@ final class PortListeners {
 
     /// Listens on these ports of a guest, and on no others. Returns whether `heard` changed.
     ///
-    /// - `attachments`: where they are, by the interface's key.
+    /// - `attachments`: each port's bridge and VLAN, keyed by NIC.
     func listen(
         on taps: [Tap], attached attachments: [String: Attachment], of vmid: UInt32,
         at now: ContinuousClock.Instant
@@ -96,7 +96,7 @@ final class PortListeners {
         if let closer { closer.close(port.socket) } else { close(port.socket) }
     }
 
-    /// Reads the frames that wait. Returns the guests of which something new was heard.
+    /// Reads the frames queued on the ports. Returns the VMIDs whose reports changed.
     func read(at now: ContinuousClock.Instant, arp: (ARPFrame, VLANID?, Port) -> Void)
         -> Set<UInt32>
     {
@@ -107,7 +107,7 @@ final class PortListeners {
         return review(heard, at: now)
     }
 
-    /// Handles expired timers. Returns the guests of which something new is known.
+    /// Handles expired timers. Returns the VMIDs whose reports changed.
     func turn(at now: ContinuousClock.Instant) -> Set<UInt32> {
         guard let due = nextTurn, now >= due else { return [] }
         nextTurn = ports.values.compactMap(\.nextTurn).filter { $0 > now }.min()
@@ -123,7 +123,8 @@ final class PortListeners {
         return changed
     }
 
-    /// Ports that are due at about the same time get one turn together.
+    /// Brings `nextTurn` forward to the port's deadline. Unless a lease is held back, it waits at
+    /// least 500 ms, so that ports with nearby deadlines share one wake-up.
     private func schedule(_ port: Port, after now: ContinuousClock.Instant) {
         let earliest = port.holdsLease ? now : now + .milliseconds(500)
         guard let due = port.nextTurn.map({ max($0, earliest) }) else { return }

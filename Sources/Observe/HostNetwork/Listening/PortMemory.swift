@@ -1,26 +1,31 @@
 package import Inventory
 
-/// Learns a VM's addresses from the frames on one port, checks them by asking, and decides what
-/// the port's socket should pass and send. It has no clock: times are arguments.
+/// Learns a VM's addresses from the frames on one port, verifies them with ARP and neighbour
+/// solicitations, and decides what the port's socket should capture and send. It reads no clock:
+/// callers pass the time.
 package struct PortMemory: Sendable {
-    /// How long DHCP answers are heard: after the port was opened, and after a message of the
-    /// guest.
+    /// How long DHCP replies are captured after the port is opened (`first`), and after each DHCP
+    /// message from the guest (`later`).
     private static let answerLength = (first: Duration.seconds(300), later: Duration.seconds(10))
     private static let samplePause = Duration.seconds(10)
-    /// How long the address that firmware got is not taken for the system's.
+    /// How long an address requested by network boot firmware is ignored, so that it is not
+    /// mistaken for the operating system's.
     private static let firmwareLength = Duration.seconds(120)
-    /// How long a guest is not asked for an address that it checks itself.
+    /// How long no ARP request is sent for an address after the guest has probed it for conflicts.
+    /// The guest might otherwise drop the address.
     private static let probeLength = Duration.seconds(10)
 
     private let openedAt: ContinuousClock.Instant
     private var leases = PortLeases()
     private var checks: [LivenessCheck] = []
-    /// A new lease that waits until the guest was asked for its published address.
+    /// A new lease that is held back until ARP shows whether the guest still has its published
+    /// address.
     private var heldLease: (heard: HeardAddress, isRenewal: Bool)?
     private var list: HeardList
     private var ipv6: PortIPv6
-    /// The trials, keyed by the guest's own VLAN tag. A trial outlasts its contest, so that nothing
-    /// settled is asked again when the agent restarts.
+    /// The state of each check between a published address and competing ones, keyed by the guest's
+    /// own VLAN tag. It is kept after the agent withdraws the request (`AddressContest`), so that
+    /// an agent restart does not repeat finished checks.
     private var trials: [VLANID?: AddressTrial] = [:]
     private var contested: Set<VLANID?> = []
     private var questions: [VLANID?: AddressQuestion] = [:]
@@ -28,9 +33,9 @@ package struct PortMemory: Sendable {
     private var asked: [VLANID?: (address: IPAddress?, transaction: UInt32, isRenewal: Bool)] = [:]
     private var firmware: (address: IPAddress, until: ContinuousClock.Instant)?
     private var probes: [(address: IPAddress, until: ContinuousClock.Instant)] = []
-    /// The sources of the latest samples.
+    /// The source addresses of the most recently sampled IPv4 packets.
     private var sampled: [IPAddress] = []
-    /// How many samples an ARP reply has asked for.
+    /// How many more packets to sample, to confirm an address that was seen in an ARP reply.
     private var pendingSamples = 0
     private var nextSample: ContinuousClock.Instant
     private var answersEnd: ContinuousClock.Instant
@@ -60,7 +65,7 @@ package struct PortMemory: Sendable {
         return port
     }
 
-    /// Whether a new lease waits for a check, for less than half a second.
+    /// Whether a new lease is held back for an ARP check, which takes less than half a second.
     package var holdsLease: Bool { heldLease != nil }
 
     private var open: [AddressTrial] { contested.compactMap { trials[$0] } }
@@ -90,7 +95,8 @@ package struct PortMemory: Sendable {
 
     // MARK: Contests and checks
 
-    /// Replaces the orders for this port.
+    /// Replaces the checks that the agent requests on this port. Those that remain keep their
+    /// state.
     package mutating func hold(_ orders: PortOrders) {
         ipv6.hold(orders.checks.filter { $0.address.isIPv6 }, at: now)
         let ipv4 = orders.checks.filter { $0.address.isIPv4 }
@@ -114,13 +120,14 @@ package struct PortMemory: Sendable {
                     contest, oldSign: contest.old.flatMap { list.hearings[$0] })
             }
         }
-        // What was under way for a contest that has ended would be out of date at the next one.
+        // Drop unfinished trials that are no longer requested: their state would be stale by the
+        // next request.
         trials = trials.filter { tag, trial in
             contested.contains(tag) || trial.inquiry == nil && !trial.wantsSamples
         }
     }
 
-    /// The port has moved to another bridge or VLAN, where nothing is known of IPv6 yet.
+    /// Forgets all IPv6 state, because the port has moved to another bridge or VLAN.
     package mutating func noteMove(at now: ContinuousClock.Instant) {
         ipv6 = PortIPv6(at: now)
         list.remove { $0.address.isIPv6 }
@@ -132,8 +139,8 @@ package struct PortMemory: Sendable {
         return ipv6.solicitations
     }
 
-    /// Advances contests and checks, and returns the ARP requests to send. Call it after frames and
-    /// at `nextChange`.
+    /// Advances all address checks, and returns the ARP requests to send. Call it after recording
+    /// frames and at `nextChange`.
     package mutating func advance(to now: Moment) -> [ARPRequest] {
         self.now = now.instant
         probes.removeAll { $0.until <= now.instant }
@@ -223,7 +230,7 @@ package struct PortMemory: Sendable {
         nextSample = max(nextSample, now + Self.samplePause)
     }
 
-    /// Returns whether the reply answers a request of ours.
+    /// Passes an ARP reply to the running checks. Returns whether it answers one of their requests.
     private mutating func record(
         replyFor address: IPAddress, to asker: IPAddress, tag: VLANID?,
         at now: ContinuousClock.Instant
@@ -279,9 +286,10 @@ package struct PortMemory: Sendable {
         }
     }
 
-    /// The guest sends ARP from an address.
+    /// Records the sender address of an ARP request or announcement from the guest.
     private mutating func use(_ heard: HeardAddress, at now: Moment) {
-        // The answer to a request may have passed before answers were heard.
+        // Using a requested address implies a lease: the DHCPACK may have passed before the socket
+        // began to capture replies.
         if let request = asked[heard.tag], request.address == heard.address, !request.isRenewal {
             asked[heard.tag]?.isRenewal = true
             var leased = heard
@@ -307,7 +315,8 @@ package struct PortMemory: Sendable {
         firmware.map { $0.address == address && now.instant < $0.until } ?? false
     }
 
-    /// The guest is first asked for the published addresses that a lease would displace.
+    /// Records a DHCP lease. If it could displace published addresses, it is held back until ARP
+    /// shows whether the guest still has them.
     private mutating func lease(
         _ heard: HeardAddress, for seconds: UInt32? = nil, isRenewal: Bool, at now: Moment
     ) {
@@ -333,7 +342,8 @@ package struct PortMemory: Sendable {
         if !checks.contains(where: \.holdsLease) { acceptLease(at: now) }
     }
 
-    /// A new lease outdates all that was heard and asked in its VLAN, but what has just answered.
+    /// Applies the held lease. Unless it is a renewal, it replaces the IPv4 addresses and the trial
+    /// of its VLAN. Addresses that have just answered ARP are kept.
     private mutating func acceptLease(at now: Moment) {
         guard let (heard, isRenewal) = heldLease.take() else { return }
         if !isRenewal {

@@ -156,14 +156,16 @@ extension FrameReader {
         return contest
     }
 
-    /// Root sends ARP from and about these addresses, so they have to be usable ones of IPv4.
+    /// Throws unless all addresses are usable IPv4 addresses. The observer runs as root, and builds
+    /// ARP requests from them.
     private static func requireIPv4(_ addresses: [IPAddress?]) throws(FrameError) {
         guard addresses.compactMap(\.self).allSatisfy({ $0.isIPv4 && $0.isUsable }) else {
             throw .malformed
         }
     }
 
-    /// A list that is no longer than that of a port's addresses, for each of so many IP versions.
+    /// Reads a list, and throws if it has more than `HeardAddress.limit` elements for each of
+    /// `families` address families.
     private mutating func few<Element>(
         families: Int = 1, _ read: (inout Self) throws(FrameError) -> Element
     ) throws(FrameError) -> [Element] {

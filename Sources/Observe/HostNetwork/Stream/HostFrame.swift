@@ -1,9 +1,9 @@
 package import Inventory
 import ProxmoxGuests
 
-/// A message from the observer to the agent. A stream begins with the host's full state (a
-/// picture), from `begin` to `complete`, and goes on with changes. If it breaks, nothing that was
-/// sent before counts.
+/// A message from the observer to the agent (not an Ethernet frame). A stream starts with a
+/// snapshot of the host, from `begin` to `complete`, and continues with changes. If the stream
+/// breaks, everything received on it is void.
 package enum HostFrame: Hashable, Sendable {
     /// Starts the full state, with this host's Proxmox node name.
     case begin(node: String)
@@ -41,7 +41,7 @@ package enum HostFrame: Hashable, Sendable {
     static let version: UInt8 = 10
     /// A longer frame ends the stream. The largest possible guest takes 2 MiB.
     static let maximumOctets = 4 << 20
-    /// Length, number and kind stand before the content.
+    /// The size of the header, which holds the length, the sequence number and the kind.
     static let headerOctets = 9
 
     private var kind: UInt8 {

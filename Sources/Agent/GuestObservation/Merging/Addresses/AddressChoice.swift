@@ -2,16 +2,18 @@ import ClusterState
 import HostNetwork
 import Inventory
 
-/// Chooses the addresses of a guest's NICs. It is a pure function of the facts and the state, and
-/// the only place that keeps what was known. `NICChoice` has the rule.
+/// Chooses the addresses of all of a guest's NICs, as a pure function of the facts and the cluster
+/// state. Only this step carries earlier addresses forward. The rules are in `NICChoice`.
 struct AddressChoice {
     private(set) var report: GuestReport
-    /// The families whose addresses are out of sight, kept or not.
+    /// The address families that the guest is expected to report but does not, whether or not their
+    /// earlier addresses are still kept.
     private(set) var missing: Set<AddressFacts.Family> = []
-    /// What the observer has to find out.
+    /// The address checks to request from the observer.
     private(set) var orders = PortOrders()
 
-    /// - `judge`: learns which addresses the guest gets.
+    /// Makes the choice, and records the accepted heard addresses in `judge`, so that later choices
+    /// take them into account.
     init(_ facts: AddressFacts, judge: inout HearingJudge) {
         var facts = facts
         if !judge.rules.checksIPv6 { facts.ports = facts.ports?.mapValues(\.withoutIPv6Leases) }

@@ -2,8 +2,9 @@ import ClusterState
 import HostNetwork
 import Inventory
 
-/// What ends an address, in the order in which it is applied. docs/reference/name-rules.md has a
-/// row for each. The silence of a whole guest is not among them.
+/// The rules that remove an address from a NIC, in the order in which they are applied.
+/// docs/reference/name-rules.md has a row for each. None applies merely because the whole guest is
+/// silent.
 enum AddressEnd: String, CaseIterable {
     case prefixEnded = "prefix ended"
     case moved
@@ -17,7 +18,7 @@ enum AddressEnd: String, CaseIterable {
 }
 
 extension NICChoice {
-    /// The cause that the state keeps of an address; `nil` if it forgets the address.
+    /// Returns the cause to store with a removed address; `nil` if the address is simply forgotten.
     func storedCause(of found: GuestAddress, endedBy rule: AddressEnd, _ judge: HearingJudge)
         -> EndedAddress.Cause?
     {
@@ -58,9 +59,9 @@ extension NICChoice {
         return earlier.filter { !kept.contains($0) }
     }
 
-    /// The former addresses of which the guest is seen with no other of their kind. They stay for a
-    /// minute: a guest that starts waits for DHCP, and people remove an address before they add the
-    /// next.
+    /// The earlier addresses that the guest no longer reports, and has not replaced with one of the
+    /// same kind. They get a minute's grace: a starting guest waits for DHCP, and people remove an
+    /// address before they add the next.
     private var withoutSuccessor: [GuestAddress] {
         guard facts.isSeen, !earlier.isEmpty, !guest.isInTransition else { return [] }
         let kinds = Set(
@@ -68,13 +69,15 @@ extension NICChoice {
         return earlier.filter { $0.origin != .neighbour && !kinds.contains($0.kind) }
     }
 
-    /// The families whose minute runs. It does not while their router has deprecated the prefix.
+    /// Returns the families whose one-minute grace period is running. It does not run for an
+    /// address whose prefix the router has deprecated.
     func outOfSight(_ judge: HearingJudge) -> [AddressFacts.Family] {
         withoutSuccessor.filter { prefixStatus(of: $0, judge) != .deprecated }.map(facts.family)
     }
 
-    /// What was seen, if the configuration has taken it back or has a new address of its family;
-    /// and what was only heard or hinted at, if a configured address counts.
+    /// The earlier addresses that the configuration overrides. An observed address ends if it was
+    /// removed from the configuration, or a new one of its family was added. One from untagged
+    /// traffic or the neighbour table ends if a configured address of its family is in effect.
     private var reconfigured: [GuestAddress] {
         guard !earlier.isEmpty else { return [] }
         let follows = facts.followsConfiguration
@@ -115,8 +118,9 @@ extension NICChoice {
             && judge.isReused(address, on: interface, ofStopped: known)
     }
 
-    /// The hint, if the neighbour table has another. A heard IPv6 address outside the preferred
-    /// prefixes, if the NIC has a later one, or one inside them.
+    /// Returns the addresses that have a better replacement: one from the neighbour table if the
+    /// table now has another, and a heard IPv6 address outside the preferred prefixes if the NIC
+    /// has a newer one, or one in a preferred prefix.
     private func superseded(_ judge: inout HearingJudge) -> [GuestAddress] {
         let preferred = preferredIPv6(judge)
         let later = laterIPv6(&judge) + [hint].compactMap(\.self)
@@ -124,7 +128,8 @@ extension NICChoice {
             heard.first { $0.address == found.address.address }?.sinceSeconds ?? 0
         }
         return interface.addresses.filter { found in
-            // While the WAN is down, a former prefix may look better than the present one.
+            // A deprecated address does not yield to an older preferred one: while the WAN is down,
+            // a former prefix may look better than the current one.
             let better =
                 later
                 + preferred.filter {

@@ -11,26 +11,27 @@ struct AddressFacts: Sendable {
 
     /// What the sources say now: the configuration, and what the guest agent or the kernel sees.
     var report: GuestReport
-    /// What was known earlier.
+    /// The guest as the cluster state has it.
     var known: Guest?
     /// When the guest agent last answered, in seconds since 1970; 0 if that is not known.
     var seenSeconds: UInt64 = 0
-    /// The families that have been out of sight for a minute, while the guest itself is seen.
+    /// The families whose grace period is over: the guest has reported none of their addresses for
+    /// a minute, although its addresses can be read.
     var overdue: Set<Family> = []
-    /// What the host has heard, by the interface's key; `nil` if hosts do not listen.
+    /// The addresses captured on the guest's ports, keyed by NIC; `nil` if capture is off.
     var ports: [String: HeardPort]?
-    /// What its neighbour table has, by the interface's key; `nil` if hosts do not use it.
+    /// Addresses from the host's neighbour table, keyed by NIC; `nil` if the table is not used.
     var hints: [String: InterfaceAddress]?
-    /// Hosts may ask VMs for their addresses.
+    /// Whether hosts may send VMs ARP requests and neighbour solicitations.
     var mayAsk = false
     /// The present time, in seconds since 1970.
     var nowSeconds: UInt64 = 0
     var boot = Boot.over
 
-    /// How far a VM is with its start.
+    /// Where a VM is in its boot period, the time that it is given to acquire addresses.
     enum Boot: Sendable {
         case underWay
-        /// It has just had its time, and this host has heard all of it.
+        /// The period has just ended, and this host was watching for all of it.
         case justOver
         case over
 

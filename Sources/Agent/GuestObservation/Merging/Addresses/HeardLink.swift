@@ -2,15 +2,15 @@ import ClusterState
 import HostNetwork
 import Inventory
 
-/// What was heard of IPv4 on one link: a NIC without a tag, or one of the guest's own VLANs on it.
-/// Hearing gives a link one address.
+/// Chooses an IPv4 address from the traffic captured on one link. A link is either a NIC's untagged
+/// traffic or a VLAN that the guest tags itself. Captured traffic gives each link one address.
 struct HeardLink {
-    /// How long after a release the VM is asked, unless it has shut down by then.
+    /// How long after a DHCPRELEASE the address is checked, unless the VM has shut down by then.
     private static let releaseSeconds: UInt32 = 60
 
     private let choice: NICChoice
     private let tag: VLANID?
-    /// What may name the link, the best evidence first, and of equal ones the earliest.
+    /// The heard addresses that the link could get, strongest evidence first, then oldest first.
     private let candidates: [HeardAddress]
 
     init(_ choice: NICChoice, tag: VLANID?) {
@@ -31,7 +31,7 @@ struct HeardLink {
     private var interface: GuestInterface { choice.interface }
     private var port: HeardPort { choice.facts.port }
 
-    /// The addresses that the link is known by.
+    /// The NIC's current IPv4 addresses that belong to this link.
     private var present: [GuestAddress] { own(among: interface.addresses(of: .ipv4)) }
 
     private func own(among addresses: [GuestAddress]) -> [GuestAddress] {
@@ -49,10 +49,10 @@ struct HeardLink {
         }
     }
 
-    // MARK: What ends
+    // MARK: Removing addresses
 
-    /// A lease ends all that was known earlier and does not answer, even if it does not count
-    /// itself.
+    /// Returns the addresses that a new DHCP lease displaces: all on the link, unless one is still
+    /// in use. This applies even if the leased address is itself rejected.
     func displacedByLease() -> [GuestAddress] {
         let lease = port.addresses.first {
             $0.tag == tag && $0.evidence >= .lease && !$0.isIPv6Lease
@@ -62,14 +62,15 @@ struct HeardLink {
             ($0.address, $0.sinceSeconds) == (lease.address, lease.sinceSeconds)
                 && $0.evidence >= .lease
         }
-        // What the port has beside the lease was heard after it, or is in use while it is renewed.
+        // An address that the port still lists is in use: it was heard after the lease was granted,
+        // or was active when the lease was renewed.
         let isAlive = present.map(\.address.address).contains {
             port[$0] != nil || choice.facts.answers(for: $0)
         }
         return isWeighed == true || isAlive ? [] : ending(present)
     }
 
-    /// The addresses in whose place only another one has answered.
+    /// Returns the addresses that did not answer an ARP check while a competing address did.
     func notAnswering() -> [GuestAddress] {
         let answered = port.questions.filter {
             $0.answer == .new && $0.seconds >= choice.facts.guest.seenSeconds
@@ -87,8 +88,9 @@ struct HeardLink {
         return missing.isEmpty || successor(&judge) == nil ? [] : ending(missing)
     }
 
-    /// Among addresses that were only heard, an ARP request goes before a packet's source, that
-    /// before an announcement, and an address with a name before one without.
+    /// Returns the link's only address if it comes from captured traffic and a better one was
+    /// heard. An ARP request outranks a packet's source address, which outranks a gratuitous ARP.
+    /// An address that gets a DNS name outranks one that does not.
     func outweighed(_ judge: inout HearingJudge) -> [GuestAddress] {
         guard present.count == 1, let found = present.first, found.origin == .heard,
             let best = successor(&judge)
@@ -101,8 +103,9 @@ struct HeardLink {
             ? ending([found]) : []
     }
 
-    /// A name stays with an address that the VM answers for, or is about to be asked for. That does
-    /// not hold for one that was only announced or that other guests use, which may be floating.
+    /// Whether `old` is kept despite a stronger rival, because the VM answers ARP for it or is
+    /// about to be asked. Against a lease, only an answer counts. Otherwise an address that was
+    /// only announced, or that other guests use, is not kept, since it may be floating.
     private func stays(_ old: IPAddress, beside rival: HeardAddress, _ judge: HearingJudge) -> Bool
     {
         let answers = choice.facts.answers(for: old)
@@ -114,13 +117,14 @@ struct HeardLink {
 
     private var unheard: [GuestAddress] { present.filter { port[$0.address.address] == nil } }
 
-    /// A guest that has left an address for another one has given up its configured ones too.
+    /// Adds the configured IPv4 addresses when any address ends on the untagged link: a guest that
+    /// has switched to another address has given those up too.
     private func ending(_ ended: [GuestAddress]) -> [GuestAddress] {
         ended.isEmpty || tag != nil
             ? ended : ended + interface.addresses(of: .ipv4).filter(\.origin.isConfigured)
     }
 
-    // MARK: What begins
+    // MARK: Adding addresses
 
     /// The address that the link gets, if it has none or one was replaced.
     func beginning(_ judge: inout HearingJudge) -> GuestAddress? {
@@ -155,7 +159,8 @@ struct HeardLink {
         return usable.min { rank($0) < rank($1) }
     }
 
-    /// The best other address, if it is evidence enough to end one without a lease or an answer.
+    /// Returns the best candidate if its evidence is strong enough to replace a current address
+    /// even without a lease or an ARP check.
     private func successor(_ judge: inout HearingJudge) -> HeardAddress? {
         guard let best = best(&judge), best.isFirm, port[best.address] != nil,
             !isShared(best, judge),
@@ -173,17 +178,18 @@ struct HeardLink {
         tag == nil ? interface.addresses.first(where: \.isGivenUp) : nil
     }
 
-    // MARK: What is open
+    // MARK: Requests to the observer
 
-    /// What the observer has to find out; `nil` if nothing competes.
+    /// Returns a request to check the current address against the others heard on the link; `nil`
+    /// if there are no others.
     func contest(_ judge: inout HearingJudge) -> AddressContest? {
-        // The observer ends the connection at a contest about 0.0.0.0 or the like.
+        // Leave out unusable addresses such as 0.0.0.0, which make the observer disconnect.
         let known = present.map(\.address.address).filter(\.isUsable)
         let heard = candidates.filter { port[$0.address] != nil }
         var rivals = heard.filter { !known.contains($0.address) }
         var old = known.first { port[$0] == nil } ?? known.first
         if rivals.isEmpty || old == nil, let givenUp, givenUp.address.address.isUsable {
-            // It may be in use beside the lease that took its place.
+            // The configured address may still be in use alongside the lease that replaced it.
             old = givenUp.address.address
             rivals = heard
         }
@@ -199,8 +205,8 @@ struct HeardLink {
         return contest
     }
 
-    /// The checks of the link's addresses. That of a lease is due when it is not renewed in time,
-    /// that of a configured address when the VM has had time to boot.
+    /// Returns the ARP checks to request for the link's addresses. A leased address is checked when
+    /// its renewal is overdue, and a configured one when the VM has had time to boot.
     func checks(_ judge: inout HearingJudge) -> [AddressCheck] {
         guard choice.facts.guest.mayAsk, choice.isOnWire else { return [] }
         let leases = choice.leases(judge)
@@ -239,7 +245,8 @@ struct HeardLink {
 }
 
 extension Lease {
-    /// How long after the last renewal the address is gone, a little after the lease has run out.
+    /// The time after the last renewal at which the lease counts as expired: its length plus a
+    /// margin.
     var overdueSeconds: UInt32? {
         lengthSeconds.map { UInt32(clamping: Int($0) + min(Int($0) / 8, 120) + 5) }
     }

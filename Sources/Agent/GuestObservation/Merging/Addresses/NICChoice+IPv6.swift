@@ -2,14 +2,14 @@ import ClusterState
 import HostNetwork
 import Inventory
 
-// A heard IPv6 address belongs to its link, lasts no longer than its prefix or its lease, and ends
-// when the VM no longer answers for it. Of each kind, global and unique local, a NIC gets one that
-// the VM has made itself and one from DHCPv6.
+// An IPv6 address learned from traffic is valid only on its link, lasts no longer than its prefix
+// or lease, and ends when the VM stops answering for it. For each kind (global and unique local), a
+// NIC gets one self-assigned address, as from SLAAC, and one from DHCPv6.
 
-// MARK: - What begins
+// MARK: - Adding addresses
 
 extension NICChoice {
-    /// Nothing better than the port tells the NIC's IPv6 addresses.
+    /// Whether captured traffic is the best available source of the NIC's IPv6 addresses.
     private func hearsIPv6(_ judge: HearingJudge) -> Bool {
         guard usesPort, isAwake else { return false }
         return guest.hasBeenObserved
@@ -17,8 +17,8 @@ extension NICChoice {
             : interface.addresses(of: .ipv6).allSatisfy { $0.origin == .heard }
     }
 
-    /// What the port has of IPv6, the latest first. A guest agent that is silent has seen what came
-    /// before its last answer.
+    /// The IPv6 addresses that the port reports, newest first. Those from before the guest agent's
+    /// last answer are left out, since that answer already covers them.
     private var currentIPv6: [HeardAddress] {
         heard.filter { entry in
             guard entry.address.isIPv6, let since = facts.port[entry.address]?.sinceSeconds
@@ -28,8 +28,8 @@ extension NICChoice {
         .sorted { ($0.sinceSeconds, $0.address) > ($1.sinceSeconds, $1.address) }
     }
 
-    /// The latest address of each kind that the VM has made itself, where the NIC lacks it. Beside
-    /// one in a preferred prefix, only another such counts.
+    /// Returns the newest self-assigned address of each kind, if the NIC lacks it. If the NIC has
+    /// an address in a preferred prefix, the new one must be in a preferred prefix too.
     func laterIPv6(_ judge: inout HearingJudge) -> [GuestAddress] {
         guard hearsIPv6(judge) else { return [] }
         let known = interface.addresses(of: .ipv6).filter { $0.origin != .heard }
@@ -60,8 +60,8 @@ extension NICChoice {
         }
     }
 
-    /// The ended addresses that the VM answers for again, and that an answer alone would not begin:
-    /// those from DHCPv6, and those that a guest agent has reported.
+    /// Returns the removed addresses to restore because the VM answers for them again. It covers
+    /// those from DHCPv6 or a guest agent, which an answer would not otherwise bring back.
     func returningIPv6(_ judge: HearingJudge) -> [GuestAddress] {
         guard rules.rechecksIPv6 else { return [] }
         return awaitedIPv6(judge).filter { found in
@@ -85,7 +85,7 @@ extension NICChoice {
         .compactMap { judge.completed($0, on: interface) }.map { GuestAddress($0, origin: .heard) }
     }
 
-    /// The heard addresses that the VM has made in prefixes that routers prefer.
+    /// Returns the NIC's heard, self-assigned addresses whose prefix is advertised as preferred.
     func preferredIPv6(_ judge: HearingJudge) -> [GuestAddress] {
         interface.addresses.filter {
             $0.origin == .heard && !isIPv6Lease($0) && prefixStatus(of: $0, judge) == .preferred
@@ -104,7 +104,7 @@ extension NICChoice {
 extension NICChoice {
     func prefixStatus(of found: GuestAddress, _ judge: HearingJudge) -> LinkPrefix.Status? {
         var nic = interface
-        // A stopped guest is where it last was.
+        // A stopped guest has no port, so use the bridge and VLAN that it was last attached to.
         if nic.attachment == nil, let former = facts.former, nic.hasConfiguredLink(of: former) {
             nic.attachment = former.attachment
         }
@@ -128,19 +128,21 @@ extension NICChoice {
             return (status == .ended || status.hasRunOut && !outlastsPrefix(found, judge))
                 && !facts.reported.isConfigured(address)
         }
-        // The link has forgotten the prefix. Hosts that do not listen would never hear of its
-        // return.
+        // The prefix is no longer on record for the link, so an ended address stays ended. The
+        // exception is an observed guest while capture is off, since the hosts would never notice
+        // the prefix return.
         let hasEnded = facts.former?.ended.contains {
             $0.cause == .prefixEnded && $0.found.address.address == address
         }
         return hasEnded == true && (facts.guest.ports != nil || !facts.isSeen)
     }
 
-    /// A prefix that runs out leaves what the guest still reports, and DHCPv6 leases that run.
+    /// Whether an address is kept after its prefix has expired: the guest still reports it, or its
+    /// DHCPv6 lease is still valid.
     private func outlastsPrefix(_ found: GuestAddress, _ judge: HearingJudge) -> Bool {
         let address = found.address.address
         guard !facts.isSeen else {
-            // A guest that starts is seen before it has set its addresses.
+            // A starting guest can be observed before it has set its addresses.
             let isStarting =
                 facts.reported.sightings(of: .ipv4).isEmpty
                 && !facts.guest.overdue.contains(facts.family(of: found))
@@ -154,11 +156,12 @@ extension NICChoice {
     }
 }
 
-// MARK: - What the port ends
+// MARK: - Checking and removing addresses
 
 extension NICChoice {
-    /// Whether the port decides that the VM still has an IPv6 address: it was only heard, or the
-    /// guest agent that reported it is gone. A VLAN or bridge in the VM would not get the question.
+    /// Whether an IPv6 address is verified on the port: it was learned from traffic, or the guest
+    /// agent that reported it is gone. Addresses on a VLAN or bridge inside the VM are exempt,
+    /// since the neighbour solicitation would not reach them.
     func isChecked(_ found: GuestAddress) -> Bool {
         guard found.origin == .agent else { return found.origin == .heard }
         let address = found.address.address
@@ -171,7 +174,7 @@ extension NICChoice {
         endedIPv6(judge).filter { $0.cause != .leaseRunOut }.map(\.found)
     }
 
-    /// The checks of the addresses that the port decides, and of those that may answer again.
+    /// Returns the IPv6 checks to request, for current addresses and removed ones that may return.
     func ipv6Checks(_ judge: HearingJudge) -> [AddressCheck] {
         guard judge.rules.checksIPv6, usesPort, facts.isListenedTo, isOnWire else { return [] }
         let checked = (interface.addresses(of: .ipv6) + awaitedIPv6(judge)).filter(isChecked)
@@ -180,7 +183,8 @@ extension NICChoice {
             var check = AddressCheck(key: interface.key, tag: nil, address: $0.address.address)
             check.mayAsk = facts.guest.mayAsk
             if let lease = leases.first(where: { $0.address == check.address }) {
-                // A guest releases its lease when it reboots, too.
+                // Allow time to boot after a release, since a rebooting guest also releases its
+                // lease.
                 check.delaySeconds =
                     lease.isReleased ? AddressFacts.Boot.lengthSeconds : lease.overdueSeconds
                 check.isOfLease = true
@@ -196,7 +200,8 @@ extension NICChoice {
         }
     }
 
-    /// The addresses that the VM no longer answers for, but for the last one that gives it a name.
+    /// Returns the addresses that the VM no longer answers for. One is spared if the VM would
+    /// otherwise lose its DNS name.
     func silentIPv6(_ judge: HearingJudge) -> [GuestAddress] {
         let silent = ipv6(checkedAs: .silent)
         guard !silent.isEmpty, !judge.hasMappedAddress(guest, besides: interface) else {
@@ -213,7 +218,7 @@ extension NICChoice {
         return silent.filter { $0 != last }
     }
 
-    /// The leases in whose place the VM has got another, even if that does not count itself.
+    /// The DHCPv6 addresses replaced by a new lease of their kind, even if that lease is rejected.
     var displacedIPv6Leases: [GuestAddress] {
         let leased = currentIPv6.filter { facts.port[$0.address]?.isIPv6Lease == true }
         return earlier.filter { found in
@@ -222,8 +227,9 @@ extension NICChoice {
         }
     }
 
-    /// The addresses in whose prefix the VM has booted with another, as after its installer.
-    /// This is all that hosts which do not ask can tell.
+    /// Returns the addresses that the VM booted without while taking another in the same prefix, as
+    /// on the first boot after installation. This is the only evidence available to hosts that send
+    /// no solicitations.
     func missingIPv6(_ judge: HearingJudge) -> [GuestAddress] {
         guard !facts.guest.mayAsk || !judge.rules.checksIPv6 else { return [] }
         return earlier.filter { found in
@@ -233,8 +239,8 @@ extension NICChoice {
         }
     }
 
-    /// The addresses that a move, a check or the end of a lease has taken. Each is remembered until
-    /// it returns or has a successor, its prefix ends, or the guest starts again.
+    /// Returns the addresses removed by a move, a failed check or an expired lease. Each is
+    /// remembered until it returns or is replaced, its prefix ends, or the guest starts again.
     func endedIPv6(_ judge: HearingJudge) -> [EndedAddress] {
         let former = (facts.hasJustStarted ? [] : facts.former?.ended ?? []).filter {
             prefixStatus(of: $0.found, judge)?.isValid != false

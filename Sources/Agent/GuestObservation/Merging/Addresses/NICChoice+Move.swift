@@ -13,7 +13,8 @@ extension NICChoice {
     func addressesBeforeMove(_ judge: HearingJudge) -> [IPAddress] {
         guard judge.rules.followsMoves, let former = facts.former else { return [] }
         let heardEnds = former.ended.map(\.found).filter { $0.origin == .heard && $0.kind != .ipv4 }
-        // What a VM uses after its next start, it has made where it is.
+        // Forget removed heard addresses when the VM starts: any that it uses from then on were
+        // formed on its current link.
         let kept = former.addressesBeforeMove.filter { address in
             !facts.hasJustStarted || !heardEnds.contains { $0.address.address == address }
         }
@@ -27,8 +28,9 @@ extension NICChoice {
         return (kept + new).filter { !worksAfterMove($0, judge) }.suffix(Self.movedLimit)
     }
 
-    /// The IPv6 addresses from before a move whose prefix no router advertises here: at once those
-    /// that were only heard, the others when the guest shows that it has arrived without them.
+    /// Returns the IPv6 addresses from before a move whose prefix is not advertised on the new
+    /// link. Those learned from traffic end at once, the others when the guest is active without
+    /// them.
     func leftOnFormerLink(_ judge: HearingJudge) -> [GuestAddress] {
         guard !interface.addressesBeforeMove.isEmpty else { return [] }
         let hasArrived =
@@ -43,7 +45,8 @@ extension NICChoice {
         }
     }
 
-    /// Guests keep an IPv6 address when their cable is moved, so that having it proves little.
+    /// Whether an address is known to work on the new link. For IPv6 it is not enough that the
+    /// guest still has it, since guests keep such addresses when they are moved to another link.
     private func worksAfterMove(_ address: IPAddress, _ judge: HearingJudge) -> Bool {
         let reported = facts.reported.sightings(of: address.family).first {
             $0.address.address == address
@@ -51,7 +54,7 @@ extension NICChoice {
         guard address.isIPv6 else { return reported != nil }
         if reported != nil, facts.former?.has(address) == false { return true }
         guard facts.isOnConfiguredLink else { return false }
-        // The port forgets DHCPv6 when it arrives on another link.
+        // A granted lease must be from this link, since a move clears the port's DHCPv6 state.
         if facts.port.leases.contains(where: { $0.address == address && $0.isGranted }) {
             return true
         }
@@ -62,19 +65,20 @@ extension NICChoice {
 }
 
 extension NICFacts {
-    /// The NIC is configured with another bridge or tag. The kernel is no guide here: a port passes
-    /// through another VLAN while its guest starts.
+    /// Whether the NIC's configured bridge or VLAN tag has changed. The kernel's view is not used,
+    /// since a port passes through another VLAN while its guest starts.
     fileprivate var hasOtherLink: Bool {
         former.map { !reported.hasConfiguredLink(of: $0) } ?? false
     }
 
-    /// The kernel has followed the configuration.
+    /// Whether the kernel has the port on the configured bridge and VLAN.
     fileprivate var isOnConfiguredLink: Bool {
         guard let link = reported.attachment?.link else { return false }
         return link.bridge == reported.bridge && (reported.configuredTag ?? link.vlan) == link.vlan
     }
 
-    /// The NIC is seen with, or newly configured with, IPv4 addresses in none of its networks.
+    /// Whether the NIC's observed or newly configured IPv4 addresses are all outside its previous
+    /// networks.
     fileprivate var hasOtherIPv4Network: Bool {
         guard let former else { return false }
         let present =

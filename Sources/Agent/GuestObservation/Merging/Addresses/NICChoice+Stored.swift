@@ -3,12 +3,13 @@ import HostNetwork
 import Inventory
 
 extension NICChoice {
-    /// The NIC with the evidence beside its addresses: for `guest show`, for notices, and for the
-    /// host that the guest moves to.
+    /// Returns the NIC to store in the cluster state: its addresses and the evidence for them. The
+    /// evidence is used by `guest show`, by notices, and by the next host after a migration.
     func stored(_ judge: HearingJudge) -> GuestInterface {
         var nic = interface
         if !facts.isSeen { nic.guestName = nic.guestName ?? facts.former?.guestName }
-        // A heard address waits for its prefix to return only while the link remembers that.
+        // Forget a replaced heard address once its ended prefix is no longer on record for the
+        // link.
         nic.ended.removeAll { ended in
             ended.cause == .prefixEnded && ended.found.origin == .heard
                 && prefixStatus(of: ended.found, judge) == nil
@@ -39,10 +40,11 @@ extension NICChoice {
         return nic
     }
 
-    /// The guest can answer on this NIC.
+    /// Whether the guest can answer on this NIC: it is running and the link is up.
     var isOnWire: Bool { guest.runState == .running && !interface.isLinkDown }
 
-    /// The leases of the NIC's present and awaited addresses, with the best that was ever known.
+    /// Returns the leases of the NIC's addresses, and of removed ones that may return. If the
+    /// server's reply was not captured, a lease keeps its stored length and granted status.
     func leases(_ judge: HearingJudge) -> [Lease] {
         let known = facts.former?.leases ?? []
         let wasStopped = facts.guest.known?.runState == .stopped
@@ -67,8 +69,9 @@ extension NICChoice {
             .sorted { $0.address < $1.address }
     }
 
-    /// Most addresses are asked for. A configured IPv6 address is not, but a VM checks it
-    /// for duplicates when it takes it. Each stays silent through a migration, until it is heard.
+    /// Whether the VM appears not to use an address. Most addresses are checked actively. A
+    /// configured IPv6 address is judged by whether the VM ran duplicate address detection for it
+    /// at boot. An address stays marked as silent across a migration, until it is heard.
     private func isSilent(_ found: GuestAddress) -> Bool {
         let address = found.address.address
         let port = facts.port
@@ -82,7 +85,8 @@ extension NICChoice {
         return counts(configured: found) && (wasSilent || facts.hasBootedWithout(address))
     }
 
-    /// The last question. The same answer within an hour is not worth an entry in the log.
+    /// The result of the last ARP check. If it repeats within an hour, the stored one is kept, to
+    /// avoid a write to the replicated log.
     private var question: AddressQuestion? {
         guard let last = facts.port.questions.last, let known = facts.former?.question else {
             return facts.port.questions.last ?? facts.former?.question
@@ -91,7 +95,8 @@ extension NICChoice {
         return isSame && last.seconds < known.seconds + 3_600 ? known : last
     }
 
-    /// A doubt from before the observer started or the guest moved, which nothing has ended.
+    /// A stored suspicion of an address change that is still unresolved. It may predate an observer
+    /// restart or a migration.
     private var openDoubt: AddressDoubt? {
         guard let doubt = facts.former?.doubt, facts.port[doubt.old] == nil,
             !facts.port.questions.contains(where: { $0.old == doubt.old && $0.answer != .unclear })

@@ -2,17 +2,17 @@ import ClusterState
 import HostNetwork
 import Inventory
 
-/// Chooses the addresses of one NIC. An address begins when a source has it, and stays until an
-/// `AddressEnd` applies. Where that leaves none, the best one that was heard begins.
+/// Chooses the addresses of one NIC. An address is added when a source reports it, and stays until
+/// an `AddressEnd` rule removes it. If none is left, the best one from captured traffic is added.
 struct NICChoice {
     let facts: NICFacts
     let guest: Guest
     let rules: DerivationRules
-    /// Nothing sees the VM from inside, so that its port is the best source.
+    /// Whether the VM's port is the best source, because no guest agent reports its addresses now.
     let usesPort: Bool
-    /// The NIC with the addresses that have begun and not ended.
+    /// The NIC with the addresses chosen so far.
     private(set) var interface: GuestInterface
-    /// The addresses that only memory had at the beginning.
+    /// The addresses carried forward from the cluster state, before any rule removed some.
     let earlier: [GuestAddress]
     private(set) var heard: [HeardAddress]
     /// The addresses that have given way to one that was heard.
@@ -41,7 +41,7 @@ struct NICChoice {
             judge.give(found.address.address, to: interface, of: guest)
         }
         if let hint, interface.addresses(of: .ipv4).isEmpty { interface.addresses.append(hint) }
-        // What is heard stands in for the same, configured address.
+        // If an address is both heard and configured, keep only the heard entry.
         let numbers = interface.addresses.filter { $0.origin == .heard }.map(\.address.address)
         interface.addresses.removeAll {
             $0.origin != .heard && numbers.contains($0.address.address)
@@ -49,8 +49,8 @@ struct NICChoice {
         interface.addresses = Set(interface.addresses).sorted()
     }
 
-    /// A lease may supply the prefix of an address that was heard without one. A configured address
-    /// that was given up begins again when it is heard or answers.
+    /// Updates an address with the port's evidence. A lease may supply a heard address's prefix
+    /// length. A configured address that was given up counts again once it is heard or answers.
     private func updated(_ found: GuestAddress) -> GuestAddress {
         guard usesPort, facts.isListenedTo else { return found }
         var found = found
@@ -68,7 +68,8 @@ struct NICChoice {
         return found
     }
 
-    /// A configured address stays on the NIC as given up, so that nobody else is given it.
+    /// Removes addresses from the NIC, and records the cause if it is one to store. A configured
+    /// address is only marked as given up, so that it is not allocated to anyone else.
     private mutating func end(
         _ addresses: [GuestAddress], by rule: AddressEnd, _ judge: HearingJudge
     ) {
@@ -91,7 +92,7 @@ struct NICChoice {
         heard.removeAll { [facts] in numbers.contains($0.address) && facts.port[$0.address] == nil }
     }
 
-    // MARK: What may begin
+    // MARK: Candidate addresses
 
     /// Whether the guest may be sending: it runs, or nobody can tell.
     var isAwake: Bool { guest.runState != .stopped }
@@ -119,7 +120,7 @@ struct NICChoice {
         return GuestAddress(hint, origin: .neighbour)
     }
 
-    /// The address would be published as it is configured.
+    /// Whether a configured address is in effect: neither given up nor overridden by observation.
     func counts(configured found: GuestAddress) -> Bool {
         found.origin.isConfigured && !found.isGivenUp && !guest.hasBeenObserved
             && interface.sightings(of: found.address.address.family).isEmpty
@@ -128,7 +129,8 @@ struct NICChoice {
     /// The VLAN tag that the guest put on the frames of an address.
     func tag(of address: IPAddress) -> VLANID? { heard.first { $0.address == address }?.tag }
 
-    /// It was heard on this port; or on an earlier one, and the guest has been silent there since.
+    /// Whether a heard address is still relevant: the port reports it, or the guest is not stopped
+    /// and the port reports no other address of that family in that VLAN.
     func isCurrent(_ entry: HeardAddress) -> Bool {
         facts.port[entry.address] != nil
             || isAwake

@@ -6,7 +6,7 @@ struct NICFacts {
     let guest: AddressFacts
     /// The NIC as its sources have it now.
     let reported: GuestInterface
-    /// The NIC as it was known.
+    /// The NIC as the cluster state has it.
     let former: GuestInterface?
     let port: HeardPort
 
@@ -27,7 +27,7 @@ struct NICFacts {
         }
     }
 
-    /// The NIC has a port on the host that may tell its addresses.
+    /// Whether the NIC has a tap interface to learn from: it is a netN of a VM that is not ignored.
     var hasPort: Bool {
         guest.report.guest.kind == .qemu && !guest.report.guest.settings.isIgnored
             && !reported.isOtherNIC
@@ -40,7 +40,8 @@ struct NICFacts {
 
     var isListenedTo: Bool { hasPort && guest.ports != nil }
 
-    /// What the port has now, and what it had before the observer or the guest started.
+    /// The addresses that the port reports now, merged with the stored ones, which may predate a
+    /// restart of the observer or the guest.
     var heard: [HeardAddress] {
         guard isListenedTo else { return [] }
         let earlier = former?.heard ?? []
@@ -50,9 +51,9 @@ struct NICFacts {
             + earlier.filter { port[$0.address] == nil }
     }
 
-    /// The addresses that began earlier, that no source has now, and whose source is not turned
-    /// off. One whose prefix has ended is among them unless the guest is seen: the prefix may
-    /// return.
+    /// The stored addresses to carry forward: those that are neither configured nor observed now,
+    /// and whose source is still enabled. While the guest's addresses cannot be read, this includes
+    /// those whose prefix has ended, since the prefix may return.
     var earlier: [GuestAddress] {
         guard let former else { return [] }
         let seen = Set(reported.addresses.filter(\.origin.isObserved).map(\.address.address))
@@ -81,8 +82,8 @@ struct NICFacts {
         .init(interface: reported.key, kind: found.kind)
     }
 
-    /// The guest takes its addresses from the configuration at this start or the next, or nothing
-    /// can see it any more.
+    /// Whether configuration changes override observed addresses. They do if the guest applies them
+    /// at this start or the next, or if its guest agent is disabled.
     var followsConfiguration: Bool {
         guard !isSeen || !awaited.isEmpty else { return false }
         return isBlind || [guest.known?.runState, guest.report.guest.runState].contains(.stopped)
@@ -103,15 +104,16 @@ struct NICFacts {
         }
     }
 
-    /// The VM has just booted, and has not checked an IPv6 address for duplicates as it would its
-    /// own. A port that is full may have forgotten that.
+    /// Whether the VM has just booted without duplicate address detection for this IPv6 address,
+    /// which it would run for one of its own. False if the port's list is full, since the address
+    /// may have been evicted.
     func hasBootedWithout(_ address: IPAddress) -> Bool {
         guest.boot == .justOver && port[address] == nil
             && (1..<HeardAddress.limit).contains(port.addresses.count)
             && port.addresses.count { $0.address.isIPv6 } < HeardAddress.ipv6Limit
     }
 
-    /// The VM was asked for the address since its last new lease, and has answered.
+    /// Whether the VM has answered an ARP check for the address since its last new lease.
     func answers(for address: IPAddress) -> Bool {
         guard let question = port.questions.last(where: { $0.old == address }) else {
             return port.checks[address] == .answered
@@ -121,8 +123,8 @@ struct NICFacts {
 }
 
 extension AddressFacts {
-    /// The guest's NICs, by key. One outside its configuration is reported only while it has an
-    /// address.
+    /// The facts for each NIC, sorted by key. Known NICs outside the Proxmox configuration are
+    /// added back, since sources report those only while they have an address.
     var nics: [NICFacts] {
         var nics = report.guest.interfaces
         for var nic in known?.interfaces ?? []
@@ -139,7 +141,7 @@ extension GuestAddress {
 }
 
 extension HeardAddress {
-    /// With the evidence and the time from before the observer or the guest started.
+    /// Merges in the stored evidence and time, so that they survive an observer or guest restart.
     fileprivate func joined(with earlier: HeardAddress) -> HeardAddress {
         var joined = earlier.weight > weight ? earlier : self
         joined.sinceSeconds = evidence >= .lease ? sinceSeconds : earlier.sinceSeconds
