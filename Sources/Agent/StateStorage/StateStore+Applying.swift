@@ -123,7 +123,8 @@ extension StateStore: StateMachine {
         }
     }
 
-    /// Publishes all zones after a failure, since missed changes are not stored.
+    /// Publishes zone changes. If the last attempt failed, this publishes all zones instead, since
+    /// the missed changes are not stored.
     private func show(_ changes: [ZoneChange]) {
         for case .removed(let apex) in changes { removedZones.insert(apex) }
         guard publishingProblem == nil else { return showEverything() }

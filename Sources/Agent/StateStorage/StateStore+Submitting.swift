@@ -34,7 +34,8 @@ extension StateStore {
 
     private var author: CommandAuthor? { state.rules.readable(author: CommandAuthor.current) }
 
-    /// The gate for levels: refuses all commands if one is above the cluster's level.
+    /// Returns a receipt that refuses all commands if any of them needs a higher feature level than
+    /// the cluster has; `nil` otherwise.
     private func refusal(of bodies: [Command.Body]) async throws(StateStoreError) -> Receipt? {
         guard let needed = bodies.map(\.level).max(), needed > state.level else { return nil }
         // This node may not have heard yet that the level has risen.
@@ -75,7 +76,7 @@ extension StateStore {
         }
     }
 
-    /// The commands as they go into the log, where every agent has to be able to read them.
+    /// Encodes commands for the log. Throws if they are too large, or agents could not decode them.
     private func encode(_ commands: [Command]) throws(StateStoreError) -> EncodedCommands {
         let encoded: EncodedCommands
         do throws(ClusterStateError) {
@@ -87,7 +88,8 @@ extension StateStore {
         return encoded
     }
 
-    /// Nothing is proposed before this returns, so after an error nothing was done.
+    /// Waits until there is a leader and the log accepts writes. Nothing is proposed before this
+    /// returns, so an error means that nothing was changed.
     private func waitUntilWritable() async throws(StateStoreError) {
         if let obstacle = log?.obstacle { throw obstacle }
         guard await waitForLead(), await log?.awaitClearance() == true, !isStopped else {

@@ -12,7 +12,7 @@ package import Zones
 ///     submit ──> Submissions ──> CommandLog ──(a majority has it)──> apply ──> Publisher
 ///        └───────────────── outcome <──────────────────────────────────┘
 package actor StateStore {
-    /// Publishes the changes of one call of `apply`, all or none.
+    /// Atomically publishes the zone changes from one call of `apply`.
     package typealias Publisher = @Sendable ([ZoneChange]) throws -> Void
 
     /// Called after commands were applied and their zones published.
@@ -33,8 +33,8 @@ package actor StateStore {
     var log: (any CommandLog)?
     var waiters: [UInt64: CheckedContinuation<Submissions.Resolution, Never>] = [:]
     var lastTicket: UInt64 = 0
-    /// The submissions whose callers want to know what their command did, and that once it is
-    /// known.
+    /// The changes made by commands from `submitReporting`, keyed by ticket. A value is `nil` until
+    /// its command is applied.
     var reportedSteps: [UInt64: AppliedStep?] = [:]
     var readers: [(index: UInt64, continuation: CheckedContinuation<Bool, Never>)] = []
     var leadWaiters: [(endsTicks: UInt64, continuation: CheckedContinuation<Bool, Never>)] =
@@ -43,7 +43,7 @@ package actor StateStore {
     var followers: [AsyncStream<Void>.Continuation] = []
     var isStopped = false
     private let clock = ContinuousClock()
-    /// The time since a fixed moment, by which submissions are repeated and given up.
+    /// Returns the monotonic time that drives retries and timeouts of submissions.
     private let elapsed: @Sendable () -> Duration
     let ticking = Signal()
     /// Sent whenever entries were applied.
@@ -58,7 +58,7 @@ package actor StateStore {
     var removedZones: Set<DomainName> = []
     var listener: Listener = { _ in }
     var preparer: Preparer?
-    /// Records the history; `nil` without one.
+    /// Records applied commands in the history log; `nil` if no such log is attached.
     var recorder: HistoryRecorder?
 
     /// The unit of time for submissions.
@@ -133,7 +133,7 @@ package actor StateStore {
         let log = log
         await withDiscardingTaskGroup { group in
             group.addTask { await self.passTime() }
-            // Proposed in parallel, so that all that wait for the disk together share one sync.
+            // Proposals run in parallel, so that those waiting for the disk share one sync.
             for await octets in outgoing {
                 group.addTask { await log?.propose(octets) }
             }

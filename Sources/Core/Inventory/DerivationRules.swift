@@ -1,11 +1,11 @@
-/// The rules that derive zones from guests and from what the operator gives. They are numbered by
-/// level. All members of a cluster use the same level, and it rises only when every member knows
-/// the next one, so that different versions of the program derive the same zones.
+/// Feature flags for deriving zones from guests and from the operator's input. Each is enabled from
+/// a numbered level on. All members of a cluster use the same level, which rises only when every
+/// member supports the next one, so that different versions of pipam derive the same zones.
 ///
-/// Code that derives something asks this type for a single rule, and compares no levels itself. A
-/// new command needs no rule: it declares its level in `Command.Body.level`.
+/// Callers test a single flag and never compare levels themselves. A new command needs no flag: it
+/// declares its level in `Command.Body.level`.
 package struct DerivationRules: Hashable, Sendable {
-    /// The levels that this program knows. A new cluster begins at that of its founder.
+    /// The levels that this version supports. A new cluster starts at the level of its first node.
     package static let knownLevels: ClosedRange<UInt32> = Level.v010...Level.v070
     /// The rules of the highest level that this program knows.
     package static let latest = DerivationRules(level: knownLevels.upperBound)
@@ -42,8 +42,8 @@ package struct DerivationRules: Hashable, Sendable {
     /// If zones are also written to providers and the settings name no name server, our own zones
     /// name the hosts, with their addresses. At level 1 they name a placeholder without an address.
     package var namesHostsBesideProviders: Bool { level >= Level.v020 }
-    /// The brake neither holds nor counts changes that follow from a running guest seen with a new
-    /// address.
+    /// The brake, which limits mass changes to a zone, neither holds nor counts changes caused by a
+    /// running guest that is seen with a new address.
     package var believesSightings: Bool { level >= Level.v020 }
     /// Where one zone lies inside another, each has its own static records: the outer one keeps the
     /// delegation, with DS records and glue.
@@ -89,11 +89,11 @@ package struct DerivationRules: Hashable, Sendable {
     /// Addresses that can no longer be seen give way to those in the guest's configuration.
     package var yieldsSightings: Bool { level >= Level.v030 }
 
-    /// A NIC with the MAC address of a netN counts whatever it is called, and a NIC that Proxmox
-    /// does not know may count too.
+    /// An interface inside a guest is accepted under any name if it has the MAC address of a
+    /// configured NIC (netN). A NIC that is not configured in Proxmox may be accepted too.
     package var believesEvidence: Bool { level >= Level.v030 }
 
-    /// An IPv6 address that the guest generated counts as soon as it is the oldest of its prefix.
+    /// An IPv6 address that the guest generated is accepted once it is the oldest in its prefix.
     package var detectsLastingAddresses: Bool { level >= Level.v030 }
 
     /// Enables further naming rules: a name is derived from a dotted one outside the zones, the
@@ -132,9 +132,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// is a floating one, whatever its prefix.
     package var detectsFloatingAddresses: Bool { level >= Level.v040 }
 
-    /// Reports have the addresses that their host chose, and nothing is added to them. What is
-    /// heard may replace what another source said earlier, and a lease takes an address from a
-    /// guest that does not run.
+    /// The reporting host selects a guest's addresses, and the state adds none to them. An address
+    /// heard in traffic may replace an older one from another source, and a DHCP lease takes an
+    /// address away from a guest that is not running.
     package var weighsEvidence: Bool { level >= Level.v040 }
 
     /// A claim can say which guest it is for, have an id, and take over its guest's address. It
@@ -145,10 +145,11 @@ package struct DerivationRules: Hashable, Sendable {
     /// own.
     package var sparesInnerEdges: Bool { level >= Level.v040 }
 
-    /// A claim for any address keeps out of declared networks that lie inside its own.
+    /// A claim for any free address skips declared networks that are nested in its own network.
     package var sparesInnerNetworks: Bool { level >= Level.v040 }
 
-    /// Guests of a restored backup keep what they have while Proxmox does not have them yet.
+    /// After a pipam backup is restored, its guests keep their names and addresses while they are
+    /// still missing from Proxmox.
     package var awaitsRestoredGuests: Bool { level >= Level.v040 }
 
     /// The subnets of Proxmox's SDN and the entries of its IPAM are kept, and a network has the
@@ -184,7 +185,8 @@ package struct DerivationRules: Hashable, Sendable {
     /// and begin beside the operator's TXT record.
     package var managesLeases: Bool { level >= Level.v050 }
 
-    /// A key for dnsweaver can be given the names with hashes at which that keeps its state.
+    /// A TSIG key for dnsweaver can be allowed to write the hashed names at which dnsweaver stores
+    /// its state.
     package var grantsHashLabels: Bool { level >= Level.v050 }
 
     /// Entries have aliases, follow edits of their records and their network's domain, and share
@@ -194,27 +196,29 @@ package struct DerivationRules: Hashable, Sendable {
     /// The operator can mute problems.
     package var mutesProblems: Bool { level >= Level.v050 }
 
-    /// Hosts whose network has no domain keep theirs when another one is added.
+    /// Hosts whose network is not mapped to a domain keep their domain when another one is added.
     package var keepsHostDomain: Bool { level >= Level.v050 }
 
-    /// The address of a released claim goes to others before that of an expired one.
+    /// Addresses of released claims are reused before those of expired claims.
     package var remembersReleases: Bool { level >= Level.v050 }
 
-    /// A request with an id that names no guest and follows none makes its claim one for no guest.
+    /// Repeating a claim request by id, without naming or following a guest, detaches the claim
+    /// from its guest.
     package var untiesClaims: Bool { level >= Level.v050 }
 
-    /// Snapshots keep the reason of a refusal and the values that callers decide by, and no text.
+    /// Snapshots store a refusal as its reason and the values that callers need, not as text.
     package var storesRefusalValues: Bool { level >= Level.v050 }
 
     /// NS records name only the hosts that have pipam, and a member can say that it is uninstalled.
     package var delegatesToMembers: Bool { level >= Level.v050 }
 
-    /// Hosts report leases and advertised prefixes, and addresses end with them. An unplugged NIC
-    /// leaves the name, and IPv6 follows IPv4 on each interface inside the guest.
+    /// Hosts report DHCP leases and advertised prefixes, and addresses expire with them. An
+    /// unplugged NIC's addresses are removed from the guest's name. IPv6 addresses inherit the
+    /// domain of the IPv4 address on the same interface inside the guest.
     package var endsAddresses: Bool { level >= Level.v050 }
 
-    /// Hosts ask devices before a duplicate is told or ended. A destroyed guest's MAC address can
-    /// be a device's, and only replies make a MAC address a proxy's.
+    /// Hosts probe devices before a duplicate address is reported or cleared. A destroyed guest's
+    /// MAC address can belong to a device, and only ARP replies count as evidence of proxy ARP.
     package var asksDevices: Bool { level >= Level.v050 }
 
     /// A copy of a guest on a bridge without an uplink takes neither its name nor its address.
@@ -225,11 +229,11 @@ package struct DerivationRules: Hashable, Sendable {
     /// loses the records of a zone that goes with such a network.
     package var publishesAddedZones: Bool { level >= Level.v050 }
 
-    /// A change of settings is charged only with the names that it removes itself, and the brake
-    /// does not hold what was approved.
+    /// When the names that a settings change would remove are counted, removals with another cause
+    /// are left out. The brake does not hold changes that were approved.
     package var chargesOwnRemovals: Bool { level >= Level.v050 }
 
-    /// No brake counts the removal or change of a key's record set.
+    /// No brake counts the removal or change of a record set that was written with a TSIG key.
     package var brakesNoKeys: Bool { level >= Level.v050 }
 
     /// Keys' ACME challenges are published beside the TXT records of other owners.
@@ -238,8 +242,8 @@ package struct DerivationRules: Hashable, Sendable {
     /// In an SDN zone without DHCP, the IPAM entry of a guest that is gone blocks nothing.
     package var ignoresOrphanedSDNEntries: Bool { level >= Level.v050 }
 
-    /// Hosts ask VMs for heard IPv6 addresses, follow DHCPv6 leases, and let a prefix run out
-    /// without a successor.
+    /// Hosts probe VMs for heard IPv6 addresses, track DHCPv6 leases, and let a prefix expire even
+    /// if no other prefix replaces it.
     package var checksIPv6: Bool { level >= Level.v060 }
 
     /// Reports say which NICs are configured for DHCP, and which addresses a NIC had before it
@@ -250,22 +254,23 @@ package struct DerivationRules: Hashable, Sendable {
     /// on holding while guests get their addresses back.
     package var remembersBrakedGuests: Bool { level >= Level.v060 }
 
-    /// Entries can trade addresses in one edit, and claims take last the address that one has left.
-    /// No entry follows its record onto another device or a broadcast address, and a new name in
-    /// its PTR record comes beside the old one.
+    /// Entries can swap addresses in one edit, and an address that an entry has vacated is given to
+    /// claims last. Editing an entry's record cannot move the entry to another device's address or
+    /// a broadcast address. A new name in its PTR record is added, and does not rename the entry.
     package var guardsEntryMoves: Bool { level >= Level.v060 }
 
-    /// A person's last edit notes their later claim, release or other change without an undo.
+    /// If a user makes a claim, release or other change that cannot be undone, this is recorded on
+    /// that user's last edit.
     package var notesLaterChanges: Bool { level >= Level.v060 }
 
-    /// Commands change networks that no command has declared, also those of plain mappings. An
-    /// edit leaves a change of the same network waiting.
+    /// Commands can change networks that no command declared, including those of plain mappings. An
+    /// edit keeps a pending change of the same network pending.
     package var amendsNetworks: Bool { level >= Level.v060 }
 
     /// The aliases of a destroyed guest are remembered for its successor.
     package var remembersAliases: Bool { level >= Level.v060 }
 
-    /// A claim or other request that changes nothing does not keep `undo` from the edit before it.
+    /// A claim or other request that changes nothing does not block `undo` of the previous edit.
     package var overlooksRepetitions: Bool { level >= Level.v070 }
 
     /// Each guest has a list of its names that the operator has given to something else.
@@ -274,11 +279,11 @@ package struct DerivationRules: Hashable, Sendable {
     /// The addresses that guests' MAC addresses use besides their own are recorded as devices are.
     package var keepsAddressesBehindGuests: Bool { level >= Level.v070 }
 
-    /// A guest's past has the IPv4 addresses that it has lost.
+    /// A guest's recent history includes the IPv4 addresses that it has lost.
     package var remembersLostIPv4: Bool { level >= Level.v070 }
 
-    /// Hosts ask a VM for the IPv6 addresses that a former guest agent has reported. Such an
-    /// address, or one from DHCPv6, returns when the VM answers for it again.
+    /// Hosts probe a VM for the IPv6 addresses that its guest agent used to report. Such an
+    /// address, or one from DHCPv6, is restored when the VM answers for it again.
     package var rechecksIPv6: Bool { level >= Level.v070 }
 
     /// The mark of a claim's address at an IPAM server records the description that pipam wrote.

@@ -1,9 +1,9 @@
 package import Inventory
 package import Records
 
-/// What happened to one zone: what a name server, a journal or a provider has to follow.
+/// A change to one zone, which name servers, journals and providers have to apply.
 package enum ZoneChange: Hashable, Sendable {
-    /// The zone is new or was rebuilt: its whole content in any order, whatever was there before.
+    /// The zone is new or was rebuilt. `sets` is unordered, and replaces all previous content.
     case replaced(apex: DomainName, sets: [RecordSet])
     /// Some sets changed. The SOA set is always among the changed ones.
     case updated(ZoneDifference)

@@ -14,7 +14,8 @@ package struct ZoneSet: Sendable {
     /// The signed version of each zone that is to be signed.
     package internal(set) var signed: [DomainName: SignedZone] = [:]
 
-    /// The brake's state in each zone where it has counted or held something.
+    /// The state of the brake, which limits mass removals and changes, for each zone in which it
+    /// has counted or held back a change.
     package internal(set) var brakes: [DomainName: ZoneBrake] = [:]
 
     private(set) var settings = ZoneSettings()
@@ -31,27 +32,27 @@ package struct ZoneSet: Sendable {
     package internal(set) var provisioned = ProvisionedRecords()
     /// The keys whose TXT records are ACME challenges at any name.
     var acmeKeys: Set<String> = []
-    /// How many sets of a zone are no guest's.
+    /// The number of record sets that do not come from guests, keyed by zone apex.
     var fixedCounts: [DomainName: Int] = [:]
-    /// The zones directly inside others, by the outer one.
+    /// The direct child zones of each zone, keyed by the parent's apex.
     private(set) var innerZones: [DomainName: [DomainName]] = [:]
-    /// The delegations of inner zones, by the outer one.
+    /// The delegations to child zones, keyed by the parent's apex.
     var zoneCuts: [DomainName: ZoneCuts] = [:]
     private var reverseZones = ReverseIndex([])
     var index = ClaimIndex()
-    /// Addresses whose PTR record no guest gets without one of these MAC addresses.
+    /// PTR reservations: a guest gets an address's PTR record only with a MAC address listed here.
     package internal(set) var keptPointers: [ScopedAddress: [MACAddress]] = [:]
     var touched = TouchedNames()
     /// What changed since the last commit because guests were seen with other addresses.
     var guestChanges = GuestChanges()
-    /// What changed since then because guests were renamed or destroyed.
+    /// What changed since the last commit because guests were renamed or destroyed.
     var evidentChanges = EvidentChanges()
     /// Why record sets changed the last time.
     package internal(set) var origins = ChangeOrigins()
-    /// How many record sets the last commit compared: tests measure a commit by this.
+    /// How many record sets the last commit compared. Tests use this to measure a commit's cost.
     package private(set) var lastTouchedCount = 0
 
-    /// No zones yet; those that come later continue from `serials`.
+    /// Creates an empty set. Zones that are added later continue from their serial in `serials`.
     package init(serials: [DomainName: SerialNumber] = [:]) {
         self.serials = serials
     }
@@ -97,7 +98,8 @@ package struct ZoneSet: Sendable {
         evidentChanges = EvidentChanges()
         lastTouchedCount = open.values.reduce(0) { $0 + $1.count }
         touched = TouchedNames()
-        // Names only: a second reference to the brakes would have everything held copied.
+        // Collect only the names. A second reference to `brakes` would trigger copy-on-write of all
+        // held record sets.
         let holding = brakes.compactMap { $0.value.held.isEmpty ? nil : $0.key }
         let apexes = Set(open.keys).union(holding)
         return update(apexes, dividing: divided, atSeconds: seconds) { zones, apex in
@@ -105,7 +107,8 @@ package struct ZoneSet: Sendable {
         }
     }
 
-    /// A set stays held if the operator changed only other sets at its name.
+    /// Whether the brake keeps holding a record set during an edit by the operator. It does if the
+    /// edit changed only other sets at that name.
     private func staysHeld(
         _ key: RecordSetKey, _ wanted: RecordSet?, in apex: DomainName
     ) -> Bool {
@@ -116,7 +119,7 @@ package struct ZoneSet: Sendable {
             && obstacle(at: key.owner, to: key.type) == nil
     }
 
-    /// Updates how many sets of a zone are no guest's.
+    /// Updates the zone's count of record sets that do not come from guests.
     private mutating func count(_ set: HeldSet, in apex: DomainName) {
         guard let wasOwnName = touched.wasOwn[set.key.owner] else { return }
         let former = touched.formerTypes[set.key.owner]
@@ -129,7 +132,7 @@ package struct ZoneSet: Sendable {
     /// Marks the next commit as the operator's decision about a guest, so the brake lets it pass.
     package mutating func followOperator() { touched.isAboutGuest = true }
 
-    /// Gives every zone a serial that is later than its own and than the one that others know.
+    /// Gives every zone a serial that is later than both its current one and the one in `others`.
     package mutating func raiseSerials(
         above others: [DomainName: SerialNumber], atSeconds seconds: UInt64
     ) {
@@ -177,7 +180,8 @@ extension ZoneSet {
         return wanted
     }
 
-    /// What should be at a name, by each type that may be there.
+    /// Returns the record sets that a name should have, keyed by type. A `nil` value means that no
+    /// set of that type should exist.
     private func wantedSets(at name: DomainName) -> [RecordType: RecordSet?] {
         var sets: [RecordType: RecordSet] = [:]
         var types: [RecordType] = [.a, .aaaa, .cname]
@@ -241,7 +245,8 @@ extension ZoneSet {
     /// Whether a name lies in one of the zones.
     package func holds(_ name: DomainName) -> Bool { apex(of: name) != nil }
 
-    /// The zone that a name lies in; the catalog counts as none, since nobody puts anything there.
+    /// Returns the apex of the closest zone that contains a name. The catalog zone is skipped,
+    /// since no ordinary records are put there.
     package func apex(of name: DomainName) -> DomainName? {
         name.selfAndAncestors.first { zones[$0] != nil && $0 != catalog }
     }
@@ -250,15 +255,15 @@ extension ZoneSet {
 // MARK: - Settings
 
 extension ZoneSet {
-    /// Rebuilds the zones with other settings. Zones that stay get their next serial only if
-    /// something in them changed.
+    /// Rebuilds the zones with new settings. A remaining zone gets its next serial only if its
+    /// content changed.
     ///
-    /// - `hosts`: the hosts' names with their addresses; published in our zones, and the name
-    ///   servers if the settings name none, unless the settings keep the hosts out.
+    /// - `hosts`: the hosts' names and addresses. Unless the settings exclude hosts, they are
+    ///   published, and serve as name servers if none are configured.
     /// - `isOperators`: only static records changed, which the brake lets through.
-    /// - `sightings`: held sets whose change is a sighting by the new rules; `nil` if the rules
-    ///   stay.
-    /// - `change`: `nil` if the cluster's settings stay.
+    /// - `sightings`: the held record sets that the new rules exempt from the brake; `nil` if the
+    ///   rules are unchanged.
+    /// - `change`: the change to the cluster's settings; `nil` if they are unchanged.
     package mutating func configure(
         _ settings: ZoneSettings, hosts: [ZoneSettings.NameServer], isOperators: Bool = false,
         believing sightings: Set<RecordSetKey>? = nil, after change: SettingsChange? = nil,
@@ -344,8 +349,8 @@ extension ZoneSet {
         innerZones = innerZones.mapValues { $0.sorted() }
     }
 
-    /// A zone inside another one of ours is delegated there, or the outer zone would deny that the
-    /// name exists (RFC 1034 section 4.2.1).
+    /// Adds each child zone's NS records to its parent zone. Without this delegation, the parent
+    /// would deny that the child's name exists (RFC 1034 section 4.2.1).
     private mutating func delegateInnerZones() {
         for inner in zones.keys {
             let key = RecordSetKey(owner: inner, type: .ns)

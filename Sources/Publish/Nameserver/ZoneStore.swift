@@ -3,8 +3,8 @@ package import Inventory
 package import Zones
 import Synchronization
 
-/// The zones that a name server answers from. Any thread may publish; the workers load a new
-/// snapshot when the generation has moved, which they see without a lock.
+/// Holds the zones that a name server answers from. Any thread may publish changes. Workers read a
+/// generation counter without locking, and load a new snapshot when it has changed.
 package final class ZoneStore: Sendable {
     /// The writer's state, from which the next snapshot is built.
     private struct Contents {
@@ -31,7 +31,7 @@ package final class ZoneStore: Sendable {
         self.init(hashKey: Self.randomKey(), holdsPrivateZones: holdsPrivateZones)
     }
 
-    /// Begins without zones, and with a known key: for tests that must run the same way twice.
+    /// Creates an empty store with a given hash key, so that tests can be deterministic.
     init(hashKey: SipHashKey, holdsPrivateZones: Bool = false) {
         var empty = ZoneTable(hashKey: hashKey)
         let cookies = CookieSecrets(current: Self.randomKey())
@@ -88,7 +88,7 @@ package final class ZoneStore: Sendable {
         announcer.withLock { $0.begin(listener) }
     }
 
-    /// Ends the calls of the listener.
+    /// Stops calling the listener that was passed to `announce(to:)`.
     func stopAnnouncing() {
         announcer.withLock { $0.end() }
     }
@@ -123,7 +123,7 @@ package final class ZoneStore: Sendable {
     /// The current snapshot of all served zones.
     package var snapshot: TableSnapshot { published.withLock { $0 } }
 
-    /// Counts publications.
+    /// A counter that increases with every published snapshot.
     var currentGeneration: UInt64 { generation.load(ordering: .acquiring) }
 }
 
@@ -135,7 +135,8 @@ struct SnapshotReader: ~Copyable {
 
     init(store: ZoneStore) {
         self.store = store
-        // First the number: a publication in between only costs one more check.
+        // Read the generation first: a snapshot published in between then only causes one extra
+        // reload, and is not missed.
         generation = store.currentGeneration
         snapshot = store.snapshot
     }

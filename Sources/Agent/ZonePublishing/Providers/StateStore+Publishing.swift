@@ -7,8 +7,8 @@ import Threads
 
 /// What reconcilers need from the cluster.
 extension StateStore {
-    /// The term in which this node leads. Throws on other nodes: two writers would undo each
-    /// other's changes.
+    /// Returns the Raft term in which this node is the leader. Throws on other nodes, because two
+    /// nodes that write to a provider would undo each other's changes.
     func writingTerm(settling: Duration) async throws(ProviderError) -> UInt64 {
         guard let term = await confirmedTerm(settling: settling) else {
             throw ProviderError(.cancelled, reason: "another node leads")

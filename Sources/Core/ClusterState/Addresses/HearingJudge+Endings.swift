@@ -1,12 +1,12 @@
 package import Inventory
 import Zones
 
-// What the state knows of the end of prefixes and leases.
+// Checks whether an address's IPv6 prefix has expired, or its lease has passed to someone else.
 
 extension HearingJudge {
-    /// The status of the advertised prefix that a guest's address is in; `nil` if none was heard.
-    /// The guest's own host decides. But it may be deaf to the VLAN of a stopped guest: then a host
-    /// goes first that knows a later prefix there.
+    /// Returns the status of the advertised prefix that contains a guest's address; `nil` if no
+    /// advertisement was seen. The guest's own host normally decides. It may receive nothing from a
+    /// stopped guest's VLAN, though, so a host that knows a newer prefix there takes precedence.
     package func prefixStatus(of address: IPAddress, on nic: GuestInterface, of guest: Guest)
         -> LinkPrefix.Status?
     {
@@ -48,8 +48,9 @@ extension HearingJudge {
             }
     }
 
-    /// Whether a DHCP server can have given a container its address. It has not while another guest
-    /// ran with it, so a squatter gains nothing by that guest's restart.
+    /// Whether a container's address may have come from a DHCP server. That is ruled out while
+    /// another running guest has the address. A container that has seized an address therefore does
+    /// not win it when the other guest restarts.
     ///
     /// - `isNew`: the container has just got the address.
     package func mayBeLeased(
@@ -82,7 +83,8 @@ extension HearingJudge {
         }
     }
 
-    /// The device that was last seen at an address since a guest stopped. Proxy ARP is none.
+    /// Returns a device that was seen at an address after the guest stopped. Proxy ARP replies are
+    /// ignored.
     package func device(at address: ScopedAddress, afterStopOf guest: Guest) -> Device? {
         state.devices.at(address).first { device in
             device.lastSeconds >= guest.stoppedAtSeconds ?? .max

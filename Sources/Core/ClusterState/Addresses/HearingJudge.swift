@@ -31,12 +31,14 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// Checks addresses heard on guests' ports against the address table. A guest can forge any of its
-/// frames, so a heard address never displaces another holder.
+/// Decides whether an address that was heard (found in traffic) on a guest's bridge port is
+/// accepted as the guest's, using the address table. A guest can forge its own frames, so they
+/// never displace another holder. A DHCP server's reply can, if the holder is a guest that is
+/// stopped or has given up the address.
 package struct HearingJudge {
     let state: ReplicatedState
     private lazy var networks = KnownNetworkIndex(state.networks.all(withHeard: false))
-    /// What guests were given by reports that the state does not have yet.
+    /// The addresses accepted for guests in reports that have not been applied to the state yet.
     private var given: [ScopedAddress: AddressUse] = [:]
 
     /// Do not keep the judge for long: it retains a copy of the state.
@@ -46,17 +48,19 @@ package struct HearingJudge {
 
     package var rules: DerivationRules { state.rules }
 
-    /// Holds an address for an interface against other guests, until the state has its report.
+    /// Reserves an address for a NIC, so that this judge refuses it to other guests. This covers
+    /// the time until the guest's report is applied to the state.
     package mutating func give(_ address: IPAddress, to interface: GuestInterface, of guest: Guest)
     {
         given[ScopedAddress(address, in: interface.routingDomain)] =
             AddressUse(heardOn: interface, of: guest.id)
     }
 
-    /// Why an interface may not have an address that was heard on its port; `nil` if it may. The
-    /// address gets a name only if it `isMapped` too.
+    /// Returns why a NIC may not have an address that was heard on its port; `nil` if it may. An
+    /// accepted address gets a name only if `isMapped` is true as well.
     ///
-    /// - `hasAnswered`: the VM was asked for it at the interface's MAC address, and answered.
+    /// - `hasAnswered`: the VM answered a probe for the address that was sent to the NIC's MAC
+    ///   address.
     package mutating func objection(
         to heard: HeardAddress, on interface: GuestInterface, of guest: Guest,
         hasAnswered: Bool = false
@@ -81,20 +85,21 @@ package struct HearingJudge {
         return prefix == nil && isElsewhere(heard, interface) ? .otherNetwork : nil
     }
 
-    /// What the link's advertisements say against an IPv6 address.
+    /// Checks an IPv6 address against the status of its prefix in the link's router advertisements.
+    /// Returns the reason to reject it, or `nil`.
     private func objection(
         to heard: HeardAddress, on interface: GuestInterface, in prefix: LinkPrefix.Status?
     ) -> HearingObjection? {
         guard heard.address.isIPv6, prefix?.isValid != true else { return nil }
         if prefix == .ended || prefix != nil && !heard.isIPv6Lease { return .prefixEnded }
-        // Guests keep their addresses through a move, and may go on sending from them.
+        // A guest that moved to another link keeps its old addresses, and may still send from them.
         if interface.addressesBeforeMove.contains(heard.address) { return .formerLink }
-        // Without a server's answer, a guest could make up a lease anywhere on the internet.
+        // Unless the DHCPv6 server's reply was seen, a guest could fake a lease of any address.
         let isMadeUp = heard.evidence == .lease && prefix == nil
         return isMadeUp && !isMapped(heard.address, on: interface) ? .otherNetwork : nil
     }
 
-    /// Whether a NIC may have a former IPv6 address again, for which its VM has answered.
+    /// Whether a NIC may get a former IPv6 address back after its VM answered a probe for it.
     package func mayReturn(_ heard: HeardAddress, to interface: GuestInterface, of guest: Guest)
         -> Bool
     {
@@ -117,8 +122,9 @@ package struct HearingJudge {
             .contains { $0.vmid != guest.id.vmid }
     }
 
-    /// The address with the prefix length of its lease, else of its network. A length that is only
-    /// guessed makes no network or broadcast address of it: in a routed subnet, all can be used.
+    /// Returns the address with a prefix length: that of its lease, else of its network, else the
+    /// family's default. If a guessed length would make it a network or broadcast address, /32 is
+    /// used instead, because every address of a routed subnet is usable.
     package mutating func completed(
         _ heard: HeardAddress, on interface: GuestInterface
     ) -> InterfaceAddress? {
@@ -132,8 +138,8 @@ package struct HearingJudge {
         return InterfaceAddress(heard.address, prefixLength: 32)
     }
 
-    /// The prefix length of an address, if its network was declared or is seen on a link. That of
-    /// a mapping may be any.
+    /// Returns the prefix length of an address's network, if that network was declared or seen on a
+    /// link. A domain mapping alone is not enough, since its prefix can have any length.
     package mutating func prefixLength(of address: IPAddress, on interface: GuestInterface) -> Int?
     {
         network(of: address, on: interface).flatMap {
@@ -160,7 +166,8 @@ package struct HearingJudge {
         return given[address].flatMap { $0.guest?.vmid == guest.id.vmid ? nil : .held(by: $0) }
     }
 
-    /// A bridge that is not VLAN aware passes every tag on, unless the port is in a VLAN itself.
+    /// Whether the NIC's bridge port forwards frames with this VLAN tag. A bridge that is not VLAN
+    /// aware forwards every tag, unless the port is in a VLAN itself.
     private func carries(_ tag: VLANID, _ interface: GuestInterface, _ guest: Guest) -> Bool {
         guard let attachment = interface.attachment, let bridge = attachment.bridge else {
             return false
@@ -170,8 +177,9 @@ package struct HearingJudge {
                 && state.links[guest.node]?[bridge]?.kind == .bridge(hasVLANs: false)
     }
 
-    /// The port has other networks of this family, which were declared for it, or the address's
-    /// network is known to be on other ports.
+    /// Whether the address belongs on another bridge or VLAN. It does if the port has networks of
+    /// this family, none of them contains the address, and either one of them was declared or the
+    /// address's network is known on other ports.
     private mutating func isElsewhere(_ heard: HeardAddress, _ interface: GuestInterface) -> Bool {
         guard let bridge = interface.bridge else { return false }
         let address = ScopedAddress(heard.address, in: interface.routingDomain)
@@ -202,7 +210,8 @@ private struct KnownNetworkIndex {
 }
 
 extension ReplicatedState {
-    /// Whether hosts may listen on a guest's ports: not if it is ignored, hidden or left out.
+    /// Whether hosts may capture frames on a guest's ports. They may not if the guest is ignored,
+    /// hidden or excluded by the guest filter.
     package func mayListen(to vmid: UInt32) -> Bool {
         guard rules.hearsGuests, let entry = guest(numbered: vmid) else { return false }
         return entry.hiding == nil && !entry.guest.settings.isIgnored

@@ -1,11 +1,12 @@
 package import Inventory
 import Zones
 
-/// A guest in the replicated state, with what it holds and since when.
+/// A guest in the replicated state, with the time at which it got each name and address.
 package struct GuestEntry: Hashable, Sendable {
     /// Since when a guest has had an address or a name.
     package struct Stamp: Hashable, Sendable {
-        /// Greater for a later command; see `ReplicatedState.order`.
+        /// The position of the command that added the name or address. It is greater for a later
+        /// command; see `ReplicatedState.order`.
         package var order: UInt64
         /// The time of that command, in seconds since 1970.
         package var seconds: UInt64
@@ -32,9 +33,9 @@ package struct GuestEntry: Hashable, Sendable {
     private var original: Original?
     /// Since when it has claimed each of its names.
     package internal(set) var nameStamps: [DomainName: Stamp] = [:]
-    /// Since when it has had each address on its interfaces; by the address as it is published.
+    /// When the guest got each address on its NICs, keyed by the published (translated) address.
     package internal(set) var addressStamps: [ScopedAddress: Stamp] = [:]
-    /// When it was proven to be destroyed; `nil` as long as it lives.
+    /// When the guest was confirmed to be destroyed; `nil` while it exists.
     package internal(set) var goneAtSeconds: UInt64?
     /// For a guest from a restored backup that has not been seen since: until when it keeps its
     /// names and addresses, in seconds since 1970.
@@ -43,17 +44,18 @@ package struct GuestEntry: Hashable, Sendable {
     package internal(set) var derivedAtSeconds: UInt64 = 0
     /// Why the operator hides it; `nil` if nobody does.
     package internal(set) var hiding: Hiding?
-    /// Somebody else has the name that it reports or asks for, so that it claims its name in
-    /// Proxmox too.
+    /// Whether the name that the guest reports or requests is in use by something else. If so, the
+    /// guest also claims its Proxmox name as a fallback.
     var isHostNameTaken = false
-    /// The rise to level 3 gave it a name, or may give it one with its next report.
+    /// Whether the upgrade to level 3 gave the guest a new name, or may do so with its next report.
     var isNamedByUpgrade = false
-    /// The first labels of its names that the operator has given to something else. They have no
-    /// domain, so that the choice outlasts a change of it. From level 7 on.
+    /// The first labels of the guest's names that the operator has reassigned to something else.
+    /// They are stored without the domain, so that they survive a domain change. From level 7 on.
     var cededLabels: Set<String> = []
-    /// What is remembered of its recent past.
+    /// The guest's recent history, such as its former names and addresses.
     var past = GuestPast()
-    /// When its claims have to be derived again though nothing is reported. Not part of snapshots.
+    /// When the guest's claims must be derived again even without a new report. This is not stored
+    /// in snapshots.
     var reviewAtSeconds: UInt64?
 
     init(_ guest: Guest) {
@@ -77,13 +79,14 @@ package struct GuestEntry: Hashable, Sendable {
     /// Whether the guest is from a restored backup, and Proxmox does not have it yet.
     package var isMissing: Bool { goneAtSeconds != nil && awaitedUntilSeconds != nil }
 
-    /// When it is removed, in seconds since 1970; `nil` as long as it lives.
+    /// Returns when a destroyed guest's entry is removed, in seconds since 1970; `nil` while the
+    /// guest exists.
     func removalSeconds(grace: UInt64) -> UInt64? {
         goneAtSeconds.map { max($0.adding(grace), awaitedUntilSeconds ?? 0) }
     }
 
-    /// A report under the same VMID is about this guest, made anew from Proxmox's own backup. That
-    /// keeps the name, and unless it is told otherwise the MAC addresses.
+    /// Whether `other`, which has the same VMID, is this guest restored from a Proxmox backup. Such
+    /// a restore keeps the name and, by default, the MAC addresses.
     func isRestored(as other: Guest) -> Bool {
         let macs = Set(guest.interfaces.compactMap(\.mac))
         let hasMAC = other.interfaces.contains { $0.mac.map(macs.contains) ?? false }
@@ -93,7 +96,8 @@ package struct GuestEntry: Hashable, Sendable {
     /// The addresses on its interfaces, as the guest has them and not as they are published.
     package var usedAddresses: Set<ScopedAddress> { addresses { $0.address.address } }
 
-    /// What `pick` makes of the addresses on its interfaces, each in its routing domain.
+    /// Maps the addresses on the guest's NICs with `pick`, and scopes each non-nil result to its
+    /// NIC's routing domain.
     func addresses(_ pick: (GuestAddress) -> IPAddress?) -> Set<ScopedAddress> {
         guest.interfaces.reduce(into: []) { addresses, interface in
             for found in interface.addresses {
@@ -103,7 +107,7 @@ package struct GuestEntry: Hashable, Sendable {
         }
     }
 
-    /// The guest, with the name that it had if none was reported for a short time.
+    /// The guest, with its last known name filled in while reports briefly lack one.
     private var named: Guest {
         guard guest.name == nil, let name = past.name else { return guest }
         var named = guest
@@ -128,7 +132,7 @@ package struct GuestEntry: Hashable, Sendable {
             hasMoved: { past.moved[$0] != nil }, isHostNameTaken: isHostNameTaken)
     }
 
-    /// Which of its addresses count, before other guests are considered.
+    /// Decides which of the guest's addresses may be published, ignoring conflicts with others.
     func verdicts(under policy: NamingPolicy, _ rules: DerivationRules) -> [AddressVerdict] {
         AddressSelection(
             of: named, under: policy, by: rules, nowSeconds: derivedAtSeconds,
@@ -137,7 +141,8 @@ package struct GuestEntry: Hashable, Sendable {
         ).verdicts()
     }
 
-    /// Brings the stamps up to date and returns the claims with them.
+    /// Derives the guest's claims, each stamped with when the guest got its name and address. Also
+    /// updates the stored stamps and the time of the next review.
     mutating func derive(
         under policy: NamingPolicy, _ rules: DerivationRules, nowSeconds: UInt64,
         order: UInt64

@@ -38,8 +38,9 @@ extension ReplicatedState {
         return dropped == 0 ? .done : .dropped(reports: dropped)
     }
 
-    /// Tells whether a node may report the guests of a host: its own host, one that it covers, or
-    /// one without an agent. Outside a log every host is allowed.
+    /// Returns a predicate for the hosts whose guests a node may report: its own host, those in
+    /// `covered`, and those without an agent. If `node` is `nil`, as for a command that is applied
+    /// without a log, every host is allowed.
     func speaker(_ node: NodeID?, covering covered: [String]) -> (String) -> Bool {
         guard let node else { return { _ in true } }
         let others = members.values.filter { member in
@@ -61,7 +62,7 @@ extension ReplicatedState {
         }
         idsByNumber[id.vmid] = id
         var entry = guests[id] ?? GuestEntry(Guest(id: id, kind: report.guest.kind, node: ""))
-        // What the operator has said follows a guest through a restore, and ends with it.
+        // The operator's overrides survive a restore, but are dropped if the guest was destroyed.
         let isRestored = rules.awaitsRestoredGuests && before?.isRestored(as: report.guest) == true
         let goesOn = isRestored || before?.guest.id == id && entry.goneAtSeconds == nil
         let overrides = (goesOn ? before?.guest.overrides : nil) ?? GuestOverrides()
@@ -184,8 +185,9 @@ extension ReplicatedState {
             of: entry.guest.id)
     }
 
-    /// Gives guests whose host name somebody else has their name in Proxmox, and takes it back from
-    /// those that get their host name. Called before the zones follow the claims.
+    /// Makes guests fall back to their Proxmox name if their requested host name is in use, and
+    /// ends the fallback once they get that name. Called before the claims are committed to the
+    /// zones.
     mutating func settleFallBacks() {
         guard rules.derivesNames else { return }
         for (id, isBlocked) in zones.touchedHostNames.sorted(by: { $0.key < $1.key }) {
@@ -197,13 +199,15 @@ extension ReplicatedState {
         }
     }
 
-    /// Called when the operator changes an address record, a CNAME record or an alias.
+    /// Records that the operator changed an address record, CNAME record or alias at a name that a
+    /// guest claims. `settleCededNames` processes these names.
     mutating func noteEdit(at name: DomainName) {
         guard rules.storesCededNames, !zones.guests(claiming: name).isEmpty else { return }
         editedGuestNames.insert(name)
     }
 
-    /// Called after each command. By then, names that moved to another domain concern no guest.
+    /// Updates which guests' names the operator has reassigned to something else. This runs after
+    /// each command, when guests no longer claim names that only moved to another domain.
     mutating func settleCededNames() {
         guard !editedGuestNames.isEmpty else { return }
         setCededLabels(NameCessions.after(editing: editedGuestNames, in: self))
@@ -266,13 +270,13 @@ extension Guest {
     /// The first label of a name, in lower case.
     static func label(of name: String) -> String { name.prefix { $0 != "." }.lowercased() }
 
-    /// The addresses that have ended, as the guest had them.
+    /// The addresses whose prefix or lease has ended, before address translation.
     var endedAddresses: Set<IPAddress> {
         Set(interfaces.flatMap(\.ended).map(\.found.address.address))
     }
 
-    /// The automatic IPv6 addresses that NICs have lost while they keep others. They run out in
-    /// all guests at once, also with a prefix that the host has not followed.
+    /// Returns the autoconfigured IPv6 addresses that NICs have lost while keeping other ones. Such
+    /// addresses expire in all guests at once, even if the host has not tracked their prefix.
     fileprivate func lapsedIPv6(since former: Guest) -> [IPAddress] {
         interfaces.flatMap { nic -> [IPAddress] in
             guard nic.addresses(of: .ipv6).contains(where: { !$0.address.address.isLinkLocal }),

@@ -1,9 +1,10 @@
 package import Inventory
 
-// Adds what hosts and guests show to what was said.
+// Combines the configured networks with those observed on hosts and guests.
 
 extension NetworkResolver {
-    /// How many guests with another mask are asked for a network's bridge and gateway.
+    /// The maximum number of guest addresses that are sampled to infer a network's bridge and
+    /// gateway from guests with a different netmask.
     private static let sampleLimit = 64
 
     /// Everything that is known of one network, which may be nothing.
@@ -13,9 +14,10 @@ extension NetworkResolver {
             sightings.filter { $0.key.pool == pool } + hearings.filter { $0.key.lies(in: pool) })
     }
 
-    /// Every prefix that was stated, or that SDN, hosts, guests and claims show; sorted.
+    /// Returns every network that is configured, or known from SDN, hosts, guests or claims;
+    /// sorted.
     ///
-    /// - `withHeard`: count the addresses that were only heard on VMs' ports.
+    /// - `withHeard`: also use addresses that are known only from traffic on VMs' ports.
     package func all(withHeard: Bool = true) -> [KnownNetwork] {
         let sightings = Dictionary(grouping: sightings, by: \.key.pool)
         let declared = (file.foreman + state.settings.networks).map(\.pool)
@@ -26,7 +28,7 @@ extension NetworkResolver {
         }
         let seen = Set(sightings.keys).union(declared + claimed + state.sdn.networks.map(\.pool))
         let seenIndex = PrefixIndex(pools: seen)
-        // A wide mapping is a range that holds networks, and none itself.
+        // Skip a mapped prefix that is too large for one link and contains known networks.
         let mapped = table.mappedPools.filter {
             $0.subnet.isOneNetwork || !seenIndex.hasPool(inside: $0)
         }
@@ -38,7 +40,8 @@ extension NetworkResolver {
             $0.subnet.prefixLength < 32 && seenIndex.overlapping($0).isEmpty
                 && listed.overlapping($0).isEmpty
         }
-        // Only by naming a bridge does an amendment say where an address may be heard.
+        // A network that was only amended (`network set`) is relevant to checking heard addresses
+        // only if it names a bridge.
         let amended = table.all.filter { withHeard || !$0.bridges.isEmpty }.map(\.pool)
         return seen.union(mapped + onlyHeard + amended).sorted().map { pool in
             let inside = heardIndex.overlapping(pool).filter { $0.key.lies(in: pool) }
@@ -46,8 +49,9 @@ extension NetworkResolver {
         }
     }
 
-    /// The networks that people are shown: all, but for those that are only another mask of the
-    /// guests of a stated one. Several prefixes inside a stated one are its subnets.
+    /// The networks that are shown to users. This omits a prefix that appears only because guests
+    /// in a configured network use a different netmask. If a configured network contains several
+    /// prefixes, they are treated as its subnets and are shown.
     package var listed: [KnownNetwork] {
         let all = all()
         let hosted = Set(state.links.values.flatMap(\.networkSightings).map(\.pool))
@@ -70,13 +74,13 @@ extension NetworkResolver {
         }
     }
 
-    /// The bridge and tag for a new guest, as the configurations of its neighbours have them.
+    /// Returns the bridge and VLAN tag for a new guest, modelled on others in the same network.
     package func guestPlace(in known: KnownNetwork) -> (bridge: String?, tag: VLANID?) {
         let vlan = known.neighbour.map(\.tag) ?? known.network.vlan
         guard let name = known.neighbour?.port?.bridge ?? known.network.bridges.first else {
             return (nil, vlan)
         }
-        // A host's address on eno0.20 names a NIC, whose bridge takes the guests.
+        // A host address on eno0.20 yields the NIC eno0, but guests attach to that NIC's bridge.
         let found = state.links.sorted { $0.key < $1.key }.compactMap { $0.value[name] }
         if let nic = found.first, nic.kind == .nic || nic.kind == .bond {
             return (nic.master, vlan)
@@ -84,7 +88,8 @@ extension NetworkResolver {
         return (name, tag(for: vlan, on: name))
     }
 
-    /// The tag that puts a guest on a bridge into a VLAN: none if the bridge adds it itself.
+    /// Returns the tag that a guest on `bridge` needs to be in `vlan`; `nil` if the bridge or vnet
+    /// adds the tag itself.
     package func tag(for vlan: VLANID?, on bridge: String) -> VLANID? {
         guard let vlan, state.sdn.layout.vnets[bridge]?.vlan != vlan else { return nil }
         let liesOnVLAN = state.links.values.contains { host in
@@ -96,12 +101,12 @@ extension NetworkResolver {
         return liesOnVLAN || !there.isEmpty && there.allSatisfy { $0.tag == nil } ? nil : vlan
     }
 
-    /// The networks that guests' interfaces and hosts' links show.
+    /// The networks that are observed on guests' NICs and hosts' links.
     var shownPools: Set<ClaimPool> { Set(sightings.map(\.key.pool)) }
 
-    /// The network of hosts or guests whose own or broadcast address this is; `nil` if there is
-    /// none. A mapping's prefix may have any length, so it does not count. Where a network is
-    /// declared, the address table decides.
+    /// Returns the observed network that has `address` as its network or broadcast address, or
+    /// `nil`. Domain mappings are ignored, since their prefixes can have any length. Inside a
+    /// declared network the result is `nil`, because the address table decides there.
     package func shownNetwork(withEdge address: ScopedAddress) -> CIDR? {
         let declared = state.settings.networks + state.sdn.networks
         guard !declared.contains(where: { $0.contains(address) }) else {
@@ -117,16 +122,19 @@ extension NetworkResolver {
 
     private typealias Sightings = [(key: NetworkSighting, value: Int)]
 
-    /// What guests' interfaces and hosts' links show, and how many of them.
+    /// The networks observed on guests' NICs and hosts' links, with a count for each. Addresses
+    /// that are known only from traffic are left out.
     private var sightings: Sightings {
         Array(state.guestAddresses.sightings).filter { !$0.key.isHeard }
             + state.links.values.flatMap(\.networkSightings).map { (key: $0, value: 1) }
     }
 
-    /// The same for addresses that were only heard.
+    /// The networks inferred from addresses that are known only from traffic, with a count for
+    /// each.
     private var hearings: Sightings { Array(state.guestAddresses.sightings).filter(\.key.isHeard) }
 
-    /// One sighting for each port and tag: by source, and then the most usual one first.
+    /// Merges sightings with the same source, port and tag. They are sorted by source, and then
+    /// with the most frequent first.
     private static func ranked(_ sightings: Sightings, of pool: ClaimPool) -> [NetworkSighting] {
         var counts: [NetworkSighting: Int] = [:]
         for (one, count) in sightings where one.port != nil {
@@ -168,7 +176,8 @@ extension NetworkResolver {
         return known
     }
 
-    /// Fills in the bridges, VLAN and gateway that most neighbours have.
+    /// Fills in missing bridges, VLAN and gateway from what most hosts and guests in the network
+    /// use.
     private static func learn(from sightings: Sightings, _ known: inout KnownNetwork) {
         let seen = ranked(sightings, of: known.network.pool)
         let neighbours = seen.filter(known.network.admits)
@@ -195,8 +204,8 @@ extension NetworkResolver {
         state.guestAddresses.living.numbers(in: pool.space).runs(in: pool.subnet.numbers)
     }
 
-    /// What hosts and guests show that have an address in the network, whatever their mask. Those
-    /// in a declared network inside it belong to that one.
+    /// Returns sightings from the hosts and guests with an address in the network, whatever their
+    /// netmask. Addresses in a nested declared network are skipped, since they belong to that one.
     private func otherMasks(in pool: ClaimPool) -> Sightings {
         let inner = state.innerNumbers(of: pool)
         let isOwn = { (number: UInt128) in !inner.contains { $0.contains(number) } }

@@ -1,20 +1,21 @@
 package import Inventory
 
-/// What only this host's settings say of networks, since it is not replicated.
+/// The network settings that exist only in this host's settings file and are not replicated.
 package struct NetworkFile: Sendable {
     /// The file with the sections and mappings, for messages.
     package var path = "the settings file"
     /// The networks of `smart_proxy.networks`.
     package var foreman: [Network] = []
-    /// `probe` of the sections that have that key.
+    /// The `probe` setting of each network section that has one.
     package var probes: [ClaimPool: Bool] = [:]
 
     package init() {}
 }
 
-/// Makes one `KnownNetwork` of all that says something about a network.
+/// Merges all sources of information about a network into one `KnownNetwork`.
 ///
-/// `stated` gives what people have said, and costs little. The others add what is seen.
+/// The `stated` methods use only what is configured, and are cheap. The subscript, `all` and
+/// `listed` add what is observed on hosts and guests.
 package struct NetworkResolver {
     let state: ReplicatedState
     package let file: NetworkFile
@@ -27,7 +28,8 @@ package struct NetworkResolver {
 
     var table: StatedNetworks { state.statedNetworks }
 
-    /// What was said of one network, which may be nothing.
+    /// Returns a network as the settings, commands and SDN configure it. An unknown network is
+    /// returned with just its prefix.
     package func stated(_ pool: ClaimPool) -> KnownNetwork {
         var known = KnownNetwork(network: Network(pool.subnet, in: pool.routingDomain))
         known.command = table.command(for: pool)
@@ -60,19 +62,19 @@ package struct NetworkResolver {
         Set((table.all + file.foreman).map(\.pool) + table.mappedPools).sorted().map(stated)
     }
 
-    /// Those of them that have addresses in common with a network; sorted.
+    /// Returns the networks from the settings or commands that overlap `pool`, sorted.
     package func stated(overlapping pool: ClaimPool) -> [KnownNetwork] {
         let said = table.index.overlapping(pool) + file.foreman.filter { $0.pool.overlaps(pool) }
         return Set(said.map(\.pool) + table.mappedIndex.overlapping(pool)).sorted().map(stated)
     }
 
-    /// Those of them that have an address; sorted.
+    /// Returns the networks from the settings or commands that contain an address, sorted.
     package func stated(around address: ScopedAddress) -> [KnownNetwork] {
         CIDR(address.address, prefixLength: address.address.bitWidth)
             .map { stated(overlapping: ClaimPool($0, in: address.routingDomain)) } ?? []
     }
 
-    /// The routing domains in which one of them has an address.
+    /// Returns the routing domains in which a declared or mapped network contains the address.
     package func routingDomains(of address: IPAddress) -> Set<RoutingDomain> {
         let pools = state.settings.networks.map(\.pool) + table.mappedPools
         return Set(pools.filter { $0.subnet.contains(address) }.map(\.routingDomain))
@@ -92,7 +94,8 @@ package struct NetworkResolver {
         return known.mapping?.networks.contains(prefix) == true ? .mapping : .seen
     }
 
-    /// Subnets on other vnets than the network's own are not its.
+    /// Fills in values from the Proxmox SDN subnet with the same prefix. If the network lists
+    /// bridges, values from subnets on other vnets are ignored.
     private func addSubnet(to known: inout KnownNetwork) {
         let pool = known.network.pool
         let bridges = known.network.bridges
@@ -101,7 +104,7 @@ package struct NetworkResolver {
         let own = subnets.first { bridges.isEmpty || $0.bridges.contains(where: bridges.contains) }
         guard let own else { return }
         known.fill(from: own, .sdn)
-        // Proxmox goes on serving its ranges, whatever else was said.
+        // Proxmox serves the subnet's DHCP ranges even if other ranges are configured in pipam.
         let present = known.network.dhcpRanges
         known.network.dhcpRanges += own.dhcpRanges.filter { !present.contains($0) }
     }
@@ -118,7 +121,7 @@ package struct NetworkResolver {
         let isCovered = table.mappedIndex.overlapping(pool).contains {
             $0.subnet.contains(pool.subnet)
         }
-        // A network that has left this prefix has taken the domain along.
+        // If the mapped network has changed to another prefix, its domain has moved with it.
         if !isCovered, command?.replacedPrefix == nil,
             known.mapping?.networks.contains(pool.subnet) == true
         {

@@ -1,8 +1,8 @@
 import Inventory
 
-/// A network as one NIC of a guest, or one link of a host, shows it.
+/// An observation of a network on one guest NIC or host link: its prefix, bridge, VLAN and gateway.
 struct NetworkSighting: Hashable, Sendable {
-    /// Who shows the network, the best model for a new guest first.
+    /// Where the network was observed. Earlier cases are better templates for a new guest's NIC.
     enum Source: Hashable, Comparable, Sendable {
         /// A guest whose frames may leave its host.
         case guest
@@ -16,10 +16,11 @@ struct NetworkSighting: Hashable, Sendable {
     let pool: ClaimPool
     var source: Source
     var port: KnownNetwork.Port?
-    /// The tag that puts a guest on that port.
+    /// The VLAN tag that a guest's NIC needs to be on `port`.
     var tag: VLANID?
     var gateway: IPAddress?
-    /// The address was only heard, so `pool` may be a part of the network.
+    /// Whether the address is known only from traffic. If so, `pool` may be just part of the
+    /// network.
     var isHeard = false
 
     func lies(in outer: ClaimPool) -> Bool {
@@ -28,14 +29,15 @@ struct NetworkSighting: Hashable, Sendable {
 }
 
 extension GuestInterface {
-    /// The networks that the NIC's addresses show.
+    /// The networks inferred from the NIC's addresses.
     var networkSightings: Set<NetworkSighting> {
         Set(
             addresses.compactMap { found in found.shownNetwork.map { sighting(of: found, in: $0) } }
         )
     }
 
-    /// What the NIC shows of a network around one of its addresses; `nil` if it lacks the address.
+    /// Returns a sighting of `prefix` based on one of the NIC's addresses; `nil` if the NIC does
+    /// not have that address.
     func sighting(of address: ScopedAddress, in prefix: CIDR) -> NetworkSighting? {
         addresses.first { ScopedAddress($0.address.address, in: routingDomain) == address }
             .map { sighting(of: $0, in: prefix) }
@@ -56,7 +58,7 @@ extension GuestInterface {
 }
 
 extension HostLinks {
-    /// The networks that the host's own addresses show.
+    /// The networks inferred from the host's own addresses.
     var networkSightings: [NetworkSighting] {
         links.flatMap { link in
             link.addresses.filter(\.showsNetwork).map { own in
@@ -68,7 +70,7 @@ extension HostLinks {
         }
     }
 
-    /// Where guests are in the same network as the link; `nil` if that cannot be said.
+    /// Returns the bridge and VLAN on which guests share the link's network; `nil` if unknown.
     private func port(of link: HostLink) -> KnownNetwork.Port? {
         switch link.kind {
         case .bridge: .init(bridge: link.name, vlan: nil)
@@ -82,8 +84,9 @@ extension HostLinks {
 }
 
 extension GuestAddress {
-    /// The network that it is in, if it tells. DHCPv6 gives single addresses, out of a /64. The
-    /// prefix of an address that was heard may be that of a wide mapping.
+    /// The network inferred from the address; `nil` if none can be. A /128 in use is assumed to be
+    /// a DHCPv6 lease from a /64. A heard address gets at least its family's usual prefix length,
+    /// because its own may have come from a large mapped range.
     fileprivate var shownNetwork: CIDR? {
         guard origin != .heard || address.prefixLength == 128 else {
             let usual = address.address.family.usualPrefixLength
@@ -96,7 +99,8 @@ extension GuestAddress {
 }
 
 extension InterfaceAddress {
-    /// Its prefix is that of a network with other members.
+    /// Whether the address implies a subnet: it is usable, and its prefix length is at least 8 and
+    /// shorter than that of a single address.
     var showsNetwork: Bool {
         (8..<address.bitWidth).contains(prefixLength) && AddressClass.rejection(of: address) == nil
     }

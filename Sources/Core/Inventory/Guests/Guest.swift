@@ -44,8 +44,8 @@ package struct Guest: Hashable, Sendable {
     package var comment = ""
     /// The guest's NICs, sorted by `key`, no key twice.
     package var interfaces: [GuestInterface] = []
-    /// Whether the addresses in use were read, and the configuration has not replaced them since.
-    /// While true, an address that is only configured does not count.
+    /// Whether the addresses in use have been read, and no configuration change has replaced them
+    /// since. While this is true, an address that is only configured is not published.
     package var hasBeenObserved = false
     /// The guest was read at least once while Proxmox was neither creating nor destroying it.
     package var isSettled = false
@@ -61,7 +61,8 @@ package struct Guest: Hashable, Sendable {
     /// Since when the guest is known to be stopped, in seconds since 1970; `nil` unless it has an
     /// address that may be leased, and before level 5.
     package var stoppedAtSeconds: UInt64?
-    /// What the operator has set. Empty in reports, and before level 4.
+    /// The names and addresses that the operator has set for the guest. Empty in reports, and
+    /// before level 4.
     package internal(set) var overrides = GuestOverrides()
 
     /// A guest of which nothing else is known yet.
@@ -104,8 +105,8 @@ package struct Guest: Hashable, Sendable {
     }
 }
 
-/// One network interface of a guest, with the addresses found on it: as Proxmox configures it
-/// (netN), or one of the guest's other NICs.
+/// A guest's NIC and the addresses found on it. It is either configured in Proxmox (netN) or known
+/// only from inside the guest, such as a passed-through NIC.
 package struct GuestInterface: Hashable, Sendable {
     /// Identifies the NIC within its guest: `net0`...`net31`, or `other:enp1s0`.
     package var key: String
@@ -115,8 +116,8 @@ package struct GuestInterface: Hashable, Sendable {
     package var guestName: String?
     /// The bridge or SDN vnet it is attached to; `nil` for user-mode NAT.
     package var bridge: String?
-    /// The NIC's VLAN; `nil` when untagged. What the host does counts, not what the configuration
-    /// says.
+    /// The VLAN that the host actually puts the NIC's frames in, which may differ from the
+    /// configured tag; `nil` when untagged.
     package var vlan: VLANID?
     /// The bridge or vnet puts the NIC in `vlan`, and its configuration has no tag. `false` before
     /// level 5.
@@ -131,7 +132,7 @@ package struct GuestInterface: Hashable, Sendable {
     package var addresses: [GuestAddress] = []
     /// The gateways in its configuration, sorted. Empty before level 3.
     package var gateways: [IPAddress] = []
-    /// The addresses found in traffic on the NIC's bridge port, sorted, whether they count or not.
+    /// The addresses found in traffic on the NIC's bridge port, sorted, including rejected ones.
     /// Empty before level 3, and while the guest reports its addresses itself.
     package var heard: [HeardAddress] = []
     /// The last ARP probe sent on the NIC's bridge port, with its result. `nil` before level 4.
@@ -150,8 +151,8 @@ package struct GuestInterface: Hashable, Sendable {
     package var lacksDHCPAnswer = false
     /// Its configuration has `ip=dhcp`. `false` before level 6.
     package var usesDHCP = false
-    /// The addresses that it had before it moved to another link or IPv4 network, and that are not
-    /// known to work there; the latest last. Empty before level 6.
+    /// The addresses that the NIC had before it moved to another link or IPv4 network, and that are
+    /// not known to work on the new one. The most recent is last. Empty before level 6.
     package var addressesBeforeMove: [IPAddress] = []
 
     /// An interface of which nothing but its key is known.
@@ -159,7 +160,8 @@ package struct GuestInterface: Hashable, Sendable {
         self.key = key
     }
 
-    /// Puts the NIC, as it was configured, in the VLAN that its frames are in.
+    /// Replaces the configured VLAN with the one that the NIC's frames are actually in, and records
+    /// whether that VLAN comes from the bridge or vnet.
     package mutating func place(in found: VLANID?) {
         inheritsVLAN = vlan == nil && found != nil
         vlan = found
@@ -254,7 +256,7 @@ package struct GuestAddress: Hashable, Sendable {
         /// Set by the operator. Never in a report.
         case assigned
 
-        /// The guest agent or the host saw the address in use, or the operator says so.
+        /// Whether the guest agent or the host saw the address in use, or the operator set it.
         package var isObserved: Bool { self >= .agent }
 
         /// The address is in the guest's configuration in Proxmox.
@@ -275,8 +277,8 @@ package struct GuestAddress: Hashable, Sendable {
     /// The address is in the configuration, and the guest was heard to use another one in its
     /// place. `false` before level 4.
     package var isGivenUp = false
-    /// A Linux guest agent listed the address last of several in its IPv6 prefix, as it does with
-    /// the one that is not temporary. `false` before level 5.
+    /// A Linux guest agent listed this address last of several in its IPv6 prefix. Linux lists the
+    /// stable address after the temporary ones. `false` before level 5.
     package var isListedLast = false
     /// The guest reported the address after its prefix had run out, so that it does not depend on
     /// router advertisements. `false` before level 6.

@@ -1,4 +1,5 @@
-/// What was read of one guest. Distinguishes unknown addresses from having no addresses.
+/// The result of reading one guest. It distinguishes a guest whose addresses are unknown from a
+/// guest that has none.
 package struct GuestReport: Hashable, Sendable {
     /// Whether the addresses in use could be read.
     package enum AddressKnowledge: Hashable, Sendable {
@@ -10,10 +11,11 @@ package struct GuestReport: Hashable, Sendable {
 
     /// The guest, with the addresses that the configuration gives and those that were seen.
     package var guest: Guest
-    /// Whether the addresses seen are all there are.
+    /// Whether `guest` lists every address in use, or the addresses could not be read.
     package var addresses: AddressKnowledge
-    /// The host has already merged in earlier evidence: the guest has these addresses and no
-    /// others, and `Guest.hasBeenObserved` as it is here. `false` before level 4.
+    /// Whether the reporting host has already merged in earlier evidence. If so, the addresses and
+    /// `Guest.hasBeenObserved` are stored as reported, and no earlier address is carried over.
+    /// `false` before level 4.
     package var isChosen = false
 
     package init(guest: Guest, addresses: AddressKnowledge) {
@@ -23,7 +25,7 @@ package struct GuestReport: Hashable, Sendable {
 }
 
 extension Guest {
-    /// This guest, updated by a report. What the report leaves open stays as it was.
+    /// Returns this guest with a report applied. Values that are unknown in the report are kept.
     package func updated(by report: GuestReport, under rules: DerivationRules = .latest) -> Guest {
         if isSettled, report.guest.isInTransition { return held(by: report) }
         var updated = report.guest

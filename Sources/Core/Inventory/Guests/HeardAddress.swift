@@ -1,5 +1,5 @@
-/// An address in the frames that a virtual machine sent through its port on the host. The guest can
-/// forge all of it.
+/// An address that the host "heard": it found the address in frames that a VM sent through its
+/// bridge port. The guest can forge those frames, so the address is not trusted.
 package struct HeardAddress: Hashable, Sendable {
     /// The kind of frame in which an address was found, the weakest evidence first.
     package enum Evidence: UInt8, Hashable, Sendable, Comparable, CaseIterable {
@@ -7,14 +7,14 @@ package struct HeardAddress: Hashable, Sendable {
         case reply = 1
         /// A gratuitous ARP, as keepalived sends for a shared address.
         case announcement
-        /// The source of packets that the VM made itself, in two samples.
+        /// Packets that the VM originated had this source address in two traffic samples.
         case traffic
         /// The sender of an ARP request for another address, or of IPv6's neighbour discovery.
         case request
         /// The VM asked a DHCP server for the address and used it, or renewed its lease.
         case lease
-        /// A DHCP server's reply that grants the lease was heard too. Unlike all others, that frame
-        /// is not the guest's own. `lease` before level 4.
+        /// The host also saw the DHCP server's reply that grants the lease. This is the only
+        /// evidence that the guest does not send itself. It is reported as `lease` before level 4.
         case grant
 
         package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
@@ -29,12 +29,13 @@ package struct HeardAddress: Hashable, Sendable {
     package var sinceSeconds: UInt64
     /// The VLAN tag that the guest itself put on the frames. `nil` before level 4.
     package var tag: VLANID?
-    /// The sender, if that is not the interface's own MAC address. `nil` before level 4.
+    /// The frames' source MAC address, if it differs from the NIC's. `nil` before level 4.
     package var otherMAC: MACAddress?
 
     /// The maximum number of heard addresses kept for one NIC.
     package static let limit = 8
-    /// How many of them may be of IPv6, where each new prefix brings more.
+    /// The maximum number of IPv6 addresses among a NIC's heard addresses. IPv6 has its own limit
+    /// because every new prefix adds addresses.
     package static let ipv6Limit = 4
 
     package init(
@@ -56,6 +57,7 @@ package struct HeardAddress: Hashable, Sendable {
     /// The address is from a DHCPv6 lease.
     package var isIPv6Lease: Bool { address.isIPv6 && evidence >= .lease }
 
-    /// The interface itself sent from the address, and did more than announce it.
+    /// Whether the address was used with the NIC's own MAC address, and the evidence is stronger
+    /// than an ARP reply or a gratuitous ARP.
     package var isFirm: Bool { otherMAC == nil && evidence > .announcement }
 }

@@ -10,9 +10,9 @@ package struct Naming {
     private var claimed: Set<Publication.Claim> = []
     private var found: Set<Publication.Finding> = []
     private var inherited: InheritedDomains
-    /// The families, as 32 and 128, in which the guest has a mapped address. Empty before level 3.
+    /// The address families in which the guest has a mapped address. Empty before level 3.
     private var mappedFamilies: Set<AddressFamily> = []
-    /// The addresses that the operator gave each interface.
+    /// The addresses in the guest's Proxmox configuration, keyed by NIC.
     private let configured: [String: Set<IPAddress>]
 
     private init(_ guest: Guest, _ policy: NamingPolicy, _ rules: DerivationRules) {
@@ -67,6 +67,8 @@ package struct Naming {
         if found.insert(finding).inserted { publication.findings.append(finding) }
     }
 
+    /// Adds a claim to the publication, unless it is already there.
+    ///
     /// - `isAssigned`: the operator has set the name.
     mutating func claim(_ claim: Publication.Claim, isAssigned: Bool = false) {
         if isAssigned { publication.assignedNames.insert(claim.name) }
@@ -120,7 +122,7 @@ package struct Naming {
         claimAliases(of: target)
     }
 
-    /// Claims the name in Proxmox too, and returns it; `nil` if the guest cannot have it.
+    /// Claims the guest's Proxmox name as a fallback, and returns it; `nil` if no claim was added.
     private mutating func fallBack(for verdicts: [AddressVerdict]) -> DomainName? {
         guard var name = proxmoxName() else { return nil }
         name.origin = .derived
@@ -149,7 +151,8 @@ package struct Naming {
 // MARK: - Claims
 
 extension Naming {
-    /// Returns whether the guest may have the name for this address.
+    /// Claims the guest's name for one address. If the guest may not have the name, this records
+    /// the reason and returns `false`.
     @discardableResult
     private mutating func claimHost(_ verdict: AddressVerdict, _ chosen: ChosenName) -> Bool {
         switch hostName(for: verdict, chosen) {
@@ -196,7 +199,8 @@ extension Naming {
         switch self.domain(for: verdict) {
         case .success(let found): domain = found
         case .failure(let reason):
-            // A name that is already full needs no mapping, unless a mapped address goes first.
+            // A fully qualified name needs no mapping, but a mapped address of the same family
+            // takes precedence.
             guard case .full = chosen.given, case .noMapping = reason,
                 !mappedFamilies.contains(verdict.address.address.family),
                 policy.mayInherit(verdict.address.address), !inherited.excludes(verdict)
@@ -281,7 +285,8 @@ extension Naming {
         switch fullName(of: requested, for: verdict) {
         case .success(let name):
             let isDeclared = policy.isDeclaredService(name)
-            // A declared service is the operator's name, so it needs no trust.
+            // The operator chose the name of a declared service, so the guest needs no permission
+            // to choose names in that domain.
             let reason = objection(
                 to: name, isRequested: !isDeclared, domain: isDeclared ? name.parent : nil,
                 address: verdict.address.address, isService: true)
@@ -297,7 +302,8 @@ extension Naming {
         }
     }
 
-    /// Claims the names that the operator gave to all guests of the networks around an address.
+    /// Claims the shared names that the operator gave to all guests in the networks that contain
+    /// the address.
     private mutating func claimServiceRecords(_ verdict: AddressVerdict) {
         let address = verdict.address
         guard let mapping = policy.mapping(for: address), !mapping.serviceRecords.isEmpty,

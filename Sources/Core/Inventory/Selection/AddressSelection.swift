@@ -1,10 +1,10 @@
-/// Decides which addresses of one guest may be published. `ZoneSet` decides later what depends on
-/// other guests.
+/// Decides which addresses of one guest may be published. Conflicts with other guests are resolved
+/// later, by `ZoneSet`.
 package struct AddressSelection {
     /// Before level 3, an IPv6 address that may be a temporary one (RFC 8981: preferred for a day)
     /// counts once the guest has had it for this long.
     package static let maturitySeconds: UInt64 = 25 * 3600
-    /// No temporary IPv6 address stays this long (RFC 4941: valid for a week).
+    /// The age at which an IPv6 address cannot be a temporary one (RFC 4941: valid for a week).
     package static let lastingSeconds: UInt64 = 7 * 86_400 + 3_600
 
     private let guest: Guest
@@ -14,9 +14,11 @@ package struct AddressSelection {
     private let firstSeen: (ScopedAddress) -> UInt64
     private let hasMoved: (ScopedAddress) -> Bool
 
-    /// - `nowSeconds`: the time of the command that asks, in seconds since 1970.
-    /// - `firstSeen`: since when the guest has had an address, likewise.
-    /// - `hasMoved`: an address came from another guest that runs on without it.
+    /// Creates the selection for one guest.
+    ///
+    /// - `nowSeconds`: the time of the command being applied, in seconds since 1970.
+    /// - `firstSeen`: returns when the guest got an address, in seconds since 1970.
+    /// - `hasMoved`: returns whether an address came from another guest that is still running.
     package init(
         of guest: Guest, under policy: NamingPolicy, by rules: DerivationRules,
         nowSeconds: UInt64,
@@ -42,7 +44,8 @@ package struct AddressSelection {
             ? plugged : all
     }
 
-    /// - `unplugged`: the keys of the NICs that keep only what the operator has set.
+    /// Returns the verdicts for all NICs. On the NICs whose keys are in `unplugged`, only addresses
+    /// that the operator has set are accepted.
     private func verdicts(unplugged: Set<String>) -> [AddressVerdict] {
         let own = guest.interfaces.filter { !$0.isOtherNIC }.flatMap(verdicts(on:)).map { verdict in
             verdict.isAccepted && verdict.found.origin != .assigned
@@ -55,8 +58,9 @@ package struct AddressSelection {
         return own + others.flatMap { verdicts(onOtherNIC: $0, besides: served) }
     }
 
-    /// An address of a NIC that Proxmox does not know counts in a mapped network in which no netN
-    /// has one. The NIC's global IPv6 addresses follow such an address.
+    /// Returns the verdicts for a NIC that is not configured in Proxmox. Its address is accepted in
+    /// a mapped network in which no configured NIC (netN) has one. If there is such an address, the
+    /// NIC's unmapped global IPv6 addresses are accepted too.
     private func verdicts(
         onOtherNIC nic: GuestInterface, besides served: Set<CIDR>
     ) -> [AddressVerdict] {
@@ -100,8 +104,8 @@ package struct AddressSelection {
         return rules.detectsFloatingAddresses ? floatingShared(verdicts, on: interface) : verdicts
     }
 
-    /// An address that has moved between guests floats, unless it is configured, or the interface
-    /// has no other one in its network.
+    /// Marks addresses that have moved between guests as floating. An address is exempt if it is
+    /// configured, or if the NIC has no address of its own in the same network.
     private func floatingShared(
         _ verdicts: [AddressVerdict], on interface: GuestInterface
     ) -> [AddressVerdict] {
@@ -125,7 +129,9 @@ package struct AddressSelection {
             policy.selection.published(for: candidate.address.address), in: interface.routingDomain)
     }
 
-    /// - `families`: those in which the interface has a shorter prefix.
+    /// Decides whether one address is accepted, floating or withheld.
+    ///
+    /// - `families`: the families in which the NIC has a prefix shorter than /32 or /128.
     private func outcome(
         of candidate: GuestAddress, on interface: GuestInterface,
         besidePrefixes families: Set<AddressFamily>,
@@ -149,7 +155,8 @@ package struct AddressSelection {
         return .accepted
     }
 
-    /// Why an address does not count, whatever else the interface has; `nil` if it may.
+    /// Returns why an address must be withheld, before the checks for floating and temporary
+    /// addresses; `nil` if there is no reason.
     private func rejection(
         of candidate: GuestAddress, on interface: GuestInterface
     ) -> Withholding? {
@@ -173,7 +180,7 @@ package struct AddressSelection {
             return .noMapping
         }
         if candidate.isGivenUp { return .givenUp }
-        // Its host has chosen it against what was seen earlier.
+        // The reporting host has already weighed this address against earlier observations.
         if candidate.origin == .heard, rules.weighsEvidence { return nil }
         guard !candidate.origin.isObserved,
             guest.hasBeenObserved
@@ -182,8 +189,8 @@ package struct AddressSelection {
         return candidate.origin.isConfigured ? .notInUse : .notReported
     }
 
-    /// The address of the same family that the operator has set on the interface, or on another one
-    /// for the same domain.
+    /// Returns the address that overrides `candidate`: one of the same family that the operator has
+    /// set on this NIC, or on another NIC for the same domain.
     private func assigned(
         inPlaceOf candidate: GuestAddress, on interface: GuestInterface
     ) -> IPAddress? {
@@ -201,11 +208,12 @@ package struct AddressSelection {
         return nil
     }
 
-    /// Why a /32 or /128 beside a shorter prefix counts as floating; `nil` if it does not. Programs
-    /// such as keepalived add and move them. Alone, they come from routed hosting or DHCPv6.
+    /// Returns why a /32 or /128 is treated as floating on a NIC that also has a shorter prefix;
+    /// `nil` if it is not. Programs such as keepalived add and move such addresses. On a NIC
+    /// without a shorter prefix, they come from routed hosting or DHCPv6.
     ///
-    /// DHCPv6 also hands out a /128 beside addresses that the guest made from the router's prefix:
-    /// from level 2 on, a /128 is the guest's own until it is seen to move.
+    /// DHCPv6 can also assign a /128 next to SLAAC addresses. From level 2 on, a /128 is therefore
+    /// the guest's own until it is seen to move between guests.
     private func floats(
         _ candidate: GuestAddress, on interface: GuestInterface
     ) -> Withholding? {
@@ -240,9 +248,10 @@ package struct AddressSelection {
         return judge(open, on: interface, kept: &kept)
     }
 
-    /// Of the addresses that a guest generated within one prefix, the oldest is published once it
-    /// is mature, unless the prefix has another address that counts. Of those that came together,
-    /// Linux lists the lasting one last.
+    /// Selects at most one generated IPv6 address per prefix, and returns why the others are
+    /// withheld. The oldest is selected once it is known not to be temporary, unless `kept` already
+    /// has an address for the prefix. Ties go to the one listed last, which on Linux is the stable
+    /// one.
     private func judge(
         _ open: [GuestAddress], on interface: GuestInterface, kept: inout [CIDR: IPAddress]
     ) -> [IPAddress: Withholding] {
@@ -269,9 +278,9 @@ package struct AddressSelection {
         return verdicts
     }
 
-    /// When a generated address is known to be a lasting one, in seconds since 1970. One that is
-    /// older than all others of its prefix was alone there, or has outlived those that came with
-    /// it.
+    /// Returns when a generated address is known not to be temporary, in seconds since 1970. From
+    /// level 3 on, one that is older than all others in its prefix qualifies at once: it was either
+    /// alone there, or has outlived those that appeared with it.
     private func maturity(ofAddressSince since: UInt64, secondOldestSince second: UInt64?) -> UInt64
     {
         guard rules.detectsLastingAddresses else { return since + Self.maturitySeconds }

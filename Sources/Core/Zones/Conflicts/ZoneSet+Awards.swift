@@ -1,17 +1,18 @@
 package import Inventory
 import Records
 
-// Each commit decides who gets the names and addresses that were touched, and no others. Other code
-// looks this up. The outcome is the same as if everything were decided anew.
+// Resolves conflicts between guests that claim the same name or address. Each commit picks the
+// owners only of the names and addresses that were "touched" (marked as possibly changed), and
+// stores them for other code to look up. The result equals that of a full recomputation.
 
 // MARK: - What is touched
 
 extension ZoneSet {
-    /// How many claims the last commit visited to find what was touched and who gets it: tests
-    /// measure a commit by this.
+    /// How many claims the last commit visited to find the affected names and addresses and their
+    /// owners. Tests use this to measure a commit's cost.
     package var lastVisitCount: Int { index.visitCount }
 
-    /// Records claims that come or go.
+    /// Marks the names and addresses of added or removed claims for the next commit.
     mutating func touch(_ claims: [StampedClaim]) {
         for claim in claims {
             touched.claimedNames.insert(claim.claim.name)
@@ -19,9 +20,10 @@ extension ZoneSet {
         }
     }
 
-    /// Marks what may change with the claims that came or went: their names and addresses, the
-    /// names of guests that claim one of the addresses, and for guests that claim one of the names
-    /// their addresses (for the PTR records) and aliases (which need their target).
+    /// Marks everything that added or removed claims can affect. This covers their own names and
+    /// addresses, and the names of other guests that claim those addresses. For guests that claim
+    /// those names, it also covers their addresses (for PTR records) and aliases (which need their
+    /// target).
     mutating func touchWhatFollows() {
         index.visitCount = 0
         for name in touched.claimedNames {
@@ -35,8 +37,9 @@ extension ZoneSet {
         if rules.awardsTogether { touchAwards() }
     }
 
-    /// Who gets a name also affects who gets an address, and that affects which names have it. An
-    /// alias may pass to another guest with its target, and may be another guest's own name, too.
+    /// Marks what a change of owner affects indirectly. The owner of a name affects who gets an
+    /// address, and that affects which names resolve to it. An alias may pass to another guest
+    /// along with its target, and may also be another guest's own name.
     private mutating func touchAwards() {
         let names = touched.names
         for name in names { touchHosts(of: name) }
@@ -57,7 +60,7 @@ extension ZoneSet {
         }
     }
 
-    /// Marks the addresses and the aliases of a name, of every guest that claims it as its own.
+    /// For each guest that claims `name` as its host name, marks the name's addresses and aliases.
     mutating func touchHosts(of name: DomainName) {
         for claimant in index.claimants(of: name) where claimant.isHost {
             let claims = index.claims(of: claimant.guest)
@@ -117,8 +120,9 @@ extension ZoneSet {
         }?.claim.name
     }
 
-    /// Who has an address among the living guests with a name for it: `nil` if there is no such
-    /// guest, and a value of `nil` if none of them may have it.
+    /// Returns the owner of an address among the guests that have a name for it. The result is
+    /// `.none` if all such guests are destroyed or there are none, and `.some(nil)` if none may
+    /// have it.
     package func namedOwner(of address: ScopedAddress) -> GuestID?? {
         let rivals = namedClaimants(of: address)
         return rivals.contains { $0.presence != .gone } ? .some(owner(of: address)) : .none
@@ -154,8 +158,8 @@ extension ZoneSet {
 }
 
 extension ZoneSet {
-    /// The guests whose name from inside or from the notes was touched since the last commit, each
-    /// with whether somebody else has that name.
+    /// For each guest whose host name (from its operating system or its notes) was touched since
+    /// the last commit, whether that name is in use by something else.
     package var touchedHostNames: [GuestID: Bool] {
         var areTaken: [GuestID: Bool] = [:]
         for name in touched.claimedNames.union(touched.names) {
@@ -170,7 +174,7 @@ extension ZoneSet {
         return areTaken
     }
 
-    /// Whether a guest has asked for a name from inside or in its notes.
+    /// Whether a guest requests this name through its operating system's host name or its notes.
     package func isRequested(_ name: DomainName?, by guest: GuestID) -> Bool {
         guard let name else { return false }
         return index.claimants(of: name).contains { $0.guest == guest && $0.origin.hasFallBack }

@@ -4,8 +4,8 @@ import Records
 // MARK: - Record sets of a name and of an address
 
 extension ZoneSet {
-    /// The most records of one name and type. An answer holds 64 KiB, and one of more than about 70
-    /// addresses goes over TCP already.
+    /// The maximum number of records of one name and type. A DNS message holds at most 64 KiB, and
+    /// an answer with more than about 70 addresses already needs TCP.
     package static let recordLimit = 1_000
 
     /// Sets the claims of a guest from a snapshot, before `restore`.
@@ -42,14 +42,15 @@ extension ZoneSet {
         }
     }
 
-    /// The guests that answer for a service: destroyed ones only if there are no others.
+    /// Returns the guests that are published under a service name. Destroyed guests are included
+    /// only if there are no others.
     private func members(of service: NameClaimant) -> [GuestID] {
         index.claimants(of: service.name)
             .filter { $0.isService && ($0.presence != .gone || service.presence == .gone) }
             .map(\.guest)
     }
 
-    /// The name has as many records as it can have, and this address is not among them.
+    /// Whether the claim's address was left out because its record set has reached `recordLimit`.
     private func isCrowdedOut(_ claim: Publication.Claim) -> Bool {
         guard let address = claim.address?.address else { return false }
         let key = RecordSetKey(owner: claim.name, type: address.recordType)
@@ -87,7 +88,8 @@ extension ZoneSet {
         touched.addresses.insert(address.address)
     }
 
-    /// The other MAC address that the PTR record of a claim is kept for; `nil` if none.
+    /// Returns the MAC address for which the claim's PTR record is reserved; `nil` if it is not
+    /// reserved, or is reserved for the claiming NIC.
     package func keeper(ofPointerFor claim: Publication.Claim) -> MACAddress? {
         guard !keptPointers.isEmpty, case .host(_, let address, true, let evidence) = claim,
             let macs = keptPointers[address], !(evidence.mac.map(macs.contains) ?? false)
@@ -98,19 +100,20 @@ extension ZoneSet {
     /// The guests that claim a name, whether they got it or not.
     package func guests(claiming name: DomainName) -> Set<GuestID> { index.guests(claiming: name) }
 
-    /// Whether at least one claim of a guest holds.
+    /// Whether at least one of a guest's claims is granted.
     package func hasName(_ guest: GuestID) -> Bool {
         index.claims(of: guest).contains { refusal(of: $0.claim, of: guest) == nil }
     }
 
-    /// Why a claim of a guest does not hold against those of the others; `nil` if it does.
+    /// Returns why a guest's claim is not published: a conflict, the record limit or the brake.
+    /// Returns `nil` if it is published.
     package func objection(to claim: Publication.Claim, of guest: GuestID) -> Withholding? {
         if let reason = refusal(of: claim, of: guest) { return reason }
         if isCrowdedOut(claim) { return .nameFull(claim.name, limit: Self.recordLimit) }
         return isBraked(claim) ? .braked(claim.name) : nil
     }
 
-    /// The same without regard to the brake and to the number of records.
+    /// Returns the conflict that blocks a claim, or `nil`. Ignores the brake and the record limit.
     private func refusal(of claim: Publication.Claim, of guest: GuestID) -> Withholding? {
         if let obstacle = obstacle(at: claim.name, to: claim.recordType) { return obstacle }
         guard let holder = index.holder(of: claim.name) else { return nil }
@@ -127,14 +130,14 @@ extension ZoneSet {
         service.presence != .gone && index.claims(of: guest).first?.presence == .gone
     }
 
-    /// The same for a claim whose name its guest is known to have.
+    /// Returns the conflict that blocks a claim although its guest has the name, or `nil`.
     private func objection(
         to claim: Publication.Claim, of guest: GuestID, isService: Bool
     ) -> Withholding? {
         switch claim {
         case .service: return isService ? nil : .nameHeld(claim.name, by: guest)
         case .host(let name, let address, _, _):
-            // Under a service's name an address stands for the service.
+            // Under a service name, an address is published only if it is claimed for the service.
             if isService { return isShared(claim, by: guest) ? nil : .nameHeld(name, by: guest) }
             return index.objection(to: guest, having: address)
         case .alias(let name, let target):

@@ -3,7 +3,8 @@ import DNSWire
 // Answers from the records at a name.
 
 extension Responder {
-    /// Answers from the node that aliases led to: the records asked for, or none of their type.
+    /// Answers with the node's records of the requested type, or with NODATA if it has none.
+    /// Aliases have already been followed.
     mutating func answer(
         _ query: Query, _ node: NodeView, _ progress: Progress, _ table: TableView,
         _ transport: Transport, _ writer: inout AnswerWriter
@@ -40,7 +41,8 @@ extension Responder {
         additional.append(for: written, of: name, finder: finder, table: table, to: &writer)
     }
 
-    /// Answers with one set over UDP, where attackers gain most (RFC 8482 section 4.1); else all.
+    /// Answers an ANY query with all record sets, but over UDP with only one, to limit
+    /// amplification attacks (RFC 8482 section 4.1).
     mutating func answerAny(
         _ node: NodeView, _ progress: Progress, _ table: TableView, _ transport: Transport,
         _ writer: inout AnswerWriter
@@ -60,7 +62,8 @@ extension Responder {
         proveWildcard(node, progress, table, writer)
     }
 
-    /// Answers RRSIG, which is no set, with the signatures of all sets; over UDP with those of one.
+    /// Answers an RRSIG query. Signatures are not a record set of their own, so they are collected
+    /// from all sets of the node, or over UDP from just one.
     mutating func answerSignatures(
         _ node: NodeView, _ progress: Progress, _ table: TableView, _ transport: Transport,
         _ writer: inout AnswerWriter
@@ -86,7 +89,8 @@ extension Responder {
         proveWildcard(node, progress, table, writer)
     }
 
-    /// Addresses begin with another record in each answer, so that clients spread over them.
+    /// Returns the index of the A or AAAA record that comes first in the answer. It varies with the
+    /// query ID, to spread clients over the addresses.
     @inline(__always)
     private static func rotation(of set: SetView, id: UInt16) -> Int {
         guard set.count > 1, set.stride > 0, set.fixupCount == 0,

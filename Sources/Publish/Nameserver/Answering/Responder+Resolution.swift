@@ -6,7 +6,7 @@ extension Responder {
     mutating func verdict(
         _ query: Query, _ table: TableView, _ transport: Transport, _ writer: inout AnswerWriter
     ) -> Verdict {
-        // No key is known here, hence no signature can be right (RFC 8945 section 5.2.1).
+        // The responder has no TSIG keys, so it rejects signed queries (RFC 8945 section 5.2.1).
         guard query.signatureOffset == nil else { return .refuse(.notAuthorized) }
         switch query.type {
         case RecordTypeNumber.opt, RecordTypeNumber.tsig: return .refuse(.formatError)
@@ -22,11 +22,13 @@ extension Responder {
         return Verdict(code: .noError, isAuthoritative: true)
     }
 
-    /// The state of an answer in progress: the name asked about now, and where it is in the answer.
+    /// The state of a lookup along a chain of aliases, with the current name's offset in the
+    /// answer.
     struct Progress {
         var nameOffset = AnswerWriter.questionOffset
         var aliases = 0
-        /// The client wants signatures, and proofs of what is not there (RFC 3225).
+        /// Whether the client set the DO bit, asking for signatures and proofs of non-existence
+        /// (RFC 3225).
         var isSecure = false
         /// Hashes of the names that aliases led through, to detect a loop.
         var visited = InlineArray<8, UInt64>(repeating: 0)
@@ -89,13 +91,15 @@ extension Responder {
         }
     }
 
-    /// Before the cluster's zones have arrived, any name may be ours.
+    /// Returns REFUSED for a name outside our zones. Until the cluster's zones are loaded it
+    /// returns SERVFAIL, since any name may turn out to be ours.
     private static func refusal(in table: TableView) -> Verdict {
         table.deepestApex < table.highestApex
             ? .refuse(.serverFailure, .notReady) : .refuse(.refused, .notAuthoritative)
     }
 
-    /// Beside an alias there are only its signatures and what proves it (RFC 4035 section 2.5).
+    /// Whether the node has a CNAME that must be followed for this query type. Only RRSIG and NSEC
+    /// records can exist beside a CNAME (RFC 4035 section 2.5).
     private static func isFollowed(_ node: NodeView, _ type: UInt16) -> Bool {
         guard node.flags.contains(.alias) else { return false }
         switch type {
@@ -106,7 +110,7 @@ extension Responder {
         }
     }
 
-    /// NODATA and NXDOMAIN carry the SOA of the zone that denies (RFC 2308 section 2).
+    /// Appends the zone's SOA record to a NODATA or NXDOMAIN answer (RFC 2308 section 2).
     func deny(
         _ zone: Int, _ progress: Progress, _ table: TableView, _ writer: inout AnswerWriter
     ) {
@@ -128,7 +132,8 @@ extension Responder {
         progress.isSecure ? table.zones + zone : nil
     }
 
-    /// Where the apex of a zone stands: it ends the name asked about now.
+    /// Returns the offset of the zone's apex in the answer, for name compression. The apex is a
+    /// suffix of the name being looked up.
     @inline(__always)
     func apexOffset(
         of zone: Int, _ progress: Progress, _ table: TableView, _ writer: borrowing AnswerWriter
@@ -140,7 +145,7 @@ extension Responder {
     func suffixOffset(
         _ octets: Int, _ progress: Progress, _ writer: borrowing AnswerWriter
     ) -> Int {
-        // The question's name is written out; one from an alias may end in a pointer.
+        // The query name is uncompressed, but an alias target may end in a compression pointer.
         progress.aliases == 0
             ? AnswerWriter.questionOffset + name.wireOctets - octets
             : writer.offset(

@@ -1,12 +1,13 @@
 package import DNSWire
 
-/// Turns a query into an answer: a function of the query, the zones, the transport, the client and
-/// the time, without clock, lock, allocation or socket. Its only state is a working buffer,
-/// counters and the accounts of the rate limit; each worker has its own.
+/// Builds the answer to a DNS query from the zones, transport, client address and time that it is
+/// given. It uses no clock, lock, allocation or socket. Each worker has its own responder, whose
+/// only state is a working buffer, counters and the rate limiter.
 package struct Responder: ~Copyable {
-    /// Aliases followed per answer.
+    /// The maximum number of aliases that are followed for one answer.
     static let maximumAliases = 8
-    /// Up to so many times the length of its query, an answer counts as one.
+    /// The ratio of answer size to query size that the rate limiter charges as one answer. Larger
+    /// DNSSEC answers are charged as several.
     static let usualAmplification = 5
     /// The longest answer over TCP (RFC 1035 section 4.2.2).
     package static let maximumOctets = 65_535
@@ -63,7 +64,7 @@ package struct Responder: ~Copyable {
             counters.countDrop()
             return nil
         case .reject(let query, let code):
-            // What options mean in another version of EDNS is not known.
+            // Options are ignored for an unsupported EDNS version, where their meaning is unknown.
             let options =
                 code == .badVersion
                 ? ReplyOptions() : options(for: query, snapshot.cookies, transport, client, seconds)
@@ -131,7 +132,7 @@ package struct Responder: ~Copyable {
         if asked.wantsIdentity, !texts.identity.isEmpty { reply.set(identity: texts.identity) }
         // Over UDP there is nothing to keep alive (RFC 7828 section 3.2.2).
         if asked.wantsKeepalive, transport.isStream { reply.set(keepalive: keepalive) }
-        // Where everybody can read an answer, its length is no secret (RFC 7830 section 6).
+        // Pad only over TLS, since padding hides nothing in cleartext (RFC 7830 section 6).
         if asked.wantsPadding, transport == .tls { reply.pad(before: trailerOctets) }
         return reply
     }
