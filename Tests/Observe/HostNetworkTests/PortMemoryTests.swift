@@ -71,7 +71,7 @@ import Testing
         hear(.request(sender: old))
         hear(after: 86_400)
         #expect(heard == ["10.0.0.5 request"])
-        #expect(memory.nextChange(after: now) == nil && !memory.wantsAnswers(at: now))
+        #expect(memory.nextChange(after: now) == nil && !memory.wantsDHCPReplies(at: now))
         memory.hold(
             PortOrders(contests: [AddressContest(key: "net0", tag: nil, old: old, rivals: [new])]))
         hear(.request(sender: new))

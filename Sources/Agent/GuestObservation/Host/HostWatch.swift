@@ -220,8 +220,8 @@ package struct HostWatch: Sendable {
         let hasAPI = !parts.current.source.isOff
         let problems = reason.map { [Problem.observerDown(reason: $0, hasAPI: hasAPI)] }
         let isChanged = parts.set(problems ?? [], of: .observer)
-        let deafness = view.withValues { $0.picture.listeningProblem }
-        parts.set(deafness.map { [.listeningFailed(reason: $0)] } ?? [], of: .listening)
+        let captureProblem = view.withValues { $0.picture.listeningProblem }
+        parts.set(captureProblem.map { [.listeningFailed(reason: $0)] } ?? [], of: .listening)
         if let reason {
             guard isChanged else { return }
             logger.warning(

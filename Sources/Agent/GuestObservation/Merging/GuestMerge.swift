@@ -137,7 +137,7 @@ package struct GuestMerge: Sendable {
     ) -> AddressFacts? {
         let now = moment.instant
         guard var course = courses[vmid],
-            var report = literalReport(course, known, isGone: isGone)
+            var report = combinedReport(course, known, isGone: isGone)
         else {
             forget(vmid)
             return nil
@@ -218,7 +218,8 @@ package struct GuestMerge: Sendable {
 
     /// Combines the facts into one report, taking each part from its most reliable source. The
     /// caller still has to allow for backups, restores and grace periods.
-    private func literalReport(_ course: GuestCourse, _ known: Guest?, isGone: Bool) -> GuestReport?
+    private func combinedReport(_ course: GuestCourse, _ known: Guest?, isGone: Bool)
+        -> GuestReport?
     {
         // A configuration without an incarnation ID is taken to be the known guest, not a new one.
         let identity = { (id: GuestID, kind: Guest.Kind) -> GuestID in

@@ -47,9 +47,11 @@ struct NeighbourCheck: Sendable {
     }
 
     /// Whether a question is unanswered, and nothing shows yet that the guest is awake.
-    func needsWitness(at now: ContinuousClock.Instant, lastLife: ContinuousClock.Instant?) -> Bool {
+    func needsWitness(at now: ContinuousClock.Instant, lastActivity: ContinuousClock.Instant?)
+        -> Bool
+    {
         guard isOpen, progress == nil, let askedAt else { return false }
-        return now >= askedAt + Self.witnessDelay && !isNearQuestion(lastLife)
+        return now >= askedAt + Self.witnessDelay && !isNearQuestion(lastActivity)
     }
 
     // MARK: Frames
@@ -94,7 +96,7 @@ struct NeighbourCheck: Sendable {
     /// - `start`: when the order's delay began.
     mutating func advance(
         to now: ContinuousClock.Instant, since start: ContinuousClock.Instant,
-        lastLife: ContinuousClock.Instant?
+        lastActivity: ContinuousClock.Instant?
     ) -> Bool {
         leaseEnd = order.delaySeconds.map { start + .seconds($0) }
         let isOver = leaseEnd.map { now >= $0 } ?? false
@@ -105,7 +107,7 @@ struct NeighbourCheck: Sendable {
             return false
         }
         if isOpen, let askedAt, now >= askedAt + Self.answerLength {
-            conclude(isAlive: isNearQuestion(lastLife), at: now)
+            conclude(isAlive: isNearQuestion(lastActivity), at: now)
         }
         guard !isOpen, now >= nextRound else { return false }
         askedAt = now

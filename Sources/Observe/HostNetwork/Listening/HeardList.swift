@@ -4,11 +4,11 @@ import Inventory
 /// it was last heard.
 struct HeardList: Sendable {
     /// How long an address must be idle before a lease renewal for another address removes it.
-    private static let quietLength = Duration.seconds(300)
+    private static let idleBeforeDisplacement = Duration.seconds(300)
     /// How long an address must be idle before one with equal evidence from another VLAN or MAC
     /// address evicts it. A firewall VM may have more VLANs, and a bridging VM more devices behind
     /// it, than the list can hold.
-    private static let crowdedLength = Duration.seconds(3_600)
+    private static let idleBeforeEviction = Duration.seconds(3_600)
 
     private let mac: MACAddress
     /// The addresses heard, sorted, at most `HeardAddress.limit`.
@@ -56,8 +56,8 @@ struct HeardList: Sendable {
     /// `alive`. A new lease displaces all of them, while a renewal keeps those in recent use.
     /// Renewing an already known lease also keeps other leases, since the guest may run two DHCP
     /// clients.
-    mutating func makeWay(
-        for lease: HeardAddress, isRenewal: Bool, sparing alive: [IPAddress],
+    mutating func removeDisplaced(
+        by lease: HeardAddress, isRenewal: Bool, sparing alive: [IPAddress],
         at now: ContinuousClock.Instant
     ) {
         let leased = addresses.filter { $0.evidence >= .lease && !$0.isIPv6Lease }.map(\.address)
@@ -68,7 +68,8 @@ struct HeardList: Sendable {
             else {
                 return false
             }
-            let isQuiet = now - (hearings[other.address]?.moment.instant ?? now) > Self.quietLength
+            let isQuiet =
+                now - (hearings[other.address]?.moment.instant ?? now) > Self.idleBeforeDisplacement
             return !isRenewal
                 || other.address != lease.address && (other.evidence >= .lease ? !isKnown : isQuiet)
         }
@@ -103,7 +104,7 @@ struct HeardList: Sendable {
         let weaker = (isCrowded ? ipv6 : addresses).filter { other in
             guard worth(other) == worth(new) else { return worth(other) < worth(new) }
             return other.tag == new.tag && new.otherMAC == nil
-                || now - time(other) > Self.crowdedLength
+                || now - time(other) > Self.idleBeforeEviction
         }
         guard let least = weaker.min(by: { (worth($0), time($0)) < (worth($1), time($1)) }) else {
             return false

@@ -25,7 +25,7 @@ final class Port {
     private var second: (end: ContinuousClock.Instant, frames: Int)
     private var isWatched = true
     private var samples = true
-    private var hearsAnswers = true
+    private var capturesDHCPReplies = true
     /// The bridge and VLAN that the port was last in.
     private var link: LinkPrefix.Link?
 
@@ -138,10 +138,10 @@ final class Port {
 
     /// Turns the capture of DHCP replies and of packet samples on or off, as currently needed.
     private func adjust(at now: ContinuousClock.Instant) {
-        if memory.wantsAnswers(at: now) != hearsAnswers,
-            pipam_port_hear_outgoing(socket, !hearsAnswers) == 0
+        if memory.wantsDHCPReplies(at: now) != capturesDHCPReplies,
+            pipam_port_hear_outgoing(socket, !capturesDHCPReplies) == 0
         {
-            hearsAnswers.toggle()
+            capturesDHCPReplies.toggle()
         }
         guard memory.wantsSample(at: now) != samples else { return }
         let steps = PortFilter(for: tap.mac, samples: !samples).steps

@@ -10,7 +10,7 @@ struct PortIPv6: Sendable {
     /// When the port was opened, or the guest's NIC last came up.
     private var startedAt: ContinuousClock.Instant
     /// When the guest's operating system last sent something.
-    private var lastLife: ContinuousClock.Instant?
+    private var lastActivity: ContinuousClock.Instant?
     /// An ARP check of the guest's IPv4 address. A reply shows that the guest is up, so that an
     /// unanswered solicitation means that the IPv6 address is gone.
     private var witness: Inquiry?
@@ -51,13 +51,13 @@ struct PortIPv6: Sendable {
         list: inout HeardList
     ) -> [ARPRequest] {
         if isProbing {
-            lastLife = now
+            lastActivity = now
             witness = nil
         }
         for index in checks.indices {
             let address = checks[index].order.address
             let start = max(startedAt, leases.lastMessage(about: address) ?? startedAt)
-            if checks[index].advance(to: now, since: start, lastLife: lastLife) {
+            if checks[index].advance(to: now, since: start, lastActivity: lastActivity) {
                 solicitations.append(NeighbourSolicitation(target: address))
                 hasAskedWitness = false
             }
@@ -67,7 +67,7 @@ struct PortIPv6: Sendable {
             if progress == .leaseRunOut { leases.forget(address) }
         }
         if !hasAskedWitness,
-            checks.contains(where: { $0.needsWitness(at: now, lastLife: lastLife) })
+            checks.contains(where: { $0.needsWitness(at: now, lastActivity: lastActivity) })
         {
             askWitness(ipv4, among: list, at: now)
         }
@@ -109,7 +109,7 @@ struct PortIPv6: Sendable {
     ) {
         if frame == .linkLocalProbe { startedAt = now }
         guard !checks.isEmpty else { return }
-        if frame.isFromSystem { lastLife = now }
+        if frame.isFromSystem { lastActivity = now }
         let isChange = frame.showsChange(isNew: isNew)
         for index in checks.indices {
             if frame == .linkLocalProbe { checks[index].noteStart(at: now) }

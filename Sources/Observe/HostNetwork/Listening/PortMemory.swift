@@ -10,10 +10,10 @@ package struct PortMemory: Sendable {
     private static let samplePause = Duration.seconds(10)
     /// How long an address requested by network boot firmware is ignored, so that it is not
     /// mistaken for the operating system's.
-    private static let firmwareLength = Duration.seconds(120)
+    private static let firmwareIgnorePeriod = Duration.seconds(120)
     /// How long no ARP request is sent for an address after the guest has probed it for conflicts.
     /// The guest might otherwise drop the address.
-    private static let probeLength = Duration.seconds(10)
+    private static let pauseAfterProbe = Duration.seconds(10)
 
     private let openedAt: ContinuousClock.Instant
     private var leases = PortLeases()
@@ -38,7 +38,7 @@ package struct PortMemory: Sendable {
     /// How many more packets to sample, to confirm an address that was seen in an ARP reply.
     private var pendingSamples = 0
     private var nextSample: ContinuousClock.Instant
-    private var answersEnd: ContinuousClock.Instant
+    private var replyCaptureEnd: ContinuousClock.Instant
     /// The time of the last `advance`.
     private var now: ContinuousClock.Instant
 
@@ -47,7 +47,7 @@ package struct PortMemory: Sendable {
         ipv6 = PortIPv6(at: now)
         openedAt = now
         nextSample = now
-        answersEnd = now + Self.answerLength.first
+        replyCaptureEnd = now + Self.answerLength.first
         self.now = now
     }
 
@@ -71,8 +71,8 @@ package struct PortMemory: Sendable {
     private var open: [AddressTrial] { contested.compactMap { trials[$0] } }
 
     /// Whether the socket should capture DHCP replies to the guest.
-    package func wantsAnswers(at now: ContinuousClock.Instant) -> Bool {
-        now < answersEnd || open.contains(where: \.contest.awaitsGrant)
+    package func wantsDHCPReplies(at now: ContinuousClock.Instant) -> Bool {
+        now < replyCaptureEnd || open.contains(where: \.contest.awaitsGrant)
     }
 
     /// Whether the socket should sample the guest's next IPv4 packet for its source address.
@@ -87,7 +87,7 @@ package struct PortMemory: Sendable {
 
     /// The next deadline at which `advance` has to be called; `nil` if there is none.
     package func nextChange(after now: ContinuousClock.Instant) -> ContinuousClock.Instant? {
-        var times = [answersEnd, needsSamples ? nextSample : nil, leases.unansweredFrom]
+        var times = [replyCaptureEnd, needsSamples ? nextSample : nil, leases.unansweredFrom]
         times += checks.map(\.nextStep) + open.flatMap(\.changes) + ipv6.changes
         if !contested.isEmpty || !checks.isEmpty { times += probes.map(\.until) }
         return times.compactMap(\.self).filter { $0 > now }.min()
@@ -211,14 +211,14 @@ package struct PortMemory: Sendable {
             hear(heard(sender, .reply), at: now)
         case .probe(let address):
             probes = probes.filter { $0.address != address }.suffix(HeardAddress.limit - 1)
-            probes.append((address, now.instant + Self.probeLength))
+            probes.append((address, now.instant + Self.pauseAfterProbe))
             trials[tag]?.forget(address)
         case .source(let address): sample(heard(address, .traffic), at: now)
         case .discovery(let address): if tag == nil { ipv6.discover(address, in: &list, at: now) }
         case .linkLocalProbe: break
         case .dhcpv6(let message):
             guard tag == nil else { return }
-            answersEnd = max(answersEnd, now.instant + Self.answerLength.later)
+            replyCaptureEnd = max(replyCaptureEnd, now.instant + Self.answerLength.later)
             ipv6.record(message, in: &list, at: now)
         case .leaseSearch, .serverSearch, .rapidSearch, .leaseRequest, .leaseEnd, .leaseGrant:
             recordDHCP(frame, tag: tag, at: now)
@@ -254,7 +254,7 @@ package struct PortMemory: Sendable {
                 tag: tag)
             return lease(granted, for: seconds, isRenewal: request.isRenewal, at: now)
         }
-        answersEnd = max(answersEnd, now.instant + Self.answerLength.later)
+        replyCaptureEnd = max(replyCaptureEnd, now.instant + Self.answerLength.later)
         asked[tag] = nil
         if asked.count >= HeardAddress.limit { asked = [:] }
         switch frame {
@@ -266,7 +266,7 @@ package struct PortMemory: Sendable {
             trials[tag]?.forget(address)
             leases.release(address, at: now.instant)
         case .leaseRequest(let address, _, _, true):
-            firmware = (address, now.instant + Self.firmwareLength)
+            firmware = (address, now.instant + Self.firmwareIgnorePeriod)
         case .leaseRequest(let address, let transaction, let isRenewal, false):
             firmware = nil
             asked[tag] = (address, transaction, isRenewal)
@@ -295,7 +295,7 @@ package struct PortMemory: Sendable {
             var leased = heard
             leased.evidence = .lease
             lease(leased, isRenewal: false, at: now)
-        } else if !isFirmwares(heard.address, now) {
+        } else if !isFirmwareAddress(heard.address, now) {
             hear(heard, at: now)
         }
     }
@@ -308,10 +308,10 @@ package struct PortMemory: Sendable {
             sampled.contains(heard.address) || list.isFirm(heard.address)
             || trials[heard.tag]?.contest.old == heard.address
         sampled = sampled.suffix(HeardAddress.limit - 1) + [heard.address]
-        if isConfirmed, !isFirmwares(heard.address, now) { hear(heard, at: now) }
+        if isConfirmed, !isFirmwareAddress(heard.address, now) { hear(heard, at: now) }
     }
 
-    private func isFirmwares(_ address: IPAddress, _ now: Moment) -> Bool {
+    private func isFirmwareAddress(_ address: IPAddress, _ now: Moment) -> Bool {
         firmware.map { $0.address == address && now.instant < $0.until } ?? false
     }
 
@@ -354,7 +354,7 @@ package struct PortMemory: Sendable {
         let alive = checks.filter { $0.progress == .answered }.map(\.order.address).filter {
             $0 != heard.address
         }
-        list.makeWay(for: heard, isRenewal: isRenewal, sparing: alive, at: now.instant)
+        list.removeDisplaced(by: heard, isRenewal: isRenewal, sparing: alive, at: now.instant)
         hear(heard, at: now)
     }
 

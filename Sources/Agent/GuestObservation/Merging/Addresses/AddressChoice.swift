@@ -29,7 +29,7 @@ struct AddressChoice {
         for (index, nic) in nics.enumerated() {
             let choice = NICChoice(nic, of: report, judge: &judge)
             report.guest.interfaces[index] = choice.stored(judge)
-            missing.formUnion(choice.outOfSight(judge))
+            missing.formUnion(choice.familiesInGracePeriod(judge))
             for link in choice.links(judge) {
                 orders.contests += [link.contest(&judge)].compactMap(\.self)
                 orders.checks += link.checks(&judge)

@@ -71,7 +71,7 @@ extension NICChoice {
 
     /// Returns the families whose one-minute grace period is running. It does not run for an
     /// address whose prefix the router has deprecated.
-    func outOfSight(_ judge: HearingJudge) -> [AddressFacts.Family] {
+    func familiesInGracePeriod(_ judge: HearingJudge) -> [AddressFacts.Family] {
         withoutSuccessor.filter { prefixStatus(of: $0, judge) != .deprecated }.map(facts.family)
     }
 
