@@ -16,7 +16,7 @@ extension StateStore: StateMachine {
             case .command(let octets):
                 let applied = try apply(octets, at: entry.index, &actions)
                 summary.record(applied, held: state.zones.heldCounts)
-                note(applied.changes.map(\.apex))
+                recordDigests(applied.changes.map(\.apex))
                 changes += applied.changes
             case .configuration(_, let context, let now, let tookEffect):
                 let change = try MembershipChange(
@@ -30,7 +30,7 @@ extension StateStore: StateMachine {
             }
         }
         preparer?(state)
-        show(changes)
+        publishChanges(changes)
         perform(actions)
         wakeReaders()
         wakeFollowers()
@@ -93,10 +93,10 @@ extension StateStore: StateMachine {
         state = try reader.finish()
         recorder?.restored(state, atSeconds: WallClock.nowSeconds())
         digests = DigestHistory()
-        note(state.zones.zones.keys)
+        recordDigests(state.zones.zones.keys)
         removedZones.formUnion(before)
         preparer?(state)
-        showEverything()
+        publishAllZones()
         wakeReaders()
         wakeFollowers()
         listener(
@@ -105,7 +105,7 @@ extension StateStore: StateMachine {
             ))
     }
 
-    private func note(_ apexes: some Collection<DomainName>) {
+    private func recordDigests(_ apexes: some Collection<DomainName>) {
         for apex in apexes { digests.note(apex, state.zones.digest(of: apex)) }
     }
 
@@ -125,20 +125,20 @@ extension StateStore: StateMachine {
 
     /// Publishes zone changes. If the last attempt failed, this publishes all zones instead, since
     /// the missed changes are not stored.
-    private func show(_ changes: [ZoneChange]) {
+    private func publishChanges(_ changes: [ZoneChange]) {
         for case .removed(let apex) in changes { removedZones.insert(apex) }
-        guard publishingProblem == nil else { return showEverything() }
+        guard publishingProblem == nil else { return publishAllZones() }
         guard !changes.isEmpty else { return }
-        attempt(changes)
+        tryPublishing(changes)
     }
 
-    private func showEverything() {
-        attempt(
+    private func publishAllZones() {
+        tryPublishing(
             removedZones.sorted().filter { state.zones.zones[$0] == nil }
                 .map { .removed(apex: $0) } + state.zones.replacements)
     }
 
-    private func attempt(_ changes: [ZoneChange]) {
+    private func tryPublishing(_ changes: [ZoneChange]) {
         var journals: [DomainName: ZoneJournal?] = [:]
         for change in changes {
             journals[change.apex] = .some(state.zones.journals[change.apex])

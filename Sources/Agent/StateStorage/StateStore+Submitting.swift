@@ -102,19 +102,19 @@ extension StateStore {
     package func waitForLead() async -> Bool {
         guard let log else { return false }
         guard log.lead.leader == nil else { return true }
-        guard leadWaiters.count < Self.maximumReaders else { return false }
+        guard leaderWaiters.count < Self.maximumReaders else { return false }
         let ends = nowTicks + Self.leaderTimeoutTicks
         ticking.send()
-        return await withCheckedContinuation { leadWaiters.append((ends, $0)) }
+        return await withCheckedContinuation { leaderWaiters.append((ends, $0)) }
     }
 
-    func wakeLeadWaiters() {
+    func wakeLeaderWaiters() {
         let isLed = log?.lead.leader != nil
         let now = nowTicks
-        for waiter in leadWaiters where isLed || waiter.endsTicks <= now {
+        for waiter in leaderWaiters where isLed || waiter.endsTicks <= now {
             waiter.continuation.resume(returning: isLed)
         }
-        leadWaiters.removeAll { isLed || $0.endsTicks <= now }
+        leaderWaiters.removeAll { isLed || $0.endsTicks <= now }
     }
 
     /// Submits commands, and throws if one of them is refused.

@@ -37,7 +37,7 @@ package actor StateStore {
     /// its command is applied.
     var reportedSteps: [UInt64: AppliedStep?] = [:]
     var readers: [(index: UInt64, continuation: CheckedContinuation<Bool, Never>)] = []
-    var leadWaiters: [(endsTicks: UInt64, continuation: CheckedContinuation<Bool, Never>)] =
+    var leaderWaiters: [(endsTicks: UInt64, continuation: CheckedContinuation<Bool, Never>)] =
         []
     /// Callers that wait for a state that fulfils a condition.
     var followers: [AsyncStream<Void>.Continuation] = []
@@ -132,7 +132,7 @@ package actor StateStore {
     package func run() async {
         let log = log
         await withDiscardingTaskGroup { group in
-            group.addTask { await self.passTime() }
+            group.addTask { await self.runTimer() }
             // Proposals run in parallel, so that those waiting for the disk share one sync.
             for await octets in outgoing {
                 group.addTask { await log?.propose(octets) }
@@ -144,19 +144,19 @@ package actor StateStore {
 
     /// Proposes everything in flight again. Call it for a new leader, which may have missed some.
     package func proposeAgain() {
-        wakeLeadWaiters()
+        wakeLeaderWaiters()
         perform(submissions.proposeAgain(nowTicks: nowTicks))
     }
 
-    private func passTime() async {
+    private func runTimer() async {
         while !Task.isCancelled {
-            guard submissions.count > 0 || !leadWaiters.isEmpty else {
+            guard submissions.count > 0 || !leaderWaiters.isEmpty else {
                 await ticking.wait(until: clock.now + .seconds(3_600))
                 continue
             }
             await Task.pause(for: Self.tick)
             perform(submissions.tick(nowTicks: nowTicks))
-            wakeLeadWaiters()
+            wakeLeaderWaiters()
         }
     }
 
@@ -166,8 +166,8 @@ package actor StateStore {
         waiters = [:]
         for reader in readers { reader.continuation.resume(returning: false) }
         readers = []
-        for waiter in leadWaiters { waiter.continuation.resume(returning: false) }
-        leadWaiters = []
+        for waiter in leaderWaiters { waiter.continuation.resume(returning: false) }
+        leaderWaiters = []
         for follower in followers { follower.finish() }
         followers = []
     }

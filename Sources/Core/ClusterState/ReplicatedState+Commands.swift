@@ -25,7 +25,7 @@ extension ReplicatedState {
         }
         lastSteps = []
         var steps = steps(of: command.body)
-        let before = rules.overlooksRepetitions ? RepeatableEffect(of: command.body, in: self) : nil
+        let before = rules.undoSkipsNoOps ? RepeatableEffect(of: command.body, in: self) : nil
         let result = perform(command, by: node)
         if let before, before == RepeatableEffect(of: command.body, in: self) { return result }
         if case .editRecords(let edit) = command.body, !edit.isImport { steps += lastSteps }

@@ -30,7 +30,7 @@ package struct DerivationRules: Hashable, Sendable {
     package var remembersGuests: Bool { level >= Level.v020 }
     /// A /128 IPv6 address beside one with a shorter prefix counts as a lease of DHCPv6, unless it
     /// was seen to move between guests.
-    package var believesLeases: Bool { level >= Level.v020 }
+    package var acceptsDHCPv6Leases: Bool { level >= Level.v020 }
     /// Tags are compared without regard to letter case, as Proxmox does.
     package var foldsTags: Bool { level >= Level.v020 }
     /// The settings may choose guests by tag and pool.
@@ -143,7 +143,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// No claim gets the network address or the broadcast address of a network that lies inside its
     /// own.
-    package var sparesInnerEdges: Bool { level >= Level.v040 }
+    package var skipsNestedNetworkAndBroadcast: Bool { level >= Level.v040 }
 
     /// A claim for any free address skips declared networks that are nested in its own network.
     package var sparesInnerNetworks: Bool { level >= Level.v040 }
@@ -219,7 +219,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// Hosts probe devices before a duplicate address is reported or cleared. A destroyed guest's
     /// MAC address can belong to a device, and only ARP replies count as evidence of proxy ARP.
-    package var asksDevices: Bool { level >= Level.v050 }
+    package var probesDevices: Bool { level >= Level.v050 }
 
     /// A copy of a guest on a bridge without an uplink takes neither its name nor its address.
     /// Hosts report where they hear devices.
@@ -271,7 +271,7 @@ package struct DerivationRules: Hashable, Sendable {
     package var remembersAliases: Bool { level >= Level.v060 }
 
     /// A claim or other request that changes nothing does not block `undo` of the previous edit.
-    package var overlooksRepetitions: Bool { level >= Level.v070 }
+    package var undoSkipsNoOps: Bool { level >= Level.v070 }
 
     /// Each guest has a list of its names that the operator has given to something else.
     package var storesCededNames: Bool { level >= Level.v070 }

@@ -72,7 +72,7 @@ package struct ZoneSet: Sendable {
     /// zone that changes gets the next serial, and is returned once, in canonical order.
     package mutating func commit(atSeconds seconds: UInt64) -> [ZoneChange] {
         touchBelowDivisions()
-        touchWhatFollows()
+        touchDependents()
         award()
         var open: [DomainName: [HeldSet]] = [:]
         for (key, wanted) in wantedSets() {

@@ -98,7 +98,7 @@ package final class ZoneStore: Sendable {
     package func use(_ cookies: CookieSecrets) {
         contents.withLock { contents in
             contents.cookies = cookies
-            show(&contents.table, cookies)
+            publishSnapshot(&contents.table, cookies)
         }
     }
 
@@ -107,11 +107,11 @@ package final class ZoneStore: Sendable {
     ) throws(NameserverError) {
         var next = contents.table
         try next.apply(changes)
-        show(&next, contents.cookies)
+        publishSnapshot(&next, contents.cookies)
         contents.table = next
     }
 
-    private func show(_ table: inout ZoneTable, _ cookies: CookieSecrets) {
+    private func publishSnapshot(_ table: inout ZoneTable, _ cookies: CookieSecrets) {
         let snapshot = TableSnapshot(&table, cookies: cookies)
         published.withLock { $0 = snapshot }
         generation.wrappingAdd(1, ordering: .releasing)

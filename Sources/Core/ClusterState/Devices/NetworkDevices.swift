@@ -140,10 +140,10 @@ struct NetworkDevices: Equatable, Sendable {
         _ new: [Device], limit: Int, _ rules: DerivationRules, atSeconds now: UInt64
     ) -> [Device] {
         guard !new.isEmpty else { return [] }
-        let isDoubtful = { (device: Device) in device.isReply || !rules.asksDevices }
+        let isDoubtful = { (device: Device) in device.isReply || !rules.probesDevices }
         let known = Dictionary(grouping: devices.values.filter(isDoubtful), by: \.mac)
         let doubtful = Dictionary(grouping: new.filter(isDoubtful), by: \.mac)
-        let firstDay = rules.asksDevices ? Device.day(of: now) : 0
+        let firstDay = rules.probesDevices ? Device.day(of: now) : 0
         var kept = new.filter { !isDoubtful($0) }
         for (mac, arrived) in doubtful.sorted(by: { $0.key < $1.key }) {
             let former = known[mac] ?? []

@@ -70,7 +70,7 @@ extension ReplicatedState {
 
     /// A destroyed guest does not count: it may have moved to a host without pipam.
     func isOnGuest(_ mac: MACAddress) -> Bool {
-        guestsByMAC[mac] != nil && (!rules.asksDevices || destroyedSeconds(of: mac) == nil)
+        guestsByMAC[mac] != nil && (!rules.probesDevices || destroyedSeconds(of: mac) == nil)
     }
 
     /// Whether the MAC address is that of a running guest's NIC of which no IPv4 address is known
@@ -220,6 +220,6 @@ extension Guest {
         let isConfigured = interface.isConfigured(address)
         let hasAnother = interface.sightings(of: address.family).count > 1
         guard settings.service == nil else { return !isConfigured || !hasAnother }
-        return found.deviceMAC != nil || !isConfigured && hasAnother && !found.address.showsNetwork
+        return found.deviceMAC != nil || !isConfigured && hasAnother && !found.address.impliesSubnet
     }
 }

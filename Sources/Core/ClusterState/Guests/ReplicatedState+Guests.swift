@@ -7,7 +7,7 @@ import Zones
 extension ReplicatedState {
     /// Stores reports, except those about guests that the proposer may not report.
     mutating func apply(_ reports: [GuestReport], _ command: Command, by node: NodeID?) -> Outcome {
-        let mayReport = speaker(node, covering: command.coveredNodes)
+        let mayReport = reportPermission(node, covering: command.coveredNodes)
         var dropped: UInt32 = 0
         for report in reports {
             if mayReport(report.guest.node) { store(report) } else { dropped += 1 }
@@ -17,7 +17,7 @@ extension ReplicatedState {
 
     /// Records that guests were destroyed, except those that the proposer may not report.
     mutating func apply(gone ids: [GuestID], _ command: Command, by node: NodeID?) -> Outcome {
-        let mayReport = speaker(node, covering: command.coveredNodes)
+        let mayReport = reportPermission(node, covering: command.coveredNodes)
         var dropped: UInt32 = 0
         for id in ids {
             guard let entry = guests[id], entry.goneAtSeconds == nil else { continue }
@@ -41,7 +41,7 @@ extension ReplicatedState {
     /// Returns a predicate for the hosts whose guests a node may report: its own host, those in
     /// `covered`, and those without an agent. If `node` is `nil`, as for a command that is applied
     /// without a log, every host is allowed.
-    func speaker(_ node: NodeID?, covering covered: [String]) -> (String) -> Bool {
+    func reportPermission(_ node: NodeID?, covering covered: [String]) -> (String) -> Bool {
         guard let node else { return { _ in true } }
         let others = members.values.filter { member in
             member.kind == .full && member.successor == nil && member.node != node
@@ -64,14 +64,14 @@ extension ReplicatedState {
         var entry = guests[id] ?? GuestEntry(Guest(id: id, kind: report.guest.kind, node: ""))
         // The operator's overrides survive a restore, but are dropped if the guest was destroyed.
         let isRestored = rules.awaitsRestoredGuests && before?.isRestored(as: report.guest) == true
-        let goesOn = isRestored || before?.guest.id == id && entry.goneAtSeconds == nil
-        let overrides = (goesOn ? before?.guest.overrides : nil) ?? GuestOverrides()
-        if !goesOn { orphanAliases(of: id) }
+        let isSameGuest = isRestored || before?.guest.id == id && entry.goneAtSeconds == nil
+        let overrides = (isSameGuest ? before?.guest.overrides : nil) ?? GuestOverrides()
+        if !isSameGuest { orphanAliases(of: id) }
         if isRestored, let before {
             entry.hiding = before.hiding
             entry.cededLabels = before.cededLabels
         }
-        for key in muted where goesOn || before == nil { mutes[key] = true }
+        for key in muted where isSameGuest || before == nil { mutes[key] = true }
         let former = entry.guest
         let used = awaitsAddresses ? entry.usedAddresses : []
         let reported = entry.reported.updated(by: report, under: rules)
@@ -239,7 +239,7 @@ extension ReplicatedState {
             }
         }
         let isBack =
-            rules.asksDevices && former?.goneAtSeconds != nil && entry?.goneAtSeconds == nil
+            rules.probesDevices && former?.goneAtSeconds != nil && entry?.goneAtSeconds == nil
         if isBack || former?.guest.interfaces != entry?.guest.interfaces {
             indexMACAddresses(of: entry, after: former, as: id)
         }

@@ -95,7 +95,7 @@ extension ReplicatedState {
         let usual = address.family.usualPrefixLength
         guard
             let prefix = InterfaceAddress(
-                address, prefixLength: found.showsNetwork ? found.prefixLength : usual)?.network
+                address, prefixLength: found.impliesSubnet ? found.prefixLength : usual)?.network
         else { return nil }
         // The guest may have a wider mask than its network.
         let holder = statedNetworks.index.containing(first.address).last {

@@ -73,7 +73,7 @@ extension GuestEntry {
     fileprivate func seenAddresses(under policy: NamingPolicy) -> [ScopedAddress: CIDR] {
         guest.interfaces.reduce(into: [:]) { networks, interface in
             for found in interface.addresses
-            where found.origin.isObserved && found.address.showsNetwork {
+            where found.origin.isObserved && found.address.impliesSubnet {
                 let address = policy.selection.published(for: found.address.address)
                 networks[ScopedAddress(address, in: interface.routingDomain)] =
                     InterfaceAddress(address, prefixLength: found.address.prefixLength)?.network

@@ -11,7 +11,8 @@ extension NetworkResolver {
     package subscript(pool: ClaimPool) -> KnownNetwork {
         resolve(
             pool,
-            sightings.filter { $0.key.pool == pool } + hearings.filter { $0.key.lies(in: pool) })
+            sightings.filter { $0.key.pool == pool }
+                + heardSightings.filter { $0.key.lies(in: pool) })
     }
 
     /// Returns every network that is configured, or known from SDN, hosts, guests or claims;
@@ -32,7 +33,7 @@ extension NetworkResolver {
         let mapped = table.mappedPools.filter {
             $0.subnet.isOneNetwork || !seenIndex.hasPool(inside: $0)
         }
-        let heard = withHeard ? hearings : []
+        let heard = withHeard ? heardSightings : []
         let heardIndex = PrefixIndex(
             heard, prefix: { ($0.key.pool.subnet, $0.key.pool.routingDomain) })
         let listed = PrefixIndex(pools: mapped)
@@ -102,7 +103,7 @@ extension NetworkResolver {
     }
 
     /// The networks that are observed on guests' NICs and hosts' links.
-    var shownPools: Set<ClaimPool> { Set(sightings.map(\.key.pool)) }
+    var observedPools: Set<ClaimPool> { Set(sightings.map(\.key.pool)) }
 
     /// Returns the observed network that has `address` as its network or broadcast address, or
     /// `nil`. Domain mappings are ignored, since their prefixes can have any length. Inside a
@@ -112,7 +113,7 @@ extension NetworkResolver {
         guard !declared.contains(where: { $0.contains(address) }) else {
             return nil
         }
-        let around = shownPools.filter {
+        let around = observedPools.filter {
             $0.routingDomain == address.routingDomain && $0.subnet.contains(address.address)
         }
         guard let prefix = around.map(\.subnet).max(by: { $0.prefixLength < $1.prefixLength })
@@ -131,7 +132,9 @@ extension NetworkResolver {
 
     /// The networks inferred from addresses that are known only from traffic, with a count for
     /// each.
-    private var hearings: Sightings { Array(state.guestAddresses.sightings).filter(\.key.isHeard) }
+    private var heardSightings: Sightings {
+        Array(state.guestAddresses.sightings).filter(\.key.isHeard)
+    }
 
     /// Merges sightings with the same source, port and tag. They are sorted by source, and then
     /// with the most frequent first.
@@ -152,22 +155,25 @@ extension NetworkResolver {
 
     private func resolve(_ pool: ClaimPool, _ sightings: Sightings) -> KnownNetwork {
         var known = stated(pool)
-        let said = known.network
+        let configured = known.network
         let vnets = state.sdn.layout.vnets
         let seen = Self.ranked(sightings, of: pool)
         known.ports = Set(seen.compactMap(\.port))
-            .union(said.bridges.map { .init(bridge: $0, vlan: said.vlan ?? vnets[$0]?.vlan) })
+            .union(
+                configured.bridges.map {
+                    .init(bridge: $0, vlan: configured.vlan ?? vnets[$0]?.vlan)
+                })
         known.untaggedPorts = known.ports.filter { vnets[$0.bridge]?.vlan == $0.vlan }
             .union(seen.filter { $0.tag == nil }.compactMap(\.port))
         known.isPlaced =
-            said.vlan != nil && !said.bridges.isEmpty
+            configured.vlan != nil && !configured.bridges.isEmpty
             || sightings.contains {
                 $0.key.port != nil && !$0.key.isHeard && $0.key.source != .trunk
             }
         Self.learn(from: sightings, &known)
         known.likelyGateways = known.network.likelyGateways
         if pool.subnet.isOneNetwork, known.neighbour == nil || known.network.gateways.isEmpty {
-            let others = otherMasks(in: pool)
+            let others = sightingsWithAnyNetmask(in: pool)
             // A mapping's prefix may be a range around several networks.
             let isOneLink =
                 Set(others.map(\.key.port)).count == 1 && state.innerNumbers(of: pool).isEmpty
@@ -206,7 +212,7 @@ extension NetworkResolver {
 
     /// Returns sightings from the hosts and guests with an address in the network, whatever their
     /// netmask. Addresses in a nested declared network are skipped, since they belong to that one.
-    private func otherMasks(in pool: ClaimPool) -> Sightings {
+    private func sightingsWithAnyNetmask(in pool: ClaimPool) -> Sightings {
         let inner = state.innerNumbers(of: pool)
         let isOwn = { (number: UInt128) in !inner.contains { $0.contains(number) } }
         var found = guestNumbers(in: pool).joined().prefix(Self.sampleLimit).filter(isOwn).flatMap {

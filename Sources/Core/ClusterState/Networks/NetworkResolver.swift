@@ -42,9 +42,9 @@ package struct NetworkResolver {
             known.fill(from: section, .section)
             source = .section
         }
-        if let said = table[pool] {
-            known.fill(from: said, .command)
-            if !said.isAmendment { source = source ?? .command }
+        if let configured = table[pool] {
+            known.fill(from: configured, .command)
+            if !configured.isAmendment { source = source ?? .command }
         }
         if source == nil, let own = file.foreman.first(where: { $0.pool == pool }) {
             known.fill(from: own, .foreman)
@@ -64,8 +64,10 @@ package struct NetworkResolver {
 
     /// Returns the networks from the settings or commands that overlap `pool`, sorted.
     package func stated(overlapping pool: ClaimPool) -> [KnownNetwork] {
-        let said = table.index.overlapping(pool) + file.foreman.filter { $0.pool.overlaps(pool) }
-        return Set(said.map(\.pool) + table.mappedIndex.overlapping(pool)).sorted().map(stated)
+        let configured =
+            table.index.overlapping(pool) + file.foreman.filter { $0.pool.overlaps(pool) }
+        return Set(configured.map(\.pool) + table.mappedIndex.overlapping(pool)).sorted().map(
+            stated)
     }
 
     /// Returns the networks from the settings or commands that contain an address, sorted.

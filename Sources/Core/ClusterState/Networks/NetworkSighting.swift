@@ -32,7 +32,9 @@ extension GuestInterface {
     /// The networks inferred from the NIC's addresses.
     var networkSightings: Set<NetworkSighting> {
         Set(
-            addresses.compactMap { found in found.shownNetwork.map { sighting(of: found, in: $0) } }
+            addresses.compactMap { found in
+                found.inferredNetwork.map { sighting(of: found, in: $0) }
+            }
         )
     }
 
@@ -61,7 +63,7 @@ extension HostLinks {
     /// The networks inferred from the host's own addresses.
     var networkSightings: [NetworkSighting] {
         links.flatMap { link in
-            link.addresses.filter(\.showsNetwork).map { own in
+            link.addresses.filter(\.impliesSubnet).map { own in
                 let port = port(of: link)
                 return NetworkSighting(
                     pool: ClaimPool(own.network), source: .host, port: port, tag: port?.vlan,
@@ -87,21 +89,21 @@ extension GuestAddress {
     /// The network inferred from the address; `nil` if none can be. A /128 in use is assumed to be
     /// a DHCPv6 lease from a /64. A heard address gets at least its family's usual prefix length,
     /// because its own may have come from a large mapped range.
-    fileprivate var shownNetwork: CIDR? {
+    fileprivate var inferredNetwork: CIDR? {
         guard origin != .heard || address.prefixLength == 128 else {
             let usual = address.address.family.usualPrefixLength
             return CIDR(address.address, prefixLength: max(address.prefixLength, usual))
         }
         let isLeased = (origin.isObserved || origin == .heard) && address.prefixLength == 128
         let shown = isLeased ? InterfaceAddress(address.address, prefixLength: 64) : address
-        return shown?.showsNetwork == true ? shown?.network : nil
+        return shown?.impliesSubnet == true ? shown?.network : nil
     }
 }
 
 extension InterfaceAddress {
     /// Whether the address implies a subnet: it is usable, and its prefix length is at least 8 and
     /// shorter than that of a single address.
-    var showsNetwork: Bool {
+    var impliesSubnet: Bool {
         (8..<address.bitWidth).contains(prefixLength) && AddressClass.rejection(of: address) == nil
     }
 }

@@ -8,7 +8,7 @@ extension ReplicatedState {
 
     /// Stores the links that a host reported.
     mutating func apply(_ links: HostLinks, _ command: Command, by node: NodeID?) -> Outcome {
-        guard speaker(node, covering: command.coveredNodes)(links.node) else {
+        guard reportPermission(node, covering: command.coveredNodes)(links.node) else {
             return .dropped(reports: 1)
         }
         self.links[links.node] = links

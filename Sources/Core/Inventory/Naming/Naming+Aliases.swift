@@ -7,7 +7,7 @@ extension Naming {
             guest.overrides.aliases.map { ($0, true) } + guest.settings.aliases.map { ($0, false) }
         for (requested, isAssigned) in requests {
             switch alias(requested, of: target, isAssigned: isAssigned) {
-            case .failure(let reason): find(requested, reason)
+            case .failure(let reason): recordFinding(requested, reason)
             case .success(let name):
                 guard let target, !publication.claims.contains(where: { $0.name == name }) else {
                     continue

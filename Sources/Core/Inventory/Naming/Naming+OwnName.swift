@@ -33,14 +33,14 @@ extension Naming {
     mutating func proxmoxName() -> ChosenName? {
         guard let name = guest.name, name.asciiLowercased != guest.syntheticName.asciiLowercased
         else {
-            find("guest", .noName(synthetic: guest.syntheticName))
+            recordFinding("guest", .noName(synthetic: guest.syntheticName))
             return nil
         }
         let chosen = read(name, isRequested: false)
         guard rules.derivesNames, case .full(let full)? = chosen?.given,
             policy.zone(of: full) == nil, let label = HostLabel(flattening: name)
         else { return chosen }
-        find(full.description, .rewritten(as: label))
+        recordFinding(full.description, .rewritten(as: label))
         return ChosenName(given: .label(label), isRequested: false, origin: .derived)
     }
 
@@ -49,7 +49,7 @@ extension Naming {
         case .success(let given):
             return ChosenName(given: given, isRequested: isRequested)
         case .failure(let reason):
-            find("guest", reason)
+            recordFinding("guest", reason)
             return nil
         }
     }
@@ -68,7 +68,7 @@ extension Naming {
             guard isTrusted(name) else {
                 if !isOwnName(name) {
                     let domain = rights.right(to: name)?.domain
-                    find(name.description, .notTrusted(name, zone: domain ?? zone))
+                    recordFinding(name.description, .notTrusted(name, zone: domain ?? zone))
                 }
                 return nil
             }

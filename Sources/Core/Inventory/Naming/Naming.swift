@@ -40,13 +40,14 @@ package struct Naming {
     ) -> Publication {
         var naming = Naming(guest, policy, rules)
         if let problem = guest.settingsProblem {
-            naming.find("notes", .badSettings(problem))
+            naming.recordFinding("notes", .badSettings(problem))
         }
         if let mac = guest.settings.primaryMAC, guest.primaryMAC(by: rules) == nil {
-            naming.find("notes", .badSettings("primary_mac \(mac) is on none of its interfaces"))
+            naming.recordFinding(
+                "notes", .badSettings("primary_mac \(mac) is on none of its interfaces"))
         }
         if let reason = naming.objection() {
-            naming.find("guest", reason)
+            naming.recordFinding("guest", reason)
             return naming.publication
         }
         let verdicts = AddressSelection(
@@ -56,13 +57,14 @@ package struct Naming {
         let (kept, excessive) = AddressLimit.apply(
             to: verdicts, under: policy, by: rules, firstSeen: firstSeen)
         if let excessive {
-            naming.find("guest", .tooManyAddresses(count: excessive, limit: AddressLimit.count))
+            naming.recordFinding(
+                "guest", .tooManyAddresses(count: excessive, limit: AddressLimit.count))
         }
         naming.name(kept, isHostNameTaken: isHostNameTaken)
         return naming.publication
     }
 
-    mutating func find(_ subject: String, _ reason: Withholding) {
+    mutating func recordFinding(_ subject: String, _ reason: Withholding) {
         let finding = Publication.Finding(subject: subject, reason: reason)
         if found.insert(finding).inserted { publication.findings.append(finding) }
     }
@@ -109,7 +111,7 @@ package struct Naming {
             }
         }
         if verdicts.isEmpty {
-            find("guest", .noAddress(because: guest.addressProblem))
+            recordFinding("guest", .noAddress(because: guest.addressProblem))
         }
         if name?.origin == .notes, !refused.isEmpty, var usual = usualName() {
             usual.origin = usual.origin.withoutFallBack
@@ -141,7 +143,7 @@ package struct Naming {
     }
 
     private mutating func note(_ verdict: AddressVerdict, _ reason: Withholding) {
-        find(verdict.address.description, reason)
+        recordFinding(verdict.address.description, reason)
         if case .maturing(let until) = reason {
             publication.reviewAtSeconds = min(until, publication.reviewAtSeconds ?? until)
         }
@@ -168,7 +170,7 @@ extension Naming {
             // The address may still get the guest's usual name.
             let given = guest.overrides.name ?? guest.settings.name
             let requested = chosen.origin == .notes && reason != .noMapping ? given : nil
-            find(requested ?? verdict.address.description, reason)
+            recordFinding(requested ?? verdict.address.description, reason)
             return false
         }
     }
@@ -264,7 +266,7 @@ extension Naming {
             if isTrusted(override.domain) { return .success(override.domain) }
             let zone =
                 rights.right(to: override.domain)?.domain ?? policy.zone(of: override.domain)
-            find(
+            recordFinding(
                 override.domain.description,
                 zone.map { .notTrusted(override.domain, zone: $0) }
                     ?? .outsideZones(override.domain))
@@ -291,13 +293,13 @@ extension Naming {
                 to: name, isRequested: !isDeclared, domain: isDeclared ? name.parent : nil,
                 address: verdict.address.address, isService: true)
             if let reason {
-                find(requested, reason)
+                recordFinding(requested, reason)
                 return false
             }
             claim(.service(name: name, address: verdict.address))
             return true
         case .failure(let reason):
-            find(requested, reason)
+            recordFinding(requested, reason)
             return false
         }
     }
@@ -316,7 +318,7 @@ extension Naming {
                 to: name, isRequested: false, domain: name.parent, address: address.address,
                 isService: true)
             if let reason {
-                find(name.description, reason)
+                recordFinding(name.description, reason)
             } else {
                 claim(.service(name: name, address: address))
             }

@@ -65,7 +65,7 @@ package struct AddressSelection {
         onOtherNIC nic: GuestInterface, besides served: Set<CIDR>
     ) -> [AddressVerdict] {
         let verdicts = verdicts(on: nic)
-        let isPlain = verdicts.contains { verdict in
+        let addsMappedNetwork = verdicts.contains { verdict in
             verdict.isAccepted
                 && policy.network(of: verdict.address).map { !served.contains($0) } ?? false
         }
@@ -76,7 +76,7 @@ package struct AddressSelection {
                     ? verdict.withheld(.otherNICBesideOwn(in: network)) : verdict
             }
             let follows = !verdict.isIPv4 && !AddressClass.isUniqueLocal(verdict.address.address)
-            return isPlain && follows ? verdict : verdict.withheld(.otherNICUnmapped)
+            return addsMappedNetwork && follows ? verdict : verdict.withheld(.otherNICUnmapped)
         }
     }
 
@@ -89,24 +89,26 @@ package struct AddressSelection {
             }
         }
         let candidates = found.values.sorted()
-        let unspoilt = candidates.filter { rejection(of: $0, on: interface) == nil }
-        let grown = grownIPv6(among: unspoilt, on: interface)
+        let eligible = candidates.filter { rejection(of: $0, on: interface) == nil }
+        let withheldIPv6 = withheldGeneratedIPv6(among: eligible, on: interface)
         let prefixed = Set(
-            unspoilt.map(\.address).filter { $0.prefixLength < $0.address.bitWidth }
+            eligible.map(\.address).filter { $0.prefixLength < $0.address.bitWidth }
                 .map(\.address.family))
         let verdicts = candidates.map { candidate in
             AddressVerdict(
                 interface: interface.key, found: candidate,
                 address: scoped(candidate, on: interface),
                 outcome: outcome(
-                    of: candidate, on: interface, besidePrefixes: prefixed, grown: grown))
+                    of: candidate, on: interface, besidePrefixes: prefixed,
+                    withheldIPv6: withheldIPv6))
         }
-        return rules.detectsFloatingAddresses ? floatingShared(verdicts, on: interface) : verdicts
+        return rules.detectsFloatingAddresses
+            ? markingMovedAsFloating(verdicts, on: interface) : verdicts
     }
 
     /// Marks addresses that have moved between guests as floating. An address is exempt if it is
     /// configured, or if the NIC has no address of its own in the same network.
-    private func floatingShared(
+    private func markingMovedAsFloating(
         _ verdicts: [AddressVerdict], on interface: GuestInterface
     ) -> [AddressVerdict] {
         let hasMoved = { (verdict: AddressVerdict) in
@@ -135,7 +137,7 @@ package struct AddressSelection {
     private func outcome(
         of candidate: GuestAddress, on interface: GuestInterface,
         besidePrefixes families: Set<AddressFamily>,
-        grown: [IPAddress: Withholding]
+        withheldIPv6: [IPAddress: Withholding]
     ) -> AddressVerdict.Outcome {
         if candidate.origin == .assigned { return .accepted }
         if let reason = rejection(of: candidate, on: interface) {
@@ -145,11 +147,11 @@ package struct AddressSelection {
             return .floating(.virtualRouter(mac))
         }
         if candidate.isSingle, families.contains(candidate.address.address.family),
-            let reason = floats(candidate, on: interface)
+            let reason = floatingReason(candidate, on: interface)
         {
             return .floating(reason)
         }
-        if let reason = grown[candidate.address.address] {
+        if let reason = withheldIPv6[candidate.address.address] {
             return .withheld(reason)
         }
         return .accepted
@@ -214,10 +216,10 @@ package struct AddressSelection {
     ///
     /// DHCPv6 can also assign a /128 next to SLAAC addresses. From level 2 on, a /128 is therefore
     /// the guest's own until it is seen to move between guests.
-    private func floats(
+    private func floatingReason(
         _ candidate: GuestAddress, on interface: GuestInterface
     ) -> Withholding? {
-        guard rules.believesLeases, candidate.address.address.isIPv6 else {
+        guard rules.acceptsDHCPv6Leases, candidate.address.address.isIPv6 else {
             return .hostRoute
         }
         guard hasMoved(scoped(candidate, on: interface)) else { return nil }
@@ -226,7 +228,7 @@ package struct AddressSelection {
 
     /// The IPv6 addresses that the guest generated itself, each with the reason why it is withheld.
     /// The one that is published for its prefix is not among them.
-    private func grownIPv6(
+    private func withheldGeneratedIPv6(
         among candidates: [GuestAddress], on interface: GuestInterface
     ) -> [IPAddress: Withholding] {
         let configured = Set(
@@ -235,24 +237,24 @@ package struct AddressSelection {
         var open: [GuestAddress] = []
         for candidate in candidates {
             guard case .v6(let address) = candidate.address.address else { continue }
-            let isExplained =
+            let isKnownStable =
                 configured.contains(candidate.address.address)
                 || AddressClass.isStable(address, prefixLength: candidate.address.prefixLength)
                 || interface.mac.map(address.isEUI64) ?? false
-            if isExplained {
+            if isKnownStable {
                 kept[candidate.address.network] = candidate.address.address
             } else {
                 open.append(candidate)
             }
         }
-        return judge(open, on: interface, kept: &kept)
+        return selectOnePerPrefix(open, on: interface, kept: &kept)
     }
 
     /// Selects at most one generated IPv6 address per prefix, and returns why the others are
     /// withheld. The oldest is selected once it is known not to be temporary, unless `kept` already
     /// has an address for the prefix. Ties go to the one listed last, which on Linux is the stable
     /// one.
-    private func judge(
+    private func selectOnePerPrefix(
         _ open: [GuestAddress], on interface: GuestInterface, kept: inout [CIDR: IPAddress]
     ) -> [IPAddress: Withholding] {
         let byAge = open.map { (since: firstSeen(scoped($0, on: interface)), candidate: $0) }

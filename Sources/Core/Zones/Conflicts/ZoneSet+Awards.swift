@@ -24,7 +24,7 @@ extension ZoneSet {
     /// addresses, and the names of other guests that claim those addresses. For guests that claim
     /// those names, it also covers their addresses (for PTR records) and aliases (which need their
     /// target).
-    mutating func touchWhatFollows() {
+    mutating func touchDependents() {
         index.visitCount = 0
         for name in touched.claimedNames {
             touched.names.insert(name)

@@ -51,7 +51,7 @@ extension ZoneSet {
     }
 
     /// Whether the claim's address was left out because its record set has reached `recordLimit`.
-    private func isCrowdedOut(_ claim: Publication.Claim) -> Bool {
+    private func exceedsRecordLimit(_ claim: Publication.Claim) -> Bool {
         guard let address = claim.address?.address else { return false }
         let key = RecordSetKey(owner: claim.name, type: address.recordType)
         guard let set = intendedSet(key), set.data.count >= Self.recordLimit else { return false }
@@ -109,7 +109,7 @@ extension ZoneSet {
     /// Returns `nil` if it is published.
     package func objection(to claim: Publication.Claim, of guest: GuestID) -> Withholding? {
         if let reason = refusal(of: claim, of: guest) { return reason }
-        if isCrowdedOut(claim) { return .nameFull(claim.name, limit: Self.recordLimit) }
+        if exceedsRecordLimit(claim) { return .nameFull(claim.name, limit: Self.recordLimit) }
         return isBraked(claim) ? .braked(claim.name) : nil
     }
 

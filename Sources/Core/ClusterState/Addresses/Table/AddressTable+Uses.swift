@@ -132,7 +132,7 @@ extension AddressTable {
 
     /// The addresses of a network that none of its hosts can have.
     func edges(of pool: ClaimPool) -> [IPAddress] {
-        guard state.rules.sparesInnerEdges else { return [] }
+        guard state.rules.skipsNestedNetworkAndBroadcast else { return [] }
         let all = pool.subnet.numbers
         return [all.lowerBound, all.upperBound].filter { !pool.subnet.hostNumbers.contains($0) }
             .map(pool.space.address)

@@ -16,7 +16,7 @@ package struct SeenInfrastructure {
         gateways = PrefixIndex(
             state.guestAddresses.gateways.keys.filter(isWanted) + routers, address: { $0 })
         pools = PrefixIndex(
-            pools: state.networks.shownPools.lazy.filter { pool?.overlaps($0) ?? true })
+            pools: state.networks.observedPools.lazy.filter { pool?.overlaps($0) ?? true })
     }
 }
 
