@@ -72,7 +72,7 @@ extension StateStore: StateMachine {
         atSeconds seconds: UInt64
     ) -> (index: UInt64, chunks: SnapshotChunks) {
         var alone = state
-        alone.goOnAlone(as: node, replica: replica, serials: serials, atSeconds: seconds)
+        alone.becomeSoleMember(as: node, replica: replica, serials: serials, atSeconds: seconds)
         if let own = state.members[node] {
             let lost = state.members.values.filter { $0.node != node }.sorted { $0.name < $1.name }
             recorder?.record(

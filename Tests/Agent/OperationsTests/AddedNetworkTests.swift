@@ -144,8 +144,8 @@ import Testing
         let objection = { () async throws -> HearingObjection? in
             let state = await agent.control.store.state
             let guest = try #require(state.guest(numbered: 101)?.guest)
-            var judge = HearingJudge(state)
-            return judge.objection(to: heard, on: guest.interfaces[0], of: guest)
+            var validator = HeardAddressValidator(state)
+            return validator.objection(to: heard, on: guest.interfaces[0], of: guest)
         }
         _ = try await agent.control.networkEdits.set(
             request("192.168.30.0/24", nil) {

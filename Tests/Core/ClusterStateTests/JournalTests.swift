@@ -50,7 +50,7 @@ import Zones
         let apex = try StateUnderTest.name("example.com")
         #expect(state.zones.journals[apex]?.steps.isEmpty == false)
         let digest = state.digest
-        state.goOnAlone(as: ClusterUnderTest.node(1), replica: 900)
+        state.becomeSoleMember(as: ClusterUnderTest.node(1), replica: 900)
         #expect(state.zones.journals[apex]?.steps.isEmpty == true)
         #expect(state.zones.journals[apex]?.serial == state.zones.zones[apex]?.serial)
         #expect(state.digest != digest)
@@ -67,7 +67,7 @@ import Zones
         let ahead = SerialNumber(known.number &+ 1_000_000)
         let behind = SerialNumber(known.number &- 1_000)
         var state = before
-        state.goOnAlone(
+        state.becomeSoleMember(
             as: ClusterUnderTest.node(1), replica: 900, serials: [apex: ahead, reverse: behind],
             atSeconds: UInt64(known.number) + 60)
         #expect(state.zones.zones[apex]?.serial == SerialNumber(ahead.number &+ 1))
@@ -76,7 +76,7 @@ import Zones
         #expect(restored.zones.zones == state.zones.zones)
         // Without a secondary's serial, or a clock, the serial still rises.
         var alone = before
-        alone.goOnAlone(as: ClusterUnderTest.node(1), replica: 900)
+        alone.becomeSoleMember(as: ClusterUnderTest.node(1), replica: 900)
         let serial = try #require(alone.zones.zones[apex]?.serial)
         #expect(serial.isLater(than: known))
     }

@@ -124,7 +124,7 @@ import Zones
         #expect(cluster.state.secrets.map(\.id) == [1, 2])
         // A node that goes on alone keeps its copies, and needs a new secret.
         var state = cluster.state
-        state.goOnAlone(as: ClusterUnderTest.node(2), replica: 500)
+        state.becomeSoleMember(as: ClusterUnderTest.node(2), replica: 500)
         #expect(state.secrets.allSatisfy { $0.copies.count == 1 } && state.needsSecret)
         #expect(state.secretReaders.map(\.node.low) == [2])
     }

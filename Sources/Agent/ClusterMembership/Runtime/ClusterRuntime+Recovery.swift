@@ -20,7 +20,7 @@ extension ClusterRuntime {
 
     /// Makes this node a cluster of one with its whole state and a new replica number, and ends the
     /// agent; at the next start, the node goes on alone. The old log is kept beside the new one.
-    package func goOnAlone() async throws {
+    package func becomeSoleMember() async throws {
         guard let current, let status = await current.host.currentStatus() else {
             throw ConsensusError.stopped
         }

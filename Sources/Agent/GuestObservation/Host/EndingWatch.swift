@@ -43,7 +43,7 @@ struct EndingWatch {
                 $0.picture.guests.filter { !$0.value.isRunning }.map(\.key)
             }
             let vmids = await host.stateStore.read { state in
-                Set(stopped.filter(HearingJudge(copy state).hasReusedAddress))
+                Set(stopped.filter(HeardAddressValidator(copy state).hasReusedAddress))
             }
             displaced = (vmids, index, .now)
         }

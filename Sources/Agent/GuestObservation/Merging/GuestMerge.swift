@@ -22,7 +22,7 @@ package struct GuestMerge: Sendable {
     private var gracePeriods: GracePeriods?
     private let notes = GuestNotesReader()
     private let ownsAddressTags: Bool
-    private var courses: [UInt32: GuestCourse] = [:]
+    private var histories: [UInt32: GuestHistory] = [:]
     /// Each guest's node according to Proxmox's files; `nil` while the observer is not reporting.
     private var places: GuestPlaces?
     /// The value of `places` before a configuration reload, kept until the observer reports again.
@@ -46,7 +46,7 @@ package struct GuestMerge: Sendable {
 
     /// Carries boot times over a configuration reload, so that booting VMs keep their grace period.
     mutating func resume(from former: GuestMerge, at now: ContinuousClock.Instant) {
-        courses = former.courses.compactMapValues { $0.afterReload(at: now) }
+        histories = former.histories.compactMapValues { $0.afterReload(at: now) }
         formerPlaces = former.places ?? former.formerPlaces
     }
 
@@ -80,11 +80,11 @@ package struct GuestMerge: Sendable {
         }
         for fact in findings.facts where !isOutdated(fact) {
             let isNew = hasListed || formerPlaces.map { $0.nodes[fact.vmid] == nil } ?? false
-            courses[fact.vmid, default: GuestCourse(isNewOnHost: isNew)].record(
+            histories[fact.vmid, default: GuestHistory(isNewOnHost: isNew)].record(
                 fact, at: findings.time)
             vmids.insert(fact.vmid)
         }
-        let gone = findings.gone.filter { courses[$0.vmid]?.host == nil }
+        let gone = findings.gone.filter { histories[$0.vmid]?.host == nil }
         for id in gone where !vmids.contains(id.vmid) { forget(id.vmid) }
         return (vmids.sorted(), gone)
     }
@@ -93,7 +93,7 @@ package struct GuestMerge: Sendable {
     /// files place it on another.
     private func isOutdated(_ fact: GuestFact) -> Bool {
         guard case .api(let report, _) = fact, report.guest.node == builder.node,
-            courses[fact.vmid]?.host == nil
+            histories[fact.vmid]?.host == nil
         else { return false }
         return places?.nodes[fact.vmid].map { $0 != builder.node } ?? false
     }
@@ -102,11 +102,11 @@ package struct GuestMerge: Sendable {
     /// dropped.
     private mutating func dropObserverData() -> Set<UInt32> {
         places = nil
-        let own = courses.filter { $0.value.host != nil }
-        for (vmid, course) in own {
+        let own = histories.filter { $0.value.host != nil }
+        for (vmid, history) in own {
             forget(vmid)
-            guard let api = course.api else { continue }
-            courses[vmid, default: GuestCourse()]
+            guard let api = history.api else { continue }
+            histories[vmid, default: GuestHistory()]
                 .record(.api(api.report, polledAt: api.polledAt), at: api.time)
         }
         return Set(own.keys)
@@ -116,13 +116,13 @@ package struct GuestMerge: Sendable {
     /// about other hosts' guests are dropped, since they may be stale by the next attempt.
     mutating func abandon(_ vmids: some Sequence<UInt32>) -> [UInt32] {
         vmids.filter { vmid in
-            if courses[vmid]?.host == nil { forget(vmid) }
-            return courses[vmid] != nil
+            if histories[vmid]?.host == nil { forget(vmid) }
+            return histories[vmid] != nil
         }
     }
 
     private mutating func forget(_ vmid: UInt32) {
-        courses[vmid] = nil
+        histories[vmid] = nil
         orders[vmid] = nil
         gracePeriods?.end(of: vmid)
     }
@@ -136,19 +136,19 @@ package struct GuestMerge: Sendable {
         of vmid: UInt32, known: Guest?, isGone: Bool, at moment: Moment
     ) -> AddressFacts? {
         let now = moment.instant
-        guard var course = courses[vmid],
-            var report = combinedReport(course, known, isGone: isGone)
+        guard var history = histories[vmid],
+            var report = combinedReport(history, known, isGone: isGone)
         else {
             forget(vmid)
             return nil
         }
         let before = known?.id == report.guest.id ? known : nil
         // After a migration the new host reports the guest, even if this one still has facts.
-        let hasLeft = course.wasHere && before.map { $0.node != report.guest.node } ?? false
-        if hasLeft, course.host != nil, report.guest.lock == "migrate" { return nil }
-        let phase = course.phase(of: report, after: known, isGone: isGone)
-        if phase == .gone || hasLeft && course.host == nil && course.isMerged {
-            if course.host == nil { forget(vmid) }
+        let hasLeft = history.wasHere && before.map { $0.node != report.guest.node } ?? false
+        if hasLeft, history.host != nil, report.guest.lock == "migrate" { return nil }
+        let phase = history.phase(of: report, after: known, isGone: isGone)
+        if phase == .gone || hasLeft && history.host == nil && history.isMerged {
+            if history.host == nil { forget(vmid) }
             return nil
         }
         if phase == .restored, let known { report = known.restored(under: report.guest) }
@@ -158,29 +158,31 @@ package struct GuestMerge: Sendable {
             report.addresses = .unknown(reason: .stopped)
         }
         gracePeriods?.apply(to: &report, in: phase, known: before, at: now)
-        course.wasHere = before?.node == report.guest.node
-        course.isMerged = true
+        history.wasHere = before?.node == report.guest.node
+        history.isMerged = true
         // Assume that the guest agent answered just now: traffic captured before pipam's agent
         // started may be older than its last answer.
-        if before?.hasBeenObserved ?? false { course.seenAt = course.seenAt ?? now }
-        course.noteBoot(of: report.guest, after: before, on: builder.node, at: now)
-        courses[vmid] = course
-        return facts(of: report, known: before, course, at: moment)
+        if before?.hasBeenObserved ?? false { history.seenAt = history.seenAt ?? now }
+        history.noteBoot(of: report.guest, after: before, on: builder.node, at: now)
+        histories[vmid] = history
+        return facts(of: report, known: before, history, at: moment)
     }
 
-    private func facts(of report: GuestReport, known: Guest?, _ course: GuestCourse, at now: Moment)
+    private func facts(
+        of report: GuestReport, known: Guest?, _ history: GuestHistory, at now: Moment
+    )
         -> AddressFacts
     {
-        let age = course.seenAt.map { UInt64(clamping: (now.instant - $0).components.seconds) }
+        let age = history.seenAt.map { UInt64(clamping: (now.instant - $0).components.seconds) }
         return AddressFacts(
             report: notes.applied(to: report), known: known,
             seenSeconds: age.map { now.seconds - min($0, now.seconds) } ?? 0,
             overdue: gracePeriods?.overdueAddresses(of: report.guest.id.vmid, at: now.instant)
                 ?? [],
-            ports: keepsHeard ? course.host?.heard ?? [:] : nil,
-            hints: keepsNeighbours ? course.host?.neighbours ?? [:] : nil,
+            ports: keepsHeard ? history.host?.heard ?? [:] : nil,
+            hints: keepsNeighbours ? history.host?.neighbours ?? [:] : nil,
             mayAsk: asksGuests, nowSeconds: now.seconds,
-            boot: gracePeriods == nil ? .over : course.boot(at: now.instant))
+            boot: gracePeriods == nil ? .over : history.boot(at: now.instant))
     }
 
     /// Chooses the addresses of the drafts, and returns the finished reports. It is separate from
@@ -189,12 +191,12 @@ package struct GuestMerge: Sendable {
         of drafts: [AddressFacts], in state: borrowing ReplicatedState,
         at now: ContinuousClock.Instant
     ) -> [GuestReport] {
-        var judge = HearingJudge(copy state)
+        var validator = HeardAddressValidator(copy state)
         var reports: [GuestReport] = []
         for var facts in drafts {
             // A one-shot command cannot wait out a grace period, so it ignores earlier addresses.
             if gracePeriods == nil, facts.report.addresses == .observed { facts.known = nil }
-            let choice = AddressChoice(facts, judge: &judge)
+            let choice = AddressChoice(facts, validator: &validator)
             reports.append(choice.report)
             remember(choice, of: choice.report.guest.id.vmid, at: now)
         }
@@ -204,21 +206,21 @@ package struct GuestMerge: Sendable {
     private mutating func remember(
         _ choice: AddressChoice, of vmid: UInt32, at now: ContinuousClock.Instant
     ) {
-        guard let course = courses[vmid] else { return }
+        guard let history = histories[vmid] else { return }
         gracePeriods?.note(missing: choice.missing, of: vmid, at: now)
         let guest = choice.report.guest
         let awaitsBoot = guest.isBooting || keepsHeard && !guest.hasBeenObserved
-        gracePeriods?.note(bootSince: awaitsBoot ? course.bootedAt : nil, of: vmid, at: now)
-        orders[vmid] = choice.orders.count == 0 || course.host == nil ? nil : choice.orders
+        gracePeriods?.note(bootSince: awaitsBoot ? history.bootedAt : nil, of: vmid, at: now)
+        orders[vmid] = choice.orders.count == 0 || history.host == nil ? nil : choice.orders
         let isNeeded =
-            course.host != nil || course.ranBeforeBackup || gracePeriods?.runs(for: vmid) ?? false
+            history.host != nil || history.ranBeforeBackup || gracePeriods?.runs(for: vmid) ?? false
         // Keep the entry if a fact has arrived since the draft and still has to be merged.
-        if !isNeeded, course.isMerged { courses[vmid] = nil }
+        if !isNeeded, history.isMerged { histories[vmid] = nil }
     }
 
     /// Combines the facts into one report, taking each part from its most reliable source. The
     /// caller still has to allow for backups, restores and grace periods.
-    private func combinedReport(_ course: GuestCourse, _ known: Guest?, isGone: Bool)
+    private func combinedReport(_ history: GuestHistory, _ known: Guest?, isGone: Bool)
         -> GuestReport?
     {
         // A configuration without an incarnation ID is taken to be the known guest, not a new one.
@@ -226,20 +228,20 @@ package struct GuestMerge: Sendable {
             guard id.incarnation.isEmpty, !isGone, let known, known.kind == kind else { return id }
             return known.id
         }
-        var reported = course.reported
+        var reported = history.reported
         if let guest = reported?.guest, !guest.isStub {
             reported?.guest.id = identity(guest.id, guest.kind)
         }
-        guard let host = course.host ?? course.file?.guest else { return reported }
+        guard let host = history.host ?? history.file?.guest else { return reported }
         var builder = builder
-        if course.host == nil, let node = course.file?.node { builder.node = node }
+        if history.host == nil, let node = history.file?.node { builder.node = node }
         let configuration = builder.configuration(of: host)
         var id = builder.id(of: host, configuration)
         if configuration.name != nil || !configuration.interfaces.isEmpty {
             id = identity(id, host.kind)
         }
         let before = known?.id == id ? known : nil
-        return course.host == nil
+        return history.host == nil
             ? builder.configured(host, as: id, configuration, known: before)
             : builder.report(of: host, as: id, configuration, beside: reported, known: before)
     }

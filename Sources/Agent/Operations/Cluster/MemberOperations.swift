@@ -309,7 +309,7 @@ struct MemberOperations: Sendable {
                 remedy: "stop this agent, empty its data_dir and let it join again")
         }
         do {
-            try await cluster.goOnAlone()
+            try await cluster.becomeSoleMember()
         } catch {
             throw .unavailable("\(error)", remedy: "see the agent's log: journalctl -u pipam")
         }

@@ -33,14 +33,14 @@ struct GuestOperations: Sendable {
         let selection = ListSelection(query.filter, pool: pool, in: state)
         let aliases = AliasIndex(state)
         let ids = query.name.map { state.guests(named: $0) } ?? Array(state.guests.keys)
-        var judge = HearingJudge(state)
+        var validator = HeardAddressValidator(state)
         let tagged = files?.loaded.configuration.addressTagFilter ?? GuestFilter()
         return GuestListAnswer(
             index: state.index,
             guests: ids.sorted().compactMap { id in
                 guard let entry = state.guests[id], selection.admits(entry) else { return nil }
                 var summary = GuestListAnswer.GuestSummary(
-                    entry, in: state, aliases: aliases, judge: &judge)
+                    entry, in: state, aliases: aliases, validator: &validator)
                 if query.showsAddressTags {
                     summary?.addressTags =
                         TagChoice(for: id.vmid, in: state, filter: tagged).tags?.texts
@@ -150,11 +150,11 @@ extension ReplicatedState {
 extension GuestListAnswer.GuestSummary {
     init?(
         _ entry: GuestEntry, in state: ReplicatedState, aliases index: AliasIndex,
-        judge: inout HearingJudge
+        validator: inout HeardAddressValidator
     ) {
         let guest = entry.guest
         guard let status = state.publicationStatus(of: guest.id) else { return nil }
-        let nameless = state.namelessness(of: guest.id, &judge)
+        let nameless = state.namelessness(of: guest.id, &validator)
         let ceded = CededNameAnswer(nameless, of: guest.id, in: state)
         let findings = status.findings.filter { $0.reason != .notRoutable }
         self.init(

@@ -46,14 +46,14 @@ struct GuestView {
 
     private var interfaces: [GuestAnswer.Interface] {
         let drifts = guest.networkDrift(on: state.links[guest.node])
-        var judge = HearingJudge(state)
+        var validator = HeardAddressValidator(state)
         return guest.interfaces.map { interface in
             var shown = GuestAnswer.Interface(
                 interface, drift: drifts.first { $0.interface == interface.key }?.drift)
             let heard = interface.heard.map { heard in
                 GuestAnswer.Heard(
                     heard, on: interface,
-                    objection: judge.objection(to: heard, on: interface, of: guest))
+                    objection: validator.objection(to: heard, on: interface, of: guest))
             }
             shown.heard = heard.isEmpty ? nil : heard
             shown.question = interface.question.map(GuestAnswer.Question.init)

@@ -19,11 +19,12 @@ struct EndingProblems {
 
     /// The notice about one guest; `nil` if nothing speaks against its addresses.
     func notice(about guest: Guest) -> Problem? {
-        let judge = HearingJudge(state)
+        let validator = HeardAddressValidator(state)
         for nic in guest.interfaces {
             for address in nic.addresses.map(\.address.address) {
-                let isEnded = judge.prefixStatus(of: address, on: nic, of: guest)?.isGivenUp == true
-                let device = judge.device(
+                let isEnded =
+                    validator.prefixStatus(of: address, on: nic, of: guest)?.isGivenUp == true
+                let device = validator.device(
                     at: ScopedAddress(address, in: nic.routingDomain), afterStopOf: guest)
                 guard isEnded || device != nil, state.isPublished(address, on: nic, of: guest)
                 else { continue }

@@ -22,8 +22,9 @@ struct GuestDiagnosis: Sendable {
 
     /// What is wrong with a guest's name or address; `nil` if nothing is, or somebody chose it.
     func problem(of guest: Guest, in state: ReplicatedState) -> Problem? {
-        var judge = HearingJudge(state)
-        if let heard = HearingProblems(state: state, asks: asksGuests).notice(about: guest, &judge)
+        var validator = HeardAddressValidator(state)
+        if let heard = HearingProblems(state: state, asks: asksGuests).notice(
+            about: guest, &validator)
         {
             return heard
         }
@@ -35,7 +36,7 @@ struct GuestDiagnosis: Sendable {
                 ?? MissingIPv4(of: guest.id, in: state)?.network
         else {
             return NamelessGuest(guest, in: state, listening: listening)?.notice
-                ?? Problem(named: guest, in: state, &judge)
+                ?? Problem(named: guest, in: state, &validator)
         }
         let name = network.proposedName(besides: state.networks.names)
         let advice = NamingAdvice(for: network, as: name, in: state, file: files.networkFile)

@@ -24,16 +24,16 @@ struct NamelessGuests: Sendable {
         var untrusted: [GuestID: ShellCommand] = [:]
         var ofNamed: [Problem] = []
         var unmapped = UnmappedNetworks()
-        var judge = HearingJudge(state)
+        var validator = HeardAddressValidator(state)
         for (id, entry) in state.guests
         where entry.guest.runState == .running && entry.goneAtSeconds == nil {
             count.running += 1
-            guard let nameless = state.namelessness(of: id, &judge) else {
+            guard let nameless = state.namelessness(of: id, &validator) else {
                 count.named += 1
                 if let network = MissingIPv4(of: id, in: state)?.network {
                     unmapped.add(id, in: network)
                 }
-                ofNamed += [Problem(named: entry.guest, in: state, &judge)].compactMap(\.self)
+                ofNamed += [Problem(named: entry.guest, in: state, &validator)].compactMap(\.self)
                 continue
             }
             if nameless.cause != .chosen, state.isNamedAfterUpgrade(id) {
@@ -90,11 +90,12 @@ struct NamelessGuests: Sendable {
 extension Problem {
     /// The notice about a guest that has a name, but not for all of its addresses or not for IPv4;
     /// `nil` if nothing is wrong, or if `UnmappedNetworks` or `HearingProblems` reports it.
-    init?(named guest: Guest, in state: ReplicatedState, _ judge: inout HearingJudge) {
+    init?(named guest: Guest, in state: ReplicatedState, _ validator: inout HeardAddressValidator) {
         switch MissingIPv4(of: guest.id, in: state) {
-        case .noAddress(let nic) where judge.refusedAddress(of: guest, isNamed: true) == nil:
+        case .noAddress(let nic) where validator.refusedAddress(of: guest, isNamed: true) == nil:
             self.init(guest, withoutIPv4On: nic, in: state)
-        case .lost(let lost, let nic) where judge.refusedAddress(of: guest, isNamed: true) == nil:
+        case .lost(let lost, let nic)
+        where validator.refusedAddress(of: guest, isNamed: true) == nil:
             self.init(
                 .guestNoAddress, .guest(guest.id.vmid),
                 """

@@ -20,14 +20,14 @@ struct HearingProblems {
         state.guests.values.contains { entry in
             entry.guest.interfaces.contains { nic in
                 nic.addresses(of: .ipv4).isEmpty
-                    && HearingJudge(state).replies(on: nic).contains(where: isFresh)
+                    && HeardAddressValidator(state).replies(on: nic).contains(where: isFresh)
             }
         }
     }
 
     /// The notices about all running guests, limited in number for each kind.
     var notices: [Problem] {
-        var judge = HearingJudge(state)
+        var validator = HeardAddressValidator(state)
         let heard = state.guests.values.filter { entry in
             entry.guest.runState == .running && entry.goneAtSeconds == nil
                 && entry.guest.interfaces.contains {
@@ -36,15 +36,15 @@ struct HearingProblems {
                 }
         }
         return heard.map(\.guest).sorted { $0.id < $1.id }.compactMap {
-            notice(about: $0, &judge)
+            notice(about: $0, &validator)
         }
         .limitedByCode(state.mutes)
     }
 
     /// The notice about one guest; `nil` if its traffic does not contradict what is published.
-    func notice(about guest: Guest, _ judge: inout HearingJudge) -> Problem? {
+    func notice(about guest: Guest, _ validator: inout HeardAddressValidator) -> Problem? {
         guard state.hasName(guest.id) else {
-            let nameless = state.namelessness(of: guest.id, &judge)
+            let nameless = state.namelessness(of: guest.id, &validator)
             if nameless?.cause == .noDHCPAnswer {
                 return guest.interfaces.first(where: \.lacksDHCPAnswer).map {
                     notice(about: guest, unanswered: $0, at: nil)
@@ -69,7 +69,7 @@ struct HearingProblems {
                 return notice(about: guest, silent: address, on: nic)
             }
         }
-        return judge.refusedAddress(of: guest, isNamed: true).map { notice(about: guest, $0) }
+        return validator.refusedAddress(of: guest, isNamed: true).map { notice(about: guest, $0) }
     }
 
     func notice(about guest: Guest, _ doubt: AddressDoubt, on interface: GuestInterface) -> Problem
@@ -180,7 +180,7 @@ struct HearingProblems {
                 nic.addresses(of: .ipv4).map { ($0.address.address, nic) }
             }
         }
-        guard !addresses.contains(where: HearingJudge(state).isFromDHCP),
+        guard !addresses.contains(where: HeardAddressValidator(state).isFromDHCP),
             !isFresh(refused.heard)
         else { return nil }
         let options = Set(addresses.map(\.0)).sorted().flatMap { ["--address", "\($0)"] }

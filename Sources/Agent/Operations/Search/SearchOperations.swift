@@ -53,10 +53,10 @@ private struct Search {
         var answer = SearchAnswer(index: state.index, time: nowSeconds)
         let guests = guests
         answer.guestCount = guests.count
-        var judge = HearingJudge(state)
+        var validator = HeardAddressValidator(state)
         answer.guests = guests.prefix(limit).compactMap { found in
             state.guest(numbered: found.item).flatMap {
-                .init($0, in: state, aliases: aliases, judge: &judge)
+                .init($0, in: state, aliases: aliases, validator: &validator)
             }
         }
         answer.isCut = guests.count > limit

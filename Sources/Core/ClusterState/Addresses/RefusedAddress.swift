@@ -8,7 +8,7 @@ package struct RefusedAddress: Hashable, Sendable {
     package let objection: HearingObjection
 }
 
-extension HearingJudge {
+extension HeardAddressValidator {
     /// Whether anything shows that a NIC has an IPv4 address from a DHCP server: its traffic, its
     /// configuration, or the network's DHCP range.
     package func isFromDHCP(_ address: IPAddress, on nic: GuestInterface) -> Bool {
@@ -28,7 +28,7 @@ extension HearingJudge {
         for interface in guest.interfaces {
             for heard in interface.heard
             where heard.address.isIPv4 && heard.evidence > .reply
-                && (!isNamed || heard.isFirm)
+                && (!isNamed || heard.hasStrongEvidence)
             {
                 guard let objection = refusal(of: heard, on: interface, of: guest) else { continue }
                 refused.append(

@@ -36,19 +36,22 @@ package struct Namelessness: Hashable, Sendable {
 extension ReplicatedState {
     /// Why a guest has no name in DNS; `nil` if it has one, or is not known.
     package func namelessness(of id: GuestID) -> Namelessness? {
-        var judge = HearingJudge(self)
-        return namelessness(of: id, &judge)
+        var validator = HeardAddressValidator(self)
+        return namelessness(of: id, &validator)
     }
 
-    /// Why one of many guests has no name. They share a judge, which lists the networks only once.
-    package func namelessness(of id: GuestID, _ judge: inout HearingJudge) -> Namelessness? {
+    /// Why one of many guests has no name. They share a validator, which lists the networks only
+    /// once.
+    package func namelessness(of id: GuestID, _ validator: inout HeardAddressValidator)
+        -> Namelessness?
+    {
         guard !hasName(id), let entry = guests[id], let status = publicationStatus(of: id)
         else { return nil }
         let reasons = status.findings.map(\.reason)
         let first = { (kind: Withholding.Kind) in reasons.first { $0.kind == kind } }
         if let reason = first(.chosen) { return Namelessness(cause: .chosen, reason: reason) }
         if first(.skipped) == nil,
-            let refused = judge.refusedAddress(of: entry.guest, isNamed: false)
+            let refused = validator.refusedAddress(of: entry.guest, isNamed: false)
         {
             return Namelessness(
                 cause: .refused, reason: .heardInVain(refused.heard.address), refused: refused)

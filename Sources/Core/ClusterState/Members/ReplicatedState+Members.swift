@@ -55,7 +55,7 @@ extension ReplicatedState {
     ///
     /// - `serials`: those that other servers have of the zones, as far as they were asked.
     /// - `seconds`: the time, since 1970.
-    package mutating func goOnAlone(
+    package mutating func becomeSoleMember(
         as node: NodeID, replica: UInt64, serials: [DomainName: SerialNumber] = [:],
         atSeconds seconds: UInt64 = 0
     ) {

@@ -61,7 +61,7 @@ extension GuestInterface {
     fileprivate func contradicts(_ former: GuestInterface, family: AddressFamily) -> Bool {
         let used = former.addresses.filter { !$0.isGivenUp }.map(\.address.address)
         return numbers.subtracting(former.numbers)
-            .union(Set(heard.filter(\.isFirm).map(\.address)).subtracting(used))
+            .union(Set(heard.filter(\.hasStrongEvidence).map(\.address)).subtracting(used))
             .union(former.numbers.filter(former.isConfigured).subtracting(numbers))
             .contains { $0.family == family }
     }

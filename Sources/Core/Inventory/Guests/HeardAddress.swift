@@ -59,5 +59,5 @@ package struct HeardAddress: Hashable, Sendable {
 
     /// Whether the address was used with the NIC's own MAC address, and the evidence is stronger
     /// than an ARP reply or a gratuitous ARP.
-    package var isFirm: Bool { otherMAC == nil && evidence > .announcement }
+    package var hasStrongEvidence: Bool { otherMAC == nil && evidence > .announcement }
 }

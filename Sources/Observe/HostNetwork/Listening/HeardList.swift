@@ -22,8 +22,8 @@ struct HeardList: Sendable {
         self.mac = mac
     }
 
-    func isFirm(_ address: IPAddress) -> Bool {
-        addresses.contains { $0.address == address && $0.isFirm }
+    func hasStrongEvidence(_ address: IPAddress) -> Bool {
+        addresses.contains { $0.address == address && $0.hasStrongEvidence }
     }
 
     /// Returns a timestamp with the next sequence number, which orders frames read at the same

@@ -82,7 +82,7 @@ package struct PortMemory: Sendable {
 
     private var needsSamples: Bool {
         pendingSamples > 0 || open.contains(where: \.wantsSamples)
-            || !list.addresses.contains { $0.address.isIPv4 && $0.isFirm }
+            || !list.addresses.contains { $0.address.isIPv4 && $0.hasStrongEvidence }
     }
 
     /// The next deadline at which `advance` has to be called; `nil` if there is none.
@@ -207,7 +207,7 @@ package struct PortMemory: Sendable {
         case .reply(let sender, let asker, let isFromOtherMAC):
             let isAnswer = record(replyFor: sender, to: asker, tag: tag, at: now.instant)
             guard !isAnswer, !isFromOtherMAC, asker != ARPRequest.dummySender else { return }
-            if !list.isFirm(sender) { pendingSamples = 2 }
+            if !list.hasStrongEvidence(sender) { pendingSamples = 2 }
             hear(heard(sender, .reply), at: now)
         case .probe(let address):
             probes = probes.filter { $0.address != address }.suffix(HeardAddress.limit - 1)
@@ -305,7 +305,7 @@ package struct PortMemory: Sendable {
         nextSample = now.instant + Self.samplePause
         pendingSamples = max(0, pendingSamples - 1)
         let isConfirmed =
-            sampled.contains(heard.address) || list.isFirm(heard.address)
+            sampled.contains(heard.address) || list.hasStrongEvidence(heard.address)
             || trials[heard.tag]?.contest.old == heard.address
         sampled = sampled.suffix(HeardAddress.limit - 1) + [heard.address]
         if isConfirmed, !isFirmwareAddress(heard.address, now) { hear(heard, at: now) }

@@ -12,11 +12,11 @@ struct AddressChoice {
     /// The address checks to request from the observer.
     private(set) var orders = PortOrders()
 
-    /// Makes the choice, and records the accepted heard addresses in `judge`, so that later choices
-    /// take them into account.
-    init(_ facts: AddressFacts, judge: inout HearingJudge) {
+    /// Makes the choice, and records the accepted heard addresses in `validator`, so that later
+    /// choices take them into account.
+    init(_ facts: AddressFacts, validator: inout HeardAddressValidator) {
         var facts = facts
-        if !judge.rules.checksIPv6 { facts.ports = facts.ports?.mapValues(\.withoutIPv6Leases) }
+        if !validator.rules.checksIPv6 { facts.ports = facts.ports?.mapValues(\.withoutIPv6Leases) }
         report = facts.report
         report.isChosen = true
         let nics = facts.nics
@@ -27,14 +27,14 @@ struct AddressChoice {
             || facts.known?.hasBeenObserved == true && nics.allSatisfy(\.newlyConfigured.isEmpty)
         report.guest.interfaces = nics.map(\.reported)
         for (index, nic) in nics.enumerated() {
-            let choice = NICChoice(nic, of: report, judge: &judge)
-            report.guest.interfaces[index] = choice.stored(judge)
-            missing.formUnion(choice.familiesInGracePeriod(judge))
-            for link in choice.links(judge) {
-                orders.contests += [link.contest(&judge)].compactMap(\.self)
-                orders.checks += link.checks(&judge)
+            let choice = NICChoice(nic, of: report, validator: &validator)
+            report.guest.interfaces[index] = choice.stored(validator)
+            missing.formUnion(choice.familiesInGracePeriod(validator))
+            for link in choice.links(validator) {
+                orders.contests += [link.contest(&validator)].compactMap(\.self)
+                orders.checks += link.checks(&validator)
             }
-            orders.checks += choice.ipv6Checks(judge)
+            orders.checks += choice.ipv6Checks(validator)
         }
         report.guest.interfaces.removeAll { $0.isOtherNIC && $0.addresses.isEmpty }
         noteTimes(facts)

@@ -19,42 +19,47 @@ enum AddressEnd: String, CaseIterable {
 
 extension NICChoice {
     /// Returns the cause to store with a removed address; `nil` if the address is simply forgotten.
-    func storedCause(of found: GuestAddress, endedBy rule: AddressEnd, _ judge: HearingJudge)
+    func storedCause(
+        of found: GuestAddress, endedBy rule: AddressEnd, _ validator: HeardAddressValidator
+    )
         -> EndedAddress.Cause?
     {
         switch rule {
         case .prefixEnded: .prefixEnded
         case .moved: .moved
-        case .leaseOver where isLeasedToOther(found, judge): .leasedToOther
+        case .leaseOver where isLeasedToOther(found, validator): .leasedToOther
         case .leaseOver: leftBehind.contains(found) ? .leaseOver : .leaseRunOut
         case .notAnswering: found.kind == .ipv4 ? nil : .notAnswering
         case .notReported, .reconfigured, .newLease, .missing, .outweighed: nil
         }
     }
 
-    func addresses(endedBy rule: AddressEnd, _ judge: inout HearingJudge) -> [GuestAddress] {
+    func addresses(endedBy rule: AddressEnd, _ validator: inout HeardAddressValidator)
+        -> [GuestAddress]
+    {
         switch rule {
-        case .prefixEnded: interface.addresses(of: .ipv6).filter { isInEndedPrefix($0, judge) }
-        case .moved: leftOnFormerLink(judge)
-        case .notReported: notReported(judge)
+        case .prefixEnded: interface.addresses(of: .ipv6).filter { isInEndedPrefix($0, validator) }
+        case .moved: leftOnFormerLink(validator)
+        case .notReported: notReported(validator)
         case .reconfigured: reconfigured
         case .leaseOver:
             leftBehind.filter {
-                isLeasedToOther($0, judge) || isReusedAfterLease($0.address.address, judge)
+                isLeasedToOther($0, validator) || isReusedAfterLease($0.address.address, validator)
             } + ipv6(checkedAs: .leaseRunOut)
-        case .newLease: links(judge).flatMap { $0.displacedByLease() } + displacedIPv6Leases
-        case .notAnswering: links(judge).flatMap { $0.notAnswering() } + silentIPv6(judge)
-        case .missing: links(judge).flatMap { $0.missing(&judge) } + missingIPv6(judge)
-        case .outweighed: links(judge).flatMap { $0.outweighed(&judge) } + superseded(&judge)
+        case .newLease: links(validator).flatMap { $0.displacedByLease() } + displacedIPv6Leases
+        case .notAnswering: links(validator).flatMap { $0.notAnswering() } + silentIPv6(validator)
+        case .missing: links(validator).flatMap { $0.missing(&validator) } + missingIPv6(validator)
+        case .outweighed:
+            links(validator).flatMap { $0.outweighed(&validator) } + superseded(&validator)
         }
     }
 
-    private func notReported(_ judge: HearingJudge) -> [GuestAddress] {
+    private func notReported(_ validator: HeardAddressValidator) -> [GuestAddress] {
         guard facts.isSeen, !earlier.isEmpty else { return [] }
         let kept = Set(
             withoutSuccessor.filter {
                 !facts.guest.overdue.contains(facts.family(of: $0))
-                    || prefixStatus(of: $0, judge) == .deprecated
+                    || prefixStatus(of: $0, validator) == .deprecated
             })
         return earlier.filter { !kept.contains($0) }
     }
@@ -71,8 +76,8 @@ extension NICChoice {
 
     /// Returns the families whose one-minute grace period is running. It does not run for an
     /// address whose prefix the router has deprecated.
-    func familiesInGracePeriod(_ judge: HearingJudge) -> [AddressFacts.Family] {
-        withoutSuccessor.filter { prefixStatus(of: $0, judge) != .deprecated }.map(facts.family)
+    func familiesInGracePeriod(_ validator: HeardAddressValidator) -> [AddressFacts.Family] {
+        withoutSuccessor.filter { prefixStatus(of: $0, validator) != .deprecated }.map(facts.family)
     }
 
     /// The earlier addresses that the configuration overrides. An observed address ends if it was
@@ -105,25 +110,28 @@ extension NICChoice {
         }
     }
 
-    private func isLeasedToOther(_ found: GuestAddress, _ judge: HearingJudge) -> Bool {
+    private func isLeasedToOther(_ found: GuestAddress, _ validator: HeardAddressValidator) -> Bool
+    {
         leftBehind.contains(found)
-            && judge.isLeasedToOther(found.address.address, on: interface, than: guest)
+            && validator.isLeasedToOther(found.address.address, on: interface, than: guest)
     }
 
-    private func isReusedAfterLease(_ address: IPAddress, _ judge: HearingJudge) -> Bool {
+    private func isReusedAfterLease(_ address: IPAddress, _ validator: HeardAddressValidator)
+        -> Bool
+    {
         guard let known = facts.guest.known, let stop = known.stoppedAtSeconds,
             let end = facts.former?.lease(of: address)?.end(afterStopAt: stop)
         else { return false }
         return end <= facts.guest.nowSeconds
-            && judge.isReused(address, on: interface, ofStopped: known)
+            && validator.isReused(address, on: interface, ofStopped: known)
     }
 
     /// Returns the addresses that have a better replacement: one from the neighbour table if the
     /// table now has another, and a heard IPv6 address outside the preferred prefixes if the NIC
     /// has a newer one, or one in a preferred prefix.
-    private func superseded(_ judge: inout HearingJudge) -> [GuestAddress] {
-        let preferred = preferredIPv6(judge)
-        let later = laterIPv6(&judge) + [hint].compactMap(\.self)
+    private func superseded(_ validator: inout HeardAddressValidator) -> [GuestAddress] {
+        let preferred = preferredIPv6(validator)
+        let later = laterIPv6(&validator) + [hint].compactMap(\.self)
         let since = { (found: GuestAddress) in
             heard.first { $0.address == found.address.address }?.sinceSeconds ?? 0
         }
@@ -133,7 +141,7 @@ extension NICChoice {
             let better =
                 later
                 + preferred.filter {
-                    since($0) >= since(found) || prefixStatus(of: found, judge) != .deprecated
+                    since($0) >= since(found) || prefixStatus(of: found, validator) != .deprecated
                 }
             return found.origin <= .neighbour && !preferred.contains(found) && !isIPv6Lease(found)
                 && better.contains { $0.kind == found.kind && $0 != found }

@@ -81,37 +81,42 @@ struct HeardLink {
 
     /// The addresses that are not configured, have been missing for five minutes, and have a
     /// successor.
-    func missing(_ judge: inout HearingJudge) -> [GuestAddress] {
+    func missing(_ validator: inout HeardAddressValidator) -> [GuestAddress] {
         let missing = unheard.filter {
             !$0.origin.isConfigured && port.missing.contains($0.address.address)
         }
-        return missing.isEmpty || successor(&judge) == nil ? [] : ending(missing)
+        return missing.isEmpty || successor(&validator) == nil ? [] : ending(missing)
     }
 
     /// Returns the link's only address if it comes from captured traffic and a better one was
     /// heard. An ARP request outranks a packet's source address, which outranks a gratuitous ARP.
     /// An address that gets a DNS name outranks one that does not.
-    func outweighed(_ judge: inout HearingJudge) -> [GuestAddress] {
+    func outweighed(_ validator: inout HeardAddressValidator) -> [GuestAddress] {
         guard present.count == 1, let found = present.first, found.origin == .heard,
-            let best = successor(&judge)
+            let best = successor(&validator)
         else { return [] }
         let old = found.address.address
         let isWeaker = choice.heard.contains {
-            $0.address == old && $0.weight < best.weight && (!$0.isFirm || $0.evidence < .request)
+            $0.address == old && $0.weight < best.weight
+                && (!$0.hasStrongEvidence || $0.evidence < .request)
         }
-        return isWeaker && !stays(old, beside: best, judge) || !judge.isMapped(old, on: interface)
+        return isWeaker && !stays(old, beside: best, validator)
+            || !validator.isMapped(old, on: interface)
             ? ending([found]) : []
     }
 
     /// Whether `old` is kept despite a stronger rival, because the VM answers ARP for it or is
     /// about to be asked. Against a lease, only an answer counts. Otherwise an address that was
     /// only announced, or that other guests use, is not kept, since it may be floating.
-    private func stays(_ old: IPAddress, beside rival: HeardAddress, _ judge: HearingJudge) -> Bool
-    {
+    private func stays(
+        _ old: IPAddress, beside rival: HeardAddress, _ validator: HeardAddressValidator
+    ) -> Bool {
         let answers = choice.facts.answers(for: old)
         guard rival.evidence < .lease else { return answers }
         return choice.facts.guest.mayAsk
-            && choice.heard.contains { $0.address == old && $0.isFirm && !isShared($0, judge) }
+            && choice.heard.contains {
+                $0.address == old && $0.hasStrongEvidence && !isShared($0, validator)
+            }
             && (answers || !port.questions.contains { $0.old == old })
     }
 
@@ -127,14 +132,14 @@ struct HeardLink {
     // MARK: Adding addresses
 
     /// The address that the link gets, if it has none or one was replaced.
-    func beginning(_ judge: inout HearingJudge) -> GuestAddress? {
-        guard present.isEmpty || !own(among: choice.replaced).isEmpty, let best = best(&judge)
+    func beginning(_ validator: inout HeardAddressValidator) -> GuestAddress? {
+        guard present.isEmpty || !own(among: choice.replaced).isEmpty, let best = best(&validator)
         else { return nil }
-        return judge.completed(best, on: interface).map { GuestAddress($0, origin: .heard) }
+        return validator.completed(best, on: interface).map { GuestAddress($0, origin: .heard) }
     }
 
     /// The best of the addresses that the link does not have and may get.
-    private func best(_ judge: inout HearingJudge) -> HeardAddress? {
+    private func best(_ validator: inout HeardAddressValidator) -> HeardAddress? {
         let open = candidates.filter { entry in
             !present.contains { $0.address.address == entry.address }
         }
@@ -145,32 +150,35 @@ struct HeardLink {
             if entry.otherMAC != nil {
                 let hasOwn = open.contains { $0.otherMAC == nil } || !present.isEmpty
                 guard hasAnswered, !hasOwn, !port.filtersMACs else { return false }
-            } else if !entry.isFirm, !hasAnswered, open.contains(where: \.isFirm) {
+            } else if !entry.hasStrongEvidence, !hasAnswered,
+                open.contains(where: \.hasStrongEvidence)
+            {
                 // Gratuitous ARP may be about a shared address.
                 return false
             }
-            return judge.objection(
+            return validator.objection(
                 to: entry, on: interface, of: choice.guest, hasAnswered: hasAnswered) == nil
         }
-        let rank = { [judge] (entry: HeardAddress) in
-            (judge.isMapped(entry.address, on: interface) ? 0 : 2)
-                + (isShared(entry, judge) ? 1 : 0)
+        let rank = { [validator] (entry: HeardAddress) in
+            (validator.isMapped(entry.address, on: interface) ? 0 : 2)
+                + (isShared(entry, validator) ? 1 : 0)
         }
         return usable.min { rank($0) < rank($1) }
     }
 
     /// Returns the best candidate if its evidence is strong enough to replace a current address
     /// even without a lease or an ARP check.
-    private func successor(_ judge: inout HearingJudge) -> HeardAddress? {
-        guard let best = best(&judge), best.isFirm, port[best.address] != nil,
-            !isShared(best, judge),
-            judge.isMapped(best.address, on: interface)
+    private func successor(_ validator: inout HeardAddressValidator) -> HeardAddress? {
+        guard let best = best(&validator), best.hasStrongEvidence, port[best.address] != nil,
+            !isShared(best, validator),
+            validator.isMapped(best.address, on: interface)
         else { return nil }
         return best
     }
 
-    private func isShared(_ entry: HeardAddress, _ judge: HearingJudge) -> Bool {
-        entry.evidence < .lease && judge.isShared(entry.address, on: interface, of: choice.guest)
+    private func isShared(_ entry: HeardAddress, _ validator: HeardAddressValidator) -> Bool {
+        entry.evidence < .lease
+            && validator.isShared(entry.address, on: interface, of: choice.guest)
     }
 
     /// A configured address in whose place the guest uses another one.
@@ -182,7 +190,7 @@ struct HeardLink {
 
     /// Returns a request to check the current address against the others heard on the link; `nil`
     /// if there are no others.
-    func contest(_ judge: inout HearingJudge) -> AddressContest? {
+    func contest(_ validator: inout HeardAddressValidator) -> AddressContest? {
         // Leave out unusable addresses such as 0.0.0.0, which make the observer disconnect.
         let known = present.map(\.address.address).filter(\.isUsable)
         let heard = candidates.filter { port[$0.address] != nil }
@@ -196,23 +204,25 @@ struct HeardLink {
         guard !rivals.isEmpty else { return nil }
         var contest = AddressContest(
             key: interface.key, tag: tag, old: old, rivals: rivals.map(\.address).sorted())
-        contest.networks = Set(([old] + contest.rivals).compactMap { network(of: $0, &judge) })
+        contest.networks = Set(([old] + contest.rivals).compactMap { network(of: $0, &validator) })
             .sorted().suffix(HeardAddress.limit)
         contest.seenSeconds = choice.facts.guest.seenSeconds
-        contest.isShared = old.map { judge.isShared($0, on: interface, of: choice.guest) } ?? false
-        contest.awaitsGrant = known.isEmpty && rivals.contains { $0.isFirm && $0.evidence < .grant }
+        contest.isShared =
+            old.map { validator.isShared($0, on: interface, of: choice.guest) } ?? false
+        contest.awaitsGrant =
+            known.isEmpty && rivals.contains { $0.hasStrongEvidence && $0.evidence < .grant }
         contest.mayAsk = choice.facts.guest.mayAsk && choice.guest.runState != .paused
         return contest
     }
 
     /// Returns the ARP checks to request for the link's addresses. A leased address is checked when
     /// its renewal is overdue, and a configured one when the VM has had time to boot.
-    func checks(_ judge: inout HearingJudge) -> [AddressCheck] {
+    func checks(_ validator: inout HeardAddressValidator) -> [AddressCheck] {
         guard choice.facts.guest.mayAsk, choice.isOnWire else { return [] }
-        let leases = choice.leases(judge)
+        let leases = choice.leases(validator)
         return present.filter(\.address.address.isUsable).prefix(HeardAddress.limit).map { found in
             var check = AddressCheck(key: interface.key, tag: tag, address: found.address.address)
-            check.network = network(of: check.address, &judge)
+            check.network = network(of: check.address, &validator)
             if let lease = leases.first(where: { $0.address == check.address }) {
                 check.delaySeconds = lease.isReleased ? Self.releaseSeconds : lease.overdueSeconds
                 check.isOfLease = true
@@ -227,7 +237,8 @@ struct HeardLink {
     }
 
     /// The network of an address; `nil` if its prefix is a guess.
-    private func network(of address: IPAddress?, _ judge: inout HearingJudge) -> CIDR? {
+    private func network(of address: IPAddress?, _ validator: inout HeardAddressValidator) -> CIDR?
+    {
         guard let address else { return nil }
         let leases = choice.heard.compactMap { entry in
             entry.prefixLength.flatMap { InterfaceAddress(entry.address, prefixLength: $0) }
@@ -237,7 +248,7 @@ struct HeardLink {
             (leases + reported).map(\.network).first {
                 $0.prefixLength < 32 && $0.contains(address)
             }
-            ?? judge.prefixLength(of: address, on: interface).flatMap {
+            ?? validator.prefixLength(of: address, on: interface).flatMap {
                 InterfaceAddress(address, prefixLength: $0)?.network
             }
         return network.flatMap { AddressClass.rejection(of: $0.network) == nil ? $0 : nil }

@@ -10,10 +10,10 @@ import Inventory
 
 extension NICChoice {
     /// Whether captured traffic is the best available source of the NIC's IPv6 addresses.
-    private func hearsIPv6(_ judge: HearingJudge) -> Bool {
+    private func hearsIPv6(_ validator: HeardAddressValidator) -> Bool {
         guard usesPort, isAwake else { return false }
         return guest.hasBeenObserved
-            ? judge.rules.endsAddresses
+            ? validator.rules.endsAddresses
             : interface.addresses(of: .ipv6).allSatisfy { $0.origin == .heard }
     }
 
@@ -30,65 +30,70 @@ extension NICChoice {
 
     /// Returns the newest self-assigned address of each kind, if the NIC lacks it. If the NIC has
     /// an address in a preferred prefix, the new one must be in a preferred prefix too.
-    func laterIPv6(_ judge: inout HearingJudge) -> [GuestAddress] {
-        guard hearsIPv6(judge) else { return [] }
+    func laterIPv6(_ validator: inout HeardAddressValidator) -> [GuestAddress] {
+        guard hearsIPv6(validator) else { return [] }
         let known = interface.addresses(of: .ipv6).filter { $0.origin != .heard }
         let latest = currentIPv6.filter { entry in
             !entry.isIPv6Lease && !known.contains { $0.address.network.contains(entry.address) }
         }
-        let settled = preferredIPv6(judge).map(\.kind)
+        let settled = preferredIPv6(validator).map(\.kind)
         return [AddressKind.global, .uniqueLocal].compactMap { kind in
             let candidates = latest.filter { AddressKind(of: $0.address) == kind }.prefix {
                 settled.contains(kind) || !interface.has($0.address)
             }
-            return accepted(candidates, &judge).first {
-                !settled.contains(kind) || prefixStatus(of: $0, judge) == .preferred
+            return accepted(candidates, &validator).first {
+                !settled.contains(kind) || prefixStatus(of: $0, validator) == .preferred
             }
         }
     }
 
     /// The latest DHCPv6 lease of each kind of which the NIC has none.
-    func leasedIPv6(_ judge: inout HearingJudge) -> [GuestAddress] {
-        guard hearsIPv6(judge) else { return [] }
+    func leasedIPv6(_ validator: inout HeardAddressValidator) -> [GuestAddress] {
+        guard hearsIPv6(validator) else { return [] }
         let leased = interface.addresses.filter(isIPv6Lease).map(\.kind)
         let lacking = [AddressKind.global, .uniqueLocal].filter { !leased.contains($0) }
         return lacking.compactMap { kind in
             let leases = currentIPv6.filter {
                 $0.isIPv6Lease && AddressKind(of: $0.address) == kind
             }
-            return accepted(leases, &judge).first
+            return accepted(leases, &validator).first
         }
     }
 
     /// Returns the removed addresses to restore because the VM answers for them again. It covers
     /// those from DHCPv6 or a guest agent, which an answer would not otherwise bring back.
-    func returningIPv6(_ judge: HearingJudge) -> [GuestAddress] {
+    func returningIPv6(_ validator: HeardAddressValidator) -> [GuestAddress] {
         guard rules.rechecksIPv6 else { return [] }
-        return awaitedIPv6(judge).filter { found in
+        return awaitedIPv6(validator).filter { found in
             let address = found.address.address
             guard isChecked(found), let heard = facts.port[address],
                 facts.port.checks[address] == nil
             else { return false }
-            let isLeased = leases(judge).contains { $0.address == address && !$0.isReleased }
+            let isLeased = leases(validator).contains { $0.address == address && !$0.isReleased }
             return (isLeased || found.origin == .agent)
-                && judge.mayReturn(heard, to: interface, of: guest)
+                && validator.mayReturn(heard, to: interface, of: guest)
         }
     }
 
     /// Those of the heard addresses that the NIC lacks and may have.
-    private func accepted(_ entries: some Sequence<HeardAddress>, _ judge: inout HearingJudge)
+    private func accepted(
+        _ entries: some Sequence<HeardAddress>, _ validator: inout HeardAddressValidator
+    )
         -> [GuestAddress]
     {
         entries.filter {
-            !interface.has($0.address) && judge.objection(to: $0, on: interface, of: guest) == nil
+            !interface.has($0.address)
+                && validator.objection(to: $0, on: interface, of: guest) == nil
         }
-        .compactMap { judge.completed($0, on: interface) }.map { GuestAddress($0, origin: .heard) }
+        .compactMap { validator.completed($0, on: interface) }.map {
+            GuestAddress($0, origin: .heard)
+        }
     }
 
     /// Returns the NIC's heard, self-assigned addresses whose prefix is advertised as preferred.
-    func preferredIPv6(_ judge: HearingJudge) -> [GuestAddress] {
+    func preferredIPv6(_ validator: HeardAddressValidator) -> [GuestAddress] {
         interface.addresses.filter {
-            $0.origin == .heard && !isIPv6Lease($0) && prefixStatus(of: $0, judge) == .preferred
+            $0.origin == .heard && !isIPv6Lease($0) && prefixStatus(of: $0, validator) == .preferred
         }
     }
 
@@ -102,30 +107,32 @@ extension NICChoice {
 // MARK: - Prefixes
 
 extension NICChoice {
-    func prefixStatus(of found: GuestAddress, _ judge: HearingJudge) -> LinkPrefix.Status? {
+    func prefixStatus(of found: GuestAddress, _ validator: HeardAddressValidator) -> LinkPrefix
+        .Status?
+    {
         var nic = interface
         // A stopped guest has no port, so use the bridge and VLAN that it was last attached to.
         if nic.attachment == nil, let former = facts.former, nic.hasConfiguredLink(of: former) {
             nic.attachment = former.attachment
         }
-        return judge.prefixStatus(of: found.address.address, on: nic, of: guest)
+        return validator.prefixStatus(of: found.address.address, on: nic, of: guest)
     }
 
     /// Marks the addresses that the guest reports although their prefix has run out.
-    func marked(_ reported: [GuestAddress], _ judge: HearingJudge) -> [GuestAddress] {
+    func marked(_ reported: [GuestAddress], _ validator: HeardAddressValidator) -> [GuestAddress] {
         reported.map { found in
             var found = found
             found.outlivesPrefix =
-                found.origin.isObserved && prefixStatus(of: found, judge)?.hasRunOut == true
+                found.origin.isObserved && prefixStatus(of: found, validator)?.hasRunOut == true
             return found
         }
     }
 
-    func isInEndedPrefix(_ found: GuestAddress, _ judge: HearingJudge) -> Bool {
+    func isInEndedPrefix(_ found: GuestAddress, _ validator: HeardAddressValidator) -> Bool {
         let address = found.address.address
         guard !found.origin.isConfigured, !found.isAlsoConfigured else { return false }
-        if let status = prefixStatus(of: found, judge) {
-            return (status == .ended || status.hasRunOut && !outlastsPrefix(found, judge))
+        if let status = prefixStatus(of: found, validator) {
+            return (status == .ended || status.hasRunOut && !outlastsPrefix(found, validator))
                 && !facts.reported.isConfigured(address)
         }
         // The prefix is no longer on record for the link, so an ended address stays ended. The
@@ -139,7 +146,7 @@ extension NICChoice {
 
     /// Whether an address is kept after its prefix has expired: the guest still reports it, or its
     /// DHCPv6 lease is still valid.
-    private func outlastsPrefix(_ found: GuestAddress, _ judge: HearingJudge) -> Bool {
+    private func outlastsPrefix(_ found: GuestAddress, _ validator: HeardAddressValidator) -> Bool {
         let address = found.address.address
         guard !facts.isSeen else {
             // A starting guest can be observed before it has set its addresses.
@@ -148,7 +155,7 @@ extension NICChoice {
                 && !facts.guest.overdue.contains(facts.family(of: found))
             return found.outlivesPrefix && (facts.reported.has(address) || isStarting)
         }
-        guard let lease = leases(judge).first(where: { $0.address == address }) else {
+        guard let lease = leases(validator).first(where: { $0.address == address }) else {
             return found.outlivesPrefix
         }
         let end = facts.guest.known?.stoppedAtSeconds.flatMap(lease.end(afterStopAt:))
@@ -170,15 +177,15 @@ extension NICChoice {
     }
 
     /// The ended addresses that may answer again.
-    func awaitedIPv6(_ judge: HearingJudge) -> [GuestAddress] {
-        endedIPv6(judge).filter { $0.cause != .leaseRunOut }.map(\.found)
+    func awaitedIPv6(_ validator: HeardAddressValidator) -> [GuestAddress] {
+        endedIPv6(validator).filter { $0.cause != .leaseRunOut }.map(\.found)
     }
 
     /// Returns the IPv6 checks to request, for current addresses and removed ones that may return.
-    func ipv6Checks(_ judge: HearingJudge) -> [AddressCheck] {
-        guard judge.rules.checksIPv6, usesPort, facts.isListenedTo, isOnWire else { return [] }
-        let checked = (interface.addresses(of: .ipv6) + awaitedIPv6(judge)).filter(isChecked)
-        let leases = leases(judge)
+    func ipv6Checks(_ validator: HeardAddressValidator) -> [AddressCheck] {
+        guard validator.rules.checksIPv6, usesPort, facts.isListenedTo, isOnWire else { return [] }
+        let checked = (interface.addresses(of: .ipv6) + awaitedIPv6(validator)).filter(isChecked)
+        let leases = leases(validator)
         return checked.prefix(HeardAddress.limit).compactMap {
             var check = AddressCheck(key: interface.key, tag: nil, address: $0.address.address)
             check.mayAsk = facts.guest.mayAsk
@@ -202,13 +209,13 @@ extension NICChoice {
 
     /// Returns the addresses that the VM no longer answers for. One is spared if the VM would
     /// otherwise lose its DNS name.
-    func silentIPv6(_ judge: HearingJudge) -> [GuestAddress] {
+    func silentIPv6(_ validator: HeardAddressValidator) -> [GuestAddress] {
         let silent = ipv6(checkedAs: .silent)
-        guard !silent.isEmpty, !judge.hasMappedAddress(guest, besides: interface) else {
+        guard !silent.isEmpty, !validator.hasMappedAddress(guest, besides: interface) else {
             return silent
         }
         let isMapped = { (found: GuestAddress) in
-            judge.isMapped(found.address.address, on: interface)
+            validator.isMapped(found.address.address, on: interface)
         }
         let others = interface.addresses.filter {
             !silent.contains($0) && !$0.isGivenUp && $0.address.address.isUsable
@@ -230,8 +237,8 @@ extension NICChoice {
     /// Returns the addresses that the VM booted without while taking another in the same prefix, as
     /// on the first boot after installation. This is the only evidence available to hosts that send
     /// no solicitations.
-    func missingIPv6(_ judge: HearingJudge) -> [GuestAddress] {
-        guard !facts.guest.mayAsk || !judge.rules.checksIPv6 else { return [] }
+    func missingIPv6(_ validator: HeardAddressValidator) -> [GuestAddress] {
+        guard !facts.guest.mayAsk || !validator.rules.checksIPv6 else { return [] }
         return earlier.filter { found in
             found.kind != .ipv4 && isChecked(found)
                 && facts.hasBootedWithout(found.address.address)
@@ -241,9 +248,9 @@ extension NICChoice {
 
     /// Returns the addresses removed by a move, a failed check or an expired lease. Each is
     /// remembered until it returns or is replaced, its prefix ends, or the guest starts again.
-    func endedIPv6(_ judge: HearingJudge) -> [EndedAddress] {
+    func endedIPv6(_ validator: HeardAddressValidator) -> [EndedAddress] {
         let former = (facts.hasJustStarted ? [] : facts.former?.ended ?? []).filter {
-            prefixStatus(of: $0.found, judge)?.isValid != false
+            prefixStatus(of: $0.found, validator)?.isValid != false
                 && !(facts.isSeen && ($0.found.origin == .heard || $0.cause == .notAnswering))
         }
         return (interface.ended + former).filter { ended in

@@ -10,8 +10,8 @@ extension NICChoice {
     private static let movedLimit = 16
 
     /// The value of `GuestInterface.addressesBeforeMove`.
-    func addressesBeforeMove(_ judge: HearingJudge) -> [IPAddress] {
-        guard judge.rules.followsMoves, let former = facts.former else { return [] }
+    func addressesBeforeMove(_ validator: HeardAddressValidator) -> [IPAddress] {
+        guard validator.rules.followsMoves, let former = facts.former else { return [] }
         let heardEnds = former.ended.map(\.found).filter { $0.origin == .heard && $0.kind != .ipv4 }
         // Forget removed heard addresses when the VM starts: any that it uses from then on were
         // formed on its current link.
@@ -25,29 +25,29 @@ extension NICChoice {
             left = former.addresses.filter { $0.origin != .heard }
         }
         let new = Set(left.map(\.address.address)).filter(\.isUsable).subtracting(kept).sorted()
-        return (kept + new).filter { !worksAfterMove($0, judge) }.suffix(Self.movedLimit)
+        return (kept + new).filter { !worksAfterMove($0, validator) }.suffix(Self.movedLimit)
     }
 
     /// Returns the IPv6 addresses from before a move whose prefix is not advertised on the new
     /// link. Those learned from traffic end at once, the others when the guest is active without
     /// them.
-    func leftOnFormerLink(_ judge: HearingJudge) -> [GuestAddress] {
+    func leftOnFormerLink(_ validator: HeardAddressValidator) -> [GuestAddress] {
         guard !interface.addressesBeforeMove.isEmpty else { return [] }
         let hasArrived =
             !facts.reported.sightings(of: .ipv4).isEmpty
             || !facts.reported.sightings(of: .ipv6).isEmpty
-            || facts.lacksAgent && facts.port.addresses.contains(where: \.isFirm)
+            || facts.lacksAgent && facts.port.addresses.contains(where: \.hasStrongEvidence)
         return interface.addresses(of: .ipv6).filter { found in
             interface.addressesBeforeMove.contains(found.address.address)
                 && !facts.reported.has(found.address.address)
-                && prefixStatus(of: found, judge)?.isValid != true
+                && prefixStatus(of: found, validator)?.isValid != true
                 && (found.origin == .heard || hasArrived)
         }
     }
 
     /// Whether an address is known to work on the new link. For IPv6 it is not enough that the
     /// guest still has it, since guests keep such addresses when they are moved to another link.
-    private func worksAfterMove(_ address: IPAddress, _ judge: HearingJudge) -> Bool {
+    private func worksAfterMove(_ address: IPAddress, _ validator: HeardAddressValidator) -> Bool {
         let reported = facts.reported.sightings(of: address.family).first {
             $0.address.address == address
         }
@@ -60,7 +60,7 @@ extension NICChoice {
         }
         let used =
             reported ?? earlier.first { $0.origin == .heard && $0.address.address == address }
-        return used.flatMap { prefixStatus(of: $0, judge) }?.isValid == true
+        return used.flatMap { prefixStatus(of: $0, validator) }?.isValid == true
     }
 }
 

@@ -5,22 +5,23 @@ import Inventory
 extension NICChoice {
     /// Returns the NIC to store in the cluster state: its addresses and the evidence for them. The
     /// evidence is used by `guest show`, by notices, and by the next host after a migration.
-    func stored(_ judge: HearingJudge) -> GuestInterface {
+    func stored(_ validator: HeardAddressValidator) -> GuestInterface {
         var nic = interface
         if !facts.isSeen { nic.guestName = nic.guestName ?? facts.former?.guestName }
         // Forget a replaced heard address once its ended prefix is no longer on record for the
         // link.
         nic.ended.removeAll { ended in
             ended.cause == .prefixEnded && ended.found.origin == .heard
-                && prefixStatus(of: ended.found, judge) == nil
+                && prefixStatus(of: ended.found, validator) == nil
                 && interface.addresses.contains { $0.kind == ended.found.kind }
         }
         let lostLeases = (facts.former?.ended ?? []).filter {
             $0.cause != .prefixEnded && guest.runState != .running
         }
-        let ended = (nic.ended + lostLeases).filter { !$0.cause.isOfLevelSix } + endedIPv6(judge)
+        let ended =
+            (nic.ended + lostLeases).filter { !$0.cause.isOfLevelSix } + endedIPv6(validator)
         nic.ended = Array(Set(ended).sorted { $0.found < $1.found }.prefix(EndedAddress.limit))
-        nic.leases = leases(judge)
+        nic.leases = leases(validator)
         guard facts.isListenedTo else { return nic }
         let counted = heard.filter { entry in
             nic.addresses.contains { $0.origin == .heard && $0.address.address == entry.address }
@@ -45,12 +46,12 @@ extension NICChoice {
 
     /// Returns the leases of the NIC's addresses, and of removed ones that may return. If the
     /// server's reply was not captured, a lease keeps its stored length and granted status.
-    func leases(_ judge: HearingJudge) -> [Lease] {
+    func leases(_ validator: HeardAddressValidator) -> [Lease] {
         let known = facts.former?.leases ?? []
         let wasStopped = facts.guest.known?.runState == .stopped
         let ofContainer = facts.reported.leases.filter { lease in
             let isNew = wasStopped || facts.former?.has(lease.address) != true
-            return judge.mayBeLeased(lease.address, on: interface, to: guest, isNew: isNew)
+            return validator.mayBeLeased(lease.address, on: interface, to: guest, isNew: isNew)
         }
         var leases = known.map { lease in
             var lease = lease
@@ -64,7 +65,7 @@ extension NICChoice {
             }
             leases = leases.filter { $0.address != lease.address } + [lease]
         }
-        let awaited = rules.rechecksIPv6 ? awaitedIPv6(judge).map(\.address.address) : []
+        let awaited = rules.rechecksIPv6 ? awaitedIPv6(validator).map(\.address.address) : []
         return leases.filter { interface.has($0.address) || awaited.contains($0.address) }
             .sorted { $0.address < $1.address }
     }

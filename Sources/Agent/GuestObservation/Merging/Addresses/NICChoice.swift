@@ -18,27 +18,30 @@ struct NICChoice {
     /// The addresses that have given way to one that was heard.
     private(set) var replaced: [GuestAddress] = []
 
-    init(_ facts: NICFacts, of report: GuestReport, judge: inout HearingJudge) {
+    init(_ facts: NICFacts, of report: GuestReport, validator: inout HeardAddressValidator) {
         self.facts = facts
         guest = report.guest
         interface = facts.reported
         earlier = facts.earlier
         heard = facts.heard
-        rules = judge.rules
+        rules = validator.rules
         usesPort = facts.hasPort && report.addresses != .observed
         interface.ended = []
-        interface.addresses = (marked(interface.addresses, judge) + earlier).map(updated).sorted()
-        interface.addressesBeforeMove = addressesBeforeMove(judge)
-        for rule in AddressEnd.allCases { end(addresses(endedBy: rule, &judge), by: rule, judge) }
-        guard usesPort else { return }
-        let ipv6 = laterIPv6(&judge) + leasedIPv6(&judge)
-        for found in links(judge).compactMap({ $0.beginning(&judge) }) + ipv6 {
-            interface.addresses.append(found)
-            judge.give(found.address.address, to: interface, of: guest)
+        interface.addresses = (marked(interface.addresses, validator) + earlier).map(updated)
+            .sorted()
+        interface.addressesBeforeMove = addressesBeforeMove(validator)
+        for rule in AddressEnd.allCases {
+            end(addresses(endedBy: rule, &validator), by: rule, validator)
         }
-        for found in returningIPv6(judge) {
+        guard usesPort else { return }
+        let ipv6 = laterIPv6(&validator) + leasedIPv6(&validator)
+        for found in links(validator).compactMap({ $0.beginning(&validator) }) + ipv6 {
             interface.addresses.append(found)
-            judge.give(found.address.address, to: interface, of: guest)
+            validator.give(found.address.address, to: interface, of: guest)
+        }
+        for found in returningIPv6(validator) {
+            interface.addresses.append(found)
+            validator.give(found.address.address, to: interface, of: guest)
         }
         if let hint, interface.addresses(of: .ipv4).isEmpty { interface.addresses.append(hint) }
         // If an address is both heard and configured, keep only the heard entry.
@@ -71,7 +74,7 @@ struct NICChoice {
     /// Removes addresses from the NIC, and records the cause if it is one to store. A configured
     /// address is only marked as given up, so that it is not allocated to anyone else.
     private mutating func end(
-        _ addresses: [GuestAddress], by rule: AddressEnd, _ judge: HearingJudge
+        _ addresses: [GuestAddress], by rule: AddressEnd, _ validator: HeardAddressValidator
     ) {
         guard !addresses.isEmpty else { return }
         let ended = Set(addresses).intersection(interface.addresses)
@@ -85,7 +88,7 @@ struct NICChoice {
             replaced += ended.filter { $0.kind == .ipv4 }
         }
         let stored = ended.compactMap { found in
-            storedCause(of: found, endedBy: rule, judge).map { EndedAddress(found, $0) }
+            storedCause(of: found, endedBy: rule, validator).map { EndedAddress(found, $0) }
         }
         interface.ended += stored
         let numbers = Set(stored.map(\.found.address.address))
@@ -98,9 +101,9 @@ struct NICChoice {
     var isAwake: Bool { guest.runState != .stopped }
 
     /// The links on which IPv4 is heard: the one without a tag, and the guest's own VLANs.
-    func links(_ judge: HearingJudge) -> [HeardLink] {
+    func links(_ validator: HeardAddressValidator) -> [HeardLink] {
         guard usesPort, facts.isListenedTo, isAwake else { return [] }
-        guard judge.rules.weighsEvidence else {
+        guard validator.rules.weighsEvidence else {
             let isKnown =
                 guest.hasBeenObserved
                 || interface.addresses(of: .ipv4).contains { $0.origin != .heard }
@@ -115,7 +118,7 @@ struct NICChoice {
     var hint: GuestAddress? {
         guard usesPort, let hint = facts.guest.hints?[interface.key], !guest.hasBeenObserved,
             interface.addresses(of: .ipv4).allSatisfy({ $0.origin == .neighbour }),
-            !heard.contains(where: { $0.isFirm && $0.address.isIPv4 })
+            !heard.contains(where: { $0.hasStrongEvidence && $0.address.isIPv4 })
         else { return nil }
         return GuestAddress(hint, origin: .neighbour)
     }

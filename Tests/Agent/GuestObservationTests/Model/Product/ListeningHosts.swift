@@ -295,7 +295,7 @@ struct ListeningHosts {
         now = end
         try ask(respond)
         try advertise([])
-        for vmid in guests.keys.sorted().filter(HearingJudge(state).hasReusedAddress) {
+        for vmid in guests.keys.sorted().filter(HeardAddressValidator(state).hasReusedAddress) {
             try sendReport(vmid)
         }
         if exchange(&reviewedIndex, with: state.index) != state.index {

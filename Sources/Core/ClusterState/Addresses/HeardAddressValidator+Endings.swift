@@ -3,7 +3,7 @@ import Zones
 
 // Checks whether an address's IPv6 prefix has expired, or its lease has passed to someone else.
 
-extension HearingJudge {
+extension HeardAddressValidator {
     /// Returns the status of the advertised prefix that contains a guest's address; `nil` if no
     /// advertisement was seen. The guest's own host normally decides. It may receive nothing from a
     /// stopped guest's VLAN, though, so a host that knows a newer prefix there takes precedence.

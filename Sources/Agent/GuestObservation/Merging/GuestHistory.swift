@@ -19,7 +19,7 @@ enum GuestPhase: Hashable {
 }
 
 /// The latest facts about one guest, with the history needed to decide its phase.
-struct GuestCourse {
+struct GuestHistory {
     /// A report of Proxmox's API.
     struct Reported {
         let report: GuestReport
@@ -51,12 +51,12 @@ struct GuestCourse {
 
     /// Returns the boot state to keep across a configuration reload; `nil` if no boot is under way
     /// or about to be recorded.
-    func afterReload(at now: ContinuousClock.Instant) -> GuestCourse? {
+    func afterReload(at now: ContinuousClock.Instant) -> GuestHistory? {
         guard boot(at: now) != .over || isNewOnHost && !isMerged else { return nil }
-        var course = GuestCourse(isNewOnHost: isNewOnHost)
-        course.startedAt = startedAt
-        course.bootedAt = bootedAt
-        return course
+        var history = GuestHistory(isNewOnHost: isNewOnHost)
+        history.startedAt = startedAt
+        history.bootedAt = bootedAt
+        return history
     }
 
     mutating func record(_ fact: GuestFact, at time: ContinuousClock.Instant) {
@@ -73,7 +73,7 @@ struct GuestCourse {
             // Keep the configuration from the guest's new host, which may have been read before
             // this host reported the departure.
             let arrived = host == nil ? nil : file
-            self = GuestCourse(isNewOnHost: true)
+            self = GuestHistory(isNewOnHost: true)
             file = arrived
         }
     }

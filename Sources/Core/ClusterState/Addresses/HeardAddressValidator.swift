@@ -35,21 +35,21 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
 /// accepted as the guest's, using the address table. A guest can forge its own frames, so they
 /// never displace another holder. A DHCP server's reply can, if the holder is a guest that is
 /// stopped or has given up the address.
-package struct HearingJudge {
+package struct HeardAddressValidator {
     let state: ReplicatedState
     private lazy var networks = KnownNetworkIndex(state.networks.all(withHeard: false))
     /// The addresses accepted for guests in reports that have not been applied to the state yet.
     private var given: [ScopedAddress: AddressUse] = [:]
 
-    /// Do not keep the judge for long: it retains a copy of the state.
+    /// Do not keep the validator for long: it retains a copy of the state.
     package init(_ state: ReplicatedState) {
         self.state = state
     }
 
     package var rules: DerivationRules { state.rules }
 
-    /// Reserves an address for a NIC, so that this judge refuses it to other guests. This covers
-    /// the time until the guest's report is applied to the state.
+    /// Reserves an address for a NIC, so that this validator refuses it to other guests. This
+    /// covers the time until the guest's report is applied to the state.
     package mutating func give(_ address: IPAddress, to interface: GuestInterface, of guest: Guest)
     {
         given[ScopedAddress(address, in: interface.routingDomain)] =
@@ -79,7 +79,8 @@ package struct HearingJudge {
             : rules.endsAddresses && state.settings.naming.mayInherit(heard.address)
         guard mayBeUnmapped || isMapped(heard.address, on: interface) else { return .unmapped }
         if let held = holder(against: heard, on: interface, of: guest) { return held }
-        if !heard.isFirm, !hasAnswered, isShared(heard.address, on: interface, of: guest) {
+        if !heard.hasStrongEvidence, !hasAnswered, isShared(heard.address, on: interface, of: guest)
+        {
             return .announcedByOthers
         }
         return prefix == nil && isElsewhere(heard, interface) ? .otherNetwork : nil
