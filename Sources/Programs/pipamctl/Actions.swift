@@ -80,7 +80,9 @@ struct Adopt: AsyncParsableCommand {
 
     @OptionGroup var common: CommonOptions
 
-    @Argument(help: "The zone's name, such as example.com.", completion: AgentCompletion.zones)
+    @Argument(
+        help: "A zone such as example.com, the cluster's name in NetBox, or phpipam.",
+        completion: AgentCompletion.zones)
     var zone: String
 
     @Flag(help: "Only show what would be taken over.")
