@@ -101,7 +101,7 @@ fuzz-stream: fuzz-hmac
 	.build/fuzz/stream-framing $(FUZZ_RUN) -max_len=4096 .build/fuzz/streams Tests/Fuzz/Seeds/stream
 
 # Names and records are modules of their own, as they are for the reader of zone files.
-FUZZ_CORE := Inventory Planning Records Zones
+FUZZ_CORE := Problems Inventory Planning Records Zones
 
 .PHONY: fuzz-core
 fuzz-core:
