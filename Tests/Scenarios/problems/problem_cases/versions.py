@@ -10,10 +10,10 @@ def the_last_host_is_upgraded(lab):
     for host in lab.hosts:
         host.install(lab.old)
     lab.start()
+    lab.leader.run(SETUP)
     for host in lab.both:
         host.install(lab.programs)
         host.run(f'systemctl restart {UNITS}')
-    lab.leader.run(f'{SETUP} --no-web --no-listen-to-guests')
     versions = lab.see('versions_differ')
 
     settings = services.PowerDNS.SETTINGS['dns']['powerdns'] | {'api_key': 'none'}
