@@ -20,6 +20,8 @@ struct AddressUses: Sendable {
         var doubt: Doubt?
     }
 
+    /// When one MAC address was last seen using one IP address, in which pool, and whether all of
+    /// its sightings were replies.
     private struct Use {
         let pool: ClaimPool
         var seconds: UInt64

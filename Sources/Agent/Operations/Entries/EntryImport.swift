@@ -79,6 +79,8 @@ struct EntryImport {
     /// `warnings` with one line for each frequent kind; `nil` if there is none.
     var warningSummary: [String]? { report.summary.map { $0 + joiningWarnings } }
 
+    /// One warning that lists the addresses at which several imported rows were merged into one
+    /// entry with new aliases; empty if there are none.
     private var joiningWarnings: [String] {
         let joined = drafts.filter { draft in
             let main = draft.names.first { $0.name == draft.entry.name }?.line

@@ -10,7 +10,8 @@ extension PublishingReport.ZoneReport {
     /// How many skipped entries a problem names.
     private static let maximumNamed = 20
 
-    /// The entries of steps that were neither done nor refused.
+    /// The names of the record sets or IPAM objects whose planned changes the provider neither
+    /// applied nor refused.
     var skipped: [String] {
         if let objects {
             let refused = Set(objects.conflicts.map(\.object))

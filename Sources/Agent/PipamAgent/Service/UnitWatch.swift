@@ -23,6 +23,7 @@ struct UnitWatch {
     ]
 
     let servesPage: Bool
+    /// Receives the problems found with systemd units, so that the agent's status shows them.
     let parts: PartStatus
 
     func run() async {

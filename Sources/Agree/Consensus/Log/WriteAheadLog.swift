@@ -201,6 +201,8 @@ package final class WriteAheadLog: ReplicaLog {
         try forgetOlder(disk)
     }
 
+    /// Returns the on-disk log that is already open for writing. Throws if the log is read-only or
+    /// has not been loaded.
     private func openDisk() throws(ConsensusError) -> DiskBox {
         if let disk { return disk }
         throw isOnlyRead

@@ -3,9 +3,10 @@ package import Inventory
 /// An ARP request that the observer sends: to one guest on its own port, to one device, or
 /// broadcast in a scan.
 package struct ARPRequest: Hashable, Sendable {
-    /// A sender that no device has (RFC 7600). 0.0.0.0 would make some guests drop theirs.
+    /// The IPv4 dummy address 192.0.0.8 (RFC 7600), which no device has. A request from 0.0.0.0
+    /// looks like an ARP probe, and would make some guests drop their address.
     static let dummySender = IPAddress.v4(IPv4Address(bits: 0xC000_0008))
-    /// A target that only an ARP proxy answers for (RFC 5737).
+    /// A documentation address (RFC 5737) that detects proxy ARP: only a proxy answers for it.
     static let farTarget = IPAddress.v4(IPv4Address(bits: 0xC633_644D))
 
     package let sender: IPAddress
@@ -15,7 +16,7 @@ package struct ARPRequest: Hashable, Sendable {
     /// Encodes the Ethernet frame. Guests get unicast, since one that bridges would forward a
     /// broadcast.
     ///
-    /// - `port`: the MAC address of the port itself. A bridge forwards no answer that goes there.
+    /// - `port`: the bridge port's own MAC address. The bridge does not forward replies sent to it.
     package func frame(from port: MACAddress, to guest: MACAddress) -> [UInt8] {
         var frame = guest.octets + port.octets
         if let tag { frame += [0x81, 0, UInt8(tag.number >> 8), UInt8(tag.number & 0xFF)] }

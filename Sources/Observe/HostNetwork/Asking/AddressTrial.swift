@@ -3,13 +3,14 @@ import Inventory
 /// When an address was last heard on a port.
 struct Hearing: Sendable {
     let moment: Moment
-    /// Counts the frames of the port, several of which are read at one moment.
+    /// The frame's sequence number on its port, which orders frames that were read at once.
     let order: UInt64
     /// The frame came from another MAC address than the interface's.
     var isFromOtherMAC = false
 }
 
-/// Finds out whether a guest still uses its published address when others (rivals) are heard.
+/// Finds out whether a guest still uses its published ("old") IPv4 address when other addresses
+/// ("rivals") are seen on the same NIC.
 ///
 ///     at rest ── a rival is heard ──> suspicion ── 1 min ──> doubt ── 5 min ──> missing
 ///        ^                               │ asks
@@ -17,7 +18,7 @@ struct Hearing: Sendable {
 struct AddressTrial: Sendable {
     /// The ARP inquiries made about one rival address of late, and their result.
     private struct Attempts {
-        /// When they are forgotten.
+        /// When this record expires, so that the rival may be queried again.
         var end: ContinuousClock.Instant
         var count = 0
         /// The rival needs no further inquiry.
@@ -28,22 +29,23 @@ struct AddressTrial: Sendable {
 
     private static let doubtLength = Duration.seconds(60)
     private static let watchLength = Duration.seconds(300)
-    /// How often a rival is asked for in a row, while the guest may be changing its addresses.
+    /// The most consecutive inquiries about one rival. One is not enough, since the guest may be in
+    /// the middle of changing its addresses.
     private static let attemptLimit = 3
     /// The most rivals in one inquiry.
     private static let rivalLimit = 3
 
     private(set) var contest: AddressContest
-    /// The last sign of the old address.
+    /// When the guest last used the old address or answered for it.
     private var oldSign: Hearing?
-    /// The first hearing of a rival since then.
+    /// A rival seen after the old address was last used, and when the first such rival was noticed.
     private var suspicion: (rival: IPAddress, since: Moment)?
     private(set) var inquiry: Inquiry?
     private var attempts: [IPAddress: Attempts] = [:]
-    /// People add a new address before they remove the old one, so two answers settle nothing for
-    /// long.
+    /// The backoff for each rival that answered along with the old address. The inquiry is repeated
+    /// because people often add a new address before they remove the old one.
     private var pauses: [IPAddress: GrowingPause] = [:]
-    /// The rivals that are asked for again even if the guest is quiet, during the first pauses.
+    /// The rivals that are queried again even without new traffic, while their backoff is short.
     private var repeated: Set<IPAddress> = []
     /// Only a rival answered, and the old address was not heard since.
     private var isDecided = false
@@ -64,10 +66,11 @@ struct AddressTrial: Sendable {
         self.contest = contest
     }
 
-    /// Whether the sources of the guest's packets are needed.
+    /// Whether the observer should sample the source addresses of the guest's packets.
     var wantsSamples: Bool { suspicion != nil }
 
-    /// The doubt about the old address; `nil` unless a suspicion has lasted for a minute.
+    /// Reports that a rival may have replaced the old address; `nil` until the old address has
+    /// stayed unseen for a minute after a rival appeared.
     func doubt(at now: ContinuousClock.Instant) -> AddressDoubt? {
         guard let suspicion, let old = contest.old,
             now >= suspicion.since.instant + Self.doubtLength
@@ -75,7 +78,7 @@ struct AddressTrial: Sendable {
         return AddressDoubt(old: old, new: suspicion.rival, sinceSeconds: suspicion.since.seconds)
     }
 
-    /// Since when the old address has been missing; `nil` unless that is five minutes ago.
+    /// When the old address went missing; `nil` until it has been missing for five minutes.
     func missingSince(at now: ContinuousClock.Instant) -> ContinuousClock.Instant? {
         (suspicion?.since.instant).flatMap { now >= $0 + Self.watchLength ? $0 : nil }
     }
@@ -99,12 +102,13 @@ struct AddressTrial: Sendable {
         isDecided = false
     }
 
-    /// Returns whether the reply answers a request of ours.
+    /// Records an ARP reply. Returns whether it answers a request of the running inquiry.
     mutating func record(replyFor address: IPAddress, to asker: IPAddress) -> Bool {
         inquiry?.record(replyFor: address, to: asker) ?? false
     }
 
-    /// The guest checks an address, or gives up its lease: what was asked about it is out of date.
+    /// Discards the inquiries about an address. They are out of date once the guest probes the
+    /// address for conflicts or gives up its lease.
     mutating func forget(_ address: IPAddress) {
         if inquiry?.targets.contains(address) ?? false { inquiry = nil }
         attempts = attempts.filter { address != contest.old && $0.key != address }
@@ -112,9 +116,11 @@ struct AddressTrial: Sendable {
 
     // MARK: Time
 
-    /// Begins or ends a suspicion, and asks. Returns what has to be sent now.
+    /// Updates whether the old address is suspected to be gone, and starts or continues an inquiry.
+    /// Returns the ARP requests to send now.
     ///
-    /// - `isProbed`: the guest has just checked an address, and might drop it if it were asked.
+    /// - `isProbed`: whether the guest has just probed an address for conflicts. A request might
+    ///   then make it drop the address.
     mutating func advance(
         to now: Moment, heard: [IPAddress: Hearing], isProbed: (IPAddress) -> Bool
     ) -> [ARPRequest] {
@@ -139,8 +145,8 @@ struct AddressTrial: Sendable {
         return inquiry?.advance(to: now.instant) ?? []
     }
 
-    /// The rivals that were heard since the last sign of the old address, the latest first. Without
-    /// an old address, only what comes from another MAC address is worth a request.
+    /// The rivals seen since the old address was last used, the latest first. If there is no old
+    /// address, only rivals sent from a MAC address other than the NIC's are returned.
     private func suspects(among heard: [IPAddress: Hearing]) -> [IPAddress] {
         guard !isDecided else { return [] }
         let rivals = contest.rivals.compactMap { rival in heard[rival].map { (rival, $0) } }
@@ -152,9 +158,10 @@ struct AddressTrial: Sendable {
         .sorted { $0.1.order > $1.1.order }.map(\.0)
     }
 
-    /// Ends an inquiry that is over. Returns its outcome, and the addresses that it has outdated.
+    /// Evaluates a finished inquiry. Returns its outcome and the addresses that the guest no longer
+    /// uses, or `nil` if no inquiry has finished.
     ///
-    /// - `sign`: this moment among the port's frames.
+    /// - `sign`: the current time and frame sequence number of the port.
     mutating func conclude(
         at sign: Hearing, heard: [IPAddress: Hearing]
     ) -> (question: AddressQuestion, outdated: [IPAddress])? {

@@ -1,17 +1,18 @@
 import Inventory
 
-/// Sends a guest ARP requests for some addresses at 0, 5 and 10 s, and notes which ones answer. In
-/// each round it asks from a dummy address, and where that stays unanswered, from the network's
-/// own: guests that check the sender's route answer only one of them.
+/// Sends a guest ARP requests for some addresses, by default at 0, 5 and 10 s, and records which
+/// ones answer. Each round uses a dummy sender address first, then repeats unanswered requests from
+/// the subnet's network address: guests with reverse path filtering answer only one of the two.
 struct Inquiry: Sendable {
     /// How often and how fast the guest is asked.
     struct Pace: Equatable {
         let rounds: Int
-        /// The pauses after the first half of a round, and for the last answers.
+        /// `half` is the wait before a round's unanswered requests are repeated. `last` is the wait
+        /// for replies after the final round.
         let half, last: Duration
 
         static let thorough = Pace(rounds: 3, half: .milliseconds(500), last: .seconds(1))
-        /// One round, for which a new lease can wait.
+        /// A single round, short enough that a new DHCP lease can be held back until it ends.
         static let quick = Pace(rounds: 1, half: .milliseconds(50), last: .milliseconds(100))
     }
 
@@ -25,13 +26,15 @@ struct Inquiry: Sendable {
     private(set) var nextStep: ContinuousClock.Instant
     private let networks: [CIDR]
     private let tag: VLANID?
-    /// Two addresses of the network that hardly one guest has both of, unless it answers for all.
+    /// Up to two more addresses of the subnet, queried to detect proxy ARP. A guest that answers
+    /// for both almost certainly answers for every address.
     private let controls: [IPAddress]
     /// The addresses that answered, for each round that has begun.
     private var answers: [Set<IPAddress>] = []
     private var steps = 0
 
-    /// Starts an inquiry. `networks` need certain prefixes, or their first address may be in use.
+    /// Starts an inquiry. The prefix lengths of `networks` must be known, not guessed: requests are
+    /// sent from the network address, which with a wrong prefix may belong to a device.
     init(
         for targets: [IPAddress], in networks: [CIDR], tag: VLANID?, pace: Pace = .thorough,
         at now: ContinuousClock.Instant
@@ -44,7 +47,8 @@ struct Inquiry: Sendable {
         self.networks = networks.filter { network in
             (8...30).contains(network.prefixLength) && !targets.contains(network.network)
         }
-        // A control may be the address that the guest has just leased, and is checking.
+        // A quick inquiry has no control addresses, since one of them might be the address that the
+        // guest has just leased and is probing for conflicts.
         let own = self.networks.first {
             pace == .thorough && $0.prefixLength < 30 && targets.contains(where: $0.contains)
         }
@@ -57,10 +61,10 @@ struct Inquiry: Sendable {
         return [3, 5].map { space.address(network.numbers.lowerBound + size * $0 / 7) }
     }
 
-    /// The last answers have had their time.
+    /// Whether all rounds have been sent and the wait for the last replies has ended.
     var isOver: Bool { steps > 2 * pace.rounds }
 
-    /// Returns what has to be sent now.
+    /// Takes the next step if it is due, and returns the ARP requests to send now.
     mutating func advance(to now: ContinuousClock.Instant) -> [ARPRequest] {
         guard now >= nextStep, !isOver else { return [] }
         steps += 1
@@ -79,7 +83,7 @@ struct Inquiry: Sendable {
         }
     }
 
-    /// Notes an ARP reply. Returns whether it went to one of our senders.
+    /// Records an ARP reply. Returns whether it went to a sender address that this inquiry uses.
     mutating func record(replyFor address: IPAddress, to asker: IPAddress) -> Bool {
         guard asker == ARPRequest.dummySender || networks.contains(where: { $0.network == asker })
         else { return false }
@@ -110,7 +114,7 @@ struct GrowingPause: Sendable {
 
     private var length = Duration.seconds(8)
 
-    /// The pauses so far were about a minute at most.
+    /// Whether no pause returned so far was longer than 64 s.
     var isShort: Bool { length <= .seconds(128) }
 
     mutating func next() -> Duration {

@@ -1,7 +1,7 @@
 import Inventory
 
-/// Carries out one `AddressCheck`: asks for the address when that is due, at growing intervals,
-/// until it answers or is heard.
+/// Checks whether a guest still has an IPv4 address. Once the `AddressCheck` is due, it sends ARP
+/// requests with exponential backoff until the guest answers or is seen using the address.
 struct LivenessCheck: Sendable {
     /// How long a DHCP client may take to drop its former address.
     private static let settlingLength = Duration.milliseconds(250)
@@ -21,10 +21,11 @@ struct LivenessCheck: Sendable {
         self.lastSign = lastSign
     }
 
-    /// A new lease of another address waits for the answer.
+    /// Whether the guest's new DHCP lease of another address is held back until this inquiry ends.
     var holdsLease: Bool { inquiry?.pace == .quick }
 
-    /// Asks once whether the guest keeps the address while it gets or looks for a lease.
+    /// Schedules one quick ARP round, to learn whether a guest that is requesting or receiving a
+    /// DHCP lease keeps this address.
     mutating func askOnce(at now: ContinuousClock.Instant) {
         progress = nil
         begin(.quick, at: now + Self.settlingLength)
@@ -39,7 +40,7 @@ struct LivenessCheck: Sendable {
         if progress != nil { progress = .answered }
     }
 
-    /// Returns whether the reply answers a request of ours.
+    /// Records an ARP reply. Returns whether it answers a request of the running inquiry.
     mutating func record(
         replyFor address: IPAddress, to asker: IPAddress, at now: ContinuousClock.Instant
     ) -> Bool {
@@ -48,10 +49,11 @@ struct LivenessCheck: Sendable {
         return isAnswer
     }
 
-    /// Returns what has to be sent now.
+    /// Starts, continues or ends an inquiry, and returns the ARP requests to send now.
     ///
-    /// - `start`: when the order's delay began.
-    /// - `isProbed`: the guest has just checked the address, and might drop it if it were asked.
+    /// - `start`: the instant from which `order.delaySeconds` counts.
+    /// - `isProbed`: whether the guest has just probed the address for conflicts. A request might
+    ///   then make it drop the address.
     mutating func advance(
         to now: ContinuousClock.Instant, since start: ContinuousClock.Instant, isProbed: Bool
     ) -> [ARPRequest] {

@@ -1,7 +1,8 @@
 import Inventory
 
-/// Carries out the `AddressCheck` of an IPv6 address: asks for it at growing intervals, and finds
-/// it silent once the guest has shown life beside seven unanswered questions.
+/// Checks whether a guest still has an IPv6 address, by neighbour solicitations with exponential
+/// backoff. An unanswered solicitation is a miss only if the guest sent other traffic ("life") at
+/// about that time. After seven misses the address is reported as silent.
 ///
 ///     at rest ── due, or the guest's network changes ──> asked ── 2 s ──> answered
 ///                   ^                                      ├── no life: proves nothing
@@ -9,24 +10,26 @@ import Inventory
 struct NeighbourCheck: Sendable {
     private typealias Instant = ContinuousClock.Instant
 
-    /// The shortest pause between two questions.
+    /// The shortest interval between two solicitations.
     private static let roundLength = Duration.seconds(4)
-    /// How long an answer may take, and how far from the question a sign of life may be.
+    /// The timeout of a solicitation. Traffic up to this long before the solicitation also counts
+    /// as proof that the guest was running.
     private static let answerLength = Duration.seconds(2)
-    /// After this time without an answer, the guest is asked for another address.
+    /// After this time without a reply, another address is queried to see whether the guest is up.
     private static let witnessDelay = Duration.milliseconds(500)
-    /// The misses after which an address is silent. They leave a booting guest 25 s for its router.
+    /// How many misses show that the address is gone, normally and after its lease has expired.
+    /// Seven give a booting guest about 25 s to receive a router advertisement.
     private static let missLimit = (usual: 7, afterLease: 2)
-    /// The shortest time from one question to another that a broadcast causes.
+    /// A broadcast from the guest triggers a solicitation only if the last one is this old.
     private static let broadcastPause = Duration.seconds(30)
 
     var order: AddressCheck
     /// `nil`, unless the address is silent or its lease has run out.
     private(set) var progress: AddressCheck.Progress?
     private var askedAt: Instant?
-    /// The last question has no answer yet, and still has time.
+    /// Whether the last solicitation is unanswered and has not timed out yet.
     private var isOpen = false
-    /// It has had its time, and the guest has shown no life since.
+    /// Whether the last solicitation timed out with the guest idle. Any traffic triggers a retry.
     private var awaitsLife = false
     private var misses = 0
     private var nextRound: Instant
@@ -46,7 +49,8 @@ struct NeighbourCheck: Sendable {
         return [askedAt + Self.witnessDelay, askedAt + Self.answerLength]
     }
 
-    /// Whether a question is unanswered, and nothing shows yet that the guest is awake.
+    /// Whether to query another address of the guest, because a solicitation is unanswered and no
+    /// traffic shows that the guest is running.
     func needsWitness(at now: ContinuousClock.Instant, lastActivity: ContinuousClock.Instant?)
         -> Bool
     {
@@ -64,26 +68,27 @@ struct NeighbourCheck: Sendable {
         progress = nil
     }
 
-    /// The guest has sent something. A broadcast may come from a system that has just booted.
+    /// Records traffic from the guest. Solicits early if the guest was idle during the last
+    /// attempt, or after a broadcast, which may come from a system that has just booted.
     mutating func noteLife(isBroadcast: Bool, at now: ContinuousClock.Instant) {
         if awaitsLife || isBroadcast && now >= (askedAt ?? now) + Self.broadcastPause {
             bringForward(to: now)
         }
     }
 
-    /// Asks soon, and begins the pauses anew.
+    /// Resets the backoff, and schedules the next solicitation as early as allowed.
     mutating func noteChange(at now: ContinuousClock.Instant) {
         pause = GrowingPause()
         bringForward(to: now)
     }
 
-    /// The guest's NIC has come up, so that it has all its time again.
+    /// Resets the misses and the backoff when the guest's NIC comes up, to give it time to boot.
     mutating func noteStart(at now: ContinuousClock.Instant) {
         misses = 0
         noteChange(at: now)
     }
 
-    /// The server has taken the lease back, or the guest has declined it.
+    /// Marks the DHCPv6 lease as ended: it expired, the server revoked it or the guest declined it.
     mutating func endLease() {
         isOpen = false
         progress = .leaseRunOut
@@ -91,9 +96,9 @@ struct NeighbourCheck: Sendable {
 
     // MARK: Time
 
-    /// Returns whether the question has to be sent now.
+    /// Handles timeouts and lease expiry, and returns whether to send a solicitation now.
     ///
-    /// - `start`: when the order's delay began.
+    /// - `start`: the instant from which `order.delaySeconds` counts.
     mutating func advance(
         to now: ContinuousClock.Instant, since start: ContinuousClock.Instant,
         lastActivity: ContinuousClock.Instant?

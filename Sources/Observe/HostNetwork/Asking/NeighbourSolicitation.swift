@@ -3,14 +3,14 @@ package import Inventory
 /// A neighbour solicitation (RFC 4861 section 4.3), which the observer sends to one guest on its
 /// own port.
 package struct NeighbourSolicitation: Hashable, Sendable {
-    /// An IPv6 address.
+    /// The IPv6 address that the guest is asked to answer for.
     package let target: IPAddress
 
-    /// Encodes the Ethernet frame. It comes from the port's link-local address, since one from `::`
-    /// would make a guest drop a new address. Without the option for the port's MAC address, the
-    /// guest would ask the whole network for that.
+    /// Encodes the Ethernet frame. Its source is the port's link-local address, since `::` means
+    /// duplicate address detection and would make a guest drop a tentative address. The source
+    /// link-layer address option saves the guest a multicast query for the port's MAC address.
     ///
-    /// - `port`: the MAC address of the port itself. A bridge forwards no answer that goes there.
+    /// - `port`: the bridge port's own MAC address. The bridge does not forward replies sent to it.
     package func frame(from port: MACAddress, to guest: MACAddress) -> [UInt8] {
         let own = port.octets
         var ends: [UInt8] = [0xFE, 0x80, 0, 0, 0, 0, 0, 0, own[0] ^ 2]

@@ -1,6 +1,6 @@
 package import Inventory
 
-/// What the observer has to find out on the ports of one VM.
+/// The address checks that the agent asks the observer to run on the bridge ports of one VM.
 package struct PortOrders: Hashable, Sendable {
     package var contests: [AddressContest]
     package var checks: [AddressCheck]
@@ -26,7 +26,7 @@ package struct AddressContest: Hashable, Sendable {
     package let key: String
     /// The VLAN tag that the guest itself puts on frames from these addresses; `nil` if untagged.
     package let tag: VLANID?
-    /// The NIC's published address; `nil` if it has none, and none that was heard is accepted.
+    /// The NIC's published address; `nil` if it has none and no observed address was accepted.
     package let old: IPAddress?
     /// The other addresses heard on the NIC, which may replace `old`; at most `HeardAddress.limit`.
     package let rivals: [IPAddress]
@@ -49,10 +49,11 @@ package struct AddressContest: Hashable, Sendable {
     }
 }
 
-/// The agent's request that the observer ask a VM for a published address. For IPv4 it does so when
-/// the VM leases another one, and when the check is due. For IPv6 see `NeighbourCheck`.
+/// The agent's request that the observer check whether a VM still answers for a published address.
+/// An IPv4 address is queried by ARP when the VM leases another one, and when the check is due. For
+/// IPv6 see `NeighbourCheck`.
 package struct AddressCheck: Hashable, Sendable {
-    /// How far a check has come. The numbers are sent to the agent.
+    /// The state of a check. The observer sends the raw values to the agent.
     package enum Progress: UInt8, Hashable, Sendable {
         case asked = 1
         case answered, silent
@@ -67,12 +68,13 @@ package struct AddressCheck: Hashable, Sendable {
     package let address: IPAddress
     /// The address's network, if a lease or a configuration gives its prefix.
     package var network: CIDR?
-    /// How long after the port was opened the check is due; `nil` for never.
+    /// The time from the start of listening on the port until the check is due; `nil` for never.
     package var delaySeconds: UInt32?
-    /// The delay begins anew with each renewal. Otherwise the check is done once the address was
-    /// heard.
+    /// Whether the address is leased by DHCP, so that each renewal restarts `delaySeconds`.
+    /// Otherwise an IPv4 check ends as soon as the address is seen in use.
     package var isOfLease = false
-    /// Whether the observer may ask for an IPv6 address. Otherwise it only follows its lease.
+    /// Whether the observer may send neighbour solicitations for an IPv6 address. Otherwise it only
+    /// tracks when the DHCPv6 lease ends.
     package var mayAsk = true
 
     package init(key: String, tag: VLANID?, address: IPAddress) {

@@ -292,6 +292,7 @@ extension ZoneTable {
         zones[number] = zone
     }
 
+    /// Removes a name's node from the sorted index and the counts of the zone with this number.
     private mutating func withdraw(_ old: NodeReference, from number: Int) {
         var zone = contents(number)
         let node = arena.node(old)

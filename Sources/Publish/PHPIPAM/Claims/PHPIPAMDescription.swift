@@ -1,6 +1,7 @@
 import ForeignInventory
 
-/// The description of a claim's address at phpIPAM.
+/// How phpIPAM shortens and alters the description field of a claimed address, so that the text
+/// read back can be compared with the text written.
 enum PHPIPAMDescription: ClaimDescription {
     typealias Field = PHPIPAMField
 

@@ -72,8 +72,9 @@ struct ResolverFindings: Sendable {
     private var sources: Set<ZoneProbe.Source> { Set(random.compactMap(probe.source)) }
     private var unforwarded: State { probe.zone.isReverse ? .leftToOthers : .notForwarded }
 
-    /// The resolver has the records from a provider, or is a router that leaves the SOA record out
-    /// of every denial.
+    /// Whether the resolver serves the zone although its negative answers do not show that it
+    /// forwards to pipam. It then has the records from a DNS provider, or is a router that omits
+    /// the SOA record from every negative answer.
     private var isServedOtherwise: Bool {
         guard isGiven || wanted == nil else { return false }
         if probe.zone.hasWebhook == true { return true }
