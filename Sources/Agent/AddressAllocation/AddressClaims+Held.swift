@@ -3,7 +3,7 @@ package import Inventory
 package import Planning
 import StateStorage
 
-/// What others hold at IPAM servers.
+/// Queries to IPAM servers about addresses that somebody other than pipam has allocated there.
 extension AddressClaims {
     /// Whether others hold the address at an IPAM server.
     package func isHeld(_ address: IPAddress, in pool: ClaimPool) async throws(ClaimFailure) -> Bool
@@ -85,8 +85,9 @@ extension AddressClaims {
         return .refused(.held(.othersAtServer))
     }
 
-    /// The requests to make in turn. One that may give the key its former address comes first, and
-    /// none takes an ended claim's address while a later one may find a free one.
+    /// Splits a request into requests that avoid the `held` ranges, to be tried in order. One that
+    /// may give the key its former address comes first, and none reuses an expired or released
+    /// claim's address while a later one may find a free one.
     func parts(
         of request: ClaimRequest, sparing held: [AddressRange]
     ) async -> [ClaimRequest] {
@@ -108,6 +109,7 @@ extension AddressClaims {
         } + parts
     }
 
+    /// The addresses in the pool that somebody other than pipam holds at any of these IPAM servers.
     func held(
         in pool: ClaimPool, _ entries: [AddressServers.Entry]
     ) async throws(ClaimFailure) -> [AddressRange] {

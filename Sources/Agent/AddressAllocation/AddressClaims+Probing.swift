@@ -13,7 +13,8 @@ extension ClaimKey {
 }
 
 extension AddressClaims {
-    /// After so many addresses in use without a claim, a person should look at the network.
+    /// The most addresses probed for one Foreman claim. If unknown devices answer at all of them,
+    /// the claim is refused, since a person should check the network.
     private static let maximumProbes = 16
     /// How long an address at which a device answered is given to nobody.
     private static let foreignDeviceSeconds: UInt64 = 1_800
@@ -55,7 +56,7 @@ extension AddressClaims {
 
 /// What a person should know about devices at the address that a claim has got.
 package enum DeviceWarning: Hashable, Sendable {
-    /// `nil` if the answer does not tell the MAC address.
+    /// A device answered the probe, with this MAC address; `nil` if the reply does not show it.
     case answers(MACAddress?)
     /// A device was seen at the address earlier, but did not answer this time or was not probed.
     case seen(Device)
@@ -63,9 +64,10 @@ package enum DeviceWarning: Hashable, Sendable {
 }
 
 extension AddressClaims {
-    /// The most addresses that are asked for in one claim.
+    /// The most addresses that are probed for one claim.
     private static let maximumAsked = 200
-    /// After this time, the next address is the last one that is asked for.
+    /// The time limit for probing in one claim. Once it has passed, the current address is accepted
+    /// even if a device answers there.
     private static let askingTimeout = Duration.seconds(8)
 
     /// Claims an address, and moves on from one that pipam chose while a device answers there. If
@@ -110,7 +112,9 @@ extension AddressClaims {
         }
     }
 
-    /// Records a device that has answered. Returns the result as it counts for the claim.
+    /// Stores a device that answered the probe in the replicated state. Returns the result, or
+    /// `.silent` if it is from the claimant's own MAC address or a stale trace of a destroyed
+    /// guest.
     private func record(
         _ result: ProbeResult, at claim: Claim
     ) async throws(ClaimFailure) -> ProbeResult {
@@ -129,7 +133,8 @@ extension AddressClaims {
         return result
     }
 
-    /// A proxy would answer for the next address too.
+    /// Whether a probe's result is a reason to try another address. A reply from an ARP proxy is
+    /// not, since the proxy would answer for the next address too.
     private func isObstacle(_ result: ProbeResult, in pool: ClaimPool) async -> Bool {
         guard let mac = result.mac else { return result == .answered(nil) }
         return await stateStore.read { !$0.devices.isProxy(mac, in: pool) }

@@ -22,7 +22,8 @@ package struct AddressClaims: Sendable {
         self.clock = clock
     }
 
-    /// After so many addresses that turned out to be taken, a person should look at the network.
+    /// How many addresses one claim tries. If all of them turn out to be taken at the IPAM server,
+    /// the claim fails, since a person should check the network.
     private static let attempts = 8
     /// How many interrupted allocations of one key are looked up at a server before a new one.
     private static let maximumOpenLookups = 4
@@ -130,7 +131,8 @@ package struct AddressClaims: Sendable {
         return (last, false)
     }
 
-    /// The receipt, with the nested subnet that is the cause of its refusal, if one is.
+    /// If the claim was refused because the IPAM server has a subnet nested in the pool, returns a
+    /// refusal that names that subnet. Otherwise returns the receipt unchanged.
     private func namingNestedSubnet(
         in receipt: Receipt, _ request: ClaimRequest, _ giver: any AddressServer
     ) async -> Receipt {
@@ -163,6 +165,7 @@ package struct AddressClaims: Sendable {
 
     // MARK: Addresses that a server chooses
 
+    /// Whether the IPAM server can pick the next free address of this pool itself.
     private func choosesFreeAddress(
         _ giver: any AddressServer, in pool: ClaimPool
     ) async throws(ClaimFailure) -> Bool {
@@ -239,7 +242,8 @@ package struct AddressClaims: Sendable {
         case taken
     }
 
-    /// Records the allocation before asking the server, so that it can be found after an error.
+    /// Creates the address at the IPAM server, or the next free one if it is `nil`, and claims it.
+    /// The allocation is committed to the cluster first, so that it can be found after an error.
     private func make(
         _ address: IPAddress?, for request: ClaimRequest, _ giver: any AddressServer
     ) async throws(ClaimFailure) -> Making {
@@ -272,6 +276,7 @@ package struct AddressClaims: Sendable {
         return .kept(kept)
     }
 
+    /// Claims the address that an IPAM server has created for the allocation with this number.
     private func keep(
         _ made: AllocatedAddress, _ number: UInt64, _ request: ClaimRequest
     ) async throws(ClaimFailure) -> Receipt {
@@ -291,6 +296,7 @@ package struct AddressClaims: Sendable {
                     grantedAtIndex: claim.grantedAtIndex)))
     }
 
+    /// The configured IPAM servers. Throws while the agent has not loaded them yet.
     func entries() throws(ClaimFailure) -> [AddressServers.Entry] {
         guard let entries = servers.current else {
             throw .server(
@@ -337,6 +343,7 @@ package struct AddressClaims: Sendable {
         return nil
     }
 
+    /// Throws if publishing is paused, which forbids writes to IPAM servers.
     private func checkPause() async throws(ClaimFailure) {
         guard await stateStore.read(\.isPublishingPaused) else { return }
         throw .server(

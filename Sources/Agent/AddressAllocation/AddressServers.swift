@@ -22,6 +22,7 @@ package final class AddressServers: Sendable {
         /// The server's name in the settings.
         package var name: String { server.name }
 
+        /// Whether claims in this pool are allocated at this server (its `claim_networks`).
         func gives(in pool: ClaimPool) -> Bool { networks.contains { $0.contains(pool.subnet) } }
     }
 
@@ -32,7 +33,7 @@ package final class AddressServers: Sendable {
         entries = Mutex(isAwaited ? nil : [])
     }
 
-    /// `nil` until the agent knows its servers.
+    /// The configured IPAM servers; `nil` until the agent has loaded them.
     var current: [Entry]? { entries.withLock { $0 } }
 
     /// Replaces the servers after a change of the configuration.
@@ -44,6 +45,7 @@ package final class AddressServers: Sendable {
 actor HeldAddressReader {
     typealias Answer = Result<[AddressRange], ProviderError>
 
+    /// The read in progress for one pool, and the queued read that new callers share.
     private struct Reads {
         var running: Task<Answer, Never>?
         var next: Task<Answer, Never>?
@@ -84,7 +86,7 @@ actor HeldAddressReader {
         }
     }
 
-    /// From now on, further callers need a new read.
+    /// Marks the pool's queued read as running, so that later callers queue a new one.
     private func begin(_ pool: ClaimPool) {
         let next = reads[pool]?.next
         reads[pool] = Reads(running: next)

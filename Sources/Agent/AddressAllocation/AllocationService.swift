@@ -11,7 +11,7 @@ package import Threads
 package struct AllocationService: Service {
     private static let interval = Duration.seconds(30)
     private static let restoringInterval = Duration.seconds(3600)
-    /// How many are removed at a time.
+    /// The most unused allocations that are removed in one batch.
     private static let portion = 100
 
     let stateStore: StateStore
@@ -58,7 +58,8 @@ package struct AllocationService: Service {
         try? await gracefulShutdown()
     }
 
-    /// Removes one portion. Returns `true` if there may be more.
+    /// Deletes one batch of unused allocations at the IPAM servers. Returns whether there may be
+    /// more.
     func removeSome() async throws -> Bool {
         let seconds = WallClock.nowSeconds()
         let known = Dictionary(
@@ -118,6 +119,7 @@ package struct AllocationService: Service {
         }
     }
 
+    /// Whether publishing is not paused and a majority confirms this node as leader.
     private func mayWrite() async -> Bool {
         guard await !stateStore.read(\.isPublishingPaused) else { return false }
         return await stateStore.confirmedTerm() != nil

@@ -14,18 +14,18 @@ package struct ClaimedRows: Sendable {
         package fileprivate(set) var conflicts: [IPAMConflict] = []
     }
 
-    /// The row that a claim or an entry should have.
+    /// The address object that the IPAM server should have for a claim or an entry.
     package struct Wanted: Sendable {
         fileprivate let address: IPAddress
         /// The network as it is now, which may have grown.
         fileprivate let pool: ClaimPool
         fileprivate let label: AddressLabel
-        /// "the claim for door"
+        /// Who has the address, in words for messages, such as "the claim for door".
         fileprivate let owner: String
-        /// It belongs to an entry or a permanent claim.
+        /// Whether the row is recreated if deleted: true for entries and permanent claims.
         fileprivate let isRestored: Bool
 
-        /// Its creation, as a plan shows it.
+        /// The plan step that creates this row.
         package var step: IPAMStep {
             IPAMStep(.create, object(address), of: nil, fields: [.init("for", to: owner)])
         }
@@ -46,7 +46,8 @@ package struct ClaimedRows: Sendable {
         self.stateStore = stateStore
     }
 
-    /// Reads the server, unless it has given out nothing.
+    /// Finds the missing and conflicting rows at the server. Sends no request if pipam has no
+    /// allocations there.
     package func review() async throws(ProviderError) -> Review {
         let all = await stateStore.read { state in
             state.allocations.filter { $0.server == entry.name && !$0.isEnding }
@@ -101,7 +102,8 @@ package struct ClaimedRows: Sendable {
         await stateStore.read { $0.allocation(row.label.number)?.isEnding == false }
     }
 
-    /// `nil` if the address is free, has left `claim_networks`, or is written for a guest.
+    /// The row that the server should have for an allocation. `nil` if the address is free, has
+    /// left `claim_networks`, or is written for a guest.
     private func wanted(for allocation: Allocation, in state: ReplicatedState) -> Wanted? {
         guard let address = allocation.scopedAddress, state.guests(using: address).isEmpty else {
             return nil
@@ -130,6 +132,7 @@ extension ClaimRow {
         if case .others(let label) = self { label } else { nil }
     }
 
+    /// The conflict to report if somebody changed the IP address of the claim's row; else `nil`.
     fileprivate func renumbering(of claim: ClaimedAddress) -> IPAMConflict? {
         guard case .renumbered(let address, let field) = self, let former = claim.address else {
             return nil
@@ -141,7 +144,7 @@ extension ClaimRow {
 }
 
 extension StateStore {
-    /// Tells an IPAM server's client what it was asked to make.
+    /// A callback with which an IPAM client looks up claimed addresses by allocation number.
     package nonisolated var claimLookup: ClaimedAddresses.Lookup {
         { numbers in
             await self.read { state in

@@ -5,7 +5,8 @@ import ProxmoxGuests
 import TerminalText
 import Threads
 
-/// All that the agent can ask of root's helper: one line, such as `101 10.0.5.11 10.0.7.11`.
+/// The agent's request that the root helper set a guest's address tags, which is all that it can
+/// ask for. It is sent as one line, such as `101 10.0.5.11 10.0.7.11`.
 struct TagRequest: Equatable, CustomStringConvertible {
     static let maximumOctets = 128
     private static let socketPath = "/run/pipam-tags.sock"
@@ -17,7 +18,7 @@ struct TagRequest: Equatable, CustomStringConvertible {
         (["\(vmid)"] + tags.map { "\($0.address)" }.sorted()).joined(separator: " ") + "\n"
     }
 
-    /// Waits for the helper's reply, unless the task is cancelled.
+    /// Sends the request to the root helper and waits for the reply, unless the task is cancelled.
     func send() async -> TagReply {
         let socket = pipam_unix_try_connect(Self.socketPath)
         guard socket >= 0 else { return .unreachable }
@@ -53,7 +54,7 @@ enum TagReply: Error, Equatable, CustomStringConvertible {
     case done
     /// Nothing is written until the guest's file changes.
     case refused(String)
-    /// Nothing is written now.
+    /// The tags cannot be written at the moment; the agent retries.
     case later(String)
     case failed(String)
 

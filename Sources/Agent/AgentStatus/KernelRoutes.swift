@@ -5,7 +5,8 @@ package import Inventory
 package enum KernelRoutes {
     /// The flag of a route through a router (`RTF_GATEWAY` in linux/route.h).
     private static let overRouter: UInt32 = 2
-    /// A longer table is ignored, so its host has no known routers.
+    /// The size limit of a routing table in /proc. A larger one is ignored, so no routers are
+    /// known.
     private static let maximumOctets = 16 << 20
 
     /// The routers' addresses, sorted. A table that cannot be read is left out.
@@ -55,6 +56,8 @@ package enum KernelRoutes {
         FileContent.text(at: "/proc/self/net/\(name)", maximumOctets: maximumOctets)
     }
 
+    /// Parses the gateway addresses from the text of the IPv4 routing table.
+    ///
     /// - `ipv4`: /proc/net/route: interface, destination, router, flags; addresses in memory order.
     static func routers(ipv4: String) -> [IPAddress] {
         ipv4.split(separator: "\n").dropFirst().compactMap { line in
@@ -66,6 +69,8 @@ package enum KernelRoutes {
         }
     }
 
+    /// Parses the gateway addresses from the text of /proc/net/ipv6_route.
+    ///
     /// - `ipv6`: destination and source with their lengths, router, metric, two counts, flags.
     static func routers(ipv6: String) -> [IPAddress] {
         ipv6.split(separator: "\n").compactMap { line in

@@ -41,6 +41,8 @@ package enum NameServerCheck {
         return problem(places, host.addresses, host: host.name)
     }
 
+    /// The problem if none of the listen addresses (`places`) is among the host's `addresses`, to
+    /// which the NS records lead.
     static func problem(
         _ places: [IPAddress], _ addresses: [IPAddress], host: String
     ) -> Problem? {
@@ -55,6 +57,8 @@ package enum NameServerCheck {
             remedies: [remedy(places.first)])
     }
 
+    /// Whether the default NS records name the Proxmox hosts, rather than a server without an
+    /// address.
     private static func hasNamedHosts(_ state: borrowing ReplicatedState) -> Bool {
         state.settings.providers.isEmpty || state.rules.namesHostsBesideProviders
     }

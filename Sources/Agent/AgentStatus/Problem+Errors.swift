@@ -6,8 +6,8 @@ package import Problems
 /// An error that carries its remedy separately from its reason.
 package protocol RemediableError: Error {
     var reason: String { get }
-    /// Empty if there is no better remedy than that of the problem's code. It begins with an
-    /// ordinary word, and not with a command.
+    /// What the operator should do; empty to use the default remedy of the problem's code. It
+    /// begins with an ordinary word, and not with a command.
     var remedy: String { get }
 }
 

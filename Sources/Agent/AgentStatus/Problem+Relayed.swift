@@ -51,7 +51,8 @@ extension Problem {
 }
 
 extension Phrase {
-    /// A sentence of another host, which `sentence` leaves as it is.
+    /// Converts a sentence that another host has already formatted, so that `sentence` leaves it
+    /// unchanged.
     package init(_ sentence: ProblemSentence) {
         self.init(
             parts: sentence.parts.map { part in
@@ -62,7 +63,8 @@ extension Phrase {
 }
 
 extension Problem.Action {
-    /// `nil` for the actions of problems that every host finds by itself.
+    /// Converts an action that the leader reported; `nil` for the actions of problems that every
+    /// host finds by itself.
     fileprivate init?(_ reported: ReportedProblem.Action) {
         switch reported.kind {
         case "approve": self = .approve

@@ -89,6 +89,8 @@ extension Problem {
             details: "\(unstructured: error)", message: error)
     }
 
+    /// The certificate files of DNS over TLS cannot be used.
+    ///
     /// - `hasFormer`: an earlier certificate is still served.
     static func tlsCertificateUnusable(
         _ failure: ServerCertificateFiles.Failure, path: String, hasFormer: Bool
@@ -111,6 +113,9 @@ extension Problem {
         )
     }
 
+    /// Proxmox's firewall blocks or restricts ports of pipam. `rules` are the commands that open
+    /// them.
+    ///
     /// - `reasons`: what the firewall does, after its name.
     /// - `ports`: such as "53/udp".
     /// - `guessesResolver`: no resolver is watched, so the router was taken for it.

@@ -40,7 +40,7 @@ extension ProviderStatus {
         return problems
     }
 
-    /// One for all conflicts: a zone made by hand has hundreds.
+    /// A single problem that covers all conflicts, since a zone made by hand can have hundreds.
     private var conflictProblem: Problem? {
         let conflicts = entries(.conflict)
         guard let first = conflicts.first else { return nil }
@@ -77,6 +77,8 @@ extension Problem {
             message: "the zone waits for its first approval, nothing was written yet")
     }
 
+    /// The protection against mass changes holds back writes to a provider's zone.
+    ///
     /// - `count`: what is held back, such as "8 record sets".
     static func providerBrake(_ zone: Subject, count: String, reason: String, brake: Brake.Reason?)
         -> Problem
@@ -88,6 +90,8 @@ extension Problem {
             message: "\(count) \(reason)")
     }
 
+    /// Entries cannot be written, since the provider has conflicting ones or refuses them.
+    ///
     /// - `entries`: all that cannot be written; not empty.
     /// - `reason`: that of the first, with its own advice.
     /// - `adoptableZone`: the zone of the first, if a person made a record with the same data.
@@ -109,12 +113,15 @@ extension Problem {
             remedies: remedies, items: entries.map { "\(name) \($0)" })
     }
 
-    /// The key of a record set begins with a domain name, as in a zone file.
+    /// Formats an entry's key for a message. Its first word is treated as a domain name, since the
+    /// key of a record set begins with one.
     private static func phrase(entry key: String) -> Phrase {
         let owner = key.prefix { $0 != " " }
         return "\(domain: owner)\(key[owner.endIndex...])"
     }
 
+    /// Somebody else changed pipam's entries at a provider.
+    ///
     /// - `entries`: all that were changed; not empty.
     static func providerDrift(_ name: String, entries: [String]) -> Problem {
         let rest = entries.count > 1 ? " and \(entries.count - 1) more" : ""

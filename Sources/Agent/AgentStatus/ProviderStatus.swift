@@ -47,7 +47,8 @@ package struct ProviderStatus: Sendable {
         /// Why the brake holds changes back; `nil` if it does not.
         package var brake: Brake.Reason?
 
-        /// Somebody else may have added what was removed since the count.
+        /// Adjusts the entry count, but not below 0: a removed entry may have been added by
+        /// somebody else after the last count.
         fileprivate mutating func grow(by growth: Int) {
             entries = entries.map { max(0, $0 + growth) }
         }
@@ -172,6 +173,7 @@ package struct ProviderStatus: Sendable {
     private static let unapproved =
         "the zone was never written to; see pipamctl plan show, then run pipamctl plan apply"
 
+    /// Records these record sets as unresolved, each with its reason.
     private mutating func note(
         _ entries: [(RecordSetKey, String)], _ cause: OpenEntry.Cause, _ zone: String
     ) {

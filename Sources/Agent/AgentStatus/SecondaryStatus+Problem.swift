@@ -23,7 +23,7 @@ extension SecondaryStatus {
         return problem("answers \(refusal) to NOTIFY for \(zone)\(rest)", remedy: refusal.remedy)
     }
 
-    /// The secondary has a later serial, which another server gave it.
+    /// The problem if the secondary has a higher serial than ours, which another primary gave it.
     private var lateness: Problem? {
         guard let (zone, serial) = ahead.min(by: { $0.key < $1.key }) else { return nil }
         let rest = ahead.count > 1 ? " and \(Wording.count(ahead.count - 1, "other zone"))" : ""
@@ -39,6 +39,8 @@ extension SecondaryStatus {
 }
 
 extension Problem {
+    /// A secondary name server does not get zone changes.
+    ///
     /// - `fault`: what the secondary does, such as "does not answer NOTIFY".
     static func secondaryBehind(_ endpoint: String, _ fault: String, remedy: String) -> Problem {
         Problem(

@@ -11,7 +11,7 @@ struct Activity: LastingWork {
     let hostWatch: HostWatch
     /// `nil` if Proxmox's API reports the other hosts' guests.
     let otherHosts: OtherHostsWatch?
-    /// Proposes what time alone changes of guests, until the task is cancelled.
+    /// Proposes the changes to guests that become due as time passes, until the task is cancelled.
     let reviewGuests: @Sendable () async -> Void
     /// Reports the devices on this host's bridges, until the task is cancelled.
     let watchDevices: @Sendable () async -> Void

@@ -84,7 +84,7 @@ extension Agent {
             followSettings: { await files.run { try await adopt($0) } })
     }
 
-    /// From now on, the control API uses this activity's providers.
+    /// Registers an activity's providers and IPAM servers with the control API and the status.
     func show(_ activity: Activity, under loaded: ConfigurationFile.Loaded) {
         let loops = activity.publishing
         reconcilers.replace(with: loops.map { ($0.reconciler, $0.signal) })
@@ -100,7 +100,8 @@ extension Agent {
         }
     }
 
-    /// Without an API, this host's copy of Proxmox's files has the guests of silent hosts.
+    /// Creates the watch that reads the guests of silent hosts from this host's copy of Proxmox's
+    /// files; `nil` if an API is configured or there is no observer.
     private func otherHosts(
         _ configuration: Configuration, _ proposer: GuestProposer, at path: String?
     ) -> OtherHostsWatch? {

@@ -23,8 +23,8 @@ extension Agent {
         ]
     }
 
-    /// Compares all providers again after a backup was restored: marks of the lost cluster are ours
-    /// from then on.
+    /// Reloads the configuration after each restore of a backup, so that all providers are compared
+    /// again: entries with the lost cluster's ownership marks are now ours.
     private func followRestoredMarks() async {
         while !Task.isCancelled {
             await marks.wait(until: .now + .seconds(86_400))

@@ -10,7 +10,7 @@ import ServiceLifecycle
 import StateStorage
 import Threads
 
-/// The agent's ways in for people and their programs.
+/// The agent's interfaces for operators and their tools: the control API, metrics and mail.
 extension Agent {
     /// The control sockets, the metrics, the watches that keep their problems up to date, and mail.
     var controlServices: [any Service] {
@@ -29,6 +29,7 @@ extension Agent {
         ]
     }
 
+    /// The control API's operations, wired to this agent's parts.
     var subjects: Subjects {
         var subjects = Subjects(stateStore: stateStore, parts: parts, host: LocalHost.name())
         subjects.events = feed.events
@@ -61,7 +62,8 @@ extension Agent {
         return subjects
     }
 
-    /// Much longer than the longest `cluster.heartbeat_interval`.
+    /// How long the Raft replica may stall before systemd's watchdog is no longer fed. Much longer
+    /// than the longest `cluster.heartbeat_interval`.
     private static let replicaTimeout = Duration.seconds(20)
 
     var readiness: ReadinessService? {

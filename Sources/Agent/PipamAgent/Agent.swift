@@ -20,15 +20,19 @@ import ZonePublishing
 ///                 reloadServices      controlServices, smartProxyServices <── pipamctl, Foreman
 ///                 (Agent+Reload)      (Agent+Serve)
 package struct Agent: Sendable {
+    /// The configuration file; `nil` to search the usual places.
     let path: String?
     let environment: [String: String]
+    /// The configuration at the agent's start. The current one is `files.loaded`.
     let loaded: ConfigurationFile.Loaded
     let cluster: ClusterRuntime
     let store: ZoneStore
+    /// The status and problems of each part of the agent.
     let parts: PartStatus
     /// Sent when problems may have begun or ended that no part sets itself.
     let problemsChanged = Signal()
     let requests = CollectionRequests()
+    /// What `pipam-observer` reports about this host.
     let host = HostView()
     let devices: DeviceWatch
     let presence = ProxmoxPresence()
@@ -38,7 +42,7 @@ package struct Agent: Sendable {
     let signing: SigningServices
     let updateNotices: UpdateNotices
     let comparison = ComparisonResults()
-    /// Sent when a restored backup made another cluster's marks at providers ours.
+    /// Sent when a restored backup makes another cluster's entries at providers ours.
     let marks = Signal()
     let proxyLog = RequestLog()
     let hints = DeviceHints.ofThisHost()
@@ -48,6 +52,7 @@ package struct Agent: Sendable {
     let claimsEnded = Signal()
     /// Sent when commands were applied, for the address tags.
     let stateChanged = Signal()
+    /// Holds the current configuration, and proposes its settings to the cluster.
     let files: SettingsProposer
     let mail: MailExchange
     /// The activities for configurations that were read again; only the latest counts.

@@ -3,7 +3,8 @@ import Inventory
 import Operations
 
 extension DeviceHints {
-    /// Hints with the makers in this host's hardware database, if it has one.
+    /// Creates hints that look up MAC address vendors in this host's hardware database, if it has
+    /// one.
     static func ofThisHost() -> Self {
         guard let database = HardwareDatabase() else { return Self() }
         return Self { database.vendor(ofMAC: $0.bits) }

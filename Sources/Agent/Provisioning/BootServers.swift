@@ -10,7 +10,7 @@ struct BootServers {
     /// How long an address is used before the name is looked up again.
     private static let life = Duration.seconds(60)
     private static let retryInterval = Duration.seconds(10)
-    /// Further names are not looked up.
+    /// The most boot server names that are looked up; the rest are ignored.
     private static let limit = 256
 
     /// The boot servers' addresses, keyed by name. A name whose lookup fails keeps its last one.
@@ -31,7 +31,8 @@ struct BootServers {
         }
     }
 
-    /// Looks in our own zones, then asks this host's resolver.
+    /// Resolves the reservations' `nextServer` names, in our own zones first and then with this
+    /// host's resolver.
     mutating func resolve(for reservations: [Reservation], in stateStore: StateStore) async {
         let given = Set(reservations.compactMap { $0.option("nextServer") })
         names = Array(given.filter { IPv4Address($0) == nil }.sorted().prefix(Self.limit))

@@ -70,7 +70,8 @@ package struct DHCPHostFiles: Service {
         }
     }
 
-    /// Options are written before the hosts, so that no host boots without them.
+    /// Syncs the files of DHCP boot options. Call it before `writeHosts`, so that no host boots
+    /// without its options.
     private func writeOptions(
         _ lines: [DHCPHostLines], in path: String
     ) throws(OperationError) {
@@ -85,7 +86,8 @@ package struct DHCPHostFiles: Service {
         }
     }
 
-    /// Returns in how many seconds there is more to do; `nil` if nothing is due.
+    /// Writes and removes the `dhcp-host` files that are due. Returns in how many seconds there is
+    /// more to do; `nil` if nothing is due.
     private func writeHosts(
         _ lines: [DHCPHostLines], _ schedule: inout DHCPHostSchedule?
     ) throws(OperationError) -> UInt64? {
@@ -128,7 +130,7 @@ package struct DHCPHostFiles: Service {
         return texts
     }
 
-    /// dnsmasq ignores names that begin with a dot, so the complete file is renamed.
+    /// Writes a file atomically: first under a name with a leading dot, which dnsmasq ignores.
     private func write(
         _ text: String, as name: String, in directory: GuardedDirectory
     ) throws(OperationError) {

@@ -39,12 +39,14 @@ struct DHCPHostLines: Equatable, Sendable {
         self.host = "\(mac),\(set)\(reservation.address)\(host)\n"
     }
 
+    /// Whether dnsmasq reads the text as a host name, not as a keyword or a lease time.
     private static func isName(_ text: String) -> Bool {
         guard let first = text.utf8.first else { return false }
         return !first.isDigit && text != "ignore" && text != "infinite"
     }
 
-    /// A text as dnsmasq reads it; `nil` if it cannot be written.
+    /// Quotes a value for dnsmasq if needed; `nil` unless it is 1 to 255 printable ASCII
+    /// characters.
     static func quoted(_ text: String) -> String? {
         guard !isPlain(text) else { return text }
         guard (1...255).contains(text.utf8.count),
@@ -53,7 +55,7 @@ struct DHCPHostLines: Equatable, Sendable {
         return "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
     }
 
-    /// A comma or line feed would end the value.
+    /// Whether dnsmasq can read the value without quotes. A comma or line feed would end it.
     private static func isPlain(_ text: String) -> Bool {
         (1...255).contains(text.utf8.count)
             && text.utf8.allSatisfy { octet in

@@ -29,6 +29,8 @@ package struct DHCPLeaseFiles: Sendable {
         leases(in: FileContent.text(at: path, maximumOctets: maximumOctets))
     }
 
+    /// Parses a dnsmasq lease file.
+    ///
     /// - `text`: lines in another form are ignored, such as those for IPv6.
     static func leases(in text: String) -> [HostLease] {
         text.split(whereSeparator: \.isNewline).compactMap { line in

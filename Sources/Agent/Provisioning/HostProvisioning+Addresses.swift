@@ -14,8 +14,8 @@ extension HostProvisioning {
     /// How long an unconfirmed offer is held, and how long Foreman may take to make a host.
     private static let offerSeconds: UInt64 = 1_800
 
-    /// The declared networks and this host's own; without own ones also those of mappings. Any
-    /// other network is Foreman's once it has a group.
+    /// The networks offered to Foreman: the declared ones, those in this host's `[smart_proxy]`,
+    /// and any that has a group. If `[smart_proxy]` lists none, those of mappings are included too.
     package func networks() async -> [HostNetwork] {
         var file = NetworkFile()
         file.foreman = configured
@@ -116,6 +116,8 @@ extension HostProvisioning {
         }
     }
 
+    /// Returns `nil` if the refusal only means that there is no address to offer; otherwise throws
+    /// it.
     private func noOffer(_ refusal: Refusal?) throws(ProvisioningError) -> IPAddress? {
         switch refusal?.reason {
         // The interface has a reserved address outside the requested range.
@@ -255,6 +257,7 @@ extension HostProvisioning {
         if let refusal = outcome.refusal { throw Self.error(refusal) }
     }
 
+    /// The claim key for an address that Foreman registers without a MAC address.
     private static func note(of address: IPAddress) -> ClaimKey { .token("ipam \(address)") }
 
     package func verifiedName(of address: String) async throws(ProvisioningError) -> String {

@@ -67,7 +67,8 @@ package struct LeaseWatch: Service {
         }
     }
 
-    /// `nil` if the address has a holder already, normally the guest or host itself.
+    /// The request that claims a leased address or renews its claim. `nil` if none is needed, as
+    /// when the address has a holder already, normally the guest or host itself.
     static func claim(
         for lease: HostLease, among leases: [HostLease], _ networks: [CIDR],
         _ state: borrowing ReplicatedState, _ now: UInt64

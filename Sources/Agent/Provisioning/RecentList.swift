@@ -1,7 +1,6 @@
 import Synchronization
 
-/// A list that is read again only once it has reached an age, since reading takes longer than
-/// offering an address.
+/// Caches a list for a fixed time, since reading it takes longer than offering an address.
 final class RecentList<Element: Sendable>: Sendable {
     private let age: Duration
     private let read: @Sendable () -> [Element]

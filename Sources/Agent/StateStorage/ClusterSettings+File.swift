@@ -25,6 +25,7 @@ extension ClusterSettings {
         }.joined(separator: "\n")
     }
 
+    /// Splits a setting's dotted path into its TOML table and key.
     private static func place(of path: String) -> (table: String, key: Substring) {
         let servers = "dns.name_servers"
         if path.hasPrefix(servers) {
@@ -46,6 +47,7 @@ extension ClusterSettings {
             + parts.dropFirst().map { "routing_domain = \(quoted($0))" }
     }
 
+    /// Formats a value from `lines` as TOML.
     private static func text(_ value: String, of key: Substring) -> String {
         let items = value == noAddresses ? [] : value.split(separator: ", ")
         if key == "ip_map" {

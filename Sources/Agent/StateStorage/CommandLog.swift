@@ -31,6 +31,7 @@ package struct Lead: Hashable, Sendable {
     package var isOurs: Bool
     /// Whether this node is the only voter.
     package var isAlone: Bool
+    /// When this node first saw the other fields with their present values.
     package var since: ContinuousClock.Instant
 
     package init(

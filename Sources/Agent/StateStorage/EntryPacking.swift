@@ -5,8 +5,8 @@ package import Records
 /// Divides many elements among log entries by size. A guest may take a few hundred octets, or a
 /// hundred times as much with long notes.
 package enum EntryPacking {
-    /// The size of such an entry. Larger ones are possible (`StateStore.maximumOctets`), but they
-    /// delay other entries.
+    /// The target size of one log entry, in bytes. Larger ones are possible
+    /// (`StateStore.maximumOctets`), but they delay other entries.
     private static let octets = 512 << 10
 
     /// Splits elements, in order, into portions that fit one log entry each. An oversized element
@@ -34,6 +34,7 @@ package enum EntryPacking {
 }
 
 extension RecordSetKey {
-    /// An upper limit for its size in a command: names are text, with four octets for each.
+    /// An upper bound on the key's size in a command. Names are encoded as text, where an escaped
+    /// byte takes four.
     package var commandOctets: Int { 32 + 4 * owner.wire.count }
 }

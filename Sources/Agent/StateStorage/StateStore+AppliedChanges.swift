@@ -12,7 +12,7 @@ extension StateStore {
         package var changesMembers = false
         /// The whole state was replaced by a snapshot.
         package var isRestored = false
-        /// That snapshot is of a cluster into which a backup was restored.
+        /// Whether the state came from a snapshot of a cluster into which a backup was restored.
         package var hasFormerCluster = false
 
         /// Whether reservations may have changed.

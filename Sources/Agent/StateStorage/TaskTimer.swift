@@ -1,7 +1,7 @@
 import Threads
 
-/// Paces a task that checks the state again and again: once a second while it has work or the state
-/// changes, and otherwise at the beat.
+/// Paces a task that polls the state: once a second while it has work or the state changes, and
+/// otherwise every `Beat.interval`.
 package struct TaskTimer: Sendable {
     private let stateChanged = Signal()
 

@@ -27,10 +27,12 @@ extension SigningHealth {
 }
 
 extension SigningHealth.Zone {
+    /// The problem to report while a new key waits for its DS record in the parent zone.
     fileprivate var parentTask: Problem? {
         parentTag.map { .keyWaitsForParent(apex, tag: $0) }
     }
 
+    /// The problem to report if the zone's signatures have expired or are long overdue for renewal.
     fileprivate func ending(nowSeconds: UInt64) -> Problem? {
         // The leader would have renewed the signatures long before.
         guard isServed, let expires = expiresSeconds,

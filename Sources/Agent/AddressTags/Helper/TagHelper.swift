@@ -9,7 +9,8 @@ package enum TagHelper {
     private static let listener: Int32 = 3
     private static let idleMilliseconds: Int32 = 2_000
 
-    /// Returns `false` if it was not started with a socket.
+    /// Answers requests on systemd's socket until it has been idle for two seconds. Returns `false`
+    /// if the process was not socket-activated.
     package static func serve() -> Bool {
         guard getenv("LISTEN_PID").map({ String(cString: $0) }) == "\(getpid())",
             fcntl(listener, F_SETFD, FD_CLOEXEC) == 0
@@ -26,8 +27,8 @@ package enum TagHelper {
         return true
     }
 
-    /// Swift's runtime has raised this thread's priority above the unit's, which the first thread
-    /// still has. `qm` and `pct` would inherit that.
+    /// Resets this thread's nice value to the main thread's, which is the unit's. Swift's runtime
+    /// has raised the priority, and `qm` and `pct` would inherit that.
     private static func restoreNiceness() {
         let process = __priority_which_t(PRIO_PROCESS.rawValue)
         setpriority(process, 0, getpriority(process, id_t(getpid())))

@@ -54,7 +54,8 @@ struct TagWriter {
         StandardStreams.complain("\(program) set \(request.vmid) \(change.joined(separator: " "))")
     }
 
-    /// Checks what the digest does not cover.
+    /// Throws unless the settings, the guest's run state and the age of its configuration file
+    /// allow a write now. Proxmox's `--digest` check covers none of these.
     private func checkMoment(for file: TaggedFile) throws(TagReply) {
         let isOn: Bool?
         do {
@@ -71,8 +72,8 @@ struct TagWriter {
         else { throw .later(TagReply.restReason) }
     }
 
-    /// A write would drop the lines that Proxmox cannot parse. Its warnings quote them, passwords
-    /// too, so they stay out of the reply.
+    /// Throws if Proxmox cannot parse a line of the guest's file, since a write would drop that
+    /// line. Proxmox's warnings quote such lines, passwords too, so they stay out of the reply.
     private func checkSyntax() throws(TagReply) {
         let result = try run("config", [])
         let warnings = result.errors.split(separator: "\n").filter(isAboutFile)
@@ -84,9 +85,11 @@ struct TagWriter {
         guard result.status == 0 else { throw failure("config", result) }
     }
 
+    /// Whether a line of `qm` or `pct` error output is about the guest's configuration file.
     private func isAboutFile(_ line: Substring) -> Bool { line.contains("vm \(request.vmid) - ") }
 
-    /// "vm 104 - KEY is deprecated, ...". Proxmox keeps such a line.
+    /// Whether a warning has the form "vm 104 - KEY is deprecated, ...". Proxmox keeps such a
+    /// setting when it writes the file.
     private func isDeprecation(_ line: Substring) -> Bool {
         let start = "vm \(request.vmid) - "
         let afterKey = line.dropFirst(start.count).drop { $0 != " " }

@@ -5,11 +5,11 @@ package import ProxmoxGuests
 
 /// Which address tags a guest should have.
 package struct TagChoice: Sendable {
-    /// `nil` if its tags are left as they are.
+    /// The tags that the guest should have; `nil` to leave its tags as they are.
     package var tags: Set<AddressTag>?
-    /// Why it gets none, or why they are left.
+    /// Why the guest gets no tags, or why its tags are left as they are.
     var reason: String?
-    /// The guest in a message.
+    /// How messages refer to the guest.
     var label: String?
 }
 

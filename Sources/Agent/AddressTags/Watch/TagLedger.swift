@@ -11,6 +11,7 @@ struct TagLedger: VersionedDocument, Equatable {
         /// pipam does not write until a person has put the tags back.
         var isStopped = false
 
+        /// Records that the guest has the right tags, and resumes writing if it was stopped.
         mutating func confirm(_ tags: [String]) {
             self = Entry(tags: tags, removed: isStopped ? nil : removed)
         }

@@ -29,6 +29,7 @@ package actor TagWatch {
     private let parts: PartStatus
     private var ledger = TagLedger()
     private var attempts: [UInt32: Attempt] = [:]
+    /// The cached tag choices, keyed by VMID, and the log index at which they were computed.
     private var choices: (index: UInt64, all: [UInt32: TagChoice]) = (0, [:])
 
     package init(
@@ -70,7 +71,8 @@ package actor TagWatch {
         }
     }
 
-    /// Shows the state of every guest, and returns the most urgent write: that of a wrong tag.
+    /// Compares each guest's tags with the wanted ones and updates the status. Returns the next
+    /// write to make, preferring a wrong tag to a missing one.
     private func compare(_ picture: HostPicture) async -> Attempt? {
         await choose(for: Array(picture.guests.keys))
         forgetDeparted(picture)
@@ -100,6 +102,7 @@ package actor TagWatch {
         return next
     }
 
+    /// Computes the wanted tags of these guests, unless `choices` has them for the current state.
     private func choose(for vmids: [UInt32]) async {
         guard isOn else { return }
         choices = await stateStore.read {
@@ -113,7 +116,8 @@ package actor TagWatch {
         }
     }
 
-    /// Tags that go with a migration, or under the lock of a restore or rollback, are no removal.
+    /// Forgets the recorded tags of guests that left this host or are being restored or rolled
+    /// back, so that losing them does not count as a removal by another program.
     private func forgetDeparted(_ picture: HostPicture) {
         guard picture.places.isCertain, picture.problem == nil else { return }
         attempts = attempts.filter { picture.guests[$0.key] != nil }

@@ -57,6 +57,8 @@ struct CertificateReloader {
         }
     }
 
+    /// Starts serving the certificate in `content`, unless it is outside its validity period while
+    /// the current one is still valid.
     private mutating func judge(
         _ content: ServerCertificateFiles.Content, atSeconds seconds: Int64
     ) throws -> Action {

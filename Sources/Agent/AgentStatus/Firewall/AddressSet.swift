@@ -1,7 +1,7 @@
 import Inventory
 
-/// A set of IP addresses of one family, as integer ranges. The last IPv6 address, which no client
-/// has, is never among them.
+/// A set of IP addresses of one family, as integer ranges. It never contains the highest IPv6
+/// address, which no client has.
 typealias AddressSet = RangeSet<UInt128>
 
 extension AddressSet {

@@ -2,7 +2,7 @@ import ConfigurationFiles
 package import Inventory
 import Problems
 
-/// Whether the owner's resolver gets through to the name server.
+/// Checks whether the firewall lets the operator's DNS resolvers reach the name server.
 extension FirewallCheck {
     /// How many of the admitted networks a message names.
     private static let namedNetworks = 4
@@ -27,8 +27,8 @@ extension FirewallCheck {
         }
     }
 
-    /// The watched resolvers that are shut out. With none watched, the router and the host's local
-    /// resolvers, if all of them are. `nil` if there is nobody to judge by.
+    /// The watched resolvers that the firewall blocks. If none are watched: `likelyResolvers`, but
+    /// only if all of them are blocked. `nil` if there is no resolver to check.
     func missedResolvers(_ endpoints: [Endpoint], _ transport: String) -> [IPAddress]? {
         let known = (watched.isEmpty ? likelyResolvers : watched).filter {
             admits($0, endpoints, transport) != nil
@@ -38,7 +38,7 @@ extension FirewallCheck {
         return watched.isEmpty && missed != known ? [] : Set(missed).sorted()
     }
 
-    /// Who may ask and which resolvers may not, as the end of a sentence.
+    /// Names the allowed sources and the blocked resolvers for a message: "to A, but not to B".
     func resolverDetail(_ endpoints: [Endpoint], _ transport: String) -> String? {
         guard let missed = missedResolvers(endpoints, transport) else { return nil }
         let names = missed.map { address in
@@ -48,6 +48,7 @@ extension FirewallCheck {
         return "to \(admitted(endpoints, transport)), but not to \(names.joined(separator: " or "))"
     }
 
+    /// The host's routers and name servers that have a private address or one in the host's subnet.
     private var likelyResolvers: [IPAddress] {
         let networks = host.addresses.compactMap(host.network)
         return (host.routers + host.resolvers).filter { address in
@@ -55,7 +56,8 @@ extension FirewallCheck {
         }
     }
 
-    /// `nil` if the name server has no address of the resolver's family.
+    /// Whether the firewall may let the resolver reach one of the endpoints. `nil` if the name
+    /// server has no address of the resolver's family.
     private func admits(_ resolver: IPAddress, _ endpoints: [Endpoint], _ transport: String)
         -> Bool?
     {
@@ -75,6 +77,8 @@ extension FirewallCheck {
         }
     }
 
+    /// The source networks that the firewall allows to reach the endpoints, as a list for a
+    /// message.
     private func admitted(_ endpoints: [Endpoint], _ transport: String) -> String {
         var names: [String] = []
         for endpoint in host.reachable(endpoints) {

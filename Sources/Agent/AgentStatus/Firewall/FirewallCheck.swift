@@ -5,7 +5,7 @@ package import Problems
 /// Finds the ports of this host that Proxmox's firewall blocks, and words the commands that open
 /// them. pipam writes no rule itself.
 package struct FirewallCheck {
-    /// Rules that are missing.
+    /// A blocked port, with the commands that add the missing firewall rules.
     private struct Gap {
         let code: ProblemCode
         let name: String
@@ -14,9 +14,10 @@ package struct FirewallCheck {
         var detail: String?
     }
 
-    /// More networks would not fit into a rule.
+    /// The most networks in one suggested firewall rule; more would not fit.
     private static let networksPerRule = 8
-    /// Further networks are left to the operator.
+    /// The most networks of one address family for which rules are suggested. The rest are left to
+    /// the operator.
     private static let networkLimit = 32
 
     let firewall: ProxmoxFirewall
@@ -76,6 +77,7 @@ package struct FirewallCheck {
         }.sorted()
     }
 
+    /// Describes the blocked ports, as the rest of a sentence that begins "Proxmox's firewall".
     private static func reasons(_ code: ProblemCode, _ gaps: [Gap]) -> String {
         let names = gaps.filter { $0.detail == nil }.map(\.name).joined(separator: ", ")
         guard code != .firewallBlocks else {
@@ -104,7 +106,8 @@ package struct FirewallCheck {
         }
     }
 
-    /// `nil` if the port is open enough.
+    /// The problem code if the firewall blocks or restricts the port; `nil` if its clients can
+    /// reach it.
     private func judge(_ port: FirewallPort, _ transport: String) -> ProblemCode? {
         let endpoints = host.reachable(port.endpoints)
         let isAnywhere = port.endpoints.contains(where: \.isWildcard)
@@ -152,6 +155,7 @@ package struct FirewallCheck {
             }
     }
 
+    /// The endpoint's own subnet, and the host's private resolvers of the same address family.
     private func neighbours(of endpoint: Endpoint) -> [CIDR] {
         let family = endpoint.address.family
         let resolvers = host.resolvers.filter { AddressClass.isPrivate($0) && $0.family == family }
@@ -161,6 +165,7 @@ package struct FirewallCheck {
             .compactMap(\.self)
     }
 
+    /// The missing rules for outgoing connections to other members; `nil` if none is blocked.
     private var outboundGap: Gap? {
         let blocked = peers.flatMap {
             peer -> [(number: UInt128, verdict: ProxmoxFirewall.Verdict)] in
@@ -189,6 +194,8 @@ package struct FirewallCheck {
         return (hasOthers ? [""] : []) + named.sorted()
     }
 
+    /// Evaluates the firewall for incoming connections to an endpoint through an interface.
+    ///
     /// - `isAnywhere`: the server also listens at the host's other addresses.
     func verdict(
         _ transport: String, _ endpoint: Endpoint, on interface: String, isAnywhere: Bool = false
@@ -223,6 +230,7 @@ package struct FirewallCheck {
 
     private typealias Sources = (interface: String?, networks: [CIDR])
 
+    /// The source networks that a suggested rule should allow for this kind of client.
     private func sources(for clients: FirewallPort.Clients, at endpoint: Endpoint) -> [Sources] {
         var networks = [host.network(of: endpoint.address)].compactMap(\.self)
         switch clients {
@@ -240,7 +248,8 @@ package struct FirewallCheck {
         return [(nil, networks.filter { $0.network.family == endpoint.address.family })]
     }
 
-    /// Who may reach Proxmox's page: through every interface, and beyond that through single ones.
+    /// The networks that may reach Proxmox's web interface: first those allowed on all network
+    /// interfaces, then those of each interface that allows more.
     private func operators(at endpoint: Endpoint) -> [Sources] {
         let family = endpoint.address.family
         let names = firewall.interfaces.union([host.interface(to: endpoint.address)]).sorted()
@@ -253,7 +262,8 @@ package struct FirewallCheck {
         return all.filter { !$0.networks.isEmpty }
     }
 
-    /// A new rule comes first in its file, and has addresses of one family.
+    /// The `pvesh` commands that add ACCEPT rules for the networks, to the host's or the cluster's
+    /// firewall. Proxmox puts a new rule first in its file; each has addresses of one family.
     ///
     /// - `options`: they end with the one that takes the networks.
     func commands(_ options: ShellCommand, _ networks: [CIDR], isForHost: Bool) -> [ShellCommand] {

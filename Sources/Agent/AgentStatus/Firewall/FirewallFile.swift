@@ -14,7 +14,8 @@ struct FirewallFile {
 
     private(set) var options: [String: String] = [:]
     private(set) var rules: [Rule] = []
-    /// Names are in lower case here and below.
+    /// The rules of each security group, keyed by name. The names of groups, aliases and IP sets
+    /// are in lower case.
     private(set) var groups: [String: [Rule]] = [:]
     private(set) var aliases: [String: String] = [:]
     /// The entries of each IP set; one that is excepted begins with "!".
@@ -47,7 +48,7 @@ struct FirewallFile {
 }
 
 extension FirewallFile.Rule {
-    /// `nil` also for a rule that is disabled, which begins with "|".
+    /// Parses the words of a rule's line; `nil` if it is malformed, or disabled by a leading "|".
     fileprivate init?(_ words: [String]) {
         guard words.count >= 2, words.count.isMultiple(of: 2), !words[0].hasPrefix("|") else {
             return nil

@@ -16,7 +16,7 @@ struct FirewallPort {
 
     let purpose: String
     let clients: Clients
-    /// All with the same port.
+    /// The addresses that the server listens on, all with the same port number.
     let endpoints: [Endpoint]
 
     var transports: [String] { clients == .resolvers ? ["udp", "tcp"] : ["tcp"] }

@@ -6,7 +6,7 @@ import Inventory
 struct HostSurroundings {
     /// The addresses that the host's name resolves to.
     var addresses: [IPAddress]
-    /// The narrowest first.
+    /// The host's routing table, longest prefix first.
     var routes: [KernelRoutes.Route]
     /// The name servers in /etc/resolv.conf.
     var resolvers: [IPAddress]

@@ -9,7 +9,7 @@ struct ProxmoxFirewall {
         var isInbound = true
         /// "tcp" or "udp".
         let transport: String
-        /// The server's.
+        /// The destination port.
         let port: UInt16
         let family: AddressFamily
         let interface: String
@@ -20,11 +20,12 @@ struct ProxmoxFirewall {
     /// The remote addresses of a flow, grouped by what the firewall does to their connections.
     struct Verdict {
         var admitted = AddressSet()
-        /// These, and those for whom it depends on something unknown, such as an IP set of SDN.
+        /// `admitted`, plus the addresses whose fate depends on something unknown, such as an SDN
+        /// IP set.
         var possible = AddressSet()
         /// Stopped by a rule of the host, which goes before any of the cluster.
         var stoppedByHost = AddressSet()
-        /// A rule that names the port admits somebody.
+        /// Whether a matching ACCEPT rule names the port explicitly, by `dport` or a macro.
         var isDeliberate = false
     }
 
@@ -46,7 +47,7 @@ struct ProxmoxFirewall {
     /// The IP sets, keyed by name and address family.
     private var sets: [String: [AddressFamily: AddressSet]] = [:]
 
-    /// `nil` if the firewall is off.
+    /// Builds the firewall from `cluster.fw` and `host.fw`; `nil` if it is disabled.
     ///
     /// - `localNetwork`: that of the host's name, which Proxmox adds to the IP set "management".
     init?(cluster: FirewallFile, host: FirewallFile, localNetwork: () -> CIDR?) {
@@ -63,7 +64,8 @@ struct ProxmoxFirewall {
     /// The interfaces that rules are limited to.
     var interfaces: Set<String> { Set((host.rules + cluster.rules).compactMap { $0.options["i"] }) }
 
-    /// For each address, the first rule that matches decides.
+    /// Works out which remote addresses the firewall allows for a flow. For each address, the first
+    /// rule that matches decides.
     func verdict(on flow: Flow) -> Verdict {
         var verdict = Verdict()
         var undecided = AddressSet.all(family: flow.family)
@@ -119,6 +121,8 @@ struct ProxmoxFirewall {
             }
     }
 
+    /// Whether a rule's port list contains the port.
+    ///
     /// - `ports`: such as "22,53,8000:8999".
     private static func includes(_ ports: String, _ port: UInt16) -> Bool {
         ports.split(separator: ",").contains { item in
@@ -130,8 +134,8 @@ struct ProxmoxFirewall {
 
     // MARK: Addresses
 
-    /// `nil` for an IP set of SDN, such as `vnet1-all`. Proxmox skips a rule with any other name
-    /// that is not defined.
+    /// Resolves a rule's source or destination to addresses. `nil` for an IP set of SDN, such as
+    /// `vnet1-all`. Proxmox skips a rule with any other name that is not defined.
     ///
     /// - `text`: a list, an alias, or an IP set after "+"; `nil` for all.
     private func addresses(_ text: String?, _ flow: Flow) -> AddressSet? {
@@ -146,7 +150,8 @@ struct ProxmoxFirewall {
             ?? (isOfSDN ? nil : AddressSet())
     }
 
-    /// The narrowest entry decides whether an address is a member, or excepted by "!".
+    /// The addresses that the entries of an IP set or address list cover. The narrowest entry
+    /// decides whether an address is a member, or excepted by "!".
     private func members(_ entries: [String], family: AddressFamily) -> AddressSet {
         var bySize: [UInt128: [Bool: [ClosedRange<UInt128>]]] = [:]
         for entry in entries {

@@ -6,7 +6,7 @@ package import Inventory
 /// Remembers where port 53 was in use before this host ever answered there. It is then probably the
 /// network's resolver, which could not start again if the agent took the port during its restart.
 package struct DNSPortRecord {
-    /// Stands for the addresses of the host's name, whichever they are.
+    /// The line in the files that stands for whichever addresses the host's name resolves to.
     private static let hostKey = "host"
 
     private let dataDirectory: String
@@ -46,6 +46,7 @@ package struct DNSPortRecord {
         save()
     }
 
+    /// The lines that represent an endpoint in the files; empty unless its port is 53.
     private func keys(_ endpoint: Endpoint) -> [String] {
         endpoint.port == 53 ? (followsHost ? [Self.hostKey] : []) + ["\(endpoint)"] : []
     }
@@ -57,7 +58,8 @@ package struct DNSPortRecord {
         return Set(text.split(separator: "\n").map(String.init))
     }
 
-    /// In this order, so that a crash in between does not look like the operator's consent.
+    /// Writes the unsaved lines. The `inUse` file goes first: otherwise a crash in between would
+    /// look as if the operator had removed it to give pipam the port.
     private mutating func save() {
         for name in [DNSPortFiles.inUse, DNSPortFiles.tried] {
             if let new = unsaved[name], !new.isSubset(of: saved(name)) {

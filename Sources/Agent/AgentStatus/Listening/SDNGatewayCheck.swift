@@ -25,7 +25,8 @@ package enum SDNGatewayCheck {
         return nil
     }
 
-    /// From lines such as `dhcp-option=tag:lab-10.0.0.0-24,option:router,10.0.0.1`.
+    /// The gateway addresses in a folder of dnsmasq files, from lines such as
+    /// `dhcp-option=tag:lab-10.0.0.0-24,option:router,10.0.0.1`.
     private static func gateways(in folder: String) -> [String] {
         (FolderListing.names(in: folder) ?? []).filter { $0.hasPrefix("10-") }
             .compactMap { try? FileContent(path: "\(folder)/\($0)", maximumOctets: 1 << 20) }

@@ -10,8 +10,8 @@ import Threads
 struct LeaderTasks: Sendable {
     /// A learner that lacks at most this many entries may vote, since they are on their way.
     private static let tolerableLag: UInt64 = 1_000
-    /// How long most clocks have to be behind the state's time before they are believed, if it did
-    /// not leap over them.
+    /// How long most voters' clocks must stay behind the replicated time before it is set back.
+    /// There is no such wait if the replicated time got ahead by a jump.
     private static let clockTimeout = Duration.seconds(3_600)
     /// The beginning of 2026. A clock that says less has lost its time.
     private static let earliestSeconds: UInt64 = 1_767_225_600
@@ -20,7 +20,7 @@ struct LeaderTasks: Sendable {
     let replica: LogHandle
     /// How many members should vote; `nil` lets the number of members decide.
     let voters: Int?
-    /// The members that are being shut down, by their numbers in the log.
+    /// Returns the replica IDs of the members that are shutting down.
     let leaving: @Sendable () -> Set<UInt64>
     /// Called with the silent members and how long each has been silent.
     let report: @Sendable ([NodeID: Duration]) -> Void
@@ -63,12 +63,16 @@ struct LeaderTasks: Sendable {
 
     // MARK: Time and level
 
+    /// Advances the replicated state's time to the wall clock, if that is due.
     private func proposeTime(under term: UInt64) async throws(StateStoreError) {
         let now = WallClock.nowSeconds()
         guard await stateStore.read(\.nextAdvanceSeconds) <= now else { return }
         try await stateStore.propose([.advance], atSeconds: now, underTerm: term)
     }
 
+    /// Sets the replicated time back if it jumped ahead of most voters' clocks, or has been ahead
+    /// of them for `clockTimeout`.
+    ///
     /// - `aheadSince`: since when the state's time has been ahead of most clocks.
     private func turnClockBack(
         _ aheadSince: inout ContinuousClock.Instant?, under term: UInt64
@@ -87,6 +91,7 @@ struct LeaderTasks: Sendable {
             metadata: ["seconds": "\(former - now)"])
     }
 
+    /// Raises the cluster's feature level to the highest one that all members support.
     private func raiseLevel(under term: UInt64) async throws(StateStoreError) {
         let common = await stateStore.read { state in
             state.memberList.filter { $0.successor == nil }.map(\.level).min() ?? 0
@@ -109,7 +114,8 @@ struct LeaderTasks: Sendable {
             atSeconds: WallClock.nowSeconds(), underTerm: term)
     }
 
-    /// Returns whether every member votes and answers, with no change under way.
+    /// Makes at most one membership change: removes, promotes or demotes a member. Returns whether
+    /// every member votes and answers, with no change under way.
     private func keepVoters(
         _ keeping: inout VoterSelection, at now: Duration
     ) async throws(ConsensusError) -> Bool {
@@ -151,7 +157,8 @@ struct LeaderTasks: Sendable {
             joinedAtSeconds: member.joinedAtSeconds)
     }
 
-    /// A member that waits for a snapshot has no entries yet, however few it lacks.
+    /// Whether the member can catch up from the leader's log. One that needs a snapshot cannot,
+    /// however few entries it lacks.
     private func holdsTheLog(
         _ progress: ReplicaStatus.Progress?, _ status: ReplicaStatus
     ) -> Bool {
@@ -159,7 +166,8 @@ struct LeaderTasks: Sendable {
         return progress.match > 0 && !progress.isSnapshotting && progress.match + 1 >= status.first
     }
 
-    /// A witness passes leadership on, since it neither reads guests nor writes to providers.
+    /// If this leader is a witness, transfers leadership to a full member, since a witness neither
+    /// reads guests nor writes to providers. Returns whether a transfer was started.
     private func handOver(
         _ members: [Member], _ status: ReplicaStatus
     ) -> Bool {
@@ -176,6 +184,7 @@ struct LeaderTasks: Sendable {
         return true
     }
 
+    /// How long each unresponsive member has been silent.
     private func silent(
         _ members: [Member], _ keeping: VoterSelection, at now: Duration
     ) -> [NodeID: Duration] {

@@ -31,7 +31,8 @@ package struct ListNotices {
     private var validUntil: ContinuousClock.Instant?
     private var pollsLeft = 0
 
-    /// Hosts see a change at slightly different times, so the first read may be too early.
+    /// How often the guest list is polled after the leader reports a change. Hosts see a change at
+    /// slightly different times, so the first read may be too early.
     private static let pollsPerChange = 2
 
     /// Stores a notice. Returns `true` if this node should read its guests now.

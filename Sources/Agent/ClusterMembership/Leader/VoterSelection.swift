@@ -82,6 +82,7 @@ package struct VoterSelection: Sendable {
         silentSince[replica].map { now - $0 }
     }
 
+    /// Updates `silentSince` from the members' current activity.
     private mutating func listen(to members: [MemberState], at now: Duration) {
         let known = Set(members.map(\.replica))
         silentSince = silentSince.filter { known.contains($0.key) }
@@ -98,6 +99,7 @@ package struct VoterSelection: Sendable {
         silence(of: member.replica, at: now).map { $0 >= timeout } ?? false
     }
 
+    /// Orders members by preference as voters: the earliest to join comes first.
     private static func goesFirst(_ one: MemberState, _ other: MemberState) -> Bool {
         (one.joinedAtSeconds, one.replica) < (other.joinedAtSeconds, other.replica)
     }

@@ -36,6 +36,8 @@ struct ClusterPeers: PeerHandler {
         runtime.current?.host.reportUnreachable(replica)
     }
 
+    /// Logs that a peer presented a lower start count than before, so it runs on an old copy of its
+    /// disk.
     func rolledBack(_ replica: ReplicaID, from seen: UInt64, to shown: UInt64) {
         runtime.logger.error(
             """

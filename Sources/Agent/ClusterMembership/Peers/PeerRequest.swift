@@ -139,7 +139,7 @@ package struct JoinReply: Codable, Hashable, Sendable {
     /// All members, if the node was let in; otherwise empty.
     var contacts: [Contact] = []
 
-    /// Members of every version read these keys.
+    /// The JSON keys. They must not change, since members of every version read them.
     private enum CodingKeys: String, CodingKey {
         case state = "standing"
         case reason, contacts

@@ -12,7 +12,7 @@ package struct MembershipReport: Codable, Hashable, Sendable {
     var isRemoved = false
     /// The sender's replica numbers before its recoveries.
     var formerReplicas: [UInt64] = []
-    /// The time of the last of these, in seconds since 1970.
+    /// The time of the sender's last recovery, in seconds since 1970.
     var recoveredSeconds: UInt64?
     /// For a removed receiver: the present members, so that it can report to them that it runs.
     var members: [JoinReply.Contact] = []
@@ -48,7 +48,8 @@ struct MembershipKnowledge: Sendable {
         members[sender].map { $0 != replica } ?? false
     }
 
-    /// `nil` unless a recovery of this node left that one behind.
+    /// The record of a member that a recovery on this host dropped; `nil` if the node is no such
+    /// member.
     func lost(_ node: NodeID) -> RecoveryRecord.Lost? {
         recovery?.lost.first { MemberURI($0.contact.identity)?.node == node }
     }

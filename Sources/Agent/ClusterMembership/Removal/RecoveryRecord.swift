@@ -16,13 +16,16 @@ struct RecoveryRecord: Equatable, Sendable {
     let version: Int
     /// This node's replica number since the last recovery.
     let replica: UInt64
-    /// Its numbers before.
+    /// The replica IDs that this node had before its recoveries.
     let formerReplicas: [UInt64]
     /// The time of the last recovery, in seconds since 1970.
     let atSeconds: UInt64
     /// The lost members whose hosts have not joined again.
     var lost: [Lost]
 
+    /// Creates the record of a recovery that changes this node's replica ID and drops the `lost`
+    /// members.
+    ///
     /// - `earlier`: the record of the recovery before, which this one continues.
     init(
         from former: UInt64, to replica: UInt64, losing lost: [Lost], atSeconds: UInt64,
@@ -36,7 +39,7 @@ struct RecoveryRecord: Equatable, Sendable {
         self.lost = Array(((earlier?.lost ?? []) + lost).suffix(Self.maximumCount))
     }
 
-    /// `nil` if no recovery gave the node this number.
+    /// Reads `recovery.json`; `nil` if no recovery gave the node this replica ID.
     static func read(
         for replica: UInt64, in directory: GuardedDirectory
     ) throws(OperationError) -> RecoveryRecord? {

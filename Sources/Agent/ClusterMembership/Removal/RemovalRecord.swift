@@ -5,14 +5,15 @@ struct RemovalRecord: Equatable, Sendable {
     private static let fileName = "removed.json"
 
     private(set) var version: Int = Self.version
-    /// The number under which it was removed. A recovery gives it another, and so ends the removal.
+    /// The replica ID that was removed. A recovery gives the node a new one, which voids this
+    /// record.
     let replica: UInt64
-    /// The name of the member that said so; `nil` if this node left by itself.
+    /// The name of the member that reported the removal; `nil` if this node left by itself.
     let toldBy: String?
     /// The time of that member's last recovery, in seconds since 1970.
     var recoveredSeconds: UInt64?
 
-    /// `nil` if the node was not removed under this number.
+    /// Reads `removed.json`; `nil` if the node was not removed under this replica ID.
     static func read(
         for replica: UInt64, in directory: GuardedDirectory
     ) throws(OperationError) -> RemovalRecord? {

@@ -21,7 +21,8 @@ import Threads
 package final class RemovalWatch: Sendable {
     /// How long a lone voter waits for answers at its start.
     private static let timeout = Duration.seconds(4)
-    /// The time between two rounds of a lone voter, which nothing else would stop.
+    /// How often the only voter polls unconnected members. It needs no quorum, so nothing else
+    /// would stop it after its removal.
     private static let loneInterval = Duration.seconds(2)
     /// The time between two requests to hosts that a recovery left behind; most are gone for good.
     private static let lostInterval = Duration.seconds(15)
@@ -37,7 +38,7 @@ package final class RemovalWatch: Sendable {
         var network: (cluster: ClusterID, peers: PeerNetwork)?
     }
 
-    /// Opens when the first round has ended.
+    /// Opens when the first poll of the other members has finished or timed out.
     let firstRound = Latch()
     private let state: Mutex<State>
     private let identity: NodeIdentity
@@ -107,6 +108,7 @@ package final class RemovalWatch: Sendable {
         await ask(await contacts(withLost: true))
     }
 
+    /// Ends the membership check at startup, which lets this node propose changes.
     private func clear() {
         handle.clearance.open()
         firstRound.open()
@@ -117,6 +119,8 @@ package final class RemovalWatch: Sendable {
         return await stateStore.read { $0.voters == [replica] }
     }
 
+    /// The nodes to poll: known members without a connection to this node. `withLost`: a sole
+    /// member also polls those that its recovery dropped.
     private func contacts(withLost: Bool) async -> [JoinReply.Contact] {
         let (network, removal, successors, lost) = state.withLock {
             ($0.network, $0.removal, $0.successors, $0.recovery?.lost ?? [])
@@ -136,6 +140,8 @@ package final class RemovalWatch: Sendable {
         }
     }
 
+    /// Polls all contacts at once. Returns the name of one that removed this node and is still a
+    /// member.
     private func ask(_ contacts: [JoinReply.Contact]) async -> String? {
         await withTaskGroup(of: String?.self) { group in
             for contact in contacts {
@@ -147,7 +153,8 @@ package final class RemovalWatch: Sendable {
         }
     }
 
-    /// Returns the node's name if it has removed this one, and goes on itself.
+    /// Exchanges membership reports with one node. Returns its name if it has removed this node and
+    /// is still a member itself.
     private func ask(_ uri: String, at address: String) async -> String? {
         guard let network = state.withLock({ $0.network }), let node = MemberURI(uri)?.node
         else { return nil }
@@ -211,7 +218,7 @@ package final class RemovalWatch: Sendable {
             recovery: state.withLock { $0.recovery })
     }
 
-    /// Returns whether the report shows that this node was removed.
+    /// Marks this node as removed if a peer's report shows that, and returns whether it does.
     @discardableResult
     private func apply(_ report: MembershipReport, of node: NodeID) async -> Bool {
         guard await knowledge().isRemoved(by: report, of: node) else { return false }
@@ -244,6 +251,7 @@ package final class RemovalWatch: Sendable {
         writeRemoval()
     }
 
+    /// Stops this removed node from making changes, and disconnects it from all peers.
     private func fence(_ removal: RemovalRecord) {
         handle.fence()
         state.withLock { $0.network }?.peers.update(peers: [])
@@ -257,7 +265,8 @@ package final class RemovalWatch: Sendable {
 
     // MARK: The disk
 
-    /// After a failure, such as a full disk, the next round tries again.
+    /// Writes `removed.json` if it is not on the disk yet. After a failure, such as a full disk,
+    /// the next round tries again.
     private func writeRemoval() {
         state.withLock { state in
             guard state.isUnwritten, let removal = state.removal else { return }

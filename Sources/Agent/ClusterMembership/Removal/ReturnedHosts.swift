@@ -10,11 +10,14 @@ package struct ReturnedHost: Hashable, Sendable {
 /// The former members that contacted this node recently. Only nodes in the state's bounded list of
 /// former members are recorded.
 struct ReturnedHosts: Sendable {
-    /// How long a call counts: a little more than twice the time between two.
+    /// How long a host stays listed after its last contact: a little more than two polling
+    /// intervals.
     private static let memory = (fenced: Duration.seconds(12), other: Duration.seconds(25))
-    /// A member that is just leaving may call once or twice.
+    /// How long a former member must keep making contact before it is listed. One that is just
+    /// leaving may do so once or twice.
     private static let grace = Duration.seconds(8)
 
+    /// When a former member last made contact, and from when on it is listed.
     private struct Calls {
         let host: ReturnedHost
         let shownFrom: ContinuousClock.Instant
@@ -27,6 +30,8 @@ struct ReturnedHosts: Sendable {
 
     private var calls: [NodeID: Calls] = [:]
 
+    /// Records that a former member has contacted this node.
+    ///
     /// - `isLost`: a recovery left the node behind, so it is not just leaving.
     mutating func record(
         _ host: ReturnedHost, as node: NodeID, isLost: Bool, at now: ContinuousClock.Instant
@@ -36,7 +41,7 @@ struct ReturnedHosts: Sendable {
         calls[node] = Calls(host: host, shownFrom: shownFrom, last: now)
     }
 
-    /// Sorted by name.
+    /// The former members that made contact recently and beyond the grace period, sorted by name.
     func hosts(at now: ContinuousClock.Instant) -> [ReturnedHost] {
         calls.values.filter { $0.isRecent(at: now) && $0.last >= $0.shownFrom }.map(\.host)
             .sorted { $0.name < $1.name }

@@ -23,7 +23,8 @@ struct CertificateRenewal: Sendable {
         await renewWhatIsDue() ? Self.interval : Self.shortInterval
     }
 
-    /// Returns `false` if something is missing that another member could give.
+    /// Renews the certificate and fetches the CA as needed. Returns `false` if another member was
+    /// asked but has not delivered yet.
     private func renewWhatIsDue() async -> Bool {
         let configuration = runtime.configuration
         // Where the hosts share a directory, root renews the certificate.
@@ -73,7 +74,8 @@ struct CertificateRenewal: Sendable {
         return true
     }
 
-    /// The first answer that is no refusal; `nil` if there is none.
+    /// Sends an enrolment request to each other full member in turn. Returns the first answer that
+    /// is not a refusal, or `nil`.
     private func askMembers(_ request: [UInt8]) async -> [UInt8]? {
         let own = runtime.identity.node
         let others = await runtime.stateStore.read { state in

@@ -13,7 +13,7 @@ package struct ClusterHandlers: Sendable {
     package var answerForwarded: @Sendable ([UInt8]) async -> [UInt8] = { _ in [] }
     /// Called with the refused signatures and updates that another member knows of.
     package var refusals: @Sendable ([UInt8]) async -> Void = { _ in }
-    /// Answers a member that exchanges what was sent by mail.
+    /// Answers a member's request to sync which notification emails have been sent.
     package var answerMail: @Sendable ([UInt8]) async -> [UInt8] = { _ in [] }
     /// The setting `hand_over_vote`, as it is now.
     package var handsOverVote: @Sendable () -> Bool? = { nil }

@@ -75,6 +75,8 @@ extension ClusterRuntime {
         return await stateStore.read { $0.members[node] != nil }
     }
 
+    /// Commits the new cluster's ID and first settings unless it has them, retrying until that
+    /// succeeds.
     func found(_ view: ClusterView) async {
         // A founder that starts again may have to send the others its new address first.
         while !Task.isCancelled, await stateStore.read({ $0.cluster == nil }) {
@@ -118,7 +120,8 @@ extension ClusterRuntime {
         }
     }
 
-    /// Records a refusal. A member that cannot be reached says nothing about this node.
+    /// Records and logs that a member refused this node's connection. Other errors are ignored: an
+    /// unreachable member says nothing about this node.
     private func note(_ error: PeerError) {
         guard case .refused = error else { return }
         let isChanged = joinObstacle.withLock { obstacle in
@@ -153,6 +156,7 @@ extension ClusterRuntime {
         }
     }
 
+    /// The encoded request with which this node asks to join.
     func candidate(_ installation: ProxmoxInstallation?) throws -> [UInt8] {
         let member = try start.member(configuration)
         return PeerRequest.join(

@@ -13,6 +13,8 @@ extension ClusterRuntime {
     /// The leader reports the guests of a member that has been silent for this long.
     private static let silence = Duration.seconds(30)
 
+    /// Watches the replica's status. Logs each change of leader, and resubmits pending proposals to
+    /// the new one.
     func followLead(_ host: ReplicaHost, _ leadChanged: () -> Void) async {
         var last: ReplicaID?
         for await status in host.statusChanges() {

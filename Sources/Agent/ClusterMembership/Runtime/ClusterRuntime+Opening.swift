@@ -135,7 +135,7 @@ extension ClusterRuntime {
     }
 }
 
-/// Writes the number of this start to the disk, before the node sends anything under it.
+/// Persists the node's incarnation (its start counter), before the node sends any message with it.
 private final class StartCount: Sendable {
     private let identity: NodeIdentity
     private let dataDirectory: String

@@ -150,9 +150,11 @@ extension ClusterRuntime {
     }
 
     private static let introductionInterval = Duration.seconds(10)
-    /// A healthy cluster has a leader again after one or two election time-outs.
+    /// How many election timeouts without a leader must pass before introductions from unknown
+    /// members are accepted. A healthy cluster needs only one or two.
     private static let elections = 4
 
+    /// Reloads the peer network's TLS credentials whenever their files change.
     func keepCredentials(_ network: PeerNetwork) async {
         guard
             let credentials = try? NodeCredentials(dataDirectory: configuration.dataDirectory)

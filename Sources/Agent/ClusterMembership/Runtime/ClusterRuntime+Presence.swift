@@ -14,18 +14,21 @@ import Threads
 extension ClusterRuntime {
     /// How long a shutdown waits for the others.
     private static let shutdownTimeout = Duration.seconds(8)
-    /// By then a member that said that it leaves has stopped, and is known to be silent.
+    /// How long a member counts as leaving after it announced its shutdown. By then it has stopped,
+    /// and is known to be silent.
     private static let absence = Duration.seconds(120)
     /// A voter that has been silent for so long does not count as staying.
     private static let doubt = Duration.seconds(3)
 
-    /// The unit and the package's removal make this folder before they stop the agent for longer
-    /// than a restart. It lies beside the control socket.
+    /// The path of a marker directory beside the control socket. The systemd unit and the package's
+    /// removal create it before they stop the agent for longer than a restart.
     private var shutdownMark: String { mark("going-away") }
 
-    /// The package's removal makes this folder too. It goes with the unit's runtime directory.
+    /// Whether the package's removal has created its marker directory, which disappears with the
+    /// unit's runtime directory.
     var isBeingUninstalled: Bool { FileContent.presence(of: mark("uninstalling")) == .there }
 
+    /// The path of the marker directory with this name, beside the control socket.
     private func mark(_ name: Substring) -> String {
         let folder = configuration.control.socket.split(separator: "/").dropLast()
         return "/" + (folder + [name]).joined(separator: "/")
@@ -33,7 +36,8 @@ extension ClusterRuntime {
 
     // MARK: The member that leaves
 
-    /// Call it before a stop. Does nothing at a mere restart of the agent.
+    /// Hands over leadership and tells the leader that this host is shutting down. Call it before
+    /// the agent stops; it does nothing at a mere restart.
     ///
     /// - `handsOver`: the setting `hand_over_vote`.
     func announceShutdown(of host: ReplicaHost, handsOver: Bool?) async {
@@ -71,7 +75,8 @@ extension ClusterRuntime {
         }
     }
 
-    /// Returns whether a leader has answered. One of an earlier version answers, and does nothing.
+    /// Tells the leader that this node is leaving or back, and returns whether it confirmed. A
+    /// leader of an earlier version answers, but does nothing.
     private func reportToLeader(_ presence: Presence, attempts: Int) async -> Bool {
         let request = PeerRequest.presence(presence).octets
         for _ in 0..<attempts where !Task.isCancelled {
@@ -89,12 +94,13 @@ extension ClusterRuntime {
 
     // MARK: The leader
 
-    /// The members that are being shut down, by their numbers in the log.
+    /// The replica IDs of the members that are shutting down.
     var leavingMembers: Set<UInt64> {
         departures.withLock { Set($0.filter { .now - $0.value < Self.absence }.keys) }
     }
 
-    /// Does what a member's word calls for. `false` if it should ask again.
+    /// Handles a member's notice that it is leaving or back. If it gives up its vote, demotes
+    /// voters as needed to keep a quorum. Returns `false` if the member should retry.
     func follow(_ presence: Presence, of replica: ReplicaID) async -> Bool {
         departures.withLock { $0[replica.number] = presence == .back ? nil : .now }
         guard await stateStore.lead.isOurs else { return false }

@@ -58,26 +58,32 @@ package final class ClusterRuntime: Sendable {
     let sealingKey: AgreementKey?
     let logger: Logger
     private let lock: DataDirectoryLock
+    /// The storage of `start`, replaced when the host joins a cluster while the agent runs.
     private let begun: Mutex<ClusterStart>
     let membership = Mutex<Membership?>(nil)
     /// Why other members cannot reach this one; `nil` if they can.
     package let listeningProblem = Mutex<Problem?>(nil)
     /// Where this node listens for other members.
     package let listeningEndpoints = Mutex<[String]>([])
+    /// On the leader: how long each unresponsive member has been silent.
     let silent = Mutex<[NodeID: Duration]>([:])
-    /// When members said that their hosts are being shut down, by their numbers in the log.
+    /// When members announced that their hosts are shutting down, keyed by replica ID.
     let departures = Mutex<[UInt64: ContinuousClock.Instant]>([:])
     let introductions = Mutex(PeerIntroductions())
     let movedMembers = Mutex(MovedMembers())
     /// Since when there has been no leader; `nil` while there is one.
     let leaderless = Mutex<ContinuousClock.Instant?>(.now)
+    /// Delivers the new `ClusterStart` to `run` when a host without a cluster is enrolled.
     private let joined: AsyncStream<ClusterStart>
     private let join: AsyncStream<ClusterStart>.Continuation
     private let memberChanges: AsyncStream<Void>
     private let memberChange: AsyncStream<Void>.Continuation
+    /// Opens when a graceful shutdown begins.
     private let ending = Latch()
-    /// Ends the agent, which has to be started again with the new log.
+    /// Opens after `pipamctl cluster recover` to end the agent, which must restart with the new
+    /// log.
     let recovery = Latch()
+    /// Opens when this node has resumed its log or finished joining; see `isReady`.
     let ready = Latch()
     /// Opens when this node has applied everything that it knew when it last ran.
     let restoration = Latch()

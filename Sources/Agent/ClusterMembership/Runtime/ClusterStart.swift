@@ -17,8 +17,8 @@ package struct ClusterStart: Sendable {
     package let decision: StartDecision?
     /// Warnings for the log, one line each.
     let warnings: [String]
-    /// The number of this start is on the disk. Until it is, the node must not send anything to
-    /// others.
+    /// Whether the incremented incarnation (start counter) is on the disk. Until it is, the node
+    /// must not send anything to peers.
     var isCounted = true
 
     /// The log's directory within the data directory.

@@ -17,7 +17,7 @@ final class LogHandle: CommandLog {
     /// Uses this replica from now on.
     func attach(_ new: ReplicaHost) { host.withLock { $0 = new } }
 
-    /// From now on this node has no leader, and changes nothing.
+    /// Marks this node as removed from the cluster: it then reports no leader and proposes nothing.
     func fence() {
         removed.withLock { $0 = true }
         clearance.abandon()
@@ -25,7 +25,9 @@ final class LogHandle: CommandLog {
 
     var isFenced: Bool { removed.withLock { $0 } }
 
-    /// A lone voter's engine would commit what learners forward to it, without asking anybody.
+    /// Whether incoming Raft messages are processed. A removed node ignores them. So does a sole
+    /// voter until it has checked its membership, since it would commit forwarded proposals on its
+    /// own.
     var acceptsMessages: Bool {
         guard !isFenced else { return false }
         return clearance.isOpen || !lead.isAlone
@@ -54,6 +56,7 @@ final class LogHandle: CommandLog {
         isFenced ? .removed : current?.problem.map { .notWritable(reason: $0) }
     }
 
+    /// Waits for the membership check at startup. Returns whether this node may propose changes.
     func awaitClearance() async -> Bool { await clearance.wait() && !isFenced }
 
     var lead: Lead {

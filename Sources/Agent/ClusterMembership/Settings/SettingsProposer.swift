@@ -24,7 +24,8 @@ package final class SettingsProposer: Sendable {
         var loaded: ConfigurationFile.Loaded
         /// The last proposed settings, so that they are not proposed again.
         var proposed: ClusterSettings?
-        /// What a person applied of a file whose rest waits for the cluster's next level.
+        /// The settings that a person applied, if the rest of their file needs a higher feature
+        /// level.
         var awaited: ClusterSettings?
         /// The waiting keys that were logged last.
         var waitingKeys: [String] = []
@@ -162,7 +163,7 @@ package final class SettingsProposer: Sendable {
         try await apply(new)
     }
 
-    /// Keeps a copy for a start at which the shared file cannot be read.
+    /// Saves a copy of the shared settings, for a start at which their file cannot be read.
     private func keep(_ loaded: ConfigurationFile.Loaded) {
         do {
             try KeptSharedSettings.keep(loaded.shared, in: dataDirectory)

@@ -33,6 +33,7 @@ package final class NodeCredentials: Sendable {
 
     private struct State {
         var material: Material
+        /// The SHA-256 digest of the files that were last loaded.
         var seen: [UInt8]
         var problem: String?
     }

@@ -38,10 +38,11 @@ extension ClusterAccess {
         return done.isEmpty ? nil : "gave the agent \(done.joined(separator: ", "))"
     }
 
-    /// Far more than a cluster's directory has.
+    /// The most files listed in one directory; far more than a cluster's directory has.
     private static let maximumFiles = 1_024
 
-    /// Makes these the secrets in the data directory. Returns the names of those that are new.
+    /// Replaces the copies of the secrets in the data directory. Returns the names of the files
+    /// written.
     private static func keep(
         _ secrets: [String: [UInt8]], in data: GuardedDirectory
     ) throws(OperationError) -> [String] {
@@ -70,8 +71,8 @@ extension ClusterAccess {
 }
 
 extension EnrolmentReport {
-    /// The report after the agent was given the cluster's access to Proxmox. A failure is only a
-    /// warning, since the agent can run without it.
+    /// Copies the Proxmox token, certificates and secrets to the agent, and returns the report with
+    /// the outcome added. A failure is only a warning, since the agent can run without them.
     func handingAccess(from place: ClusterDirectory, to dataDirectory: String) -> EnrolmentReport {
         var report = self
         do {

@@ -86,7 +86,7 @@ package struct ClusterDirectory: Equatable, Sendable {
         return directory
     }
 
-    /// On a new host, Proxmox's folder for root alone may not exist yet. It is created only if
+    /// Creates Proxmox's root-only folder `priv`, which a new host may lack. It does so only if
     /// `.members` can be read, so never in an empty mount point.
     private func makePrivateFolder(step: @escaping Step) throws(OperationError) {
         guard let proxmoxRoot, path.hasPrefix("\(proxmoxRoot)/priv/"),

@@ -34,7 +34,7 @@ package struct ClusterDocument: Equatable, Sendable {
         }
     }
 
-    /// One that issues, at most one that comes, and those that leave.
+    /// The most CAs trusted at once: the issuing one, at most one new one, and retiring ones.
     static let maximumCAs = 4
     /// The longest name of a cluster.
     static let maximumNameOctets = 64
@@ -90,7 +90,7 @@ package struct ClusterDocument: Equatable, Sendable {
     /// The certificates of all CAs, in PEM form.
     package var bundle: String { authorities.map(\.certificate).joined() }
 
-    /// The answer to a node that has got this certificate.
+    /// Builds the enrolment reply with a node's new certificate, the CA bundle and the node list.
     func grant(_ certificate: Certificate, nodes: [PublishedNode]) throws(OperationError)
         -> EnrolmentAnswer.Grant
     {

@@ -101,8 +101,8 @@ extension Enrolment {
             configuration, place, try place.proxmoxMembers(), nowSeconds: nowSeconds)
     }
 
-    /// `members` is this host's place in the Proxmox cluster; `nil` outside Proxmox, or while it
-    /// cannot be read.
+    /// Builds this host's enrolment request, and checks its node name. `members` is this host's
+    /// place in the Proxmox cluster; `nil` outside Proxmox, or while it cannot be read.
     private static func request(
         _ configuration: Configuration, _ place: ClusterDirectory,
         _ members: ProxmoxFileSystem.Members?, nowSeconds: Int64

@@ -10,7 +10,8 @@ import OpenSSL
 /// lock is taken and everything is read again; then one step after the other is done until nothing
 /// is due any more.
 package struct Enrolment: Sendable {
-    /// More steps than any state needs. Beyond, the same step would be repeated for ever.
+    /// A limit on the steps of one run, which catches an endless loop. No valid state needs as
+    /// many.
     private static let maximumSteps = 64
 
     private let request: EnrolmentRequest
@@ -61,6 +62,8 @@ package struct Enrolment: Sendable {
         }
     }
 
+    /// Performs the due steps one at a time, reading both directories again after each. The caller
+    /// holds the lock.
     private func work(
         _ data: GuardedDirectory, _ shared: GuardedDirectory
     ) throws(OperationError) -> EnrolmentReport {
@@ -103,7 +106,8 @@ package struct Enrolment: Sendable {
             && survey.nodes.allSatisfy { $0.name == request.name }
     }
 
-    /// Keeps the cluster's identity, so that its records at providers are still its own.
+    /// Makes `node` the one that bootstraps the Raft log, and removes all other published nodes.
+    /// The cluster keeps its ID, so that its records at providers are still its own.
     private func found(
         anewBy node: NodeID, _ survey: EnrolmentSurvey, _ shared: GuardedDirectory
     ) throws(OperationError) {
@@ -118,6 +122,7 @@ package struct Enrolment: Sendable {
 
     // MARK: Reading
 
+    /// Reads the enrolment files of the data directory and of the cluster's directory.
     private func survey() throws(OperationError) -> EnrolmentSurvey {
         let data = try GuardedDirectory(path: request.dataDirectory)
         let shared = try request.place.open()
@@ -136,6 +141,7 @@ package struct Enrolment: Sendable {
         return EnrolmentReport(identity: survey.identity, view: survey.view)
     }
 
+    /// Completes the report with the node's identity, its view of the cluster, and warnings.
     private func finish(_ report: inout EnrolmentReport, _ survey: EnrolmentSurvey) {
         report.identity = survey.identity
         report.view = survey.view

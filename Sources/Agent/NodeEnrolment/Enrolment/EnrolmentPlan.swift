@@ -9,16 +9,23 @@ enum EnrolmentStep: Equatable {
     case createIdentity
     case forget(NodeID)
     case foundCluster
+    /// Moves a promoted CA's key into place, or removes a next key that has no certificate.
     case tidyKeys
+    /// Creates the next CA of a rotation, which is trusted but does not issue yet.
     case announceCA
     case promoteCA
     case dropCAs
+    /// Writes the CA certificates to the cluster's directory.
     case writeBundle
     case enterCluster
+    /// Copies the CA certificates to this node's data directory.
     case copyBundle
     case issueCertificate(reason: String)
+    /// Writes this node's entry to the cluster's directory.
     case publish
+    /// Answers the agent's certificate signing request in the file of this name.
     case sign(String)
+    /// Writes the agent's `ClusterView` to the data directory.
     case copyView
 }
 
@@ -67,7 +74,8 @@ struct EnrolmentPlan {
 
     // MARK: Refusals
 
-    /// A missing document means a new cluster only if there are no traces of an old one.
+    /// Throws if `cluster.json` is missing but no new cluster may be founded: there are traces of
+    /// an old one, or the request needs an existing one.
     private func checkPlace() throws(OperationError) {
         guard survey.document == nil else { return }
         let path = "\(request.place.path)/\(ClusterDocument.fileName)"
@@ -171,6 +179,7 @@ struct EnrolmentPlan {
 
     // MARK: This node
 
+    /// Why this node needs a new certificate; `nil` if it does not.
     private func certificateReason(_ document: ClusterDocument) -> String? {
         guard let identity = survey.identity else { return "there was none" }
         guard let credentials = survey.credentials else {

@@ -8,7 +8,7 @@ struct EnrolmentSurvey {
     package var identity: NodeIdentity?
     /// The shared `cluster.json`; `nil` if there is no cluster yet.
     package var document: ClusterDocument?
-    /// The bundle as it is in the cluster's directory.
+    /// The CA certificates in the cluster's directory, in PEM form.
     var sharedBundle: String?
     package var keys = CAKeys(current: nil, next: nil)
     package var nodes: [PublishedNode] = []
@@ -16,7 +16,7 @@ struct EnrolmentSurvey {
     package var requests: [String] = []
     /// Problems with files that are no reason to stop.
     package var problems: [String] = []
-    /// The node's own copy of the bundle.
+    /// The node's own copy of the CA certificates, in PEM form.
     var ownBundle: String?
     /// The node's own key and certificate.
     package var credentials: CredentialFiles?

@@ -89,8 +89,9 @@ struct EnrolmentWork {
 
     // MARK: The cluster
 
-    /// Writes the key first: a key without a document is only a leftover, but a document without
-    /// its key is a cluster that nobody can join.
+    /// Creates a new cluster's CA and its `cluster.json`. Writes the key first: a key without a
+    /// document is only a leftover, but a document without its key is a cluster that nobody can
+    /// join.
     private func found(_ shared: GuardedDirectory) throws(OperationError) {
         let ca = try newCA()
         try shared.replace(CAKeys.currentName, with: Array(ca.keyPEM.utf8))
@@ -105,8 +106,9 @@ struct EnrolmentWork {
         try shared.replace(ClusterDocument.fileName, with: document.octets)
     }
 
-    /// Its certificate is valid from 1970 on, and so are those that it issues here. So a host whose
-    /// clock is behind accepts them, even if this host's clock was ahead when they were made.
+    /// Generates a CA. Its certificate is valid from 1970 on, and so are those that it issues here.
+    /// So a host whose clock is behind accepts them, even if this host's clock was ahead when they
+    /// were made.
     private func newCA() throws(OperationError) -> CertificateAuthority {
         let start = CertificateAuthority.backdatedSeconds
         let days = Int(max(0, request.nowSeconds - start) / 86_400) + request.policy.caDays
@@ -119,7 +121,8 @@ struct EnrolmentWork {
         }
     }
 
-    /// Writes the key before the certificate, for the same reason as `found`.
+    /// Creates the next CA of a rotation, and adds it to `cluster.json`. The key is written first,
+    /// so that a crash cannot leave a CA without its key.
     private func announce(_ shared: GuardedDirectory) throws(OperationError) {
         let ca = try newCA()
         try shared.replace(CAKeys.nextName, with: Array(ca.keyPEM.utf8))
@@ -148,6 +151,7 @@ struct EnrolmentWork {
 
     // MARK: This node
 
+    /// Generates this node's key and certificate, and stores them in the data directory.
     private func issue(_ data: GuardedDirectory) throws(OperationError) {
         let document = document()
         let identity = identity()
@@ -174,6 +178,7 @@ struct EnrolmentWork {
         try CredentialFiles.write(key, certificate, in: data)
     }
 
+    /// Writes this node's entry to the cluster's directory.
     private func publish(_ shared: GuardedDirectory) throws(OperationError) {
         guard let credentials = survey.credentials else {
             preconditionFailure("a plan issues a certificate before it publishes it")

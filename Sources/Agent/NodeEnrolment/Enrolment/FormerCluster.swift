@@ -12,7 +12,7 @@ package enum FormerCluster {
     /// The folder of the data directory that has a folder for each former cluster.
     package static let folder = "former"
     private static let lockName = "lock"
-    /// Far more than a data directory has.
+    /// The most files listed in the data directory; far more than it has.
     private static let maximumFiles = 1_024
 
     /// The cluster that the hosts of this host's Proxmox cluster belong to. `nil` on a host that

@@ -126,6 +126,7 @@ extension NodeIdentity {
         try write(in: directory)
     }
 
+    /// The error for a data directory that belongs to another cluster.
     static func foreign(
         _ own: ClusterID, _ other: ClusterID, _ path: String
     ) -> OperationError {

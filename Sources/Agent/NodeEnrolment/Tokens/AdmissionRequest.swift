@@ -26,6 +26,7 @@ package struct AdmissionRequest: Equatable, Sendable {
     package let request: CertificateRequest
     /// The node and the cluster that the request names.
     package let uri: MemberURI
+    /// The HMAC of `content`, with the key derived from the join token.
     private var seal: [UInt8] = []
 
     private static let version: UInt8 = 1
@@ -52,7 +53,8 @@ package struct AdmissionRequest: Equatable, Sendable {
         seal = MessageCode.make(over: content, secret: token.sealingKey)
     }
 
-    /// Whether the sender has the token.
+    /// Whether the request's HMAC is valid for this key, which proves that the sender has the
+    /// token.
     func isSealed(by key: [UInt8]) -> Bool {
         MessageCode.isValid(seal, over: content, secret: key)
     }
@@ -96,7 +98,7 @@ package struct AdmissionRequest: Equatable, Sendable {
         self.seal = seal
     }
 
-    /// What the seal covers.
+    /// The encoded fields that the HMAC covers.
     private var content: [UInt8] {
         var writer = FieldWriter()
         writer.number(replica.number)

@@ -150,7 +150,8 @@ package final class EnrolmentHandler: Sendable {
         return try await sign(request, name: "\(node)", nowSeconds: nowSeconds) { _, _ in nil }
     }
 
-    /// Lets root sign; `nil` if the agent does. Throws `RootAwaited` if root has not yet.
+    /// Requests the certificate from root's `pipam enroll`; `nil` on a host where root does not
+    /// sign. Throws `RootAwaited` if root has not answered in time.
     private func askRoot(
         _ request: SigningRequest, for node: NodeID, in data: GuardedDirectory
     ) async throws -> EnrolmentAnswer.Grant? {
@@ -194,6 +195,7 @@ package final class EnrolmentHandler: Sendable {
         }
     }
 
+    /// Reads the CA with its private key, to send it to another full member.
     private func handOver() throws(OperationError) -> EnrolmentAnswer.Handover {
         let shared = try caDirectory()
         guard let document = try ClusterDocument.read(in: shared),

@@ -12,7 +12,7 @@ package struct JoinToken: Equatable, Sendable {
     static let secretOctets = 16
     private static let checksumOctets = 4
     private static let prefix = "pipam1-"
-    /// Room for eight addresses of the greatest length.
+    /// The length limit of a token's text, with room for eight addresses of the greatest length.
     private static let maximumCharacters = 4_096
 
     package let cluster: ClusterID
@@ -27,7 +27,7 @@ package struct JoinToken: Equatable, Sendable {
     /// The token's one-time secret, 16 bytes.
     package let secret: [UInt8]
 
-    /// The key that requests are sealed with, derived from the secret. Members keep only this key.
+    /// The HMAC key of join requests, derived from the secret. Members keep only this key.
     package var sealingKey: [UInt8] {
         MessageCode.make(over: Array("pipam join token 1".utf8), secret: secret)
     }

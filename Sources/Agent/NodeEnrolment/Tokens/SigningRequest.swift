@@ -74,6 +74,7 @@ extension SigningRequest: VersionedDocument {
 
 /// The answer that `pipam enroll`, run by root, writes for a `SigningRequest`.
 struct SigningAnswer: Equatable, Sendable {
+    /// The `digest` of the request that this answers.
     package let digest: String
     /// The signed certificate with the cluster's data; `nil` if root refused.
     package let grant: EnrolmentAnswer.Grant?

@@ -20,7 +20,7 @@ package struct TokenStore: Sendable {
 
     /// The most valid tokens at one time.
     package static let maximumOpen = 16
-    /// After so many wrong seals a token is not valid any more.
+    /// How many requests with a wrong HMAC invalidate a token.
     package static let maximumFailures = 5
 
     private struct Entry {

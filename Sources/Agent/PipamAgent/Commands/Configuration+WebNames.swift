@@ -9,16 +9,17 @@ import WebServing
 
 /// The names under which browsers reach the page, and Proxmox beside it.
 extension Configuration.Web {
-    /// The page, by the name that people most likely use for Proxmox: only then does their browser
-    /// send its ticket here.
+    /// The URL of pipam's web page. It has the host name that people most likely use for Proxmox,
+    /// since only then does their browser send its Proxmox login ticket here.
     var url: String {
         let name = names.first ?? Self.certifiedName
         let host = name ?? ownAddress ?? allNames.first { IPAddress($0) != nil } ?? LocalHost.name()
         return Self.origin(host, port: port) + "/"
     }
 
-    /// Proxmox is named by its address: a reverse proxy's wildcard may catch the host's name.
-    /// `names` are left out, since one of them may be the proxy's.
+    /// This host's names, and the URL of its Proxmox web interface. The URL has an IP address,
+    /// since a reverse proxy's wildcard may catch the host's name. `names` are left out, since one
+    /// of them may be the proxy's.
     var ownHost: WebSettings.OwnHost {
         let listening = try? PVEProxySettings.current().listen
         let addresses =
@@ -29,6 +30,7 @@ extension Configuration.Web {
             pagePort: port, proxmoxURL: Self.origin(host, port: 8006))
     }
 
+    /// The host name that `pipam web prepare` chose from Proxmox's custom certificate, if any.
     private static var certifiedName: String? {
         let name = FileContent.text(
             at: "\(PreparedPage.usualFolder)/\(PreparedPage.certifiedName)", maximumOctets: 255)

@@ -18,7 +18,8 @@ import ZonePublishing
 struct LocalAgent: Sendable {
     /// Carries out the commands.
     let control: Subjects
-    /// Which settings count, if those of the file were not in force before; otherwise `nil`.
+    /// A message about which settings are in force, if the file's differed from the cluster's;
+    /// otherwise `nil`.
     let settingsNote: String?
     private let source: ProxmoxSource
     private let parts: PartStatus

@@ -17,9 +17,9 @@ import WebServing
 package enum WebPreparation {
     /// The user and the group of the page's server in the package.
     static let user = "pipam-web"
-    /// Browsers refuse certificates that last longer than 398 days.
+    /// The lifetime of the web server's certificate. Browsers refuse more than 398 days.
     private static let lifeSeconds: Int64 = 397 * 86_400
-    /// A certificate of the cluster's CA that ends sooner is replaced.
+    /// A web certificate from the cluster's CA is renewed when it has less than this time left.
     private static let renewalSeconds: Int64 = 40 * 86_400
 
     /// Writes the web server's settings and certificate to `folder`; `false` if the page is off.
@@ -99,6 +99,7 @@ package enum WebPreparation {
         PageFailure.clear(in: folder)
     }
 
+    /// Whether the cluster may predate 0.5.0, and so keeps the earlier defaults.
     private static func isUpgraded(_ configuration: Configuration) -> Bool {
         let data = try? GuardedDirectory(path: configuration.dataDirectory)
         return data.flatMap { try? ClusterView.read(in: $0) }?.isUpgraded ?? false
@@ -118,7 +119,8 @@ package enum WebPreparation {
             ? (certificate, key) : ("\(local)/pve-ssl.pem", "\(local)/pve-ssl.key")
     }
 
-    /// `nil` if the certificate that is there will do.
+    /// Loads the web server's configured certificate and key, or issues them from the cluster's CA;
+    /// `nil` if the one issued earlier is still good.
     private static func identity(
         _ web: Configuration.Web, _ configuration: Configuration, in directory: GuardedDirectory
     ) throws -> ServerIdentity? {

@@ -10,9 +10,11 @@ import Threads
 /// nobody of changes, so the files are polled, and with them pveproxy's settings and /etc/hosts.
 struct WebRenewal: Service {
     private static let interval = Duration.milliseconds(2_500)
-    /// A certificate of the cluster's CA is due by its date, with no change of any file.
+    /// The longest time between two preparations. A certificate from the cluster's CA becomes due
+    /// for renewal without any file changing.
     private static let longestPause = Duration.seconds(3_600)
-    /// Files that belong together are not replaced together, so a failure may pass.
+    /// How long failures are tolerated. Certificate and key are not replaced at the same instant,
+    /// so a failure may be temporary.
     private static let failureTimeout = Duration.seconds(30)
 
     private let loaded: ConfigurationFile.Loaded
@@ -27,8 +29,8 @@ struct WebRenewal: Service {
         self.folder = folder
     }
 
-    /// Throws if the first preparation fails, or later ones keep failing. The server goes on with
-    /// what it has.
+    /// Polls the source files, and rewrites the web server's files when they change. Throws if the
+    /// first preparation fails, or later ones keep failing. The server goes on with what it has.
     func run() async throws {
         try await cancelWhenGracefulShutdown {
             var known: [[UInt8]?] = []

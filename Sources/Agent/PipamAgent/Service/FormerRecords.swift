@@ -45,7 +45,8 @@ struct FormerRecords {
         }
     }
 
-    /// The backup is written last, and shows that all is done.
+    /// Writes the record list and a backup of the former cluster in `folder`. The backup comes
+    /// last, since its presence marks the folder as done.
     private func save(_ folder: String) async throws {
         guard let former = try await FormerState.read(in: folder, logger: .silent) else { return }
         let directory = try DataDirectory.open(folder)

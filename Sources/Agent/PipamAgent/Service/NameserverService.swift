@@ -12,9 +12,9 @@ import Threads
 /// port is taken or the address is missing, it reports that and tries again. The other endpoints
 /// and the rest of the agent work meanwhile.
 struct NameserverService: Service {
-    /// The one that the agent was started with.
+    /// The configuration that the agent was started with.
     let configuration: Configuration
-    /// With the addresses that the host had then.
+    /// The name server's settings, with the addresses that the host had at the agent's start.
     let firstSettings: NameserverSettings
     let store: ZoneStore
     /// The certificate of DNS over TLS.
@@ -25,6 +25,8 @@ struct NameserverService: Service {
     /// Returns when there are zones to answer from.
     var restored: @Sendable () async -> Void = {}
 
+    /// Whether the server listens at the addresses of the host's name, as without
+    /// `nameserver.listen`.
     private var followsHost: Bool { configuration.nameserver.listen == nil }
 
     func run() async throws {
@@ -40,7 +42,7 @@ struct NameserverService: Service {
         }
     }
 
-    /// `nil` while the host's name has no address.
+    /// The settings with the host's current addresses; `nil` while the host's name has no address.
     private func presentSettings() -> NameserverSettings? {
         try? NameserverSettings(configuration)
     }
@@ -104,8 +106,8 @@ struct NameserverService: Service {
         }
     }
 
-    /// Tries each endpoint that is not open, and returns why it stays so; `nil` if an open one has
-    /// to be left to another program too.
+    /// Tries to bind each endpoint that is not open yet, and returns the failures. `nil` if an
+    /// endpoint that is already open has to be given up to another program.
     private func openMissing(_ listeners: Listeners, _ record: inout DNSPortRecord) async
         -> [NameserverListening]?
     {

@@ -7,7 +7,7 @@ import Proxmox
 import Threads
 
 extension ConfigurationFile.Loaded {
-    /// A host whose API is down joins all the same.
+    /// How long a joining host waits for Proxmox's host list. It joins even if the API is down.
     private static let installationTimeout = Duration.seconds(4)
 
     /// The Proxmox hosts that this configuration reads; `nil` if that cannot be found out now.

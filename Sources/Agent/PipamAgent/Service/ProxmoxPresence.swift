@@ -13,7 +13,7 @@ final class ProxmoxPresence: Sendable {
 
     private let last = Mutex<(hosts: Set<String>, end: ContinuousClock.Instant)?>(nil)
 
-    /// Empty if Proxmox does not say.
+    /// The names of the hosts that Proxmox sees online; empty if that cannot be found out.
     func onlineHosts(_ loaded: ConfigurationFile.Loaded, cluster: ClusterID?) async -> Set<String> {
         if let hosts = ProxmoxFileSystem.hosts() { return Set(hosts.filter(\.value).keys) }
         if let last = last.withLock({ $0 }), last.end > .now { return last.hosts }

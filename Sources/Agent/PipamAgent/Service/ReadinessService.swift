@@ -10,7 +10,8 @@ struct ReadinessService: Service {
 
     let manager: ServiceManager
     let parts: PartStatus
-    /// Returns when the agent's main parts have answered.
+    /// The liveness check before each watchdog ping: it blocks while a main part of the agent
+    /// hangs.
     let turn: @Sendable () async -> Void
     /// The agent's status in one line.
     let statusLine: @Sendable () async -> String

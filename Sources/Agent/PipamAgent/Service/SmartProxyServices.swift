@@ -15,7 +15,8 @@ import Threads
 
 /// The services for Foreman on this host.
 extension Agent {
-    /// None if the Smart Proxy is off. Throws if no address is configured or found for this host.
+    /// The Smart Proxy's servers and background tasks; empty if it is off. Throws if no address is
+    /// configured or found for this host.
     func smartProxyServices() throws(ManagementAddressError) -> [any Service] {
         guard let proxy = loaded.configuration.smartProxy else { return [] }
         let provisioning = HostProvisioning(
@@ -45,7 +46,7 @@ extension Agent {
         return services
     }
 
-    /// One for each endpoint.
+    /// Creates one Smart Proxy server for each endpoint.
     private func servers(
         _ provisioning: HostProvisioning, _ settings: SmartProxySettings,
         _ certificates: ProxyCertificates?
@@ -112,7 +113,8 @@ extension SmartProxySettings {
 }
 
 extension Configuration.SmartProxy {
-    /// `nil` if probing is off.
+    /// The check whether a device answers at an address before it is offered; `nil` if probing is
+    /// off.
     var probe: DeviceProbe? {
         guard probes else { return nil }
         return { await AddressProbe.isAnswering($0) }

@@ -46,7 +46,8 @@ enum BackupCipher {
         max(1, (octets + size - 1) / size)
     }
 
-    /// Each key encrypts only one backup, so the portion's place makes every nonce unique.
+    /// The nonce of the chunk with this index. It is unique, since each key encrypts only one
+    /// backup.
     private static func nonce(_ place: Int) -> [UInt8] {
         (0..<AuthenticatedCipher.nonceOctets).map { index in
             let shift = 8 * (AuthenticatedCipher.nonceOctets - 1 - index)

@@ -7,7 +7,7 @@ import TerminalText
 /// A backup as a text file: lines for people, which name the cluster and the protection, an empty
 /// line, and the content in base64.
 package enum BackupFile {
-    /// Stands before the number of the format.
+    /// The start of a backup's first line, which the format's version number follows.
     private static let name = "pipam backup "
     private static let title = name + "1"
     private static let made = "Made"
@@ -17,7 +17,8 @@ package enum BackupFile {
     private static let encrypted = "encrypted"
     private static let keyStart = "-----BEGIN PRIVATE KEY-----"
     private static let keyEnd = "-----END PRIVATE KEY-----"
-    /// The private key and the lines for people fit in these octets.
+    /// How many leading bytes are searched for header lines, with room for a private key before
+    /// them.
     private static let headLimitOctets = 8_192
     private static let remedy = "give the whole file that pipamctl backup wrote"
 

@@ -3,11 +3,11 @@ import OpenSSL
 
 /// Keys for encrypted backups, as `openssl genpkey -algorithm X25519` makes them.
 package enum BackupKey {
-    /// The octets before the 32 of a public key (RFC 8410 section 4).
+    /// The DER prefix before the 32 bytes of an X25519 public key (RFC 8410 section 4).
     private static let publicStart: [UInt8] = [
         0x30, 0x2A, 0x30, 0x05, 0x06, 0x03, 0x2B, 0x65, 0x6E, 0x03, 0x21, 0x00,
     ]
-    /// The octets before those of a private key (RFC 8410 section 7).
+    /// The DER prefix before the 32 bytes of an X25519 private key (RFC 8410 section 7).
     private static let privateStart: [UInt8] = [
         0x30, 0x2E, 0x02, 0x01, 0x00, 0x30, 0x05, 0x06, 0x03, 0x2B, 0x65, 0x6E, 0x04, 0x22, 0x04,
         0x20,

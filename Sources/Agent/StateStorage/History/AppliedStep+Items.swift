@@ -85,6 +85,7 @@ extension AppliedStep {
         }
     }
 
+    /// Describes the guest's migration to another host; `nil` if the report shows none.
     private func move(_ report: GuestReport) -> String? {
         guard let past = context.guests[report.guest.id], past.node != report.guest.node,
             !past.node.isEmpty, !past.isGone

@@ -23,7 +23,8 @@ extension AppliedStep {
 }
 
 extension ZoneUpdate {
-    /// The covered sets of its key at its names, in words.
+    /// The record sets that the update's TSIG key holds at the updated names, but that are not
+    /// published because another owner has the name; as text.
     func coveredSets(in state: ReplicatedState) -> [RecordSetKey: [String]] {
         var sets: [RecordSetKey: [String]] = [:]
         for case (let set, let cover?) in Set(steps.map(\.key.owner)).flatMap(state.zones.keyedSets)
@@ -33,7 +34,8 @@ extension ZoneUpdate {
         return sets
     }
 
-    /// The set is a challenge for a certificate, which is gone in a minute.
+    /// Whether the record set is an ACME challenge. The history omits those, since they are gone in
+    /// a minute.
     func isPassing(_ key: RecordSetKey, in state: ReplicatedState) -> Bool {
         key.type == .txt && (key.owner.isOfChallenge || state.updateKeys[keyName]?.types == [.txt])
     }

@@ -27,7 +27,7 @@ package struct AppliedStep: Sendable {
     let node: String
     let context: CommandContext
     private(set) var sets: [SetChange] = []
-    /// How many further record sets changed.
+    /// How many changed record sets beyond `setLimit` are counted but not listed.
     package private(set) var furtherSets = 0
     /// Zones that the command added or removed.
     private(set) var newZones: [DomainName] = []
@@ -43,7 +43,8 @@ package struct AppliedStep: Sendable {
     private(set) var devices: [DeviceTable.Change] = []
     /// What an edit of the operator's did.
     private(set) var editSteps: [EditStep] = []
-    /// What waits for approval after the command, and the keys with their unpublished sets.
+    /// The update keys, their unpublished records and the settings that await approval, after the
+    /// command; `nil` for commands that are not checked for such changes.
     private(set) var unpublished: UnpublishedState?
     /// The sets of an update that are kept but not published, in words.
     private(set) var covered: [RecordSetKey: [String]] = [:]

@@ -13,7 +13,7 @@ struct CommandContext: Sendable {
         let isGone: Bool
         /// Empty for a destroyed guest.
         let addresses: Set<ScopedAddress>
-        /// Those that the operator has set, and those in its notes.
+        /// The guest's aliases: those that the operator has set, and those in its notes.
         let aliases: [String]
 
         init(_ entry: GuestEntry) {
@@ -31,15 +31,17 @@ struct CommandContext: Sendable {
     private(set) var settings: ClusterSettings?
     /// The guests that the command is about.
     private(set) var guests: [GuestID: Past] = [:]
-    /// The names that these guests had, and the reverse names of their addresses.
+    /// The VMIDs of the affected guests, keyed by their DNS names and their addresses' reverse
+    /// names.
     private(set) var owners: [DomainName: UInt32] = [:]
-    /// The keys of the zone that the command is about.
+    /// The DNSSEC keys of the zone that the command is about.
     private(set) var keys: [ZoneKey] = []
     /// The claim that the command's key had before.
     private(set) var claim: Claim?
     /// What is kept without being published, if the command may change that.
     private(set) var unpublished: UnpublishedState?
-    /// The covered sets at the names of a dynamic update, in words.
+    /// For a dynamic update: its key's record sets that another owner keeps from being published,
+    /// as text.
     private(set) var covered: [RecordSetKey: [String]] = [:]
 
     init(_ command: Command, in state: ReplicatedState) {
@@ -85,6 +87,7 @@ struct CommandContext: Sendable {
         }
     }
 
+    /// Captures the current data and DNS names of these guests.
     private mutating func note(_ ids: [GuestID], in state: ReplicatedState) {
         for id in ids {
             guard let entry = state.guests[id] else { continue }

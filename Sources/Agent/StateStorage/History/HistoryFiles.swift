@@ -29,7 +29,8 @@ package struct HistoryFiles {
     private(set) var seen: UInt64?
     private let keptSeconds: UInt64
     private var file: Int32 = -1
-    /// The last line belongs to an entry that the log may bring again after a restart.
+    /// Whether lines were appended since the last `settle`. Their log entry may be replayed after a
+    /// restart.
     private var isOpen = false
 
     /// Reads which files there are. A missing directory is created with the first line.

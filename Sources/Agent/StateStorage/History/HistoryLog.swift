@@ -39,7 +39,8 @@ package final class HistoryLog: Sendable {
 
     private let queue = Mutex(Queue())
     private let renewals = Mutex(RenewalFilter())
-    /// The index of a snapshot that waits behind a deletion, so that it splits no renewal.
+    /// The log index of a snapshot that is not marked in the files yet. It waits behind the items
+    /// that `RenewalFilter` delays, so that it does not split a lease renewal.
     private let unsettled = Mutex<UInt64?>(nil)
     private let files = Mutex<HistoryFiles?>(nil)
     private let waiters = Mutex<[ObjectIdentifier: Signal]>([:])
@@ -146,6 +147,7 @@ extension HistoryLog {
         var missing: HistoryGap?
     }
 
+    /// The writer thread's loop: writes queued work until `finish` is called.
     private func write() {
         var failure = Failure()
         while true {
@@ -226,6 +228,8 @@ extension HistoryLog {
         logger.error("the history is not written: \(problem)")
     }
 
+    /// Marks the snapshot index `settled` and appends the lines. Returns the error's text, or `nil`
+    /// on success.
     private func store(_ lines: [UInt8], _ index: UInt64, settled: UInt64?) -> String? {
         let now = clock()
         return files.withLock { files in
@@ -246,7 +250,8 @@ extension HistoryLog {
     /// The files; `nil` before this host belongs to a cluster.
     package var segments: [HistoryFiles.Segment]? { files.withLock { $0?.segments } }
 
-    /// The latest items, which are not in the files yet. A renewal may still take some back.
+    /// The latest items, which are not in the files yet. A deletion among them is dropped if it
+    /// turns out to be part of a DHCP lease renewal.
     package var unwritten: [HistoryItem] { renewals.withLock { $0.items } }
 
     /// The index of the last log entry that the files cover.

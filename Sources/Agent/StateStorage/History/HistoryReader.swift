@@ -31,7 +31,8 @@ package struct HistorySubject: Sendable {
             || item.from.contains(text) || item.to.contains(text)
     }
 
-    /// Texts of which a matching line has at least one; empty if that cannot be said.
+    /// Byte strings for filtering lines before they are decoded: every matching line contains at
+    /// least one. Empty if no such filter is possible.
     var traces: [[UInt8]] {
         // JSON doubles backslashes, and `matches` ignores the case of letters in other texts.
         let isName = name != nil && !text.utf8.contains(UInt8(ascii: "\\"))

@@ -11,7 +11,8 @@ struct HistoryRecorder: Sendable {
 
     init(_ log: HistoryLog) { self.log = log }
 
-    /// What the history needs of the state before a proposal; `nil` if it has that already.
+    /// Captures the state that each command may change, before the proposal is applied; `nil` if
+    /// the history has this log entry already.
     func contexts(
         of proposal: Proposal, at index: UInt64, in state: ReplicatedState
     ) -> [CommandContext]? {

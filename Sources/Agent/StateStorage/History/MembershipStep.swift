@@ -35,7 +35,8 @@ struct MembershipStep: Sendable {
         self.items = items
     }
 
-    /// One host went on without the others, which is in no log entry.
+    /// Describes a recovery, in which one member went on without the `lost` ones. It has no log
+    /// entry.
     init(
         _ member: Member, without lost: [Member], index: UInt64, atSeconds seconds: UInt64,
         author: CommandAuthor?
@@ -54,6 +55,8 @@ struct MembershipStep: Sendable {
 }
 
 extension HistoryItem.Origin {
+    /// Creates the origin of a change, attributed to its author if it has one.
+    ///
     /// - `author`: the person who asked for the change, whose host and request go first.
     init(index: UInt64, time: UInt64, host: String, cause: String, author: CommandAuthor?) {
         self.init(index: index, time: time, host: host, cause: cause)

@@ -6,10 +6,10 @@ import Control
 struct RenewalFilter: Sendable {
     /// The longest time between the two halves of a renewal.
     static let gapSeconds: UInt64 = 5
-    /// A deletion does not wait with more items behind it than this.
+    /// The most items that are delayed. A deletion further back in the queue is released at once.
     private static let limit = 2_000
 
-    /// Oldest first. Only a key's deletion has a deadline.
+    /// The delayed items, oldest first. Only a deletion by a dynamic update has a deadline.
     private var waiting: [(item: HistoryItem, deadline: ContinuousClock.Instant?)] = []
 
     var items: [HistoryItem] { waiting.map(\.item) }

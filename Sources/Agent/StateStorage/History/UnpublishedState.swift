@@ -4,14 +4,15 @@ import Inventory
 import Records
 import Zones
 
-/// What edits change without a trace in the zones or in the settings that are in force: the rights
-/// of keys, their covered record sets, and settings that wait for approval.
+/// The state that edits can change without affecting the zones or the active settings: the rights
+/// of update keys, their unpublished record sets, and settings that wait for approval.
 struct UnpublishedState: Sendable {
     /// The rights and the waiting settings in words, keyed by the subject of their history item.
     private var settings: [String: [String]] = [:]
-    /// The sets of all keys, keyed by name.
+    /// The record sets of all update keys, keyed by owner name.
     private let sets: [DomainName: [KeyedSet]]
-    /// The sets that went and came. One may be in DNS throughout, from another owner.
+    /// The keys' record sets that were removed or added. Such a set may be published both before
+    /// and after, if another owner has it too.
     private var changes: [(set: KeyedSet, isNew: Bool, isPublished: Bool)] = []
 
     /// The state after a command.

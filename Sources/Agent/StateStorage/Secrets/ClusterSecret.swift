@@ -44,7 +44,7 @@ package struct ClusterSecret: Hashable, Sendable {
 // MARK: - Sealing
 
 extension ClusterSecret {
-    /// The form of sealed octets:
+    /// The length of the random salt in a ciphertext, whose layout is:
     ///
     ///     form (1) | number of the secret (8) | salt (24) | content | tag (16)
     private static let saltOctets = 24

@@ -18,6 +18,7 @@ package struct SecretTask: Sendable {
     private let logger: Logger
     /// Called when this node has got new secrets.
     private let changed: @Sendable () -> Void
+    /// How many checks in a row have found a member without its copy of a secret.
     private var misses = 0
     private var unreadable: Set<SecretCopy> = []
 
@@ -80,6 +81,7 @@ package struct SecretTask: Sendable {
         if let view = View(state) { task.learn(from: view) }
     }
 
+    /// The parts of the replicated state that concern the cluster's secrets.
     private struct View: Sendable {
         let cluster: ClusterID
         let secrets: [KeptSecret]
@@ -103,6 +105,7 @@ package struct SecretTask: Sendable {
         }
     }
 
+    /// Decrypts and stores this node's copies of the secrets that it does not know yet.
     private mutating func learn(from view: View) {
         var isNew = false
         for secret in view.secrets where !secretStore.knows(secret.id) {
@@ -122,7 +125,9 @@ package struct SecretTask: Sendable {
 
     // MARK: New secrets and copies
 
-    /// `false` if this node could not decrypt it, since its key is not in the state yet.
+    /// Generates and commits a new secret, with an encrypted copy for each member that should have
+    /// it. Returns `false` if this node could not decrypt it, since its key is not in the state
+    /// yet.
     private func make(_ view: View, under term: UInt64) async throws(StateStoreError) -> Bool {
         let id = (view.secrets.last?.id ?? 0) + 1
         guard view.readers.contains(where: { $0.node == node && $0.sealingKey == key.publicKey }),
@@ -136,6 +141,8 @@ package struct SecretTask: Sendable {
         return true
     }
 
+    /// Proposes encrypted copies for members that lack one: at once on the leader, elsewhere after
+    /// `maximumMisses` checks.
     private mutating func share(_ view: View, isLeader: Bool) async throws(StateStoreError) {
         let known = secretStore.all
         let offers = view.secrets.compactMap { kept -> SecretOffer? in

@@ -18,8 +18,10 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
     package nonisolated var name: String { provider.name }
 
     private let provider: P
+    /// Restores the claimed addresses that somebody deleted at this server.
     private let claims: ClaimedRows?
     private let stateStore: StateStore
+    /// How long a new leader waits before it writes, so that the former leader's requests can end.
     private let settling: Duration
     private let requests: RequestQueue
     /// Pending guests that cannot be written now, with the index at which they became pending.
@@ -227,7 +229,8 @@ extension GuestReconciler {
         return (steps, objects)
     }
 
-    /// Returns the error that ended it early; `nil` if there was none.
+    /// Applies the steps at the IPAM server, and records which guests are now in sync. Returns the
+    /// error that ended it early; `nil` if there was none.
     private func carryOut(
         _ steps: [IPAMPlan<P.Work>.Step], _ planRequest: IPAMPlanRequest,
         _ request: PublishingRequest,
@@ -292,6 +295,8 @@ extension GuestReconciler {
         return guests.subtracting(open).sorted()
     }
 
+    /// Commits that these guests are in sync at the server. `counted` changes count towards the
+    /// brake's hourly limit.
     private func record(
         _ done: [GuestID], counted: Int, _ work: Work
     ) async throws(ProviderError) {
@@ -306,8 +311,9 @@ extension GuestReconciler {
         }
     }
 
-    /// Handles differences although no change was due. A changed field that still has our own
-    /// former value is written again; objects that somebody removed are only reported.
+    /// Handles drift in guests that are not pending. A guest with a field that still has our own
+    /// former value is marked pending, to be written again; objects that somebody removed are only
+    /// reported.
     private func markChangedPending(
         _ objects: PublishingReport.Objects, _ zone: inout PublishingReport.ZoneReport, _ work: Work
     ) async throws(ProviderError) {

@@ -19,14 +19,15 @@ package struct ReconcilerLoop: Sendable {
         var fullReconcile: Duration?
         /// When to try again what could not be written.
         var retryDelay = Duration.seconds(60)
-        /// The time between two checks while a problem stands that somebody may mend at the server.
+        /// The time between two checks while there is an error that somebody may fix at the server.
         var recheck = Duration.seconds(8)
     }
 
-    /// The pause after a request that ended since another node leads, or this one again.
+    /// The pause after a request that a leader election cancelled, whichever node won.
     private static let electionPause = Duration.seconds(1)
 
-    /// Checks of a standing problem pause for at least so many times as long as the last one took.
+    /// Limits the load of rechecking a problem: the pause is at least this multiple of the last
+    /// request's duration, up to `driftCheck`.
     private static let recheckThrift = 5
 
     /// The reconciler of the provider.

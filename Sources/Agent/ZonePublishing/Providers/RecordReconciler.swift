@@ -21,6 +21,7 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
 
     let provider: P
     let stateStore: StateStore
+    /// How long a new leader waits before it writes, so that the former leader's requests can end.
     private let settling: Duration
     private let requests: RequestQueue
     /// Record sets that the provider refused. They are not tried again until they change.
@@ -225,7 +226,8 @@ extension RecordReconciler {
         var keys: Set<RecordSetKey> = []
         /// The pending record sets, with the index at which they became pending.
         var pending: [RecordSetKey: UInt64] = [:]
-        /// The record sets that changed because of sightings, which the brake does not count.
+        /// The record sets that changed because a running guest was seen with a new address, or for
+        /// a similarly safe cause. The brake does not count them.
         var sightings: Set<RecordSetKey> = []
         /// The provider's zones that are approved or were written to.
         var knownZones: Set<String> = []

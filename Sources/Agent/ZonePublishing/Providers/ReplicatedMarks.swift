@@ -7,7 +7,8 @@ import Webhook
 
 /// Keeps a provider's ownership marks in the replicated state, so that the next leader has them.
 package struct ReplicatedMarks: MarkStore {
-    /// Names and marks have up to 255 octets each, and an entry of the log 1 MiB.
+    /// The most marks in one log entry: names and marks have up to 255 bytes each, and an entry 1
+    /// MiB.
     private static let portion = 1_000
 
     let provider: String

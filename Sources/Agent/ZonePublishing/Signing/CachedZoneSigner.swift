@@ -19,15 +19,15 @@ final class CachedZoneSigner: Sendable {
         nextRound = Mutex(round)
     }
 
-    /// How many publications the zone has to have when the signer is used next.
+    /// The number of signed batches that the zone must have had for this cached signer to be valid.
     var round: UInt64 { nextRound.withLock { $0 } }
 
-    /// To be called when the signer's publication was applied.
+    /// Increments `round`. Call it once the signer's publication was applied.
     func advance() {
         nextRound.withLock { $0 += 1 }
     }
 
-    /// The next publication; `nil` if there is nothing to sign now.
+    /// Signs the zone's next batch of changed or expiring record sets; `nil` if nothing is due.
     func publication(
         of apex: DomainName, in zones: ZoneSet, atSeconds seconds: UInt64
     ) -> Result<ZonePublication?, SigningError> {
@@ -55,6 +55,6 @@ final class CachedZoneSigner: Sendable {
     /// When the first signature expires, in seconds since 1970; `nil` without signatures.
     var firstExpirySeconds: UInt64? { signer.withLock { $0.firstExpirySeconds } }
 
-    /// What the schedule of keys depends on.
+    /// The facts about the signed zone that decide the timing of key rollovers.
     var facts: ZoneFacts { signer.withLock { $0.facts } }
 }

@@ -9,6 +9,7 @@ package struct SigningHealth: Sendable {
     /// A zone that is to be signed.
     package struct Zone: Sendable {
         package let apex: DomainName
+        /// Whether the name server already answers from the signed version of the zone.
         package let isServed: Bool
         let policy: SigningPolicy
         package let keys: [ZoneKey]
@@ -32,7 +33,8 @@ package struct SigningHealth: Sendable {
 
     /// The status of each signed zone, sorted by name.
     package let zones: [Zone]
-    /// For each of these secrets, how many hosts have it.
+    /// How many hosts have each cluster secret that encrypts a zone's keys, keyed by the secret's
+    /// ID.
     var spreads: [UInt64: SecretHolders] = [:]
 
     /// Collects the status of all signed zones.

@@ -17,8 +17,8 @@ package struct SigningService: Service {
     private static let longestWait = Duration.seconds(60)
     /// How many steps one zone may take before the others get their turn.
     private static let stepsInTurn = 8
-    /// The cluster must have agreed on the time within this period. Signatures have a beginning and
-    /// an end, so a node with a wrong clock must not make them.
+    /// How far this host's clock may be ahead of the replicated time. Signatures have a validity
+    /// period, so a node with a wrong clock must not make them.
     private static let clockLagSeconds =
         ReplicatedState.advanceIntervalSeconds + ReplicatedState.clockLeadSeconds
 
@@ -95,7 +95,8 @@ package struct SigningService: Service {
         }
     }
 
-    /// Takes one step. Returns the zone's status, or `nil` if another step may follow at once.
+    /// Does the zone's next task: re-encrypts keys, advances a rollover or signs a batch. Returns
+    /// the zone's status if nothing was due, or `nil` if another step may follow at once.
     private func step(
         of apex: DomainName, _ signers: inout [DomainName: CachedZoneSigner], under term: UInt64
     ) async throws -> SigningResults.ZoneResult? {
@@ -177,7 +178,7 @@ package struct SigningService: Service {
         return true
     }
 
-    /// Carries out the next steps of the zone's keys. Returns `false` if none is due.
+    /// Commits the key rollover steps that are due. Returns `false` if there are none.
     private func carryOut(
         _ plan: KeyPlan, _ apex: DomainName, _ view: SigningView, under term: UInt64,
         atSeconds seconds: UInt64
@@ -201,9 +202,13 @@ package struct SigningService: Service {
 struct SigningView: Sendable {
     let policy: SigningPolicy
     let keys: [ZoneKey]
+    /// The version of the zone's policy and keys.
     let version: UInt64
+    /// How many signed batches (publications) the zone has had.
     let round: UInt64
+    /// Whether the name server already answers from the signed version of the zone.
     let isServed: Bool
+    /// The replicated state's time, in seconds since 1970.
     let advancedSeconds: UInt64
 
     /// `nil` if the zone does not exist or is not to be signed.

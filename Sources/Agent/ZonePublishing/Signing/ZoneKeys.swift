@@ -9,6 +9,7 @@ package struct ZoneKeys: Sendable {
     /// The cluster secrets that encrypt the private keys.
     package let secrets: SecretStore
 
+    /// The encryption context, which binds an encrypted private key to its zone.
     private static func purpose(_ apex: DomainName) -> String { "a key of the zone \(apex)" }
 
     /// Makes a key whose tag no other key of the zone has.

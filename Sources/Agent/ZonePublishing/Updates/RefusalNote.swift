@@ -7,11 +7,11 @@ import Problems
 import Records
 import TerminalText
 
-/// A refused signature or update in words. Hosts send these to each other as JSON.
+/// Describes a refused TSIG signature or dynamic update. Hosts send these to each other as JSON.
 struct RefusalNote: Codable, Sendable {
-    /// What the notes of one notice have in common.
+    /// The TSIG key and cause by which notes are grouped into one reported problem.
     struct Topic: Codable, Hashable, Sendable {
-        /// `nil` for all unknown keys.
+        /// The TSIG key's name; `nil` for unknown keys, which share one topic.
         let key: String?
         /// What is wrong with the signature; `nil` if the update itself was refused.
         let cause: String?
@@ -29,13 +29,15 @@ struct RefusalNote: Codable, Sendable {
     let rights: String?
     /// When it last happened.
     var seconds: Int64 = 0
-    /// The versions with which it first happened, and last changed.
+    /// The Lamport timestamp of the first such refusal.
     var first: UInt64 = 0
+    /// The Lamport timestamp of the note's last change.
     var version: UInt64 = 0
     /// The sender has since used the key with success.
     var isMended = false
 
-    /// Of a key's refused updates only the last one is kept, whoever sent it.
+    /// Whether two notes of one topic are about the same thing, so that only the later is kept.
+    /// Refused signatures need the same key and sender; a key's refused updates always match.
     func repeats(_ other: Self) -> Bool {
         topic.cause == nil || (key, sender) == (other.key, other.sender)
     }

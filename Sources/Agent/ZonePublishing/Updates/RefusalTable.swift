@@ -1,7 +1,8 @@
 import ClusterState
 import Problems
 
-/// The recent refusals at all hosts. Of two notes about one thing, the later version counts.
+/// The TSIG signatures and dynamic updates that any host has refused recently. Of two notes about
+/// the same thing, the later version wins.
 struct RefusalTable {
     private static let lifetimeSeconds: Int64 = 3_600
     /// The lifetime once the sender has succeeded. It may run a second client that still fails.
@@ -27,7 +28,8 @@ struct RefusalTable {
         return notes[note.topic]?.count != former.count
     }
 
-    /// Lets the notices about a sender's signatures end soon. Returns whether there are any.
+    /// Marks a sender's refused signatures with this key as fixed, so that their notices end soon.
+    /// Returns whether any were marked.
     mutating func mend(key: String, sender: String) -> Bool {
         let mended = notes.values.joined().filter {
             $0.topic.cause != nil && $0.key == key && $0.sender == sender && !$0.isMended
@@ -40,7 +42,8 @@ struct RefusalTable {
         return !mended.isEmpty
     }
 
-    /// Merges notes whose times count from `now`. A full notice keeps the first and the latest.
+    /// Merges notes whose times are relative to `now`. Beyond `senderLimit`, a topic keeps its
+    /// earliest notes and the latest one.
     mutating func merge(_ others: [RefusalNote], at now: Int64) {
         for var note in others {
             version = max(version, note.version)
@@ -79,7 +82,8 @@ struct RefusalTable {
         }
     }
 
-    /// The notices. Mended notes are hidden but kept, so that no host brings them back.
+    /// One problem for each topic. Fixed notes are hidden after `mendedSeconds`, but stay in the
+    /// table so that no other host brings them back.
     func problems(at now: Int64) -> [Problem] {
         notes.values.compactMap { notes in
             RefusalNote.problem(

@@ -8,6 +8,7 @@ extension UpdateKey {
     /// The TSIG algorithm of all keys for dynamic updates.
     package static var algorithm: String { TSIGAlgorithm.sha256.rawValue }
 
+    /// The encryption context, which binds the encrypted secret to this key's name.
     private var purpose: String { "the key \(name) for dynamic updates" }
 
     /// Generates a random TSIG secret for the key, and stores it encrypted.
@@ -27,7 +28,7 @@ extension UpdateKey {
         try others.seal(try secret(from: secrets), for: purpose)
     }
 
-    /// `nil` while this host cannot decrypt it.
+    /// The TSIG key with its secret decrypted; `nil` while this host cannot decrypt it.
     func opened(with secrets: SecretStore) -> TSIGKey? {
         guard let wire = DomainName(name)?.wire, let secret = try? self.secret(from: secrets) else {
             return nil

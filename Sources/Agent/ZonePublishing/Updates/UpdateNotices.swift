@@ -82,7 +82,7 @@ package final class UpdateNotices: Service {
         if table.withLock({ $0.mend(key: job.keyName, sender: sender) }) { changed.send() }
     }
 
-    /// Sets the notices, without those that are over.
+    /// Merges `notes`, drops outdated refusals, and updates the problems in the agent's status.
     func review(merging notes: [RefusalNote] = []) async {
         await cluster.stateStore.read { [self] state in
             let keys = state.updateKeys

@@ -84,6 +84,8 @@ package struct UpdateService: Service {
         await notices.add(notes)
     }
 
+    /// Waits until the updated names are signed, if their zone is. Returns whether this host's name
+    /// server serves the update.
     private func isServed(_ update: ZoneUpdate) async -> Bool {
         let apex = update.zone
         let names = Set(update.steps.map(\.key.owner))
@@ -97,7 +99,7 @@ package struct UpdateService: Service {
 
     // MARK: Keys
 
-    /// The keys with the zones of each, and the cluster's secrets.
+    /// The update keys, the zones that each may write to, and the cluster's secrets.
     private struct View: Equatable, Sendable {
         let keys: [String: UpdateKey]
         let apexes: [String: Set<DomainName>]
@@ -131,6 +133,8 @@ package struct UpdateService: Service {
         }
     }
 
+    /// Whenever update keys or secrets change, refreshes the notices of refusals. The leader also
+    /// re-encrypts keys that use an old cluster secret.
     private func followKeys() async {
         while !Task.isCancelled {
             let view = await stateStore.read { View($0) }

@@ -5,7 +5,8 @@ import Records
 import Zones
 
 extension ZoneUpdate {
-    /// A remedy names the zone in place of more names than this.
+    /// The most names that a suggested command grants one by one; beyond that it grants the whole
+    /// zone.
     private static let namedInRemedy = 8
 
     /// What to do about the update's refusal: a command that adds the missing rights, if the update
@@ -44,7 +45,8 @@ extension ZoneUpdate {
             """
     }
 
-    /// The key with the rights that the update lacks at the end of its lists.
+    /// A copy of the key with the zones, networks and types appended that the update needs; the key
+    /// unchanged if they cannot be granted.
     private func widening(_ key: UpdateKey, in state: ReplicatedState) -> UpdateKey {
         var wider = key
         // A key that is kept to a part of the zone is offered single names.
