@@ -76,14 +76,15 @@ package struct ClusterAccess: Equatable {
 }
 
 extension ConfigurationDecoder {
-    /// Whether some of the settings come from the file that hosts share. Then the access may be the
-    /// cluster's too, and come later.
+    /// Whether some settings come from the shared settings file. If so, `[proxmox]` may be missing,
+    /// since the cluster's API token may be installed later.
     var sharesSettings: Bool {
         document.entries.contains { $0.line >= SharedSettings.firstLine }
     }
 
-    /// `[proxmox]` with the cluster's access in it, unless the file or the environment says how
-    /// guests are read; and this host's certificates, unless the file says whom to trust.
+    /// Adds the cluster's API URLs and token to `[proxmox]`, unless the file or the environment
+    /// sets its own. Also returns the fingerprints of this host's API certificates (`followed`),
+    /// unless the file has its own TLS trust settings.
     func withClusterAccess(
         _ section: ConfigurationSection
     ) -> (section: ConfigurationSection, followed: [CertificateFingerprint]) {

@@ -26,7 +26,7 @@ package enum ClusterSecrets {
             .map { "\($0)/\(name)" }.first { access($0, R_OK) == 0 }
     }
 
-    /// `path`, or the copy of it if it is one of these secrets.
+    /// Returns the path of a readable copy if `path` names a cluster secret, otherwise `path`.
     static func readable(_ path: String, dataDirectory: String) -> String {
         guard path.hasPrefix("\(folder)/") else { return path }
         return file(String(path.dropFirst(folder.count + 1)), dataDirectory: dataDirectory) ?? path

@@ -7,11 +7,11 @@ extension Configuration {
         package var url = "http://127.0.0.1:8888"
         /// The records that the provider gets; at least one zone.
         package var view: ZoneView
-        /// Whether its own key `zones` is set.
+        /// Whether the webhook's section sets `zones`, instead of defaulting to all forward zones.
         package var listsZones = false
         /// Whether pipam writes to the provider's zones without an operator's approval.
         package var isAutomaticallyApproved = false
-        /// The time limit for the changes of one portion of a plan.
+        /// The timeout for writing one batch of changes.
         package var timeout = Duration.seconds(10)
         /// How long changes are collected before they are written together.
         package var delay = Duration.seconds(5)

@@ -50,13 +50,15 @@ package struct Configuration: Equatable, Sendable {
     package var hearsAllVLANs = false
     /// Whether problems are sent as mail to root.
     package var sendsMail = false
-    /// Whether guests get address tags, or lose them; `nil`: such tags are not pipam's.
+    /// `true` shows guests' IP addresses as Proxmox tags, and `false` removes those tags; `nil`
+    /// leaves all tags alone.
     package var writesAddressTags: Bool?
     /// Which guests get address tags.
     package var addressTagFilter = GuestFilter()
     /// The declared networks, sorted.
     package var networks: [Network] = []
-    /// Whether claimed addresses are probed, for the networks that say so.
+    /// Each network's `probe` setting, where set: whether to check that an address is unused before
+    /// allocating it.
     package var networkProbes: [ClaimPool: Bool] = [:]
     /// Addresses in these networks are never published.
     package var skippedNetworks: [CIDR] = []
@@ -274,7 +276,7 @@ extension Configuration {
         package var isAutomaticallyApproved = false
         /// The part of our zones that the server gets; `nil`: everything.
         package var view: ZoneView?
-        /// The time limit for the updates of one portion of a plan.
+        /// The timeout for sending one batch of updates.
         package var timeout = Duration.seconds(4)
         /// How long changes are collected before they are written together.
         package var delay = Duration.seconds(5)

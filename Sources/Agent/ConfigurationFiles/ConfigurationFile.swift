@@ -125,7 +125,8 @@ package enum ConfigurationFile {
             try ConfigurationFile.decode(document, surroundings: surroundings)
         }
 
-        /// Decodes it together with the shared file's content, or the last good version of that.
+        /// Decodes the host's own file merged with `content`, which is the shared file's current or
+        /// last good version. `problem` says why the current version is not used.
         func decoded(
             _ content: [UInt8]?, of file: SharedSettingsFile, seen sight: SharedSettingsFile.Sight,
             problem: String? = nil
@@ -153,6 +154,8 @@ package enum ConfigurationFile {
         }
     }
 
+    /// Decodes the host's own file together with the shared one. Falls back to the last good copy
+    /// if the shared file is unreadable, or is invalid when the agent starts.
     private static func load(
         _ source: Source, beside shared: SharedSettingsFile, for purpose: Purpose
     ) throws(ConfigurationError) -> Loaded {

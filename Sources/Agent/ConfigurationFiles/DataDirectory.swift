@@ -31,8 +31,8 @@ package enum DataDirectory {
         return try GuardedDirectory.make(path: path, manner: manner)
     }
 
-    /// The user who can replace what is in the directory, if this process is root's and that user
-    /// is not; otherwise `nil`.
+    /// The non-root owner of the directory, or of the symlink to it, who could replace its files.
+    /// `nil` if there is none, or if this process does not run as root.
     package static func otherOwner(of path: String) -> GuardedDirectory.Owner? {
         guard geteuid() == 0 else { return nil }
         // Whoever owns a link to the directory can make it lead elsewhere.

@@ -11,7 +11,8 @@ package enum FileCopies {
     /// The directory of the copies.
     package static let directory = "/run/pipam-files"
 
-    /// Copies are made every two seconds. For so long after a change, the former copy counts.
+    /// How long an outdated copy is still accepted after the original changed. Copies are made
+    /// every two seconds.
     private static let timeoutSeconds: Int64 = 15
 
     /// How long a reader waits for a copy that is due.

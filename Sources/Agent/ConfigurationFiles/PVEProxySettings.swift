@@ -39,7 +39,8 @@ package struct PVEProxySettings: Equatable, Sendable {
         return try Self(values)
     }
 
-    /// The file is a script, which pveproxy has bash run too.
+    /// Sources the file with bash, as pveproxy does, and returns the non-empty variables of
+    /// `names`.
     private static func variables(in path: String) throws(OperationError) -> [String: String] {
         let script = #". "$0" > /dev/null; for name; do printf '%s\0' "${!name-}"; done"#
         do {

@@ -10,7 +10,7 @@ package struct ProviderDigests: Codable, Equatable, Sendable {
     private static let sections = [
         ["dns", "powerdns"], ["dns", "rfc2136"], ["dns", "webhook"], ["ipam"],
     ]
-    /// Secrets, and how a host reaches them or the server, may be each host's own.
+    /// Keys left out of the digests: secrets and connection details may differ between hosts.
     private static let ownKeys: Set = ["api_key", "token", "password", "timeout", "fingerprint"]
 
     /// Creates the digests of a configuration without providers.

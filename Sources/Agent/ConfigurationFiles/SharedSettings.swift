@@ -7,14 +7,15 @@ import Inventory
 enum SharedSettings {
     /// Where it is in Proxmox's file system unless the configuration says otherwise.
     static let proxmoxName = "pipam/cluster.toml"
-    /// The keys that it may have; all others belong to each host.
+    /// The top-level keys allowed in the shared file; all others belong in each host's own file.
     private static let keys: Set<String> = [
         "mapping", "dns", "skip_cidrs", "only_tags", "only_pools", "skip_tags", "skip_pools",
         "ip_map", "stopped", "brake", "ipam", "full_reconcile_interval", "drift_check_interval",
         "name_source", "ipv6_inherit_ipv4_fqdn",
         "hand_over_vote", "network", "listening", "notify", "address_tags",
     ]
-    /// Of `[nameserver]` it may have this table only: the keys that sign dynamic updates.
+    /// `[nameserver.keys]`, the only part of `[nameserver]` allowed in the shared file. Its TSIG
+    /// keys sign dynamic updates.
     private static let keyTable = (section: "nameserver", name: "keys")
     /// Keys that are refused, since every member of the Proxmox web server's group can read the
     /// file; and the sections that they are in.
@@ -44,6 +45,7 @@ enum SharedSettings {
         return overlay(moved(shared), on: own)
     }
 
+    /// Whether the entry is a `[nameserver]` table with nothing but TSIG keys in it.
     private static func hasOnlyKeys(_ entry: DocumentEntry) -> Bool {
         guard entry.key == keyTable.section, case .table(let inner) = entry.node.value else {
             return false
@@ -62,8 +64,8 @@ enum SharedSettings {
             + "/etc/pipam/config.toml"
     }
 
-    /// Warnings about values of the host's own file that have no effect, since the shared one has
-    /// others.
+    /// Warnings for settings in the host's own file that the shared file overrides with other
+    /// values.
     ///
     /// - `paths`: those of the two files.
     static func replacements(
@@ -99,6 +101,7 @@ enum SharedSettings {
     /// the host's own file, so that each problem can name the file that it is in.
     static let firstLine = ConfigurationFile.maximumOctets + 1
 
+    /// The tree with `firstLine` added to every line number, to mark it as from the shared file.
     private static func moved(_ node: DocumentNode) -> DocumentNode {
         let value: DocumentNode.Value =
             switch node.value {

@@ -19,7 +19,7 @@ package struct SharedSettingsFile: Equatable, Sendable {
 
     /// The shared file's absolute path.
     package let path: String
-    /// The operator named it, so its absence is an error.
+    /// Whether `cluster.settings_file` gave the path, in which case a missing file is an error.
     let isNamed: Bool
     /// Where Proxmox's file system is mounted, if the file is in it.
     private let proxmoxRoot: String?
@@ -123,5 +123,6 @@ extension KeptSharedSettings: VersionedDocument {
     package static let maximumOctets = 4 << 20
     static let fileName = "shared-settings.json"
 
+    /// Always `nil`: this document needs no validation beyond decoding.
     package var objection: String? { nil }
 }

@@ -2,8 +2,8 @@ import Inventory
 
 /// Adds the quotes that `key = word` lacks, so that it parses as TOML.
 enum BareWords {
-    /// The characters in names, networks, URLs and tokens. Quotes and "#" are missing, since a text
-    /// with them may mean something else.
+    /// The punctuation allowed in unquoted names, networks, URLs and tokens. Quotes and "#" are
+    /// left out, since a text with them may mean something else.
     private static let marks = Set("-_.:/@!+~*%".utf8)
 
     /// Puts quotes around values that are words, and replaces the curly quotes of word processors.
@@ -17,6 +17,7 @@ enum BareWords {
         return Array(lines.joined(separator: "\n").utf8)
     }
 
+    /// Replaces a curly quote with its ASCII form.
     private static func straight(_ character: Character) -> Character {
         switch character {
         case "\u{201C}", "\u{201D}", "\u{201E}": "\""
@@ -25,7 +26,7 @@ enum BareWords {
         }
     }
 
-    /// `nil` unless the line is a key with words, or with a list of them.
+    /// Rewrites a `key = value` line with its bare words quoted; `nil` if it cannot be rewritten.
     private static func withQuotes(_ line: String) -> String? {
         let halves = line.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         guard halves.count == 2 else { return nil }
@@ -65,7 +66,8 @@ enum BareWords {
         return value.hasSuffix(";") ? String(value.dropLast()).withoutBlanksAround : value
     }
 
-    /// A date, a fraction or a number that is too large is no word: it has no letter.
+    /// Whether an unquoted value may be treated as a string. It needs a letter or a slash, or must
+    /// be an IP address, which rules out plain dates, fractions and oversized numbers.
     private static func isWords(_ text: String) -> Bool {
         (text.contains(where: \.isLetter) || text.contains("/") || IPAddress(text) != nil)
             && text.utf8.allSatisfy {

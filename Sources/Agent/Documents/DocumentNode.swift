@@ -128,8 +128,8 @@ enum DocumentText {
         1 + bytes[..<offset].count { $0 == UInt8(ascii: "\n") }
     }
 
-    /// In UTF-8 the octet of a line feed is never part of another character, so each line can be
-    /// checked by itself.
+    /// The number of the first line that is not valid UTF-8. Lines can be checked one by one, since
+    /// a line feed byte is never part of another character.
     private static func firstInvalidLine(of bytes: [UInt8]) -> Int {
         let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         let index = lines.firstIndex { String(validating: $0, as: UTF8.self) == nil }

@@ -80,6 +80,7 @@ package enum SavedText {
         return plain
     }
 
+    /// Blanks the lines of a Markdown code fence around the whole text.
     private static func unfenced(_ octets: [UInt8]) -> [UInt8] {
         let fence = "```".utf8
         guard octets.drop(while: isBlank).starts(with: fence) else { return octets }

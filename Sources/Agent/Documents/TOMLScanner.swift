@@ -333,12 +333,13 @@ struct TOMLScanner {
         }
     }
 
-    /// The first line counts: a key may be opened by one header and continued by another.
+    /// Records the line where a key first appears; a later header may continue the same table.
     private mutating func note(_ path: [Step], _ line: Int) {
         if lines[path] == nil { lines[path] = line }
     }
 
-    /// toml++ would refuse it too, but its message repeats parts of the key.
+    /// Throws a duplicate key error if `path` is in `known`. toml++ would refuse it too, but its
+    /// message repeats parts of the key.
     private func refuseSecond(
         _ path: [Step], in known: Set<[Step]>
     ) throws(DocumentError) {

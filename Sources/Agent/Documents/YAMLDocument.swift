@@ -206,7 +206,8 @@ extension TreeBuilder {
         return try text(of: scalar, line: event.line)
     }
 
-    /// Refuses NUL, which quoted texts can contain as an escape and which ends a C string.
+    /// Returns the scalar's text. Throws if it has a NUL, which an escape can produce and which
+    /// would end a C string.
     private static func text(
         of scalar: YAMLParser.Scalar, line: Int
     ) throws(DocumentError) -> String {

@@ -70,7 +70,7 @@ struct YAMLParser: ~Copyable {
         }
     }
 
-    /// `nil` for the start of the stream, which is not needed.
+    /// Converts a libyaml event; `nil` for the start of the stream, which is not needed.
     private static func kind(of event: yaml_event_t, line: Int) throws(DocumentError) -> Kind? {
         let data = event.data
         switch event.type {

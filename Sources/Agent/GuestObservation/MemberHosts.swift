@@ -51,7 +51,7 @@ package struct MemberHosts: Sendable {
 }
 
 extension Host {
-    /// `nil` for a witness, and for a member that is reached by name alone.
+    /// Makes a host from a cluster member; `nil` for a witness or a member without an IP address.
     fileprivate init?(_ member: Member) {
         let addresses = member.addresses.compactMap { IPAddress(MemberAddress($0)?.host ?? "") }
         guard member.kind == .full, !addresses.isEmpty else { return nil }

@@ -13,7 +13,7 @@ package enum ProcessMemory {
         pipam_memory_trim()
     }
 
-    /// Returns what a burst of work needed: free memory, and code that hardly runs at rest.
+    /// Releases free heap memory, and code pages that are hardly used while idle.
     static func settle() {
         pipam_memory_trim()
         pipam_memory_forget_code()
@@ -24,15 +24,15 @@ package enum ProcessMemory {
 ///
 ///     busy --a full collection without changes--> at rest --changes--> busy
 struct MemoryReclaimer {
-    /// Changes of more guests are a burst. During a burst the next collection needs the memory
-    /// again, so it is returned only after so many of them.
+    /// A poll that changes more than `guests` guests is part of a burst. During a burst, memory is
+    /// released only every `polls` polls, since the next one needs it again.
     private static let burst = (guests: 64, polls: 16)
 
     private var isAtRest = false
     private var pollsInBurst = 0
 
-    /// Called after a collection. A full one reads a long list, which fragments the memory whatever
-    /// it found.
+    /// Releases memory after a collection, if that is due. A full collection reads a long list,
+    /// which fragments the heap even if nothing changed.
     ///
     /// - `changed`: how many guests were new or changed.
     mutating func collected(inFull isFull: Bool, changed: Int) {

@@ -25,8 +25,8 @@ struct HostModel {
     private var insides: [UInt32: [ObservedInterface]] = [:]
     /// VMs' addresses from the neighbour table; none unless the agent asked for them.
     var neighbours = NeighbourHints()
-    /// The interfaces of VMs by MAC address, without addresses that several have; `nil` after their
-    /// files have changed.
+    /// A cache of the VMs' NICs, keyed by MAC address, without duplicate MAC addresses; `nil` after
+    /// a guest's configuration has changed.
     var nics: [MACAddress: NeighbourHints.NIC]?
 
     /// A guest of this host as it is now; `nil` for any other.

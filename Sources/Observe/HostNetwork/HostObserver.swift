@@ -110,8 +110,11 @@ package final class HostObserver {
         return times.min() ?? nextFilePoll
     }
 
+    /// The earliest time for the next netlink dump of links, given the retry delay and CPU budget.
     private var nextList: ContinuousClock.Instant { max(nextAttempt, linkBudget.nextPoll) }
 
+    /// One pass of the main loop: applies kernel events, runs the due polls, and queues the
+    /// changes.
     private func turn(at now: ContinuousClock.Instant) {
         if !changes.namespaces.isSubset(of: model.namespaces.keys) { changes.concernsHost = true }
         if now >= nextCheck {
@@ -169,6 +172,8 @@ package final class HostObserver {
         }
     }
 
+    /// Advances the ARP scan and the ARP and router advertisement listeners, and queues their
+    /// results.
     private func turnToBridges(at now: ContinuousClock.Instant) {
         let orders = server.bridgeOrders
         let problem = listeningProblem
@@ -240,7 +245,8 @@ package final class HostObserver {
         }
     }
 
-    /// After an error the addresses stay, until links are listed again.
+    /// Reads the host's own addresses. After an error the old ones stay until links are listed
+    /// again.
     private func listAddresses() {
         changes.concernsAddresses = false
         guard let found = try? kernel.list(.ownAddresses, { LinkAddress($0, namespace: nil) })
@@ -252,7 +258,7 @@ package final class HostObserver {
         if model.addressedLinks != former { server.enqueue(.links) }
     }
 
-    /// Opens and closes the ports of these guests, as far as the agent wants them heard.
+    /// Opens or closes the packet sockets on these VMs' tap ports, as the agent has requested.
     private func listen(to vmids: some Sequence<UInt32>, _ now: ContinuousClock.Instant) {
         let problem = ports.problem
         for vmid in vmids {
@@ -329,6 +335,7 @@ package final class HostObserver {
         server.enqueue(.guest(vmid))
     }
 
+    /// Records or clears the kernel error, and reports a change to the clients in a heartbeat.
     private func note(_ problem: String?) {
         guard problem != self.problem else { return }
         self.problem = problem
@@ -337,6 +344,7 @@ package final class HostObserver {
 
     // MARK: Frames
 
+    /// The addresses seen in a VM's traffic, keyed by NIC, with the firewall's MAC filter state.
     private func heard(of vmid: UInt32) -> [String: HeardPort] {
         var heard = ports.heard(of: vmid)
         for (key, port) in heard where port.addresses.contains(where: { $0.otherMAC != nil }) {

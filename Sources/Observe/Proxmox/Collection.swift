@@ -71,7 +71,7 @@ package struct GuestPlace: Hashable, Sendable {
 package struct Collection: Sendable {
     /// The cluster's hosts, sorted by name; empty until a full collection found them.
     package var hosts: [Host] = []
-    /// Hosts of which only the address that their name stands for is certain.
+    /// Hosts whose interfaces are not reliably known, so that only their main address is certain.
     var partlySeenHosts: Set<String> = []
     /// Reports of the guests that were read, sorted by their ids.
     package var reports: [GuestReport] = []
@@ -94,7 +94,7 @@ package struct Collection: Sendable {
     /// The number of guests whose agent or interfaces are still being asked; their reports follow
     /// in a later collection.
     package var pendingGuests = 0
-    /// Some of these guests are new, or have changed.
+    /// Whether calls about new or changed guests are still outstanding.
     package var awaitsGuests = false
     /// No call about a guest becomes due within `Collection.outlook`, unless a guest changes.
     package var isIdle = false

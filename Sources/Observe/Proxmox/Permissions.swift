@@ -5,7 +5,7 @@ import HTTPClient
 struct Permissions: Hashable {
     /// The privileges, keyed by path and name: true where one propagates.
     let byPath: [String: [String: Bool]]
-    /// Paths that are always checked are listed, so a missing one has no privileges.
+    /// Whether the answer has any path of `alwaysChecked`. If so, a missing one has no privileges.
     private let isWhole: Bool
 
     /// Proxmox lists these wherever the token has any privilege on them, also by inheritance, and
@@ -61,8 +61,9 @@ struct Permissions: Hashable {
             }
     }
 
-    /// "VM.Audit on /vms" if that showed all guests before and is missing now; otherwise `nil`.
-    /// Privileges on a single guest, pool or storage end with it, so their loss hides nothing.
+    /// Names the lost privilege if the token had VM.Audit on /vms and no longer does; otherwise
+    /// `nil`. Privileges on a single guest, pool or storage end with it, so their loss hides
+    /// nothing.
     func lostSight(since earlier: Permissions) -> String? {
         guard earlier.holds("VM.Audit", on: "/vms"), !holds("VM.Audit", on: "/vms") else {
             return nil

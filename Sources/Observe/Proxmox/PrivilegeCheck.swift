@@ -24,7 +24,7 @@ package struct PrivilegeCheck: Hashable, Sendable {
     package let nodes: [String]
     /// The missing privileges, in the order of their paths.
     package let gaps: [Gap]
-    /// What works but should be known.
+    /// Warnings that are not about privileges, such as trusted tags that anybody can set.
     var notes: [Problem] = []
     /// `pipamctl setup` made the token, and grants what it lacks.
     var isTokenOfSetup = false

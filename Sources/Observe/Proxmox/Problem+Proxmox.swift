@@ -51,7 +51,8 @@ extension Problem {
         return Problem(.proxmoxHostOffline, .host(name), "host \(name) is \(state)", message: state)
     }
 
-    /// - `doubt`: why the guest may still exist, such as "but its configuration is there".
+    /// The problem for a guest that Proxmox does not list, but that is not proven deleted. `doubt`
+    /// says why it may still exist, such as "but its configuration is there".
     static func guestNotListed(
         _ vmid: UInt32, doubt: String, remedies: [Remedy] = [], absentHosts: [String] = []
     ) -> Problem {
@@ -62,7 +63,8 @@ extension Problem {
             absentHosts: absentHosts)
     }
 
-    /// The message is the same for all guests, so that `pipamctl status` shows them in one line.
+    /// The problem for a guest that exceeds the address limit. The message is the same for all
+    /// guests, so that `pipamctl status` shows them in one line.
     static func tooManyAddresses(_ vmid: UInt32) -> Problem {
         let fact = "reports more than \(Bounds.guestAddresses) addresses; only the first are used"
         return Problem(

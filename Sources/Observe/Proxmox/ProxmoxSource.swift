@@ -19,7 +19,7 @@ package actor ProxmoxSource {
     /// Gets a value whenever an answer came in; `nil` while nothing waits.
     private var wakeup: AsyncStream<Void>.Continuation?
     private var isCollecting = false
-    /// The first full collection waits for all guests.
+    /// Whether a full collection has succeeded yet. Only the first waits for all guest agents.
     private var hasCollectedInFull = false
     /// The token's privileges at the last `selfTest` that succeeded.
     private var testedPermissions: Permissions?
@@ -82,6 +82,7 @@ package actor ProxmoxSource {
         }
     }
 
+    /// Warnings about the API's URLs, and about trusted tags that any guest's editor can set.
     private func notes(_ permissions: Permissions) async -> [Problem] {
         var notes = api.notes
         // Without Sys.Audit, Proxmox shows only a part of the datacenter's settings.
@@ -153,7 +154,7 @@ package actor ProxmoxSource {
         return collection
     }
 
-    /// The list's size, and a number for each node that changes with its guests.
+    /// The guest list's size in bytes, and a digest of each node's guests.
     private typealias ListStatus = (octets: Int, guests: [String: UInt64])
 
     private func begin(
@@ -223,6 +224,7 @@ package actor ProxmoxSource {
         wakeup?.yield()
     }
 
+    /// Completes a call whose answer shows that the guest's configuration is unchanged.
     private func finishSame(_ call: Call) {
         running[call] = nil
         collector.receiveSame(call, now: .now)

@@ -53,11 +53,13 @@ private struct Matches {
     /// More addresses were found than there was room for.
     private(set) var isCrowded = false
     private let indexByMAC: [MACAddress: Int]
+    /// The IPv6 addresses that a Linux guest lists last in their prefix, and so are likely stable.
     private let listedLast: Set<IPAddress>
     /// The interfaces that were seen with their own MAC address.
     private var foundByMAC: Set<Int> = []
     /// Addresses that were found and are not on the interfaces yet, by interface.
     private var found: [Set<GuestAddress>]
+    /// How many more addresses fit within the limit for one guest.
     private var room = Bounds.guestAddresses
 
     init(_ interfaces: [GuestInterface], listedLast: Set<IPAddress>) {
@@ -71,7 +73,8 @@ private struct Matches {
         indexByMAC = Dictionary(pairs) { first, _ in first }
     }
 
-    /// Returns whether an interface has this MAC address.
+    /// Assigns the observed addresses to the NIC with the same MAC address; `false` if there is
+    /// none.
     mutating func matchByMAC(_ seen: ObservedInterface, origin: GuestAddress.Origin) -> Bool {
         guard let index = seen.mac.flatMap({ indexByMAC[$0] }) else { return false }
         foundByMAC.insert(index)
@@ -135,8 +138,8 @@ private struct Matches {
         }
     }
 
-    /// VRRP gives its interface a MAC address of its own. The address goes to the interface whose
-    /// network it is in, or to the only interface.
+    /// Assigns each address of a VRRP interface, which has its own MAC address, to the NIC whose
+    /// network contains it, or to the only NIC.
     mutating func matchVirtualRouter(_ seen: ObservedInterface, origin: GuestAddress.Origin) {
         guard let mac = seen.mac, mac.isVirtualRouter, indexByMAC[mac] == nil else { return }
         // Each address is compared with all others, so no more than the limit are tried.

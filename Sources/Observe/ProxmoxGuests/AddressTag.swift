@@ -10,7 +10,7 @@ package struct AddressTag: Hashable, Sendable, CustomStringConvertible {
 
     package init(_ address: IPv4Address) { self.address = address }
 
-    /// `nil` for every other tag, also for another spelling of an address.
+    /// Parses an address tag; `nil` for any other tag, even another spelling of the address.
     package init?(tag: String) {
         guard let address = IPv4Address(tag.dropFirst(Self.prefix.count)),
             tag == Self(address).description

@@ -66,6 +66,8 @@ package struct GuestConfiguration: Hashable, Sendable {
         return configuration
     }
 
+    /// What tells guests with the same VMID apart: the SMBIOS UUID, else the creation time, else
+    /// "".
     private static func incarnation(_ values: [String: String]) -> String {
         let candidates = [
             PropertyString(values["smbios1"] ?? "")["uuid"]?.asciiLowercased,
@@ -100,8 +102,8 @@ package struct GuestConfiguration: Hashable, Sendable {
         return UInt64(clamping: min(max(0, mebibytes), 1 << 40)) << 20
     }
 
-    /// `1`, `enabled=1,...` or `1,...`; the value has to be read, since `enabled=0` is possible
-    /// too.
+    /// Parses the `agent` option: `1`, `enabled=1,...` or `1,...`. Its presence is not enough,
+    /// since `enabled=0` is possible too.
     private static func isAgentEnabled(_ text: String) -> Bool {
         let properties = PropertyString(text)
         return (properties["enabled"] ?? properties.bare).flatMap { Flag.read($0) } ?? false

@@ -74,7 +74,8 @@ package enum GuestConfigurationFile {
         line.first == UInt8(ascii: "[")
     }
 
-    /// The value decides about addresses, once the cloud-init drive is made again.
+    /// Whether the key is `cicustom` or `ipconfigN`, whose changes take effect only when the
+    /// cloud-init drive is regenerated.
     private static func isCloudInitValue(_ key: String) -> Bool {
         key == "cicustom" || key.hasPrefix("ipconfig") && isNumbered(key)
     }
@@ -101,6 +102,7 @@ package enum GuestConfigurationFile {
         wanted.contains(key) || GuestDisks.isKey(key) || isNumbered(key)
     }
 
+    /// Whether the key is `netN` or `ipconfigN`.
     private static func isNumbered(_ key: String) -> Bool {
         ["net", "ipconfig"].contains { prefix in
             guard key.hasPrefix(prefix) else { return false }
@@ -109,7 +111,7 @@ package enum GuestConfigurationFile {
         }
     }
 
-    /// `%XX` is an octet (PVE::Tools, decode_text); a `%` without two digits stands for itself.
+    /// Percent-decodes a line (PVE::Tools, decode_text); a `%` without two hex digits stays.
     private static func decoded(_ line: ArraySlice<UInt8>) -> String {
         guard line.contains(UInt8(ascii: "%")) else { return String(decoding: line, as: UTF8.self) }
         var text: [UInt8] = []

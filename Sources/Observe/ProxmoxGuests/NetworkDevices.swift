@@ -58,7 +58,8 @@ enum NetworkDevices {
         return interface
     }
 
-    /// `virtio=BC:...`, or `model=virtio,macaddr=BC:...`. Without a MAC, each start has another.
+    /// The MAC address in `virtio=BC:...` or `model=virtio,macaddr=BC:...`; `nil` if there is none,
+    /// in which case the VM gets another at each start.
     private static func vmMAC(_ properties: PropertyString) -> String? {
         if let mac = properties["macaddr"] { return mac }
         return properties.pairs.first { isModel($0.key) }?.value
@@ -99,6 +100,7 @@ enum NetworkDevices {
         ["gw", "gw6"].compactMap { key in properties[key].flatMap { IPAddress($0) } }.sorted()
     }
 
+    /// Parses a static address with prefix length of this family; `nil` for "dhcp" and the like.
     private static func literal(_ text: String?, family: AddressFamily) -> InterfaceAddress? {
         guard let address = text.flatMap({ InterfaceAddress($0) }),
             address.address.family == family

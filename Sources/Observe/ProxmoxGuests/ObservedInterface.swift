@@ -17,8 +17,8 @@ package struct ObservedInterface: Hashable, Sendable {
 }
 
 extension [ObservedInterface] {
-    /// The last of several IPv6 addresses in each prefix, if the guest is a Linux. That lists the
-    /// newest first, and makes temporary addresses after the lasting one.
+    /// The last of several IPv6 addresses in each /64 of a Linux guest, which is likely the stable
+    /// one: Linux lists the newest first, and creates temporary addresses after the stable one.
     var listedLast: Set<IPAddress> {
         guard contains(where: { $0.name == "lo" }) else { return [] }
         let groups = flatMap { seen in

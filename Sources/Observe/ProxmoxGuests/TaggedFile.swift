@@ -1,6 +1,6 @@
 package import Inventory
 
-/// What a guest's configuration file says about writing its tags.
+/// A guest's tags as read from its configuration file, and whether they can be rewritten safely.
 package struct TaggedFile: Sendable {
     /// How long a file has to be unchanged before pipam writes. A write makes the next save of a
     /// person or of Terraform fail, if they have read the file before.

@@ -4,7 +4,7 @@ import Inventory
 /// Decodes the settings of one host in the cluster of agents. Settings that must be the same on all
 /// hosts are not in its file.
 extension ConfigurationDecoder {
-    /// More than a host needs.
+    /// The most addresses in `cluster.listen` or `cluster.advertise`; more than a host needs.
     private static let maximumAddresses = 8
 
     /// Reads `[cluster]`.

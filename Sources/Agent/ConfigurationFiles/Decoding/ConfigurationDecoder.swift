@@ -24,7 +24,7 @@ struct ConfigurationDecoder {
     package var configuration = Configuration()
     private(set) var problems: [ConfigurationProblem] = []
     private(set) var warnings: [ConfigurationWarning] = []
-    /// The paths of keys that a reported one was probably meant to be.
+    /// The paths of the keys suggested for misspelt ones. They are not also reported as missing.
     private var misspelt: Set<[String]> = []
 
     /// Decodes at once; the result is `configuration` if there are no `problems`.
@@ -94,7 +94,7 @@ struct ConfigurationDecoder {
         configuration.addressTranslations = translations(root)
     }
 
-    /// `ip_map` of a section, sorted.
+    /// Decodes a section's `ip_map` (1:1 NAT rewrites), sorted by the original network.
     mutating func translations(_ section: ConfigurationSection) -> [SelectionRules.Translation] {
         var translations: [SelectionRules.Translation] = []
         for pair in section.pairs("ip_map") {
@@ -172,6 +172,7 @@ extension ConfigurationDecoder {
         warnings.append(note(section, key, line, message))
     }
 
+    /// Builds an error or warning that is located at the key, or at the section if `key` is empty.
     private func note(
         _ section: ConfigurationSection, _ key: String, _ line: Int?, _ message: String
     ) -> ConfigurationProblem {

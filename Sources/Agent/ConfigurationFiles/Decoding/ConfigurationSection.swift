@@ -93,6 +93,7 @@ struct ConfigurationSection {
         return entries.first { $0.key.asciiLowercased == key && $0.node.value != .null }
     }
 
+    /// The range that the schema allows for a numeric key; `nil` for other keys.
     private func range(of key: String) -> ClosedRange<Int>? {
         let name = path.map(\.asciiLowercased) + [key]
         switch ConfigurationKey.all.first(where: { $0.isAt(name) })?.kind {

@@ -3,7 +3,8 @@ import Inventory
 
 /// Decodes `[nameserver.dnstap]`.
 extension ConfigurationDecoder {
-    /// `nil` if there is none, or if it has a problem, which was reported.
+    /// Decodes the dnstap settings; `nil` if the section is absent, or its socket path is missing
+    /// or invalid, which is reported.
     mutating func decodeDnstap(_ section: ConfigurationSection) -> Configuration.Dnstap? {
         guard section.line != nil else { return nil }
         require(section, "socket", "name the reader's socket, or remove the section")

@@ -47,7 +47,7 @@ extension ConfigurationDecoder {
         }
     }
 
-    /// "infra" for "/pool/infra", the path of its permissions, and for "infra/".
+    /// Normalises a pool's name: the ACL path "/pool/infra" and "infra/" both become "infra".
     private static func pool(_ text: String) -> String {
         var name = text.hasPrefix("/pool/") ? text.dropFirst("/pool/".count) : text[...]
         name = name.drop { $0 == "/" }
@@ -55,6 +55,7 @@ extension ConfigurationDecoder {
         return name.isEmpty ? text : String(name)
     }
 
+    /// Whether the text is non-empty and has only letters, digits and the characters in `marks`.
     private static func isName(_ text: String, marks: String) -> Bool {
         !text.isEmpty && text.utf8.allSatisfy { $0.isLetterOrDigit || marks.utf8.contains($0) }
     }

@@ -4,7 +4,7 @@ import Inventory
 /// Decodes `[ipam]`. If settings are missing that the earlier Go program did not need, that is a
 /// warning and no error, so that its configurations still work.
 extension ConfigurationDecoder {
-    /// `[ipam.netbox]`, or `ipam.provider` alone, without settings.
+    /// Decodes `[ipam.netbox]`; `nil` if NetBox is not configured or lacks a valid URL or token.
     mutating func decodeNetBox(_ root: ConfigurationSection) -> Configuration.NetBox? {
         guard asksFor("netbox", root) else { return nil }
         let section = root.section("ipam").section("netbox")
@@ -74,6 +74,7 @@ extension ConfigurationDecoder {
         }
     }
 
+    /// Warns if the token could be intercepted: over plain HTTP, or over unverified TLS.
     mutating func warnOfReaders(_ section: ConfigurationSection, _ url: BaseURL) {
         let isInsecure = section.boolean("insecure") ?? false
         if !url.isEncrypted, !url.isLoopback, !isInsecure {

@@ -119,7 +119,8 @@ extension ConfigurationDecoder {
         }
     }
 
-    /// Reports networks that two domains have: their order must not decide.
+    /// Reports networks that are mapped to two DNS domains within one routing domain, since the
+    /// order of the sections must not decide which one wins.
     private mutating func checkNetworksAreSingle(
         _ mappings: [Configuration.Mapping], _ section: ConfigurationSection
     ) {

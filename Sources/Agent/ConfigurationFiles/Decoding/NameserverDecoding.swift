@@ -3,7 +3,7 @@ import Inventory
 import Nameserver
 
 extension ConfigurationDecoder {
-    /// `[nameserver]`.
+    /// Decodes `[nameserver]` and its subsections.
     mutating func decodeNameserver(_ section: ConfigurationSection) -> Configuration.Nameserver {
         var nameserver = Configuration.Nameserver()
         ConfigurationKey.nameserver.read(section, into: &nameserver)
@@ -17,7 +17,7 @@ extension ConfigurationDecoder {
         return nameserver
     }
 
-    /// Reads a text that is short enough for an answer.
+    /// Reads the server's identity or version string, and reports one too long for a DNS answer.
     private mutating func shortText(_ section: ConfigurationSection, _ key: String) -> [UInt8] {
         let text = section.text(key) ?? ""
         guard text.utf8.count <= AnswerSettings.maximumTextOctets else {

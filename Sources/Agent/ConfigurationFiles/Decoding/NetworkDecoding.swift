@@ -6,7 +6,8 @@ extension ConfigurationDecoder {
     /// The longest name, description, domain, group or bridge.
     private static let networkTextOctets = 255
 
-    /// Sorted by routing domain and prefix.
+    /// Decodes the declared networks, sorted by routing domain and prefix, and the `probe` setting
+    /// of those that have one.
     mutating func decodeNetworks(_ section: ConfigurationSection)
         -> (all: [Network], probes: [ClaimPool: Bool])
     {
@@ -40,8 +41,8 @@ extension ConfigurationDecoder {
         return (networks, byPool.compactMapValues(\.self))
     }
 
-    /// Networks with one prefix on bridges of different routing domains get these, so that every
-    /// version tells them apart.
+    /// If two networks share a prefix but their bridges are in different routing domains, sets
+    /// those domains on the networks explicitly, so that every pipam version tells them apart.
     private func separate(_ network: inout Network, from others: inout [Network]) {
         var layout = SDNLayout()
         layout.routingDomains = configuration.proxmox.routingDomains
@@ -52,6 +53,7 @@ extension ConfigurationDecoder {
         (network.routingDomain, others[twin].routingDomain) = domains
     }
 
+    /// Warns if a gateway is the network or broadcast address, or a range overlaps a DHCP pool.
     private mutating func warnOfMistakes(in network: Network, _ section: ConfigurationSection) {
         let prefix = network.prefix
         for gateway in network.gateways
@@ -130,7 +132,7 @@ extension ConfigurationDecoder {
         return text
     }
 
-    /// Names of bridges or zones, which become parts of paths in Proxmox.
+    /// Reads and validates a list of bridge or SDN zone names, which become parts of Proxmox paths.
     private mutating func words(_ section: ConfigurationSection, _ key: String) -> [String] {
         let words = section.elements(key)?.compactMap(\.text) ?? []
         for word in words where RoutingDomain(word) == nil {

@@ -2,7 +2,7 @@ import Documents
 import Inventory
 
 extension ConfigurationDecoder {
-    /// `[ipam.phpipam]`, or `ipam.provider` alone, without settings.
+    /// Decodes `[ipam.phpipam]`; `nil` if phpIPAM is not configured or lacks a valid URL or login.
     mutating func decodePHPIPAM(_ root: ConfigurationSection) -> Configuration.PHPIPAM? {
         guard asksFor("phpipam", root) else { return nil }
         let section = root.section("ipam").section("phpipam")

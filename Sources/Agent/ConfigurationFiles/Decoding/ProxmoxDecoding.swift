@@ -3,8 +3,8 @@ import Inventory
 import OpenSSL
 
 extension ConfigurationDecoder {
-    /// `[proxmox]`. A witness does not need it, nor does a host whose own file has no settings, or
-    /// one with an observer.
+    /// Decodes `[proxmox]`. The section is optional for a witness, and for a host that has an
+    /// observer, shared settings or an empty configuration file.
     mutating func decodeProxmox(_ own: ConfigurationSection) -> Configuration.Proxmox {
         let (section, followed) = withClusterAccess(own)
         var proxmox = Configuration.Proxmox()
@@ -62,8 +62,9 @@ extension ConfigurationDecoder {
         return urls
     }
 
-    /// `user@realm!name`, given as a whole, in three parts as for the earlier Go program, or with
-    /// the secret. No message quotes them, since the secret may be among them by mistake.
+    /// Reads the API token's ID, `user@realm!name`. It may be given whole, in three keys as for the
+    /// earlier Go program, or pasted with the secret. No message quotes these values, since the
+    /// secret may be among them by mistake.
     private mutating func tokenID(
         _ section: ConfigurationSection, besideSecret written: String?
     ) -> String? {

@@ -2,7 +2,7 @@ import Inventory
 
 /// Decodes the settings of DNS providers, the brake, the control socket and metrics.
 extension ConfigurationDecoder {
-    /// `[dns.powerdns]`, or `dns.provider` alone, without settings.
+    /// Decodes `[dns.powerdns]`; `nil` if PowerDNS is not configured or lacks a valid URL.
     mutating func decodePowerDNS(_ dns: ConfigurationSection) -> Configuration.PowerDNS? {
         guard names("powerdns", in: dns) else { return nil }
         let section = dns.section("powerdns")
@@ -22,12 +22,13 @@ extension ConfigurationDecoder {
         return server
     }
 
+    /// Whether `[dns]` enables the provider, by a subsection or by its `provider` key.
     private func names(_ provider: String, in dns: ConfigurationSection) -> Bool {
         dns.has(provider) || dns.text("provider")?.asciiLowercased == provider
     }
 
-    /// PowerDNS's API has no TLS of its own, so plain HTTP is allowed. If the server is another
-    /// host, others can then read the key, so that is a warning.
+    /// Reads the PowerDNS API's URL. Plain HTTP is allowed, since the API has no TLS of its own,
+    /// but gives a warning for a remote server, since others could read the key.
     private mutating func powerDNSURL(_ section: ConfigurationSection) -> String? {
         require(section, "url", "give the API's base URL, such as http://127.0.0.1:8081")
         guard let text = section.text("url") else { return nil }
@@ -47,7 +48,7 @@ extension ConfigurationDecoder {
         return url.text
     }
 
-    /// `[dns.rfc2136]`, or `dns.provider` alone, without settings.
+    /// Decodes `[dns.rfc2136]`; `nil` if it is not configured or lacks a valid server.
     mutating func decodeDynamicUpdate(
         _ dns: ConfigurationSection, keys: [Configuration.Transfer.Key]
     ) -> Configuration.DynamicUpdate? {
@@ -75,6 +76,7 @@ extension ConfigurationDecoder {
         return server
     }
 
+    /// Parses the address or host name of an RFC 2136 server, with an optional port.
     private static func updateServer(_ text: String) -> Configuration.DynamicUpdate? {
         if let address = Endpoint(text, defaultPort: 53) {
             guard !address.isWildcard, address.port != 0 else { return nil }
@@ -108,7 +110,7 @@ extension ConfigurationDecoder {
         return control
     }
 
-    /// `[metrics]`; `nil` when they are off.
+    /// Returns the listen address from `[metrics]`; `nil` if metrics are off or it is invalid.
     mutating func decodeMetrics(_ section: ConfigurationSection) -> Endpoint? {
         guard section.boolean("enabled") ?? true else { return nil }
         guard let text = section.text("listen") else { return Configuration.usualMetrics }

@@ -90,7 +90,7 @@ extension ConfigurationDecoder {
         return secret(inFile: file, key, owner, section, key.key)
     }
 
-    /// Replaces every secret where none is needed: base64 of 33 octets.
+    /// A dummy (33 bytes in base64) that stands in for every secret during `pipam enroll`.
     private static let placeholder = Secret(written: String(repeating: "A", count: 44))
         .map { FoundSecret(secret: $0) }
 
@@ -116,6 +116,8 @@ extension ConfigurationDecoder {
         }
     }
 
+    /// Extracts the secret from pasted text and validates it. Problems are reported at the key
+    /// `name`; `place` tells the user where the text came from.
     private mutating func checked(
         _ text: String, _ key: SecretKey, _ owner: String?, _ section: ConfigurationSection,
         _ name: String, _ place: String

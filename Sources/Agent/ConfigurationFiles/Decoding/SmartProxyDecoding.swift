@@ -47,7 +47,8 @@ extension ConfigurationDecoder {
         }
     }
 
-    /// Foreman compares the major and minor numbers.
+    /// Reads the version to report to Foreman. It must begin with MAJOR.MINOR, which Foreman
+    /// compares.
     private mutating func version(_ section: ConfigurationSection) -> String? {
         guard let text = section.text("version") else { return nil }
         let parts = text.split(separator: ".", omittingEmptySubsequences: false)

@@ -5,7 +5,8 @@ import Records
 
 /// Decodes `[nameserver.tls]`, and the rules for zone transfers over TLS.
 extension ConfigurationDecoder {
-    /// `nil` if there is none, or if it has a problem, which was reported.
+    /// Decodes the DNS over TLS settings; `nil` if the section is absent or lacks the certificate
+    /// or key file. `plain` has the UDP and TCP listen addresses, which TLS must not reuse.
     mutating func decodeTLS(
         _ section: ConfigurationSection, beside plain: [Endpoint]?
     ) -> Configuration.TLS? {

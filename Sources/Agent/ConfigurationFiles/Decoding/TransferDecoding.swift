@@ -102,6 +102,7 @@ extension ConfigurationDecoder {
         return algorithm
     }
 
+    /// Reports a TSIG secret that is not base64, and warns of one shorter than 128 bits.
     private mutating func check(
         _ key: Configuration.Transfer.Key, _ section: ConfigurationSection
     ) {
@@ -171,7 +172,8 @@ extension ConfigurationDecoder {
 }
 
 extension SecretKey {
-    /// The secret of a named key. Variables' names have only letters, digits and '_'.
+    /// Where the secret of the named TSIG key can be given. In the environment variable's name,
+    /// everything but letters and digits becomes '_'.
     static func transferKey(_ name: String) -> SecretKey {
         let bare = name.hasSuffix(".") ? String(name.dropLast()) : name
         let variable = bare.utf8.map { octet -> UInt8 in

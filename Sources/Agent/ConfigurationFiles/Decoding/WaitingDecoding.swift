@@ -4,7 +4,7 @@ import Inventory
 /// Sections of the earlier Go program that have no effect here. They are still checked, so that
 /// mistakes in them are reported.
 extension ConfigurationDecoder {
-    /// `[raft]`, which `[cluster]` has replaced.
+    /// Validates the obsolete `[raft]` section, and warns that `[cluster]` has replaced it.
     mutating func decodeWaiting() {
         let root = document
         let raft = root.section("raft")

@@ -3,7 +3,7 @@ import Inventory
 import Records
 
 extension ConfigurationDecoder {
-    /// More providers are a mistake, since each has a task of its own.
+    /// The most webhook providers allowed, since each runs a task of its own.
     private static let maximumWebhooks = 50
 
     /// `[dns.webhook.NAME]`, sorted by name. Zones and mappings must have been decoded before.
@@ -27,6 +27,7 @@ extension ConfigurationDecoder {
         return webhooks.sorted { $0.name < $1.name }
     }
 
+    /// Whether a webhook's name is valid: 1 to 50 letters, digits, '-' and '_'.
     private static func isPlain(_ name: String) -> Bool {
         (1...50).contains(name.utf8.count)
             && name.utf8.allSatisfy { $0.isLetterOrDigit || "-_".utf8.contains($0) }
@@ -44,7 +45,8 @@ extension ConfigurationDecoder {
         return webhook
     }
 
-    /// The protocol has no password, so everybody who reaches the port can change everything there.
+    /// Reads the webhook's URL, and warns unless it is on loopback: the protocol has no
+    /// authentication, so anybody who reaches the port can change all records.
     private mutating func webhookURL(_ section: ConfigurationSection) -> String? {
         guard let text = section.text("url") else { return nil }
         guard let url = BaseURL(text) else {

@@ -24,7 +24,8 @@ struct WrittenSecret: Equatable {
 }
 
 extension WrittenSecret {
-    /// - `owner`: if the text has several keys, the one with this name is used.
+    /// Extracts the secret from pasted text. If that has several TSIG keys, `owner` names the one
+    /// to use.
     init(_ written: String, form: Form, of owner: String? = nil) {
         let lines = written.split(whereSeparator: \.isNewline).map {
             String($0).withoutBlanksAround
@@ -43,7 +44,8 @@ extension WrittenSecret {
 
     // MARK: Tokens
 
-    /// Proxmox's secrets are UUIDs: if the text has exactly one, that is the secret.
+    /// Extracts a Proxmox API token's secret and ID. Secrets are UUIDs, so if the text has exactly
+    /// one, that is the secret.
     private static func token(_ text: String) -> WrittenSecret {
         let words = text.split { character in
             character.isWhitespace || !character.isASCII || "\"'=,:;{}[]()|<>".contains(character)
@@ -57,7 +59,7 @@ extension WrittenSecret {
         return WrittenSecret(text: String(bare.dropFirst(owner.count + 1)).unquoted, owner: owner)
     }
 
-    /// The key without a name before it, and without the word that HTTP's header has there:
+    /// Extracts an API key, removing a leading setting or header name and the HTTP scheme, as in
     /// `Authorization: Bearer key` (RFC 6750 section 2.1). No key has blanks.
     private static func apiKey(_ text: String, _ names: [String]) -> String {
         let key = withoutName(text, names).unquoted
@@ -81,6 +83,7 @@ extension WrittenSecret {
 
     // MARK: Keys
 
+    /// Extracts a TSIG key from any supported format, preferring the key named `owner`.
     private static func signingKey(_ text: String, of owner: String?) -> WrittenSecret {
         // Base64 has no colons.
         let parts = text.split(separator: ":").map(String.init)
@@ -116,7 +119,8 @@ extension WrittenSecret {
         }
     }
 
-    /// `name hmac-sha256 secret`, as `pdnsutil list-tsig-keys` prints it.
+    /// Parses TSIG keys from rows of `name hmac-sha256 secret`, as `pdnsutil list-tsig-keys`
+    /// prints.
     private static func rows(in words: [String]) -> [WrittenSecret] {
         words.indices.dropFirst().dropLast().compactMap { place in
             // nsupdate has "key hmac-sha256:name secret".
@@ -147,8 +151,8 @@ extension WrittenSecret {
             algorithm: algorithms[words[place + 3]])
     }
 
-    /// `key "name" { algorithm ...; secret "..."; };` of BIND, and Knot's `id: name` or NSD's
-    /// `name: name` with the same words. Only keys with a secret are listed.
+    /// Parses TSIG keys from BIND's `key "name" { algorithm ...; secret "..."; };`, and from Knot's
+    /// (`id: name`) and NSD's (`name: name`) equivalents. Skips keys without a secret.
     private static func keys(in words: [String]) -> [WrittenSecret] {
         var keys: [WrittenSecret] = []
         var current = WrittenSecret(text: "")

@@ -18,6 +18,7 @@ extension ConfigurationDecoder {
         }
     }
 
+    /// The warning for a zone that is in .local or is a public top-level domain; otherwise `nil`.
     private static func objection(to apex: DomainName) -> String? {
         let remedy = "use a domain of your own, or one such as internal or lan"
         if apex.isAskedByMulticast {
@@ -54,7 +55,8 @@ extension ConfigurationDecoder {
         }
     }
 
-    /// Leaves out networks that were already reported.
+    /// The error in deriving reverse zones from the networks, if any. Skips networks that are too
+    /// wide, which were already reported.
     private func reverseZoneError(_ networks: [CIDR]) -> ReverseZoneError? {
         do {
             _ = try ReverseZone.covering(

@@ -4,13 +4,14 @@ import Records
 import Zones
 
 extension ConfigurationDecoder {
-    /// The part of our zones that a server of the operator's own gets; `nil` if no key limits it.
+    /// Decodes which records a PowerDNS or RFC 2136 server gets; `nil` if it gets all unchanged.
     mutating func zoneView(_ section: ConfigurationSection) -> Configuration.ZoneView? {
         let view = zoneView(section, hasPrivateAddresses: true)
         return view == .init(zones: [], hasPrivateAddresses: true) ? nil : view
     }
 
-    /// Zones and mappings must have been decoded before.
+    /// Decodes which zones, guests and addresses a provider gets. Zones and mappings must have been
+    /// decoded before.
     ///
     /// - `hasPrivateAddresses`: the default.
     mutating func zoneView(
@@ -26,7 +27,8 @@ extension ConfigurationDecoder {
         return view
     }
 
-    /// Warns if no name would go there, since all addresses are private.
+    /// Warns if the provider would get no guest's name, since it excludes private addresses and all
+    /// mapped networks are private.
     private mutating func checkPrivacy(
         of view: Configuration.ZoneView, _ section: ConfigurationSection
     ) {

@@ -4,7 +4,7 @@ import Records
 import Zones
 
 extension ConfigurationDecoder {
-    /// `[dns]`. Mappings must have been decoded before: they give the zones without `zones`.
+    /// Decodes `[dns]`. Mappings must be decoded first, since their domains are the default zones.
     mutating func decodeZones(_ section: ConfigurationSection) -> Configuration.Zones {
         var zones = Configuration.Zones()
         let listed = listedZones(section)
@@ -42,6 +42,8 @@ extension ConfigurationDecoder {
         return apexes
     }
 
+    /// The forward zones: those listed in `dns.zones`, else the mappings' topmost domains. Reports
+    /// mappings outside the listed zones.
     private mutating func apexes(listed apexes: Set<DomainName>) -> [DomainName] {
         let domains = configuration.mappings.map(\.domain)
         guard apexes.isEmpty else {
@@ -60,6 +62,7 @@ extension ConfigurationDecoder {
         }
     }
 
+    /// The zone that the configuration names first; `nil` if it is also the first of `apexes`.
     private func firstWritten(of apexes: [DomainName], _ section: ConfigurationSection)
         -> DomainName?
     {
@@ -100,7 +103,8 @@ extension ConfigurationDecoder {
         return name
     }
 
-    /// A mailbox as a domain name: its local part is the first label (RFC 1035 section 8).
+    /// Reads the SOA's contact mailbox as a domain name, whose first label is the mailbox's local
+    /// part (RFC 1035 section 8).
     private mutating func contact(_ section: ConfigurationSection) -> Configuration.ZoneName? {
         guard let text = section.text("contact") else { return nil }
         let parts = text.split(separator: "@", omittingEmptySubsequences: false)
@@ -163,7 +167,7 @@ extension ConfigurationDecoder {
         }
     }
 
-    /// A single label is a name in every zone; more labels are a whole name.
+    /// Parses a host name: a single label is relative to each zone, and a longer name is absolute.
     private static func zoneRelativeName(_ text: String) -> Configuration.ZoneName? {
         let text = HostNameText.ascii(text)
         if HostLabel(text) != nil { return .inEachZone(text.asciiLowercased) }

@@ -45,6 +45,7 @@ extension ConfigurationKey {
                 "How many members vote: an odd number, the same on every host."),
         ])
 
+    /// The `[raft]` keys of the earlier Go program, which are accepted but ignored.
     static let later = [
         ConfigurationKey(
             "raft.node_id", .integer(0...Int(Int32.max)), default: "0", "Ignored.", .waiting),

@@ -7,6 +7,7 @@ extension ConfigurationKey {
         "The external-dns webhook provider.")
     private static let webhookView = view(
         of: "dns.webhook.<name>", zones: "(dns.zones)", hasPrivateAddresses: false)
+    /// The webhook settings that control writes: approval, timeout and batching.
     static let webhookWriting = SettingList(
         defaults: Configuration.Webhook(
             name: "", view: .init(zones: [], hasPrivateAddresses: false)),

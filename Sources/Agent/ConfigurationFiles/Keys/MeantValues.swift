@@ -7,6 +7,7 @@ extension DocumentNode {
     /// become booleans, a string with commas becomes a list. The rest is left to `SchemaCheck`.
     package func asMeant() -> DocumentNode { asMeant(at: []) }
 
+    /// Coerces this subtree's values; `pattern` is its path in the schema.
     private func asMeant(at pattern: [String]) -> DocumentNode {
         if let key = ConfigurationKey.all.first(where: { $0.path == pattern }) {
             return DocumentNode(meant(by: key.kind), line: line)
@@ -23,6 +24,7 @@ extension DocumentNode {
         return DocumentNode(.table(meant), line: line)
     }
 
+    /// This value coerced to `kind`, or unchanged if that is not possible.
     private func meant(by kind: ConfigurationKey.Kind) -> Value {
         if case .list(let elements) = value, kind == .networks {
             return .list(

@@ -7,7 +7,8 @@ struct Setting<Values: Sendable>: Sendable {
     fileprivate let key: @Sendable (_ defaults: Values) -> ConfigurationKey
     fileprivate let read: @Sendable (ConfigurationSection, _ name: String, inout Values) -> Void
 
-    /// An ordinary key. Its default is the initial value of its property.
+    /// Declares a key that is decoded into the property at `path`, whose initial value is the
+    /// default.
     init<Value>(
         _ name: String, _ path: Path<Value>, _ format: SettingFormat<Value>, _ meaning: String
     ) {
@@ -17,7 +18,8 @@ struct Setting<Values: Sendable>: Sendable {
         read = { if let value = format.read($0, $1) { $2[keyPath: path] = value } }
     }
 
-    /// An ordinary key whose property is `nil` without it. `words` say what that means.
+    /// Declares a key that is decoded into an optional property. `words` tell the manual's reader
+    /// what applies when the key is absent.
     init<Value>(
         _ name: String, _ path: Path<Value?>, _ format: SettingFormat<Value>, default words: String,
         _ meaning: String
@@ -26,7 +28,7 @@ struct Setting<Values: Sendable>: Sendable {
         read = { $2[keyPath: path] = format.read($0, $1) }
     }
 
-    /// A key with rules of its own, which `ConfigurationDecoder` reads.
+    /// Declares a key for the schema and the manual only; `ConfigurationDecoder` decodes it itself.
     init(
         _ name: String, _ kind: ConfigurationKey.Kind, default text: String, _ meaning: String,
         _ support: ConfigurationKey.Support = .works
@@ -46,7 +48,7 @@ struct SettingList<Values: Sendable>: Sendable {
         self.settings = settings
     }
 
-    /// Reads the ordinary keys, which are in this section or below it.
+    /// Decodes the settings that are bound to a property, from this section and its subsections.
     func read(_ section: ConfigurationSection, into values: inout Values) {
         for (setting, key) in zip(settings, keys) {
             var path = key.path.dropFirst(section.path.count)

@@ -22,7 +22,7 @@ extension SettingFormat<Int> {
 }
 
 extension SettingFormat<UInt32> {
-    /// RFC 2181 section 8 allows more than a week, too much for changing names.
+    /// A TTL of up to a week. RFC 2181 section 8 allows more, which is too long for changing names.
     static let ttl = seconds(upTo: 604_800)
     /// A timer of a SOA record, up to about ten weeks.
     static let timer = seconds(upTo: 6_048_000)

@@ -115,6 +115,8 @@ package struct ClusterWatch: Sendable {
         progress.waiters.answer("the agent is stopping or reloading")
     }
 
+    /// Resumes the callers that wait for a full collection, or triggers another poll if its result
+    /// is not complete enough for them yet.
     private func answer(_ waiters: inout CollectionWaiters, _ failure: String?) async {
         guard !waiters.isEmpty else { return }
         let scope = await assignment().scope
@@ -157,7 +159,7 @@ package struct ClusterWatch: Sendable {
         }
     }
 
-    /// Privileges may have been granted or withdrawn since the last test.
+    /// Whether to check the token's privileges again: they are untested, had problems, or changed.
     private func isTokenTestDue(_ progress: Progress) async -> Bool {
         let known = parts.current.source
         guard progress.isTokenTested, known.gaps.isEmpty, known.cautions.isEmpty else {
@@ -166,7 +168,7 @@ package struct ClusterWatch: Sendable {
         return await source.hasUntestedPermissions
     }
 
-    /// Returns why the collection failed; `nil` if it succeeded.
+    /// Polls Proxmox once and proposes the changes. Returns the error text, or `nil` on success.
     private func collect(
         _ depth: CollectionDepth, _ assignment: WatchAssignment, _ progress: inout Progress
     ) async -> String? {
@@ -209,7 +211,7 @@ package struct ClusterWatch: Sendable {
         }
     }
 
-    /// What the API says of SDN and the host's files do not: these are more recent.
+    /// The API's SDN data, without the parts that the host's files provide, which are more recent.
     private func sdn(in collection: Collection) -> SDNReport {
         let files = host.sdn(at: .now)
         var report = collection.sdn ?? SDNReport()
@@ -218,6 +220,7 @@ package struct ClusterWatch: Sendable {
         return report
     }
 
+    /// Logs a failed poll, records it in the agent's status, and returns the error with its remedy.
     private func report(_ error: ProxmoxError, _ progress: inout Progress) -> String {
         guard error != .cancelled else { return "cancelled" }
         progress.reported.report(error)
@@ -228,6 +231,7 @@ package struct ClusterWatch: Sendable {
         return "\(error); \(error.remedy)"
     }
 
+    /// Records a successful poll and its problems in the agent's status.
     private func note(_ collection: Collection, _ depth: CollectionDepth) {
         let problems = collection.problems
         parts.updateSource { source in
@@ -243,7 +247,8 @@ package struct ClusterWatch: Sendable {
         }
     }
 
-    /// Tells the members that read their own guests that this node has read the list.
+    /// Sends each member that polls its own guests the digest of its guest list, so that it need
+    /// not fetch the list itself.
     private func notifyOthers(
         _ collection: Collection, _ assignment: WatchAssignment, interval: Duration
     ) {

@@ -39,7 +39,7 @@ package final class CollectionRequests: Sendable {
         await signal.wait(until: instant)
     }
 
-    /// Returns at the beat, at the next request, or when the task is cancelled.
+    /// Returns at the next periodic tick of `interval`, at the next request, or on cancellation.
     func wait(untilBeat interval: Duration) async { await signal.wait(untilBeat: interval) }
 
     /// Ends the wait, without asking for a full collection.
@@ -64,7 +64,8 @@ package final class CollectionRequests: Sendable {
         if isChanged { signal.send() }
     }
 
-    /// Whether another member reads the list and has seen nothing new of this node's guests.
+    /// Whether this node can skip fetching the guest list, because the leader polls it and has seen
+    /// no change to this node's guests.
     func isListLeft(at now: ContinuousClock.Instant) -> Bool {
         notices.withLock { $0.isListLeft(at: now) }
     }

@@ -3,7 +3,7 @@ import Proxmox
 
 /// The callers that wait for a full collection, and what it has changed so far.
 struct CollectionWaiters {
-    /// How long they wait for the addresses of new and changed guests, after all else was read.
+    /// How long callers wait for the addresses of new and changed guests, after all else was read.
     private static let patience = Duration.seconds(5)
 
     private var callers: [CheckedContinuation<CollectionRequests.Outcome, Never>] = []
@@ -27,11 +27,12 @@ struct CollectionWaiters {
         if collection.endsFullCollection { deadline = deadline ?? .now + Self.patience }
     }
 
-    /// Whether their collection has read other guests than this node has to read by now, as when
-    /// it began before the election that follows a start.
+    /// Whether the full collection must be repeated for the callers, because this node's scope has
+    /// changed since it began, as after the first election.
     func needsRepeat(in present: CollectionScope) -> Bool { !isEmpty && scope != present }
 
-    /// Whether a full collection that has ended answers them.
+    /// Whether the callers can be resumed after a full collection: the scope is unchanged, and the
+    /// changed guests have answered or timed out.
     func isSatisfied(in present: CollectionScope) -> Bool {
         !needsRepeat(in: present) && (!awaitsGuests || deadline ?? .now <= .now)
     }

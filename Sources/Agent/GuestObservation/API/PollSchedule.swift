@@ -13,10 +13,10 @@ struct PollSchedule {
     static let listOctetsPerSecond = 2.0 * 1024 * 1024
     /// How much later a full collection may come while the host reports all guests in scope.
     static let quietPause = Duration.seconds(600)
-    /// The longest time between two full collections while a problem stands: only these show that
-    /// it is over.
+    /// The interval between full collections while the API has a problem, since only a full one
+    /// shows that it is over. Very large guest lists lengthen it.
     static let recheckInterval = Duration.seconds(8)
-    /// How often results are taken over while calls are under way.
+    /// How often results are fetched while API calls are still under way.
     static let busyInterval = Duration.seconds(2)
 
     private let quickInterval: Duration
@@ -30,7 +30,8 @@ struct PollSchedule {
     private var listOctets = 0
     private var isBusy = false
     private var isIdle = false
-    /// A guest is missing in the list, and its successor may wait for proof that it is gone.
+    /// A known guest is missing from Proxmox's list. A full collection follows at once, since a
+    /// guest that replaces it may be waiting for proof of the deletion.
     private var missesGuests = false
     /// The API has a problem that fails `pipam health`.
     var hasProblem = false
@@ -46,7 +47,7 @@ struct PollSchedule {
     /// Whether a full collection is under way.
     var isCollectingInFull: Bool { fullBegan != nil }
 
-    /// Whether collections would find nothing to do for `Collection.outlook`, if the host is quiet.
+    /// Whether polling may pause for `Collection.outlook`, provided the observer reports no change.
     var mayRest: Bool { isIdle && !isCollectingInFull && !missesGuests && !hasProblem }
 
     /// How long to wait after the list of guests was read before it is read again.

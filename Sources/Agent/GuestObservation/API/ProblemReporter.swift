@@ -13,14 +13,14 @@ struct ProblemReporter {
         self.logger = logger
     }
 
-    /// Called when the list of guests was read.
+    /// Logs that Proxmox answers again, if the previous poll had failed.
     mutating func reportAnswer() {
         guard failure != nil else { return }
         logger.notice("Proxmox answers again")
         failure = nil
     }
 
-    /// Called after a collection that succeeded.
+    /// Logs the new problems of a successful collection, and after a full one those that are over.
     ///
     /// - `isFull`: a full collection ended with it.
     mutating func report(_ problems: [Problem], isFull: Bool) {
@@ -40,7 +40,7 @@ struct ProblemReporter {
         known = present
     }
 
-    /// Called after a collection that failed.
+    /// Logs a failed collection, unless the error is the same as last time.
     mutating func report(_ error: ProxmoxError) {
         guard error != failure else { return }
         failure = error

@@ -3,7 +3,7 @@ package import Inventory
 package import Proxmox
 
 extension ConfigurationFile.Loaded {
-    /// The source that this configuration describes. This reads the CAs, and makes no request yet.
+    /// Creates the Proxmox API client for this configuration. Reads the CAs, but makes no request.
     package func makeSource(cluster: ClusterID) throws -> ProxmoxSource {
         if let sourceProblem {
             throw ConfigurationError.unreadable(path: path, reason: sourceProblem)

@@ -2,7 +2,7 @@ import HostNetwork
 import Synchronization
 import Threads
 
-/// Carries orders about bridges to `pipam-observer`, and what it hears there back.
+/// Sends listening and ARP scan instructions to `pipam-observer`, and buffers its results.
 final class BridgeChannel: Sendable {
     private struct Values {
         var connection: ObserverConnection?
@@ -21,7 +21,7 @@ final class BridgeChannel: Sendable {
     let signal = Signal()
     private let scanEnded = Signal()
 
-    /// - `connection`: `nil` when it ends.
+    /// Sets the connection to the observer and sends it the current orders; `nil` on disconnect.
     func use(_ connection: ObserverConnection?) {
         change { $0.connection = connection }
     }
@@ -64,6 +64,7 @@ final class BridgeChannel: Sendable {
         return nil
     }
 
+    /// Updates the state under the lock, and sends the resulting orders to the observer.
     private func change(_ body: (inout Values) -> Void) {
         values.withLock { values in
             body(&values)
@@ -71,7 +72,7 @@ final class BridgeChannel: Sendable {
         }
     }
 
-    /// Returns whether the frame is about bridges.
+    /// Stores a frame's ARP sightings or scan result. Returns `false` for any other kind of frame.
     func receive(_ frame: HostFrame) -> Bool {
         if case .scanned(let answers) = frame {
             values.withLock { $0.scanned = answers }

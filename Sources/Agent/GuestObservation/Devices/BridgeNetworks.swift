@@ -23,7 +23,7 @@ struct BridgeNetworks: Sendable {
                 || vlan.number == 1 && untagged.contains(bridge)
         }
 
-        /// Whether nothing speaks against that.
+        /// Whether the network could be on the frame's bridge and VLAN, given what is known of it.
         func mayBeAt(_ sighting: BridgeSighting, on bridge: String) -> Bool {
             guard known.isPlaced else {
                 let isDeclared = known.isDeclared || known.network.zone != nil
@@ -36,7 +36,7 @@ struct BridgeNetworks: Sendable {
     private var entries: [CIDR: [Entry]] = [:]
     /// The prefix lengths of the networks, the longest first.
     private var lengths: [Int] = []
-    /// Sorted.
+    /// The names of all bridges that carry a known IPv4 network, sorted.
     private(set) var bridges: [String] = []
 
     init(_ networks: [KnownNetwork] = []) {
@@ -51,8 +51,8 @@ struct BridgeNetworks: Sendable {
         bridges = Set(entries.values.joined().flatMap(\.bridges)).sorted()
     }
 
-    /// The narrowest network on the bridge that has the address; `nil` if there is none, or if it
-    /// would take the lost VLAN tag to tell.
+    /// The most specific network on the bridge that contains the sender's address; `nil` if there
+    /// is none, or if it is ambiguous, as when the kernel has stripped the VLAN tag.
     func pool(of sighting: BridgeSighting, on bridge: String) -> ClaimPool? {
         let all = lengths.flatMap { length in
             CIDR(sighting.address, prefixLength: length).flatMap { entries[$0] } ?? []

@@ -5,15 +5,18 @@ import Threads
 
 /// A round of ARP requests on one link, each sent to one MAC address alone.
 struct DeviceRound: Sendable {
-    /// How often a question is sent, about a second apart, before its silence counts.
+    /// How many ARP requests a target gets, about a second apart, before it counts as absent.
     private static let attempts = 3
-    /// Added to the observer's second of waiting, it outlasts the kernel's lock on a neighbour.
+    /// The pause between attempts. With the observer's one-second wait, it outlasts the kernel's
+    /// lock time for a neighbour entry.
     private static let pause = Duration.milliseconds(100)
 
     let channel: BridgeChannel
+    /// The link and source address from which this host sends the requests.
     let asker: DeviceAsker
 
-    /// Returns who has answered; `nil` if the observer could not ask.
+    /// Sends unicast ARP requests with retries. Returns the IP and MAC address pairs that answered,
+    /// or `nil` if the observer could not send them.
     ///
     /// - `questions`: what to ask, given the answers so far.
     func ask(_ questions: @Sendable (Set<Device.Key>) -> [Device.Key]) async -> Set<Device.Key>? {

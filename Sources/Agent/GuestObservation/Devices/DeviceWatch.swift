@@ -5,17 +5,18 @@ package import Logging
 package import StateStorage
 import Threads
 
-/// Reports the devices and the addresses behind guests that this host hears, or finds by a scan.
+/// Reports to the cluster the devices that this host sees in ARP traffic or finds by a scan, and
+/// the addresses used from behind guests' NICs.
 ///
 ///     pipam-observer ──> BridgeNetworks ──> AddressUses ──> what is news ──> StateStore
 package actor DeviceWatch {
-    /// So many reports are proposed at once.
+    /// The most reports proposed in a burst before rate limiting begins.
     private static let burst = 30
-    /// The most queries to the kernel about the findings of one turn.
+    /// The most kernel queries per loop iteration that check if a sighting is a foreign device.
     private static let doubtsInTurn = 16
-    /// How often old uses and the kernel's answers are forgotten.
+    /// How often old sightings and cached kernel answers are dropped.
     private static let expiryInterval = Duration.seconds(60)
-    /// How soon a change of the state is noticed on a quiet wire.
+    /// How often the cluster state is checked for changes while there is no ARP traffic.
     private static let idleInterval = Duration.seconds(5)
 
     private let view: HostView
@@ -26,7 +27,7 @@ package actor DeviceWatch {
     private var uses = AddressUses()
     /// Findings that wait to be proposed.
     private var pending: [ClaimPool: [Device.Key: Device]] = [:]
-    /// What the kernel said about doubts: the holder's MAC address, or `nil` for no device.
+    /// The cached results of `verdict(on:of:)`, keyed by IP and MAC address.
     private var verdicts: [Device.Key: MACAddress?] = [:]
     /// The log index at which the networks were last read.
     private var index: UInt64?
@@ -61,6 +62,7 @@ package actor DeviceWatch {
         await asking
     }
 
+    /// Refreshes the known networks, records new ARP sightings, and queues the devices to report.
     private func turn(onBridges: Bool) async {
         let changed = await stateStore.read { [index] state -> (UInt64, BridgeNetworks)? in
             guard state.index != index else { return nil }
@@ -123,6 +125,8 @@ package actor DeviceWatch {
         return kept
     }
 
+    /// Asks the kernel whether a sighting is a foreign device. Returns `nil` if not; otherwise the
+    /// MAC address of the address's holder, which is this host or the device itself.
     private static func verdict(on doubt: AddressUses.Finding.Doubt, of device: Device)
         -> MACAddress?
     {
@@ -196,7 +200,8 @@ package actor DeviceWatch {
 }
 
 extension StateStore {
-    /// Returns `false` if the report says nothing new, as when another host was first.
+    /// Proposes a device report if it changes the state. Returns `false` if it does not, as when
+    /// another host reported the same first.
     nonisolated func propose(ifNews report: DeviceReport) async throws(StateStoreError) -> Bool {
         let now = WallClock.nowSeconds()
         guard await read({ $0.isChange(report, atSeconds: now) }) else { return false }

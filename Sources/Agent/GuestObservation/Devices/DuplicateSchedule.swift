@@ -1,8 +1,9 @@
 import ClusterState
 import Inventory
 
-/// When this host asks about each suspected duplicate. It has no clock and does no I/O.
+/// Schedules this host's ARP checks of suspected duplicate addresses. It has no clock or I/O.
 struct DuplicateSchedule: Sendable {
+    /// The last ARP check of an address: who was queried, who answered, when, and the next backoff.
     private struct Round {
         let parties: [SuspectedDuplicate.Party]
         let present: [MACAddress]
@@ -10,11 +11,12 @@ struct DuplicateSchedule: Sendable {
         var pauseSeconds: UInt64
     }
 
-    /// The most addresses in one round of questions.
+    /// The most addresses checked in one round of ARP requests.
     static let roundLimit = 32
-    /// The pause after a round without a duplicate grows fourfold, since a guest may be booting.
+    /// The bounds of the backoff after a check that found no duplicate. It starts short, since a
+    /// guest may be booting, and grows fourfold.
     private static let pauseSeconds: ClosedRange<UInt64> = 10...21_600
-    /// When a duplicate is asked about again: by a host that found it, and else by any other.
+    /// How soon a confirmed duplicate is rechecked by a host that found it, and by any other host.
     private static let renewalSeconds: (finder: UInt64, others: UInt64) = (300, 540)
 
     private var suspects: [SuspectedDuplicate] = []
@@ -27,7 +29,7 @@ struct DuplicateSchedule: Sendable {
         rounds = rounds.filter { addresses.contains($0.key) }
     }
 
-    /// Brings the next round forward if a party that was silent in the last one has sent a frame.
+    /// Resets the backoff for an address if a MAC address that missed its last check is seen again.
     mutating func note(_ mac: MACAddress, heardAt address: ScopedAddress) {
         guard let last = rounds[address], !last.present.contains(mac),
             last.parties.contains(where: { $0.mac == mac })
@@ -62,7 +64,8 @@ struct DuplicateSchedule: Sendable {
             ? isChanged || age >= Self.renewalSeconds.finder : age >= Self.renewalSeconds.others
     }
 
-    /// Records a round.
+    /// Records who answered an ARP check, and lengthens the backoff if nothing changed and no
+    /// conflict is confirmed.
     mutating func note(
         _ answers: Set<Device.Key>, about suspect: SuspectedDuplicate, atSeconds now: UInt64
     ) {

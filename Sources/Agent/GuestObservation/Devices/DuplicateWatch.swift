@@ -5,13 +5,15 @@ import Logging
 import StateStorage
 import Threads
 
-/// Asks the parties of suspected duplicates, and reports which conflicts hold and which are over.
+/// Verifies suspected duplicate IP addresses by sending ARP requests to each MAC address involved,
+/// and reports which conflicts are confirmed and which are over.
 ///
 ///     StateStore ──> DuplicateSchedule ──> DeviceRound ──> who answered ──> StateStore
 actor DuplicateWatch {
-    /// The least time between two rounds, which bounds what forged devices cost the wire and log.
+    /// The least time between two rounds, which limits the traffic and log entries that spoofed
+    /// devices can cause.
     private static let pause = Duration.seconds(2)
-    /// How long the next step of a scan is awaited. It may show a machine's other address.
+    /// How long checks wait for a scan's next batch, which may show a device's other address.
     private static let stepTimeout = Duration.seconds(6)
 
     private let view: HostView
@@ -22,7 +24,7 @@ actor DuplicateWatch {
     /// The log index at which the suspects were last read.
     private var index: UInt64?
     private var isAsking = false
-    /// The scan that is under way: where several have answered, and how long rounds wait for it.
+    /// The running scan's addresses that got several replies, and until when checks are held back.
     private var scan = (shared: Set<IPAddress>(), end: ContinuousClock.now)
 
     init(view: HostView, stateStore: StateStore, logger: Logger) {
@@ -33,7 +35,7 @@ actor DuplicateWatch {
 
     private var node: String { view.withValues { $0.picture.node } }
 
-    /// Asks what is due, until the task is cancelled.
+    /// Runs the ARP checks as they become due, until the task is cancelled.
     func run() async {
         while !Task.isCancelled {
             let due = schedule.due(atSeconds: WallClock.nowSeconds())
@@ -46,7 +48,8 @@ actor DuplicateWatch {
         }
     }
 
-    /// Follows the state and what was just heard, and wakes `run` if a round is due.
+    /// Updates the schedule from the cluster state and new sightings; wakes `run` if a check is
+    /// due.
     func turn(heard: [ScopedAddress: Set<MACAddress>]) async {
         let changed = await stateStore.read { [index, node] state in
             state.index == index ? nil : (state.index, state.suspectedDuplicates(for: node))
@@ -68,7 +71,7 @@ actor DuplicateWatch {
         scan = (earlier.union(shared.keys), .now + Self.stepTimeout)
     }
 
-    /// Ends a scan with a round about the addresses that had several answers, or have a notice.
+    /// Ends a scan by checking the addresses that got several replies or have a recorded conflict.
     func finishScan(of pool: ClaimPool) async {
         let suspects = await stateStore.read { [node] in $0.suspectedDuplicates(for: node) }
         let wanted = suspects.filter {
@@ -113,7 +116,8 @@ actor DuplicateWatch {
         }
     }
 
-    /// The answers of interfaces inside the guest that has the address.
+    /// The replies from MAC addresses inside the guest that holds the address, which are no
+    /// conflict.
     private func inner(of suspect: SuspectedDuplicate, _ answers: Set<Device.Key>) -> [Device.Key] {
         guard case .guest(let id, node, _, _)? = suspect.parties.first?.user else { return [] }
         return suspect.present(answers)

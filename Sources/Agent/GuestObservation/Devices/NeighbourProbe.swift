@@ -4,18 +4,18 @@ import HostNetwork
 import Inventory
 import Threads
 
-/// Finds out whether a device has an address on one of this host's own links. One datagram makes
-/// the kernel ask by ARP or neighbour discovery, which no firewall hides from, and takes no
-/// privilege.
+/// Finds out whether an address is in use on one of this host's links. Sending one UDP datagram
+/// makes the kernel resolve it by ARP or neighbour discovery, which needs no privilege and works
+/// despite the target's firewall.
 enum NeighbourProbe {
-    /// When the neighbour table is read, each after the one before. A wire answers within the
-    /// first, and a phone that saves power within all of them.
+    /// The successive waits before each read of the neighbour table. A wired device answers within
+    /// the first, and a phone in power-saving mode within their sum.
     private static let pauses: [Duration] = [5, 15, 40, 90, 150, 300].map { .milliseconds($0) }
     /// The kernel trusts a neighbour's answer for this time at most.
     private static let reachableAge = Duration.seconds(45)
-    /// After a datagram, the kernel asks a neighbour that it does not trust within this time.
+    /// How long the kernel may take, after a datagram, to probe a stale neighbour entry.
     private static let kernelDelay = Duration.seconds(6)
-    /// The kernel counts a neighbour's age in such steps.
+    /// The resolution of a neighbour entry's age in the kernel.
     private static let tick = Duration.milliseconds(10)
     /// The discard service (RFC 863).
     private static let port: [UInt8] = [0, 9]
@@ -39,8 +39,8 @@ enum NeighbourProbe {
         return .silent
     }
 
-    /// Follows `ask`, and counts only an answer since `start`. The observer asks the neighbour if
-    /// it is free to; otherwise this waits for the kernel to do so.
+    /// Confirms a result of `ask`, accepting only a reply since `start`. The observer sends the ARP
+    /// request if it is idle; otherwise this waits for the kernel's own probe.
     static func askAgain(
         _ known: Device.Key, in network: CIDR, since start: ContinuousClock.Instant,
         through channel: BridgeChannel?
@@ -63,11 +63,13 @@ enum NeighbourProbe {
         return .remembered(known.mac)
     }
 
+    /// This host's address in `network` that is on the same subnet as `target`.
     private static func own(beside target: IPAddress, in network: CIDR) -> HostKernel.OwnAddress? {
         HostKernel.ownAddresses(in: network).first { $0.address.network.contains(target) }
     }
 
-    /// Returns the `errno` of a failure.
+    /// Sends an empty UDP datagram so that the kernel resolves `target`. Returns `errno` on
+    /// failure.
     private static func send(to target: IPAddress, from own: HostKernel.OwnAddress) -> Int32? {
         let kind = Int32(SOCK_DGRAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
         let descriptor = socket(target.isIPv4 ? AF_INET : AF_INET6, kind, 0)

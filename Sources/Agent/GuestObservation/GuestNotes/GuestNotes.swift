@@ -69,7 +69,8 @@ package enum GuestNotes {
         }
     }
 
-    /// TOML, or YAML, which Proxmox's own files look like. The error is always that of TOML.
+    /// Parses a block as TOML, or else as YAML, which Proxmox's own files resemble. If both fail,
+    /// throws the TOML error.
     private static func document(_ content: [UInt8]) throws(DocumentError) -> DocumentNode {
         do {
             return try TOMLDocument.readAsWritten(content)

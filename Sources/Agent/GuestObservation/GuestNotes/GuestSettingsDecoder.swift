@@ -137,7 +137,7 @@ enum GuestSettingsDecoder {
         return mac
     }
 
-    /// `"10.0.0.0/8" = "example.com"`, sorted by network.
+    /// Decodes the `mapping` table (`"10.0.0.0/8" = "example.com"`), sorted by network.
     private static func mapping(
         _ entry: DocumentEntry
     ) throws(DocumentError) -> [GuestSettings.MappingOverride] {

@@ -18,6 +18,7 @@ enum IgnoreFallback {
         isSetting(block.info.dropFirst("pipam".count))
     }
 
+    /// Whether a fragment asks to ignore the guest, allowing for typos and synonyms.
     private static func isSetting(_ part: Substring) -> Bool {
         let text = String(part.filter { !quotes.contains($0) }).withoutBlanksAround
         var part = String(text.drop { "-* ".contains($0) }).asciiLowercased
@@ -37,11 +38,11 @@ enum IgnoreFallback {
         return (isKey || otherWords.contains(key)) && !isDenied
     }
 
-    /// Other words that people use for this key.
+    /// Synonyms that people write instead of `ignore`.
     static let otherWords: Set<String> = [
         "ignored", "hide", "hidden", "skip", "exclude", "excluded", "disable", "disabled",
     ]
-    /// Words for the opposite: a guest that denies them asks to be ignored.
+    /// Keys that mean `ignore` when set to false, as in `publish = no`.
     static let oppositeWords: Set<String> = [
         "dns", "enable", "enabled", "publish", "published", "visible",
     ]

@@ -5,6 +5,7 @@ import Inventory
 /// Only `ignore` counts there, since a name that was published by mistake cannot be taken back.
 /// Other settings give a message that they do not count.
 enum MisplacedSettings {
+    /// The characters of Markdown indentation, quotes and list markers that may precede a fence.
     private static let marksInFront: Set<Character> = Set(" \t>-*+.)0123456789")
 
     static func read(_ notes: String) -> GuestNotes.Reading {
@@ -121,6 +122,7 @@ enum MisplacedSettings {
                 || isProhibition(words[1...]))
     }
 
+    /// Further values that mean `ignore` after "pipam:".
     private static let refusals: Set<String> = ["none", "0", "unpublished"]
 
     /// Whether the words are "do not publish", "not in DNS" or similar.

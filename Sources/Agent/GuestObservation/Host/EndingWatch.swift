@@ -4,8 +4,8 @@ import Inventory
 import StateStorage
 import Threads
 
-/// The part of `HostWatch` that follows prefixes, and finds the guests whose addresses may end
-/// without any news of them.
+/// The part of `HostWatch` that tracks advertised IPv6 prefixes, and finds unchanged guests whose
+/// addresses may have become invalid: a prefix changed, or somebody else uses the address.
 struct EndingWatch {
     /// The shortest time between two searches of the stopped guests.
     private static let searchPause = Duration.seconds(1)
@@ -14,7 +14,7 @@ struct EndingWatch {
     private var prefixes: HostPrefixes?
     /// The prefixes of all hosts when the guests with IPv6 were last reported.
     private var judgedPrefixes: [String: [LinkPrefix.Link: [LinkPrefix]]] = [:]
-    /// The /64 networks of those guests' configured and set addresses.
+    /// The /64 networks of the statically configured IPv6 addresses of this host's guests.
     private var fixedNetworks: Set<CIDR> = []
     /// The stopped guests whose addresses somebody else uses, and when they were searched.
     private var displaced: (vmids: Set<UInt32>, index: UInt64, time: ContinuousClock.Instant)?
@@ -50,6 +50,7 @@ struct EndingWatch {
         return await renumberedGuests(of: host).union(displaced?.vmids ?? [])
     }
 
+    /// This host's guests with IPv6 addresses, if any host's prefixes changed since the last call.
     private mutating func renumberedGuests(of host: HostWatch) async -> Set<UInt32> {
         let present = await host.stateStore.read { $0.links.mapValues(\.prefixes) }
         let all =

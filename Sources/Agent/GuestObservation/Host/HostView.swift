@@ -10,9 +10,9 @@ import Threads
 package final class HostView: Sendable {
     /// The observer's data that is valid at one moment.
     struct Values {
-        /// The last whole picture.
+        /// The last complete snapshot from the observer, with later updates applied.
         var picture = HostPicture()
-        /// A picture that is not complete yet.
+        /// A snapshot that is still being received.
         private var incoming: HostPicture?
         /// Guests with new reports, by number.
         var changed: Set<UInt32> = []
@@ -43,12 +43,14 @@ package final class HostView: Sendable {
         static let timeout = ObserverConnection.timeout
         /// The most unread advertisements of a link.
         private static let advertisementLimit = 128
-        /// Two of the observer's heartbeats.
+        /// The longest silence during which the observer counts as listening: two heartbeats.
         private static let longestPause = Duration.seconds(10)
-        /// Proxmox's list of guests is up to ten seconds old, and the host's copies of it differ.
+        /// How long after a change the host counts as quiet again. Proxmox's list of guests is up
+        /// to ten seconds old, and the hosts' copies of it differ.
         private static let quietAfter = Duration.seconds(30)
 
-        /// Whether the host's reports count for its guests, and not the API's.
+        /// Whether the observer's data is complete and fresh enough to take precedence over the
+        /// API.
         func isAuthority(at now: ContinuousClock.Instant) -> Bool {
             guard picture.isWhole, let heardAt else { return false }
             return now - heardAt < Self.timeout
@@ -149,6 +151,7 @@ package final class HostView: Sendable {
             for vmid in new.guests.keys { noteSight(of: vmid) }
         }
 
+        /// Adds the guest to `seenContainers` or removes it, according to its latest report.
         private mutating func noteSight(of vmid: UInt32) {
             if picture.guests[vmid]?.isSeenInside ?? false {
                 seenContainers.insert(vmid)
@@ -225,7 +228,8 @@ package final class HostView: Sendable {
         values.withLock { body(&$0) }
     }
 
-    /// As `Values.isQuiet`. Then only guest agents have to be asked through the API.
+    /// Whether the observer covers all guests in the scope and has reported no recent change. Then
+    /// only guest agents have to be polled through the API.
     func isQuiet(in scope: CollectionScope, at now: ContinuousClock.Instant) -> Bool {
         values.withLock { $0.isQuiet(in: scope, at: now) }
     }
@@ -247,8 +251,9 @@ extension HostGuest {
             || networkSettings != (former?.networkSettings ?? [:])
     }
 
-    /// Its tags became those of its parent snapshot after it had stopped. A rollback's lock is too
-    /// short to be seen, and Terraform changes the tags first and reboots then.
+    /// Whether the guest appears rolled back: its tags changed to its parent snapshot's while it
+    /// was stopped. A rollback's lock is too short to be seen, and Terraform changes the tags
+    /// before it reboots.
     fileprivate func isRolledBack(since former: HostGuest?) -> Bool {
         guard let saved = settings[GuestConfigurationFile.parentTagsKey] else { return false }
         let hasChanged = former.map { $0.settings["tags"] != settings["tags"] } ?? true
@@ -256,7 +261,8 @@ extension HostGuest {
             && TagList.split(settings["tags"] ?? "") == TagList.split(saved)
     }
 
-    /// A VM whose guest agent may know of an address that was just heard.
+    /// Whether a VM with a guest agent shows a new address in its traffic, which its agent may
+    /// know.
     fileprivate func isRenumbered(since former: HostGuest?) -> Bool {
         guard heard != former?.heard, GuestConfiguration(settings, kind: kind).isAgentEnabled else {
             return false

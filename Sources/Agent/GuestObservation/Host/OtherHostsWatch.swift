@@ -55,6 +55,7 @@ package struct OtherHostsWatch: Sendable {
         }
     }
 
+    /// If this node leads, proposes the changed guests of hosts that do not report their own.
     private func turn(_ reported: OtherGuests, _ progress: inout Progress) async {
         let assignment = await assignment()
         let places = view.withValues { $0.isAuthority(at: .now) ? $0.picture.places : nil }
@@ -100,7 +101,7 @@ package struct OtherHostsWatch: Sendable {
         }
     }
 
-    /// Returns false if the cluster did not accept the reports.
+    /// Proposes other hosts' changed and deleted guests. Returns whether the cluster accepted them.
     private func propose(
         _ facts: [GuestFact], _ places: GuestPlaces, besides own: String,
         _ assignment: WatchAssignment

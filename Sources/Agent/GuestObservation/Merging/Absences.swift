@@ -1,12 +1,13 @@
-/// Records since when parts of guests have been missing, to keep them for a while.
+/// Times the grace periods of parts of guests, such as addresses or bridges, that have gone
+/// missing.
 struct Absences<Part: Hashable & Sendable> {
     /// How long a part is kept.
     let length: Duration
-    /// If more guests than this miss parts, they have one cause, and all keep theirs until none has
-    /// come or gone for `length`; but at most five times as long.
+    /// The number of affected guests above which a common outage is assumed. All then keep their
+    /// parts until no guest has joined or recovered for `length`, but at most five times as long.
     private let crowd: Int
     private var starts: [UInt32: [Part: ContinuousClock.Instant]] = [:]
-    /// When a crowd was last joined, and when it last changed.
+    /// When a guest last joined a common outage, and when one last joined or recovered.
     private var crowdTimes: (joined: ContinuousClock.Instant, changed: ContinuousClock.Instant)?
 
     init(keptFor length: Duration, crowd: Int = .max) {
@@ -19,12 +20,12 @@ struct Absences<Part: Hashable & Sendable> {
         starts.values.lazy.compactMap { $0.values.min() }.min().map(end(ofAbsenceSince:))
     }
 
-    /// The guests with parts that were kept long enough.
+    /// The guests with a missing part whose grace period is over.
     func due(at now: ContinuousClock.Instant) -> Set<UInt32> {
         Set(starts.filter { $0.value.values.contains { end(ofAbsenceSince: $0) <= now } }.keys)
     }
 
-    /// The parts of a guest that were kept long enough.
+    /// A guest's missing parts whose grace period is over.
     func overdue(of vmid: UInt32, at now: ContinuousClock.Instant) -> Set<Part> {
         Set((starts[vmid] ?? [:]).filter { end(ofAbsenceSince: $0.value) <= now }.keys)
     }
@@ -32,7 +33,7 @@ struct Absences<Part: Hashable & Sendable> {
     /// Whether a part of the guest is missing.
     func concern(_ vmid: UInt32) -> Bool { starts[vmid] != nil }
 
-    /// Called while a part is missing. Returns `true` as long as it is kept.
+    /// Records that a part is missing, and returns whether its grace period is still running.
     mutating func keep(_ part: Part, of vmid: UInt32, at now: ContinuousClock.Instant) -> Bool {
         let start = starts[vmid]?[part] ?? now
         let isNew = starts[vmid] == nil
@@ -41,7 +42,7 @@ struct Absences<Part: Hashable & Sendable> {
         return now < end(ofAbsenceSince: start)
     }
 
-    /// Gives the rest of a crowd more time, if a part of this guest is back.
+    /// Extends the other guests' grace periods in a common outage if a part of this guest is back.
     mutating func noteReturn(
         of vmid: UInt32, unless isMissing: (Part) -> Bool, at now: ContinuousClock.Instant
     ) {
@@ -52,7 +53,7 @@ struct Absences<Part: Hashable & Sendable> {
         crowdTimes?.changed = now
     }
 
-    /// Called when parts of a guest are back, except those that `isMissing` selects.
+    /// Ends the grace periods of a guest's parts, except those that `isMissing` selects.
     mutating func end(of vmid: UInt32, unless isMissing: (Part) -> Bool = { _ in false }) {
         guard let left = starts[vmid]?.filter({ isMissing($0.key) }) else { return }
         starts[vmid] = left.isEmpty ? nil : left

@@ -44,7 +44,7 @@ package struct Findings: Sendable {
     /// The cluster's hosts; empty if they were not read.
     var hosts: [Host] = []
     var sdnPublishing: SDNPublishing?
-    /// `nil` on a node that does not lead.
+    /// The SDN subnets and IPAM entries; `nil` on a node that is not the leader.
     var sdn: SDNReport?
 }
 

@@ -17,7 +17,7 @@ struct GracePeriods {
     private var bridges = Absences<String>(keptFor: .seconds(3))
     /// Since when VMs' processes have been missing, keyed by the node that sees none.
     private var processes = Absences<String>(keptFor: .seconds(30))
-    /// When VMs have had their time to boot.
+    /// When each booting VM's grace period ends, keyed by VMID.
     private var bootEnds: [UInt32: ContinuousClock.Instant] = [:]
 
     /// When the next period ends; `nil` if none has begun.
@@ -46,7 +46,8 @@ struct GracePeriods {
         processes.end(of: vmid)
     }
 
-    /// Adds the data that are kept to a report.
+    /// Puts a missing bridge, or a migrating VM's run state, back into a report during its grace
+    /// period.
     ///
     /// - `known`: the guest as it is in the state.
     mutating func apply(
@@ -63,14 +64,14 @@ struct GracePeriods {
         }
     }
 
-    /// The families of a guest's addresses that have been out of sight for long enough.
+    /// The guest's address families that have been missing for longer than their grace period.
     func overdueAddresses(of vmid: UInt32, at now: ContinuousClock.Instant)
         -> Set<AddressFacts.Family>
     {
         addresses.overdue(of: vmid, at: now)
     }
 
-    /// Records which families are out of sight now.
+    /// Starts the grace periods of the missing address families, and ends those of the others.
     mutating func note(
         missing: Set<AddressFacts.Family>, of vmid: UInt32, at now: ContinuousClock.Instant
     ) {
@@ -79,7 +80,7 @@ struct GracePeriods {
         for family in missing { _ = addresses.keep(family, of: vmid, at: now) }
     }
 
-    /// Has a VM reviewed when its boot is over.
+    /// Schedules a re-evaluation of the VM for the end of its boot period.
     mutating func note(
         bootSince start: ContinuousClock.Instant?, of vmid: UInt32, at now: ContinuousClock.Instant
     ) {

@@ -92,6 +92,7 @@ struct GuestHistory {
         return api?.polledAt.map { $0 < startedAt } ?? true
     }
 
+    /// Records the boot time of a VM that has just started, and clears it when the VM stops.
     mutating func noteBoot(
         of guest: Guest, after known: Guest?, on node: String, at now: ContinuousClock.Instant
     ) {

@@ -12,7 +12,7 @@ struct HostReport {
     let cluster: ClusterID
     /// The host's name among the nodes.
     var node: String
-    /// The operator's assignment, by bridge, vnet or zone.
+    /// The configured routing domains (VRFs), keyed by bridge, vnet or SDN zone.
     let routingDomains: [String: RoutingDomain]
     /// The zones of Proxmox's own networks, by vnet.
     var zones: [String: String]
@@ -22,11 +22,13 @@ struct HostReport {
         GuestConfiguration(host.settings, kind: host.kind)
     }
 
-    /// The guest's id, which the incarnation in its file is part of.
+    /// The guest's ID, including the incarnation that distinguishes guests that reuse a VMID.
     func id(of host: HostGuest, _ configuration: GuestConfiguration) -> GuestID {
         GuestID(cluster: cluster, vmid: host.vmid, incarnation: configuration.incarnation)
     }
 
+    /// Merges the observer's data about a guest with the API's into one report.
+    ///
     /// - `report`: the API's last report; `nil` if there is none.
     /// - `known`: the guest as it is in the state.
     func report(
@@ -71,7 +73,8 @@ struct HostReport {
         return report
     }
 
-    /// The kernel does not show whether a VM is paused.
+    /// The guest's run state. "Paused" is carried over from `before`, since the kernel does not
+    /// show it.
     private func runState(_ host: HostGuest, _ before: Guest?) -> Guest.RunState {
         guard host.isRunning else { return .stopped }
         return before?.runState == .paused ? .paused : .running
@@ -158,7 +161,8 @@ struct HostReport {
 }
 
 extension GuestInterface {
-    /// The only IPv4 address of a container with `ip=dhcp` is a lease, whose length is not known.
+    /// The interface with a lease of unknown length for its IPv4 address, if it uses DHCP and has
+    /// exactly one.
     fileprivate var withLease: GuestInterface {
         guard usesDHCP, sightings(of: .ipv4).count == 1 else { return self }
         var interface = self
@@ -180,7 +184,8 @@ extension GuestInterface {
 }
 
 extension GuestConfiguration {
-    /// `nil` for disks without a size, and while a restore may not have written them yet.
+    /// The total disk size; `nil` for disks without a size, and while a restore may not have
+    /// written them yet.
     fileprivate var knownDiskBytes: UInt64? {
         diskBytes == 0 && (hasDisks || lock != nil) ? nil : diskBytes
     }

@@ -30,13 +30,13 @@ package final class GuestProposer: Sendable {
 
     /// How many guests are merged and proposed before another source has its turn.
     private static let turnGuests = 1_024
-    /// The shortest pause between two reviews.
+    /// The shortest pause between two rounds of retries and expired grace periods.
     private static let reviewPause = Duration.seconds(1)
     private static let idleInterval = Duration.seconds(600)
 
     private let values: Mutex<Values>
     private let stateStore: StateStore
-    /// A report is made from the state, so it has to be in the state before the next one is made.
+    /// Serialises proposals: a report is built from the state, so the previous one must be applied.
     private let turnstile = Turnstile()
     private let signal = Signal()
 
@@ -51,10 +51,10 @@ package final class GuestProposer: Sendable {
         values.withLock { $0.merge.resume(from: merge, at: .now) }
     }
 
-    /// What the observer has to find out, by VMID.
+    /// The address checks that the observer should run on guests' ports, keyed by VMID.
     var orders: [UInt32: PortOrders] { values.withLock { $0.merge.orders } }
 
-    /// The guests with contests, whose addresses depend on those of others.
+    /// The guests with competing addresses on a NIC, where the choice depends on other guests.
     var contested: Set<UInt32> { values.withLock { $0.merge.contested } }
 
     /// Whether the state has caught up with the cluster.
@@ -96,7 +96,8 @@ package final class GuestProposer: Sendable {
         }
     }
 
-    /// The hosts come before the guests, and the guests that are gone after them.
+    /// Merges and proposes guests in batches. Host data goes with the first batch, and deleted
+    /// guests with the last.
     private func propose(
         _ vmids: [UInt32], beside findings: Findings, assignment: WatchAssignment
     ) async throws(StateStoreError) -> Outcome {
@@ -123,8 +124,9 @@ package final class GuestProposer: Sendable {
         return outcome
     }
 
-    /// A report carries on what only the state knows, such as addresses that were heard. Without a
-    /// leader this takes seconds, which a stop of the agent does not wait for.
+    /// Waits until the local state has caught up with the cluster, since reports reuse data that
+    /// only the state has, such as addresses seen in traffic. Without a leader this takes seconds,
+    /// so cancellation ends the wait at once.
     func catchUp() async throws(StateStoreError) {
         guard !isCurrent else { return }
         let (failures, feed) = AsyncStream.makeStream(of: StateStoreError?.self)

@@ -21,6 +21,8 @@ struct ProposedChanges: Sendable {
     /// Reports that are too large for an entry of the log and are left out.
     let problems: [Problem]
 
+    /// Compares the reports with the state, and packs the differences into batches of commands.
+    ///
     /// - `findings`: for the guests that are gone, and for what is not about guests.
     /// - `assignment`: which guests this node reports.
     /// - `routingDomains`: those of the configuration.
@@ -66,7 +68,7 @@ struct ProposedChanges: Sendable {
     }
 }
 
-/// The smallest part that can be proposed by itself.
+/// A single command with its encoded size, for packing into log entries.
 private struct SizedPiece {
     let body: Command.Body
     /// The size of its command.

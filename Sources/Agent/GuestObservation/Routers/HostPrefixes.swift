@@ -8,14 +8,14 @@ struct HostPrefixes: Sendable {
     typealias Advertisements = [LinkPrefix.Link: [RouterAdvertisement]]
 
     private static let linkLimit = 256
-    /// So many changes are reported at once.
+    /// The most changes reported in a burst before rate limiting begins.
     private static let burst = 10
 
     private var lists: [LinkPrefix.Link: PrefixList]
     private var budget: ReportBudget
-    /// The configured and set IPv6 addresses of this host's guests.
+    /// The statically configured IPv6 addresses of this host's guests.
     var fixedAddresses: [IPAddress] = []
-    /// What belongs into `HostLinks.prefixes`.
+    /// The prefixes to report to the cluster, keyed by link. Changes to them are rate-limited.
     private(set) var reported: [LinkPrefix.Link: [LinkPrefix]]
 
     init(_ stored: [LinkPrefix.Link: [LinkPrefix]], at now: ContinuousClock.Instant) {
@@ -33,8 +33,8 @@ struct HostPrefixes: Sendable {
         }
     }
 
-    /// Lets the valid times begin anew on the links where the host has not listened, since their
-    /// routers may have advertised meanwhile.
+    /// Restarts the prefixes' valid lifetimes on links where the host was not listening, since it
+    /// may have missed router advertisements there.
     mutating func restartLifetimes(
         outside listened: Set<LinkPrefix.Link>, at now: ContinuousClock.Instant
     ) {

@@ -1,8 +1,8 @@
 import AgentStatus
 import Inventory
 
-/// The routers that this host uses. A flood of advertisements fills the kernel's tables until a
-/// reading takes seconds, so the longer one takes, the longer its result is used.
+/// Caches the routers in this host's kernel tables. A flood of advertisements can make a read take
+/// seconds, so the longer one takes, the longer its result is cached.
 struct HostRouters {
     /// The pause after a reading, as a multiple of the time that it took.
     private static let pauseFactor = 50

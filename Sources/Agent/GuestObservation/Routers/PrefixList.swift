@@ -19,21 +19,23 @@ struct PrefixList: Sendable {
         /// state.
         var heard: ClosedRange<Instant>?
         var isFromDefaultRouter = false
-        /// Its router sends it together with others of its kind. Some send each prefix apart.
+        /// Whether its router advertises it along with other prefixes of the same kind. Some
+        /// routers send each prefix separately.
         var hasCompany = false
+        /// Since when its router has advertised a replacement without this prefix.
         var leftOutSince: Instant?
         /// How often in a row it was back soon after it had been left out.
         var returns = 0
 
         var kind: AddressKind { AddressKind(of: known.prefix.network) }
 
-        /// The valid time of a router that may have advertised it just now.
+        /// The valid lifetime to assume if the prefix had been advertised just now.
         var fullValidTime: Duration {
             known.validSeconds.map { .seconds($0) }
                 ?? (known.status == .preferred ? defaultValidTime : shortestValidTime)
         }
 
-        /// Takes a valid time as guests do (RFC 4862 section 5.5.3).
+        /// Applies an advertised valid lifetime with the two-hour rule (RFC 4862 section 5.5.3).
         mutating func advertise(validSeconds: UInt32, isNewStatus: Bool, at now: Instant) {
             validUntil = max(now + .seconds(validSeconds), min(validUntil, now + shortestValidTime))
             let left = UInt32(clamping: (validUntil - now).components.seconds)
@@ -43,22 +45,24 @@ struct PrefixList: Sendable {
 
     /// The most prefixes of a link.
     static let limit = 16
-    /// A prefix that returns more often takes turns with another, and is not new.
+    /// How often a prefix may reappear and count as new. Beyond that, it is assumed to alternate
+    /// with another.
     private static let returnLimit = 2
-    /// How long a router has to leave a prefix out.
+    /// How long a router must omit a prefix from its advertisements before the prefix ends.
     private static let omissionLength = Duration.seconds(10)
     /// Advertisements that were sent together arrive within this time.
     private static let burstLength = Duration.seconds(3)
     /// No advertisement shortens a valid time below this (RFC 4862 section 5.5.3).
     private static let shortestValidTime = Duration.seconds(7_200)
-    /// For a prefix that was stored without its valid time (RFC 4861 section 6.2.1).
+    /// The valid lifetime assumed for a prefix stored without one (RFC 4861 section 6.2.1).
     private static let defaultValidTime = Duration.seconds(30 * 86_400)
-    /// Twice the longest pause between advertisements (RFC 4861 section 6.2.1).
+    /// The silence after which a prefix is stale: twice the longest interval between advertisements
+    /// (RFC 4861 section 6.2.1).
     private static let staleLength = Duration.seconds(3_600)
 
-    /// In the order in which they appeared.
+    /// The link's prefixes, in the order in which they appeared.
     private var entries: [Entry] = []
-    /// Configured and set addresses, whose ended prefixes are remembered for the notice about them.
+    /// Guests' static addresses. Their prefixes are kept even after they end, to warn about them.
     var fixedAddresses: [IPAddress] = []
 
     /// Begins with the prefixes that the state has. Their deadlines are not stored, since each
@@ -158,6 +162,7 @@ struct PrefixList: Sendable {
         }
     }
 
+    /// Whether the entry's router has stopped advertising it, and advertises `successor` instead.
     private static func isLeftOut(_ entry: Entry, for successor: Entry) -> Bool {
         guard successor.known.router == entry.known.router, let new = successor.heard else {
             return false
@@ -182,8 +187,8 @@ struct PrefixList: Sendable {
         return entries.count - 1
     }
 
-    /// The entry that makes room: the oldest stale one. In a flood there is none, and the latest
-    /// go.
+    /// The index of the entry to evict from a full list, preferably an old one that is no longer
+    /// valid. In a flood of new prefixes none is stale, and the newest is evicted.
     private func leastNeeded(_ now: Instant) -> Int {
         let free = entries.indices.filter {
             !fixedAddresses.contains(where: entries[$0].known.prefix.contains)

@@ -10,7 +10,7 @@ final class BridgeListeners {
     /// The most frames that are read from one socket in a turn, and about the most from all. The
     /// kernel drops what is too much.
     private static let framesInTurn = (each: 4_096, all: 32_768)
-    /// With a turn in each second, the sockets are read in every other one.
+    /// The least time between reads of the sockets: every other pass of the observer's 1 s loop.
     private static let interval = Duration.milliseconds(1_500)
 
     private var sockets: [String: ARPSocket] = [:]
@@ -18,7 +18,7 @@ final class BridgeListeners {
     private var fromGuests: [String: Set<BridgeSighting>] = [:]
     private var nextRead = ContinuousClock.now
     private var names: [String] = []
-    /// What the last turn has heard, by bridge.
+    /// The ARP senders from the latest read that found any, keyed by bridge.
     private(set) var heard: [String: [BridgeSighting]] = [:]
     /// Why a bridge is not listened on; `nil` if all are.
     private(set) var problem: String?
@@ -62,7 +62,7 @@ final class BridgeListeners {
         return true
     }
 
-    /// Has the next turn report what was heard, even if that is not due yet.
+    /// Makes the next call of `turn` read the sockets, even if the interval has not passed.
     func readInNextTurn() { nextRead -= Self.interval }
 
     /// Adds a frame from a VM of this host. The bridge's socket gets only broadcasts, and only
@@ -140,7 +140,7 @@ final class ARPSocket {
         }
     }
 
-    /// Sends a request to one MAC address or else to everybody, from the link's own MAC address.
+    /// Sends an ARP request from the link's MAC address: unicast to `mac`, or broadcast if `nil`.
     func ask(_ request: ARPRequest, of mac: MACAddress?) throws(HostNetworkError) {
         var octets = [UInt8](repeating: 0, count: 6)
         guard pipam_port_address(descriptor, &octets) == 0,

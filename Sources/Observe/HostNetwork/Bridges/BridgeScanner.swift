@@ -11,7 +11,7 @@ final class BridgeScanner {
         var answers: Set<BridgeSighting> = []
     }
 
-    /// About 100 requests a second.
+    /// The pause between ARP requests, which gives about 100 a second.
     private static let pause = Duration.milliseconds(10)
     /// How long the last request may take to be answered. Linux as a proxy waits up to 0.8 s.
     private static let timeout = Duration.seconds(1)
@@ -23,7 +23,7 @@ final class BridgeScanner {
     private var last: (order: BridgeOrders.Scan, turn: ContinuousClock.Instant)?
     /// When `turn` has something to do; `nil` if no scan is under way.
     private(set) var nextTurn: ContinuousClock.Instant?
-    /// The end of the last scan.
+    /// The replies or the error of the last finished scan.
     private(set) var result: ScanAnswers?
 
     /// The sender of a scan that is under way, or has just ended.

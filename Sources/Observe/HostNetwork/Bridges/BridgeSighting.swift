@@ -30,7 +30,7 @@ package struct BridgeOrders: Hashable, Sendable {
         /// An address to ask for.
         package struct Target: Hashable, Sendable {
             let address: IPAddress
-            /// Who gets the request; `nil` for everybody.
+            /// The destination of a unicast request; `nil` for broadcast.
             let mac: MACAddress?
 
             package init(_ address: IPAddress, mac: MACAddress? = nil) {

@@ -10,8 +10,8 @@ struct Uplink: Hashable {
 }
 
 extension LinkTable {
-    /// The uplinks of a VLAN-aware bridge; none for any other link. Its members stand for a bond,
-    /// since the kernel does not have the bonds of Open vSwitch.
+    /// The uplinks of a VLAN-aware bridge; none for any other link. A bond is replaced by its
+    /// members, since Open vSwitch bonds do not exist in the kernel.
     func uplinks(of bridge: Link) -> [Uplink] {
         guard bridge.hasVLANs else { return [] }
         return exits(of: bridge).filter { $0.owner == nil && $0.kind != .port }.flatMap { port in

@@ -11,10 +11,11 @@ final class FileEvents {
     private var buffer = [UInt8](repeating: 0, count: FileEvents.bufferOctets)
 
     private static let bufferOctets = 4096
-    /// Proxmox writes a new file and renames it over the old one.
+    /// The inotify events to watch, including renames: Proxmox renames a new file over the old one.
     private static let mask = UInt32(
         IN_MOVED_TO | IN_MOVED_FROM | IN_CLOSE_WRITE | IN_DELETE | IN_ONLYDIR)
-    /// Folders have to be watched anew: one is gone, its file system is, or events were lost.
+    /// The inotify events after which watches must be added again: a folder or its file system is
+    /// gone, or events were lost.
     private static let ends = UInt32(IN_IGNORED | IN_UNMOUNT | IN_Q_OVERFLOW)
 
     init() { descriptor = inotify_init1(Int32(IN_NONBLOCK) | Int32(IN_CLOEXEC)) }

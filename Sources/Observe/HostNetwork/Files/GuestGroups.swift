@@ -17,7 +17,7 @@ struct GuestGroups: Hashable {
         }
     }
 
-    /// `pool:NAME:COMMENT:100,101:STORAGES:`; a colon in the comment is encoded.
+    /// Parses a `pool:NAME:COMMENT:100,101:STORAGES:` line; a colon in the comment is encoded.
     private mutating func readPool(_ line: ArraySlice<UInt8>) {
         guard line.starts(with: "pool:".utf8) else { return }
         let fields = line.split(separator: UInt8(ascii: ":"), omittingEmptySubsequences: false)

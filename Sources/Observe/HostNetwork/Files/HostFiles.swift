@@ -63,7 +63,8 @@ package struct HostFiles: Sendable {
         }
     }
 
-    /// The PID file may be left over from a process that died, and its number used again.
+    /// Whether the process in the VM's PID file is alive and has this VMID on its command line. The
+    /// file may be stale, and the PID reused.
     private func runsByFile(_ vmid: UInt32) -> Bool {
         guard let file = read("\(root)/run/qemu-server/\(vmid).pid"),
             let process = Int32(String(decoding: file.prefix { $0 >= 0x30 }, as: UTF8.self)),

@@ -130,6 +130,8 @@ struct GuestFiles {
         return settings != known.settings
     }
 
+    /// Updates which node each guest is on, and returns whether that changed. A guest is dropped
+    /// only when two lists in a row lack it while the cluster has a quorum.
     private mutating func updatePlaces(of list: GuestList, isCertain: Bool) -> Bool {
         var nodes = list.entries.mapValues(\.node)
         let missing = Set(places.nodes.keys.filter { nodes[$0] == nil })
@@ -142,6 +144,7 @@ struct GuestFiles {
         return new != places
     }
 
+    /// Stores the list entries of other hosts' guests, and returns the VMIDs to report.
     private mutating func updateOthers(
         _ list: GuestList?, besides node: String, reportsAll: Bool
     ) -> Set<UInt32> {
@@ -175,6 +178,8 @@ struct GuestFiles {
         }
     }
 
+    /// Rereads the changed configurations of this host's guests. Returns the new, changed and
+    /// departed VMIDs.
     private mutating func updateOwn(
         _ list: GuestList, on node: String, _ files: HostFiles, readsAll: Bool
     ) -> Set<UInt32> {

@@ -1,8 +1,8 @@
 package import Inventory
 package import ProxmoxGuests
 
-/// A guest of this host, as its files and the kernel describe it. The agent interprets it, since it
-/// has no privileges.
+/// A guest of this host, as its files and the kernel describe it. The privileged observer only
+/// collects this data; the unprivileged agent interprets it.
 package struct HostGuest: Hashable, Sendable {
     /// The guest's ID, unique in the Proxmox cluster.
     package let vmid: UInt32

@@ -17,7 +17,7 @@ struct Link: Hashable {
         case upper
         /// One end of a veth pair.
         case veth
-        /// Of a VM or a tunnel.
+        /// A tun or tap device, of a VM or a tunnel.
         case tap
         /// The host's own port of a bridge of Open vSwitch.
         case port

@@ -8,7 +8,7 @@ struct LinkTable: Hashable {
     /// By bridge or bond, the ports that may lead out of the host, in the order of their names: all
     /// but those of guests and containers.
     private let exits: [Int32: [Int32]]
-    /// The links that take frames of one VLAN out of another link.
+    /// The indexes of VLAN interfaces such as `eno1.50`, keyed by parent link and VLAN.
     private let uppers: [Upper: Int32]
     private let indexes: [String: Int32]
     /// The guests' interfaces, sorted.
@@ -16,12 +16,14 @@ struct LinkTable: Hashable {
     /// The links of each guest, by VMID; under 0 those that belong to no guest.
     private let parts: [UInt32: Set<Part>]
 
+    /// The key of a VLAN interface: its parent link, VLAN ID, and whether it uses 802.1ad.
     private struct Upper: Hashable {
         let below: Int32
         let vlan: UInt16
         let isService: Bool
     }
 
+    /// A link with its VLANs, as compared to detect changes.
     private struct Part: Hashable {
         let link: Link
         let vlans: PortVLANs?

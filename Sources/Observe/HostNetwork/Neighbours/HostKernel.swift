@@ -48,8 +48,8 @@ package enum HostKernel {
         address.isIPv4 ? .neighbours : .neighboursOfIPv6
     }
 
-    /// The MAC address with which the host has one of its addresses; `nil` if `other` is the
-    /// host's too, as when two of its NICs are on one wire.
+    /// The MAC address of the host's interface that has `address`; `nil` if none has it, or if
+    /// `other` is the host's too, as when two of its NICs are on one segment.
     package static func ownMAC(at address: IPAddress, against other: MACAddress) -> MACAddress? {
         let links = (try? NetlinkSocket().list(.links) { LinkElsewhere($0) }) ?? []
         guard !links.contains(where: { $0.mac == other }),

@@ -49,6 +49,8 @@ struct NeighbourHints {
 
     private subscript(_ nic: NIC) -> InterfaceAddress? { addresses[nic.vmid]?[nic.key] }
 
+    /// The most recently confirmed address among the entries; `before` stays if within `margin` of
+    /// it.
     private static func latest(
         _ seen: [Neighbour], _ networks: [Int32: [CIDR]], before: InterfaceAddress?
     ) -> InterfaceAddress? {

@@ -55,7 +55,7 @@ struct NetlinkAttributes: Sequence, IteratorProtocol {
 }
 
 extension Int {
-    /// Messages and attributes begin at multiples of four octets.
+    /// Rounded up to a multiple of four bytes, the alignment of netlink messages and attributes.
     var aligned: Int { (self + 3) & ~3 }
 }
 

@@ -3,7 +3,7 @@ import Glibc
 
 /// Answers requests to rtnetlink: the kernel, or a recording in tests.
 protocol LinkKernel: AnyObject {
-    /// What `parse` makes of each item, in the kernel's order, without `nil`.
+    /// Sends a request and returns the items that `parse` accepts, in the kernel's order.
     func list<Value>(
         _ request: LinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
     ) throws(HostNetworkError) -> [Value]

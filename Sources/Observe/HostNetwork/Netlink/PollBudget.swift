@@ -12,6 +12,7 @@ struct PollBudget {
     /// When the next poll may begin.
     var nextPoll: ContinuousClock.Instant { paidUntil - Self.allowance }
 
+    /// Runs `work` and charges its CPU time to the budget.
     mutating func pay<Value, Failure: Error>(
         for work: () throws(Failure) -> Value
     ) throws(Failure) -> Value {

@@ -55,7 +55,7 @@ struct OpenVSwitch: Hashable {
         {"op":"select","table":"Interface","where":[],"columns":["_uuid","name","type","options"]}]}
         """
 
-    /// Frames without a tag are in VLAN 0 here.
+    /// A port's VLANs, from its `tag`, `trunks` and `vlan_mode`. VLAN 0 stands for untagged frames.
     private static func vlans(of port: Row) -> PortVLANs {
         let trunks = port.values("trunks").compactMap { UInt16($0) }.filter { $0 < 4095 }.sorted()
         let carried = trunks.isEmpty ? [1...4094] : ranges(of: trunks)

@@ -19,7 +19,7 @@ package struct RouterAdvertisement: Hashable, Sendable {
 
     /// The sender's link-local address.
     package let router: IPAddress
-    /// The router lifetime is above 0.
+    /// Whether the sender is a default router: its router lifetime is above 0.
     package let isDefault: Bool
     package let prefixes: [Prefix]
 
@@ -47,7 +47,7 @@ package struct RouterAdvertisement: Hashable, Sendable {
         self.init(router: router, isDefault: message.number(6, 2) != 0, prefixes: prefixes)
     }
 
-    /// `nil` if an option is empty or truncated.
+    /// Parses the prefixes in the options; `nil` if an option has length zero or is truncated.
     private static func prefixes(in options: Octets) -> [Prefix]? {
         var rest = options
         var prefixes: [Prefix] = []
@@ -61,7 +61,8 @@ package struct RouterAdvertisement: Hashable, Sendable {
         return prefixes
     }
 
-    /// `nil` for another option, and for a prefix that is too wide to be that of one link.
+    /// Parses a prefix information option; `nil` for another or an invalid option, and for a prefix
+    /// too wide for one link.
     private static func prefix(in option: Octets) -> Prefix? {
         guard option.number(0, 2) == 3 << 8 | 4, let length = option.number(2, 1), length >= 48,
             let valid = option.number(4, 4), let preferred = option.number(8, 4),

@@ -71,8 +71,9 @@ final class RouterListeners {
 }
 
 extension HostModel {
-    /// Every bridge, and guests' ports where the bridge itself hears nothing: in its other VLANs,
-    /// and where the host is the router. A link gets two ports, since one may be the router's own.
+    /// Where to listen for router advertisements: every bridge, and guests' ports where the bridge
+    /// receives none (in its other VLANs, and where the host is the router). A link gets two ports,
+    /// since one may be the router's own.
     ///
     /// - `mayListen`: whether the port of a VM may be used.
     func routerPlaces(mayListen: (UInt32) -> Bool = { _ in true }) -> [RouterListeners.Place] {
@@ -100,7 +101,8 @@ extension HostModel {
 private final class AdvertisementSocket {
     private let place: RouterListeners.Place
     private let descriptor: Int32
-    /// The guest on this port advertises itself, and its own advertisements do not come back to it.
+    /// Whether the guest on this port is itself a router. Its advertisements do not come back to
+    /// it.
     private(set) var isOnRouter = false
 
     /// Opens the socket; `nil` if the link has gone meanwhile.

@@ -78,7 +78,7 @@ extension FrameReader {
         }
     }
 
-    /// Root sends frames from and about these addresses, so 0.0.0.0 and the like are refused.
+    /// Reads an IPv4 address. Refuses 0.0.0.0 and the like, since root puts it into ARP requests.
     private mutating func ipv4() throws(FrameError) -> IPAddress {
         let address = IPAddress.v4(IPv4Address(bits: try u32()))
         guard AddressClass.rejection(of: address) == nil else { throw .malformed }

@@ -136,8 +136,8 @@ struct FrameReader {
         return text.isEmpty ? nil : text
     }
 
-    /// Each element takes an octet at least, so a count that exceeds the remaining octets is
-    /// refused.
+    /// Reads a count and that many elements. Each takes at least a byte, so a count above the
+    /// remaining bytes is refused.
     mutating func list<Element>(
         _ read: (inout Self) throws(FrameError) -> Element
     ) throws(FrameError) -> [Element] {
@@ -148,6 +148,7 @@ struct FrameReader {
         return elements
     }
 
+    /// Reads a dictionary with string keys.
     mutating func named<Value>(
         _ read: (inout Self) throws(FrameError) -> Value
     ) throws(FrameError) -> [String: Value] {

@@ -19,12 +19,13 @@ final class FrameServer {
     private let path: String
     private let listener: Int32
     private var clients: [Client] = []
-    /// Everything is known, so that clients get a whole picture. Before, they get only heartbeats.
+    /// Whether the initial state has been read and can be sent. Until then, clients get only
+    /// heartbeats.
     var isOpen = false
     /// The VMs to listen to, as a client last named them. They stay when it goes, so that nothing
     /// is missed while the agent restarts.
     private(set) var listened: Set<UInt32> = []
-    /// The contests and checks that a client has just named, by VMID.
+    /// Newly received instructions for address checks on VMs' ports, by VMID; `nil` once consumed.
     var portOrders: [UInt32: PortOrders]?
     /// What to do on the bridges, as a client last ordered it.
     private(set) var bridgeOrders = BridgeOrders()
@@ -132,22 +133,24 @@ final class FrameServer {
 private final class Client {
     let descriptor: Int32
     var isGone = false
-    /// The whole picture was sent, or is being sent.
+    /// Whether the initial full state has been queued for this client.
     private(set) var hasBegun = false
     /// The client asked for the guests of other hosts.
     private(set) var wantsOthers = false
-    /// These guests were sent, or are being sent.
+    /// Whether the guests of other hosts have been queued for this client.
     private(set) var hasOthers = false
     /// The client asked for guests' addresses from the neighbour table.
     private(set) var wantsNeighbours = false
-    /// The VMs that it has just named.
+    /// The newly received list of VMs whose traffic to listen to; `nil` once consumed.
     var listened: Set<UInt32>?
     var portOrders: [UInt32: PortOrders]?
     var bridgeOrders: BridgeOrders?
+    /// Whether the client has ever sent a list of VMs to listen to.
     private var hasNamed = false
     private var hasBridgeOrders = false
-    /// The beginning of a request.
+    /// The bytes of a request that has not fully arrived.
     private var request: [UInt8] = []
+    /// The sequence number of the next frame.
     private var number: UInt32 = 0
     /// What has to be sent, in this order, without duplicates.
     private var topics: ArraySlice<FrameServer.Topic> = []

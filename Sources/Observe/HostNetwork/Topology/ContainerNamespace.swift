@@ -71,7 +71,8 @@ struct LinkAddress: Hashable {
     /// A temporary address for privacy (RFC 8981). For IPv4, the same flag means that it is not the
     /// first address of its network.
     private static let temporary = UInt32(IFA_F_TEMPORARY)
-    /// A higher value names the program that moves the address about, such as keepalived.
+    /// The highest IFA_PROTO value of the kernel's own addresses. A higher one marks a program that
+    /// moves the address between machines, such as keepalived.
     private static let kernelsOwn = UInt8(IFAPROT_KERNEL_LL)
 
     /// Reads the body of an RTM_NEWADDR; `nil` for what cannot be used, and for an address of any

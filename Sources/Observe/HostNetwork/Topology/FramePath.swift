@@ -52,6 +52,7 @@ struct FramePath {
     private var native: UInt16?
     private var trunks: [ClosedRange<UInt16>] = []
     private var bridgeChain: [String] = []
+    /// Why the path could not be determined; `nil` if it could.
     private var doubt: String?
 
     /// No path that Proxmox sets up has so many links.
@@ -165,6 +166,8 @@ struct FramePath {
 
     // MARK: Result
 
+    /// Records the first bridge on the path, other than the guest's firewall bridge, and the port's
+    /// VLANs there.
     private mutating func note(
         _ bridge: Link, _ vlans: PortVLANs?, defaultVLAN: UInt16, _ frame: Frame
     ) {
@@ -177,6 +180,7 @@ struct FramePath {
         native = vlans?.native.flatMap { $0 == defaultVLAN && $0 <= 1 ? nil : $0 }
     }
 
+    /// Marks the path as unknown if Open vSwitch forwards the frame.
     private mutating func noteDoubt(_ kind: String, _ bridge: Link) {
         guard kind == "openvswitch" || bridge.name == "ovs-system" else { return }
         doubt = "Open vSwitch forwards its frames, and the kernel does not know how"

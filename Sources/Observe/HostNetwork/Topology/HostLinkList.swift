@@ -19,8 +19,8 @@ extension LinkTable {
             .sorted { $0.name < $1.name }
     }
 
-    /// An internal port of Open vSwitch is the host's own interface on top of its bridge, as
-    /// `vmbr0.9` is on a Linux bridge, and no way out of it.
+    /// Describes an internal port of Open vSwitch as the host's own interface on top of the bridge,
+    /// like `vmbr0.9` on a Linux bridge, and not as an uplink.
     private func internalPort(_ link: Link) -> HostLink {
         let vlan = vlans(of: link)?.native.flatMap { VLANID(Int($0)) }
         return HostLink(
@@ -29,7 +29,8 @@ extension LinkTable {
 }
 
 extension Link {
-    /// Guests' frames may leave by the link below.
+    /// Whether this is a VLAN link, or an enslaved macvlan or similar, whose parent link may carry
+    /// guests' frames.
     fileprivate var liesOnAnother: Bool { isVLAN || (kind == .upper && master != 0) }
 
     /// Whether links of this kind exist to join or carry others.

@@ -6,7 +6,7 @@ import ProxmoxGuests
 struct APIHosts {
     /// The API's base URLs, in the order in which they are tried.
     let urls: [String]
-    /// See `ProxmoxSettings.unreachableRemedy`.
+    /// The remedy to show if no URL can be reached, where the caller knows the likely cause.
     var knownRemedy: Remedy?
 
     /// Where Proxmox's API listens.

@@ -59,8 +59,8 @@ enum Answer {
         return text.isEmpty ? response.reason.oneLine : text.oneLine
     }
 
-    /// "Configuration file 'nodes/pve1/qemu-server/999.conf' does not exist": only this message
-    /// about this very guest proves that it has no configuration there.
+    /// Whether the error is "Configuration file 'nodes/pve1/qemu-server/999.conf' does not exist"
+    /// for this guest and node. Only that message proves that the guest is not there.
     private static func isMissing(_ message: String, _ call: Call) -> Bool {
         guard let guest = call.guest, let node = call.node else { return false }
         return message.hasPrefix("Configuration file 'nodes/\(node)/")

@@ -87,7 +87,7 @@ enum Call: Hashable, Sendable {
         }
     }
 
-    /// Something inside a guest can make it slow.
+    /// Whether the call reads from inside a guest, so that a timeout need not be the node's fault.
     var waitsForGuest: Bool {
         if case .containerInterfaces = self { true } else { isAgent }
     }

@@ -74,7 +74,7 @@ final class ProxmoxAPI: Sendable {
         return .failure(hosts.unreachable(errors))
     }
 
-    /// What an operator should know of the URLs, even while they work.
+    /// Warnings about API URLs in `.local`, which may be resolved by mDNS.
     var notes: [Problem] {
         hosts.urls.indices.compactMap { index in
             hosts.multicastHint(for: index).map { hint in
@@ -129,6 +129,7 @@ final class ProxmoxAPI: Sendable {
         }
     }
 
+    /// Fails over to the next base URL, unless a concurrent call already has.
     private func moveOn(from index: Int) {
         current.withLock { current in
             // Of several calls that fail at the same time, only one moves on.

@@ -27,7 +27,7 @@ struct ListDigest {
     /// The guests of one node.
     struct Node {
         let name: String
-        /// The sum over its guests, which does not depend on their order.
+        /// The sum of its guests' digests, which does not depend on their order.
         var value: UInt64
     }
 
@@ -74,7 +74,8 @@ private struct MemberHash {
         return mixed(state ^ rest)
     }
 
-    /// The halves of a 128-bit product, so that each input bit affects the whole result.
+    /// Mixes a number by XORing the halves of a 128-bit product, so each bit affects the whole
+    /// result.
     func mixed(_ number: UInt64) -> UInt64 {
         let product = (number ^ first).multipliedFullWidth(by: second)
         return product.high ^ product.low
@@ -109,7 +110,8 @@ private struct ListScan {
         self.octets = octets
     }
 
-    /// 0 for a longer name. Names with escapes do not get here, since they end the scan.
+    /// Packs a JSON key of up to eight bytes into a number; 0 for a longer one. Keys with escapes
+    /// do not get here, since they end the scan.
     private static func code(_ name: ArraySlice<UInt8>) -> UInt64 {
         guard name.count <= 8 else { return 0 }
         return name.reduce(0) { $0 << 8 | UInt64($1) }
@@ -164,7 +166,8 @@ private struct ListScan {
         return true
     }
 
-    /// False if the answer has to be parsed because of this member.
+    /// Adds one JSON member to the guest being read. Returns `false` if the member is unusual, so
+    /// that the answer needs the full parser.
     private mutating func parse(
         _ value: Range<Int>, named name: UInt64, _ reading: inout Reading
     ) -> Bool {
@@ -193,7 +196,7 @@ private struct ListScan {
         return true
     }
 
-    /// `nil` if the value is no legal name of a node.
+    /// The node's index in `nodes`, where it is added if new; `nil` for an invalid node name.
     private mutating func index(ofNode value: Range<Int>, _ digest: UInt64) -> Int? {
         if let index = nodeIndex[digest] { return index }
         guard octets[value.lowerBound] == UInt8(ascii: "\"") else { return nil }

@@ -51,7 +51,8 @@ struct NodeNetwork: Hashable {
         return vlans
     }
 
-    /// A port may be named `eno2.50` without an entry of its own.
+    /// The VLAN ID at the end of a name such as `eno2.50`. Such a port may have no entry of its
+    /// own.
     private static func suffix(_ name: some StringProtocol) -> VLANID? {
         guard let dot = name.lastIndex(of: ".") else { return nil }
         return Int(name[name.index(after: dot)...]).flatMap { VLANID($0) }

@@ -62,8 +62,8 @@ extension Observation {
         return kept
     }
 
-    /// `ip-addresses` where present; containers before pve-container 5.2.6 have `inet` and `inet6`,
-    /// the last address of each family.
+    /// Reads an interface's `ip-addresses`. Containers before pve-container 5.2.6 have only `inet`
+    /// and `inet6`, the last address of each family.
     private static func addresses(_ item: JSONValue) -> [InterfaceAddress] {
         guard let list = item["ip-addresses"]?.elements else {
             return ["inet", "inet6"].compactMap { item[$0]?.text.flatMap { InterfaceAddress($0) } }
@@ -93,7 +93,7 @@ enum AgentRefusal {
 
 /// The host name inside a guest, as its agent reports it: bounded here, judged elsewhere.
 enum ReportedHostName {
-    /// `nil` if the answer has none, or one that no host can have.
+    /// Extracts the host name from a guest agent's answer; `nil` if it is missing or invalid.
     static func read(_ data: JSONValue) -> String? {
         guard let name = data["result"]?["host-name"]?.text?.trimmed,
             (1...255).contains(name.utf8.count),

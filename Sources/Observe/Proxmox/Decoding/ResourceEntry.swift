@@ -64,8 +64,8 @@ struct ResourceEntry: Hashable {
         return entry
     }
 
-    /// Proxmox lists QEMU's own states (qapi/run-state.json, RunState). A guest in a state of the
-    /// long list exists but does not run, and keeps what is known of it.
+    /// Maps QEMU's states, which Proxmox lists (qapi/run-state.json, RunState), to ours. A VM whose
+    /// process exists but does not execute counts as paused, and keeps what is known of it.
     private static func runState(_ status: String?) -> Guest.RunState {
         switch status {
         case "running", "save-vm", "colo": .running

@@ -5,7 +5,7 @@ import ProxmoxGuests
 /// `/cluster/sdn/vnets/{vnet}/subnets`: the subnets of each vnet, as last read.
 struct SDNSubnets {
     private var byVNet: [String: [SDNLayout.Subnet]] = [:]
-    /// The vnet that the last round ended with.
+    /// The last vnet reread, after which the next round-robin batch begins.
     private var last = ""
 
     /// How many known vnets are read again in one full collection.
@@ -42,7 +42,7 @@ struct SDNSubnets {
         return true
     }
 
-    /// What the API has shown.
+    /// Builds the report of SDN vnets, subnets and IPAM entries from the API's answers.
     ///
     /// - `seesAll`: the token may see every zone and vnet. Proxmox leaves out the others.
     func report(_ sdn: SDN, seesAll: Bool) -> SDNReport {

@@ -5,7 +5,7 @@ struct Topology {
     /// Each node's network, by the node's name, as last read.
     var networks: [String: NodeNetwork] = [:]
     var sdn = SDN()
-    /// The operator's assignment, by bridge, vnet or zone.
+    /// The configured routing domains (VRFs), keyed by bridge, vnet or SDN zone.
     let routingDomains: [String: RoutingDomain]
 
     /// The interface with its VLAN and routing domain. Its own tag wins, then that of the vnet it

@@ -12,7 +12,9 @@ struct CallQueue {
 
     private let maximumCalls: Int
     private let maximumAgentCalls: Int
+    /// The waiting calls that do not go to a guest agent.
     private var plain = CallLane()
+    /// The waiting guest agent calls, keyed by node.
     private var agents: [String: CallLane] = [:]
     /// The nodes that may have waiting agent calls, next one first.
     private var turn = Deque<String>()
@@ -132,12 +134,14 @@ struct CallQueue {
         return nil
     }
 
+    /// Applies `change` to the call's lane: its node's for a guest agent call, else the shared one.
     private mutating func put(_ call: Call, _ change: (inout CallLane) -> Void) {
         guard call.isAgent, let node = call.node else { return change(&plain) }
         change(&agents[node, default: CallLane()])
         enterTurn(node)
     }
 
+    /// Adds a node to the round-robin order if it has waiting guest agent calls.
     private mutating func enterTurn(_ node: String) {
         guard agents[node]?.isEmpty == false, nodesInTurn.insert(node).inserted else { return }
         turn.append(node)

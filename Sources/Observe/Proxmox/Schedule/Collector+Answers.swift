@@ -108,6 +108,7 @@ extension Collector {
         ask(place.vmid, now: now, mayRead: guests[place.vmid]?.isNameInDoubt == false)
     }
 
+    /// Whether the guest still runs at this place, so that a poll's result applies to it.
     func isPolled(at place: GuestPlace) -> Bool {
         guard let guest = guests[place.vmid] else { return false }
         return guest.entry.place == place && guest.entry.runState == .running
@@ -183,6 +184,8 @@ extension Collector {
 
     // MARK: Missing guests
 
+    /// Queues the calls that verify whether unlisted guests were deleted, once the cluster's status
+    /// and the token's privileges have been read.
     private mutating func beginProofs() {
         guard let survey, survey.hasStatus, survey.hasPermissions, let status, let permissions,
             let baseline
@@ -194,6 +197,7 @@ extension Collector {
         cycle.problems.formUnion(proofs.problems)
     }
 
+    /// Queues a call that the running full collection has to wait for.
     mutating func askInSurvey(_ call: Call) {
         queue.add(call)
         survey?.calls.insert(call)
@@ -211,12 +215,14 @@ extension Collector {
 
     // MARK: Helpers
 
+    /// Marks all guests of a node to be reported in this collection.
     mutating func touchGuests(on node: String) {
         for (vmid, guest) in guests where guest.entry.place.node == node {
             cycle.touched.insert(vmid)
         }
     }
 
+    /// Returns a parsed answer, and records a malformed-answer problem if it is `nil`.
     private mutating func understood<Value>(
         _ value: Value?, _ call: Call, _ scope: Problem.Subject = .api
     ) -> Value? {
@@ -224,6 +230,7 @@ extension Collector {
         return value
     }
 
+    /// Records the problem that a call's answer was malformed.
     private mutating func misunderstood(_ call: Call, _ scope: Problem.Subject = .api) {
         let error = ProxmoxError.malformed(call: call.path, reason: "not of the documented form")
         cycle.problems.insert(Problem(scope, error))

@@ -47,6 +47,7 @@ extension Collector {
         return nodes.count > 1 && health.isRefused(byAll: nodes)
     }
 
+    /// Marks a node as unavailable, starts its backoff, and drops its waiting calls.
     private mutating func silence(
         _ node: String, _ error: ProxmoxError, now: ContinuousClock.Instant, random: Double
     ) {

@@ -27,11 +27,11 @@ struct Collector {
     var survey: Survey?
     /// The guests that are known to the cluster, by VMID.
     var known: [UInt32: [GuestID]] = [:]
-    /// The guest that the last proofs of departure ended with.
+    /// The last unlisted guest checked for deletion; the next full collection continues after it.
     var lastProof: GuestID?
     /// Containers whose interfaces the observer reports.
     private var seenContainers: Set<UInt32> = []
-    /// The factor for the intervals at which guests are read if nothing happens.
+    /// The factor that lengthens routine polling intervals to stay within `maximumRoutineCalls`.
     private(set) var stretch = 1.0
     /// The digest of the list that was last handled, and its scope.
     private var followed: (digest: UInt64, scope: CollectionScope)?
@@ -71,15 +71,15 @@ struct Collector {
         topology = Topology(routingDomains: settings.routingDomains)
     }
 
-    /// From now on, these privileges are what the token should have, unless it lost sight of
-    /// guests.
+    /// Records the token's privileges as the baseline for detecting later losses. Keeps the old
+    /// baseline if the token can no longer see all guests.
     mutating func setBaseline(_ new: Permissions) {
         permissions = new
         if baseline.flatMap({ new.lostSight(since: $0) }) == nil { baseline = new }
     }
 
-    /// A collection of changes waits only for guests to which something happened. Answers of others
-    /// count for the next one: with 10,000 guests, there is always a call under way.
+    /// Whether this collection waits only for calls about changed guests, as all but full ones do.
+    /// Other answers count for the next one: with 10,000 guests, a call is always under way.
     private var waitsForUrgent: Bool { cycle.depth != .full }
     /// Whether a full collection has calls without an answer.
     var isSurveying: Bool { survey?.calls.isEmpty == false }
@@ -110,7 +110,7 @@ struct Collector {
         for vmid in vmids { guests[vmid]?.expectChanges(now: now) }
     }
 
-    /// The observer reports the interfaces of exactly these containers, so they are not asked for.
+    /// Sets the containers whose interfaces are not polled, because the observer reports them.
     mutating func leave(_ containers: Set<UInt32>) {
         guard containers != seenContainers else { return }
         seenContainers = containers
@@ -176,6 +176,7 @@ struct Collector {
         cycle.failure = nil
     }
 
+    /// Queues the next call for each guest that is due.
     private mutating func askAll(now: ContinuousClock.Instant) {
         var due: [UInt32] = []
         for (vmid, guest) in guests where guest.isDue(now: now) {
@@ -187,6 +188,7 @@ struct Collector {
         cycle.total = queue.guestCount
     }
 
+    /// Adds, updates and drops tracked guests to match the cluster's list.
     private mutating func follow(_ list: ResourceList, now: ContinuousClock.Instant) {
         let scope = cycle.scope
         let isFirst = guests.isEmpty
@@ -215,6 +217,8 @@ struct Collector {
         for (vmid, guest) in guests where guest.isReadAgain { cycle.touched.insert(vmid) }
     }
 
+    /// Starts a full collection: queues the cluster-wide calls, and rereads the oldest
+    /// configurations.
     private mutating func beginSurvey(_ departures: MissingGuests, now: ContinuousClock.Instant) {
         survey = Survey(departures: departures)
         for call: Call in [.clusterStatus, .vnets, .zones, .permissions] { queue.add(call) }
@@ -262,6 +266,7 @@ struct Collector {
         }
     }
 
+    /// Whether a call for the guest's host name or configuration is waiting or under way.
     private func isAsked(_ place: GuestPlace) -> Bool {
         queue.contains(.agentHostName(place)) || queue.contains(.configuration(place))
     }
@@ -323,6 +328,7 @@ struct Collector {
         return status.map { $0.nodes[node] != nil } ?? true
     }
 
+    /// Adds the problems to the result, and ends the full collection if it is done, late or failed.
     private mutating func endSurvey(isLate: Bool, _ collection: inout Collection) {
         survey?.problems.formUnion(cycle.problems)
         let touched = cycle.touched.filter { guests[$0]?.isCrowded == true }

@@ -5,7 +5,7 @@ struct GuestLists {
     private var uptimes: [UInt32: Int] = [:]
     private var restarts: [String: UInt64] = [:]
 
-    /// Compares the next list with the last one, and returns the numbers.
+    /// Returns a digest of each node's guests, which also changes when one of them restarts.
     mutating func follow(_ digest: ListDigest) -> [String: UInt64] {
         var next: [UInt32: Int] = [:]
         next.reserveCapacity(digest.items.count)

@@ -14,7 +14,8 @@ struct MissingGuests {
     /// Known guests that are not listed, each with its last place.
     private(set) var absent: [GuestID: GuestPlace] = [:]
 
-    /// How many proofs one collection begins; the rest wait for the next.
+    /// The most unlisted guests that one collection checks for deletion; the rest wait for the
+    /// next.
     static let maximumProofs = 64
 
     /// Finds the known guests that are missing in a complete list.

@@ -13,7 +13,8 @@ struct NodeHealth {
 
     private static let firstPause: Duration = .seconds(5)
     private static let maximumPause: Duration = .seconds(60)
-    /// A single refusal may come from a worker process that is just reading its files.
+    /// How many token refusals in a row mark a node as failing. A single one may come from a worker
+    /// process that is just reading its files.
     private static let refusalsThatCount = 2
 
     /// Silent nodes with the error, sorted by name.

@@ -34,11 +34,13 @@ struct PollPace {
     private static let followUpPauses: [Duration] = [
         .seconds(2), .seconds(5), .seconds(15), .seconds(60),
     ]
-    /// For so long after a stir, a guest that is silent or lacks an address is asked at this pace.
+    /// For `length` after a start or change, a guest that does not answer or lacks an IPv4 address
+    /// is polled every `pause`.
     private static let booting = (length: Duration.seconds(90), pause: Duration.seconds(2))
-    /// Until so long after a stir, a missing IPv4 address is waited for with growing pauses.
+    /// How long after a start or change a missing IPv4 address is polled for with backoff.
     private static let waitingLength = Duration.seconds(600)
-    /// The pauses while the guest does not use a configured address: within that time, and later.
+    /// The longest pauses while a configured address is unused: within `waitingLength`, and after
+    /// it.
     private static let differing = (soon: Duration.seconds(5), later: Duration.seconds(30))
 
     /// Restarts fast polling, after an event that may give the guest other addresses.

@@ -18,12 +18,12 @@ final class TrackedGuest {
     private(set) var configuration: GuestConfiguration?
     /// When the configuration was last read.
     private(set) var configurationReadAt: ContinuousClock.Instant?
-    /// Something happened since, so that the configuration has to be read.
+    /// Whether the configuration has to be read, because the guest is new or has changed.
     private(set) var wantsConfiguration = true
     /// The configuration lacks the name that it had before. This counts only if the next collection
     /// finds it so too: the file may have been read while the guest was renamed.
     private(set) var isNameInDoubt = false
-    /// Something happened to it, so it goes before guests to which nothing happened.
+    /// Whether the guest changed recently, so that its calls go before routine ones.
     private(set) var isUrgent: Bool
     /// The interfaces since the guest was started; `nil` if they were not asked for yet.
     private(set) var observation: Observation?
@@ -45,7 +45,7 @@ final class TrackedGuest {
     private var pace = PollPace()
     /// Since when it has been known to have its present lock.
     private var lockedSince: ContinuousClock.Instant?
-    /// Something happened after its configuration was last requested.
+    /// Whether the guest changed after its configuration was requested, so the answer may be stale.
     private var isBehind = false
 
     /// How long the agent of a locked guest is not asked.
@@ -119,10 +119,11 @@ final class TrackedGuest {
 
     // MARK: Configuration
 
-    /// The configuration is being requested.
+    /// Notes that a request for the configuration starts, which covers all changes so far.
     func beginReading() { isBehind = false }
 
-    /// The configuration was read.
+    /// Stores a newly read configuration, and schedules a poll if its NICs or agent setting
+    /// changed.
     func record(_ new: GuestConfiguration, now: ContinuousClock.Instant) {
         if let configuration, configuration.incarnation != new.incarnation {
             // Another guest has the VMID now, so nothing that was read of the former one holds.
@@ -179,8 +180,9 @@ final class TrackedGuest {
         return entry.place.kind == .lxc ? !isSeenByHost : mayAskAgent(now: now)
     }
 
-    /// While a guest is locked, Proxmox itself may be using its agent, which serves one client at a
-    /// time: a backup begins by freezing its file systems. A failed task leaves its lock for ever.
+    /// Whether the guest agent is enabled and the guest not recently locked. During a lock Proxmox
+    /// may be using the agent, which serves one client at a time: a backup begins by freezing file
+    /// systems. The wait is limited, since a failed task leaves its lock for ever.
     private func mayAskAgent(now: ContinuousClock.Instant) -> Bool {
         configuration?.isAgentEnabled == true
             && lockedSince.map { now >= $0 + Self.lockTimeout } ?? true
