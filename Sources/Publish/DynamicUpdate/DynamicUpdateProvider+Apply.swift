@@ -44,6 +44,7 @@ extension DynamicUpdateProvider {
         return outcome(of: queue)
     }
 
+    /// Encodes a chunk's groups against the zone copy, and queues them for sending.
     private func queue(
         for chunk: [Plan<RecordSetKey, RecordSet>.Group], _ copy: ZoneCopy
     ) -> UpdateQueue {
@@ -74,7 +75,8 @@ extension DynamicUpdateProvider {
             failures: serverFailures["\(copy.apex)"] ?? ServerFailures())
     }
 
-    /// Entries that fail the comparison again and again are reported.
+    /// Returns the queue's outcome. Record sets whose UPDATE prerequisites keep failing are
+    /// reported as refused.
     private func outcome(of queue: UpdateQueue) -> ChunkOutcome<RecordSetKey> {
         var outcome = queue.outcome
         misses.clear(outcome.done)

@@ -49,7 +49,7 @@ extension DynamicUpdateProvider {
         }
     }
 
-    /// The copy with later changes (RFC 1995); `nil` if the whole zone has to be fetched.
+    /// Updates the copy by IXFR (RFC 1995); `nil` if the whole zone has to be fetched.
     private static func follow(
         _ known: ZoneCopy, _ conversation: inout Conversation
     ) async throws(ProviderError) -> ZoneCopy? {
@@ -81,7 +81,8 @@ extension DynamicUpdateProvider {
         return copy
     }
 
-    /// Returns the server's refusal, and throws any other failure.
+    /// Runs an IXFR from the serial of `copy`, or an AXFR if that is `nil`. Returns the server's
+    /// refusal as a `Result`, and throws any other failure.
     private static func transfer(
         _ apex: DomainName, since copy: ZoneCopy?, _ conversation: inout Conversation
     ) async throws(ProviderError) -> Result<TransferReader.Outcome, ProviderError> {
@@ -112,6 +113,7 @@ extension DynamicUpdateProvider {
         }
     }
 
+    /// Builds an IXFR query from the serial of `copy`, or an AXFR query if that is `nil`.
     private static func question(_ apex: DomainName, since copy: ZoneCopy?) -> RequestWriter {
         let id = UInt16.random(in: .min ... .max)
         guard let copy else {

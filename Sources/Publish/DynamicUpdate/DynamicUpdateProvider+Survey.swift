@@ -55,7 +55,7 @@ extension DynamicUpdateProvider {
         return survey
     }
 
-    /// Places entries in the zones that were found.
+    /// Builds a survey that assigns each record set to one of the zones `found` at the server.
     private func place(
         _ keys: [RecordSetKey], in found: Set<DomainName>, listed: Set<DomainName>
     ) -> Survey<RecordSetKey> {
@@ -105,8 +105,8 @@ extension DynamicUpdateProvider {
         return failed
     }
 
-    /// Asks for several names at once. For an alias, the name above it is asked for instead.
-    /// Returns the names whose zone the server cannot determine.
+    /// Pipelines SOA queries for the names, and records their zones in `finder`. For an alias, its
+    /// parent is queried instead. Returns the names whose zone the server cannot determine.
     private static func ask(
         for names: [DomainName], _ conversation: inout Conversation, _ finder: inout ZoneFinder
     ) async throws(ProviderError) -> [DomainName: ProviderError] {

@@ -29,15 +29,17 @@ package actor DynamicUpdateProvider: Provider {
         steps: 1_000, octets: 8 * UpdateQueue.maximumOctets)
 
     let settings: DynamicUpdateSettings
-    /// The zones that names go into beside those of the settings.
+    /// Further zones to publish into, in addition to `settings.zones`.
     package var addedZones: Set<DomainName> = []
     let client: DNSClient
+    /// Lets only one read or write run at a time, since actors are reentrant.
     let turn = Turnstile()
     /// The local copies of the zones, keyed by the zone names of the survey.
     var copies: [String: ZoneCopy] = [:]
     var finder = ZoneFinder()
+    /// Counts the failed UPDATE prerequisites of each record set.
     var misses = FailedExpectations()
-    /// Groups that were refused alone.
+    /// Groups of changes that the server refused even in an UPDATE of their own.
     var suspects = Suspects()
     /// What is known of updates that failed without a cause, by zone.
     var serverFailures: [String: ServerFailures<UpdateGroup>] = [:]
@@ -60,6 +62,7 @@ package actor DynamicUpdateProvider: Provider {
         }
     }
 
+    /// Estimates the bytes that a set and its mark take in an UPDATE. `name` is the owner's length.
     private static func octets(_ name: Int, _ set: RecordSet) -> Int {
         let mark = 2 * (name + 160)
         return set.data.reduce(mark + name + 10) { $0 + name + 10 + $1.count }

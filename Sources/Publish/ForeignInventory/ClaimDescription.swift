@@ -18,13 +18,14 @@ package protocol ClaimDescription {
 extension ClaimDescription {
     /// The name of the field, at the server and in the mark.
     package static var field: String { "description" }
-    /// What the description begins with.
+    /// The fixed prefix of every claim's description.
     package static var start: String { "claimed for" }
 
     /// The description to write.
     package static func text(for holder: String) -> String { stored(shortened(holder)) }
 
-    /// What the mark of a new address records, by field.
+    /// The digest of the description, keyed by field name, to store with a new address so that
+    /// later edits show. Empty unless `label.isRecorded`.
     package static func written(for label: AddressLabel) -> [String: String] {
         label.isRecorded ? [field: Field.digest(plain(text(for: label.holder)))] : [:]
     }
@@ -43,17 +44,21 @@ extension ClaimDescription {
         return claim.mayNameGuest && isGuest(holder, isCut: isCut(text))
     }
 
+    /// The description "claimed for `holder`", truncated to the server's limit.
     private static func shortened(_ holder: String) -> String {
         String("\(start) \(holder)".unicodeScalars.prefix(limit))
     }
 
+    /// Whether the text reaches the server's length limit, and so may have been truncated.
     private static func isCut(_ text: String) -> Bool { text.unicodeScalars.count >= limit }
 
-    /// Servers and their forms drop blanks.
+    /// Normalises escaping and whitespace for comparison, since servers and their forms drop
+    /// blanks.
     private static func plain(_ text: String) -> String {
         comparable(text).split(whereSeparator: \.isWhitespace).joined(separator: " ")
     }
 
+    /// Whether `found` is pipam's description for `holder`, allowing for escaping and truncation.
     private static func describes(_ found: String, _ holder: String) -> Bool {
         // A server that cuts a text after escaping it can leave half an entity.
         let beginning = isCut(found) ? plain(found.replacing(#/&#?\w*$/#, with: "&")) : nil
@@ -62,7 +67,7 @@ extension ClaimDescription {
         }
     }
 
-    /// Matches "web", "guest 101" and "web of ann@pve".
+    /// Whether a description's holder looks like a guest: "web", "guest 101" or "web of ann@pve".
     private static func isGuest(_ holder: Substring, isCut: Bool) -> Bool {
         guard let guest = holder.prefixMatch(of: #/guest \d+|[A-Za-z0-9._\-]+/#) else {
             return false
@@ -72,7 +77,8 @@ extension ClaimDescription {
             || isCut && user.wholeMatch(of: #/[ ](o|of|of \S*)?/#) != nil
     }
 
-    /// Matches a client's key, which has no blank, and the keys that pipam makes.
+    /// Whether a description's holder looks like a claim key: a client's, which has no blank, or
+    /// one that pipam generates.
     private static func isKey(_ holder: Substring) -> Bool {
         let own = #/id \S{1,8}|(offer|ipam|reserved) [0-9a-f.:]+|new entry \d+( \([^()]*\))?/#
         return !holder.contains(where: \.isWhitespace) || holder.wholeMatch(of: own) != nil

@@ -17,6 +17,7 @@ package struct FieldMerge<Field: InventoryField>: Sendable {
     /// An object's field values as strings, normalised so that equal values compare equal.
     package typealias Values = [Field: String]
 
+    /// The fields that have to be written, with their new values.
     package private(set) var writes: Values = [:]
     /// Digests of the values that pipam will have written after this merge, keyed by field.
     package private(set) var written: [String: String]

@@ -3,9 +3,10 @@ import Inventory
 package import Records
 
 /// Finds out why a record set cannot be written to a zone: another zone answers for its name, or
-/// its mark has no room.
+/// the name of its TXT ownership mark is too long or occupied.
 package struct Obstacles: Sendable {
     private let cuts: Cuts
+    /// Others' records that occupy the name of a set's mark; `nil` if marks are not TXT records.
     private let foreign: [RecordSetKey: RegistryEntry]?
 
     /// Collects a zone's obstacles. `registry` is `nil` if its marks are not TXT records.
@@ -29,7 +30,7 @@ package struct Obstacles: Sendable {
 }
 
 extension RecordSet {
-    /// DNS has no longer ones (RFC 2181 section 8).
+    /// The largest TTL that DNS allows (RFC 2181 section 8).
     private static let maximumTTLSeconds: UInt32 = 1 << 31 - 1
 
     /// Throws if the set's type or TTL cannot be written. `server` is for the message.

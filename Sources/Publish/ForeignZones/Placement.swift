@@ -30,7 +30,9 @@ package struct Placement: Sendable {
 
     /// What the server is called in messages: "PowerDNS".
     private let server: String
+    /// The zones that the server has.
     private let present: Set<DomainName>
+    /// The zones that the operator configured.
     private let listed: Set<DomainName>
     private let creatable: Set<DomainName>
     private let creation: Creation
@@ -126,6 +128,7 @@ package struct Placement: Sendable {
         return .nowhere(missing(wanted).description)
     }
 
+    /// The error for a configured zone that the server lacks.
     private func missing(_ zone: DomainName) -> ProviderError {
         if let around = Self.longest(in: present, holding: zone) {
             return ProviderError(

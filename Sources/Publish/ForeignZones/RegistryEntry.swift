@@ -29,8 +29,8 @@ package enum RegistryEntry: Hashable, Sendable {
         if case .ours = self { true } else { false }
     }
 
-    /// Reads a record set as an entry of the registry, with the key of the set that it marks; `nil`
-    /// if it does not have the name of a mark, or leaves room for one.
+    /// Classifies a record set found at the name of a TXT mark, and returns it with the key of the
+    /// marked set; `nil` if the name is not a mark's, or the set is neither TXT nor CNAME.
     ///
     /// - `text`: the presentation form of the set's only record; `nil` if it cannot be a mark.
     /// - `ttlSeconds`: `nil` if the server shows a TTL that DNS does not have.
@@ -90,7 +90,7 @@ package enum RegistryEntry: Hashable, Sendable {
 }
 
 extension [RecordSetKey: RegistryEntry] {
-    /// Where the mark of a set is written. Throws if it has no room there.
+    /// The key of a set's TXT ownership mark. Throws if its name is too long or occupied by others.
     package func markKey(for key: RecordSetKey) throws(ProviderError) -> RecordSetKey {
         guard let mark = key.markKey else { throw ProviderError(RegistryEntry.noRoom(for: key)) }
         if let objection = self[key]?.objection(to: key) { throw ProviderError(objection) }
@@ -99,7 +99,7 @@ extension [RecordSetKey: RegistryEntry] {
 }
 
 extension [RecordSetKey: FoundEntry<RecordSet>] {
-    /// The entries at `places`, with our marks of sets that are missing there; all for `nil`.
+    /// Keeps the entries at the names `places`, and our orphaned marks for them; all if `nil`.
     package func at(_ places: Set<DomainName>?) -> Self {
         guard let places else { return self }
         return filter { key, entry in

@@ -39,6 +39,7 @@ package struct Seal: Hashable, Sendable {
         digest = Digest128(high: numbers.high, low: numbers.low)
     }
 
+    /// Parses 32 lower-case hexadecimal digits into two 64-bit halves.
     private static func numbers(
         _ digits: some RandomAccessCollection<UInt8>
     ) -> (high: UInt64, low: UInt64)? {
@@ -67,9 +68,10 @@ extension Seal: CustomStringConvertible {
 package struct Sealer: ~Copyable {
     /// The cluster's id as it stands in marks: 32 hexadecimal digits.
     package let clusterText: String
-    /// See `init`.
+    /// The cluster id that we used before a backup was restored; its marks still count as ours.
     private let interim: ClusterID?
     private var hasher = SHA256Hasher()
+    /// The cluster id's 16 bytes, with which every hash input begins.
     private let head: [UInt8]
 
     /// Creates a sealer for our cluster's marks.

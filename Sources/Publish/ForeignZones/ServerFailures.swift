@@ -16,7 +16,7 @@ package struct ServerFailures<Group: SentGroup>: Sendable where Group: Sendable 
     /// How many calls in a row may write nothing before a lone group is refused.
     package static var maximumFailures: Int { 2 }
 
-    /// Calls in a row at which the server failed and wrote nothing.
+    /// How many consecutive attempts to write a chunk have ended in a failure of the whole server.
     private var calls = 0
     private var alone: [Lone] = []
 

@@ -10,6 +10,7 @@ package protocol SentGroup: Hashable {
 /// in smaller ones from then on. The search continues with the next chunk if the time runs out. A
 /// group is recognised by its keys and by everything that would be written.
 package struct Suspects: Sendable {
+    /// A group's hash, and the number of groups in the smallest refused request that contained it.
     private struct Suspicion {
         let digest: Int
         let size: Int

@@ -41,7 +41,7 @@ package struct NetBoxDefaults: Hashable, Sendable {
         }
     }
 
-    /// A field of NetBox's own has the value that new objects get.
+    /// Whether `value` equals the configured default for a built-in field of this kind of object.
     func gives(_ value: JSONValue, to field: String, of model: NetBoxModel) -> Bool {
         guard Self.models[field]?.contains(model) ?? false, let given = values[field] else {
             return false

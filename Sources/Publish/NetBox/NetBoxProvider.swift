@@ -9,7 +9,8 @@ package import Planning
 ///              ├─> NetBoxComparison ──plan──> NetBoxWriter ──> NetBox
 ///     NetBoxReader                             (100 objects a request)
 package actor NetBoxProvider: IPAMProvider {
-    /// For more guests, everything is read, which takes fewer requests.
+    /// The most guests that are read individually. For more, reading everything takes fewer
+    /// requests.
     private static let fewGuests = 30
 
     /// The provider's name in settings and messages.
@@ -17,13 +18,13 @@ package actor NetBoxProvider: IPAMProvider {
 
     private let settings: NetBoxSettings
     private let client: NetBoxClient
-    /// What guests refer to, as it was when everything was last read.
+    /// The clusters, VRFs, tags, prefixes and VLANs, cached from the last full read.
     private var context: NetBoxContext?
     /// Kinds of objects that the token's user may not view, and that pipam does without.
     private var hidden: Set<NetBoxModel> = []
     /// How many objects go into a request: fewer for a while after the server did not keep up.
     private var portion = NetBoxWriter.largestPortion
-    /// Those of the last comparison.
+    /// The claimed addresses of the last comparison's request.
     private var claims = ClaimedAddresses()
 
     private var inspector: NetBoxInspector {
@@ -48,7 +49,8 @@ package actor NetBoxProvider: IPAMProvider {
         return plan
     }
 
-    /// A first comparison finds out what else has to be read.
+    /// Reads NetBox and makes the plan. If a first pass shows that more data is needed, reads that
+    /// and compares again.
     private func compare(
         _ request: IPAMPlanRequest
     ) async throws(ProviderError) -> IPAMPlan<[NetBoxOperation]> {
@@ -104,6 +106,7 @@ package actor NetBoxProvider: IPAMProvider {
         return plan
     }
 
+    /// Reads the rows that a request needs: only those of its guests if possible, otherwise all.
     private func view(_ request: IPAMPlanRequest) async throws(ProviderError) -> NetBoxView {
         let reader = NetBoxReader(client: client)
         if let only = request.only, only.count <= Self.fewGuests, let context {
@@ -141,6 +144,7 @@ package actor NetBoxProvider: IPAMProvider {
         return try await reader.everything(context)
     }
 
+    /// Probes which of the optional kinds of objects the token's user may not view.
     private func hiddenModels() async throws(ProviderError) -> Set<NetBoxModel> {
         var hidden: Set<NetBoxModel> = []
         for model in NetBoxInspector.optionalModels

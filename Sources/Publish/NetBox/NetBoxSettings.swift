@@ -33,7 +33,7 @@ package struct NetBoxSettings: Sendable {
         self.clusterName = clusterName
     }
 
-    /// The row with the mark that we write, if it has one of `interim`'s.
+    /// Returns the row with a mark of the `interim` cluster id rewritten to name `cluster`.
     func assumingOurs(_ row: NetBoxRow) -> NetBoxRow {
         var row = row
         if let mark = row.mark { row.assume(mark.moved(from: interim, to: cluster)) }

@@ -9,7 +9,8 @@ package import Planning
 ///              ├─> PHPIPAMComparison ──plan──> PHPIPAMWriter ──> phpIPAM
 ///     PHPIPAMReader                             (one address a request)
 package actor PHPIPAMProvider: IPAMProvider {
-    /// For more guests, everything is read, which takes fewer requests.
+    /// The most guests that are read individually. For more, reading everything takes fewer
+    /// requests.
     private static let fewGuests = 30
 
     /// The provider's name in settings and messages.
@@ -20,8 +21,9 @@ package actor PHPIPAMProvider: IPAMProvider {
     private let reader: PHPIPAMReader
     /// The subnets, sections and VRFs, as they were last read.
     private var networks: PHPIPAMNetworks?
-    /// Where each guest has or may have rows, for a server that cannot search by mark.
+    /// The IP addresses at which each guest may have rows, for a server that cannot search by mark.
     private var places: [GuestMark: Set<IPAddress>] = [:]
+    /// Whether a mark was read back intact, which shows that phpIPAM does not truncate marks.
     private var hasSeenMark = false
 
     /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
@@ -112,6 +114,7 @@ package actor PHPIPAMProvider: IPAMProvider {
         return ours + (try await reader.rows(of: missing, networks))
     }
 
+    /// Adds the guests' current IP addresses to `places`.
     private func notePlaces(of guests: some Sequence<IPAMGuest>) {
         for guest in guests {
             places[GuestMark(guest.id, of: settings.cluster), default: []]

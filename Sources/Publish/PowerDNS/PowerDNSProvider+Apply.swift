@@ -7,7 +7,7 @@ package import Records
 import Threads
 
 extension PowerDNSProvider {
-    /// If a connection breaks at a shorter body, the length was not the cause.
+    /// The body size from which a broken connection may mean that the PATCH was too large.
     private static let longBodyOctets = 256 << 10
 
     /// Writes a chunk as one PATCH, or several if the limits or a refusal require it. A group is
@@ -41,6 +41,8 @@ extension PowerDNSProvider {
         return queue.outcome
     }
 
+    /// How a write ended. `withoutComments`: the backend cannot store comments, so marks need TXT
+    /// records.
     private enum WriteResult { case finished, withoutComments }
 
     /// Reads what a PATCH would overwrite: comments of others on the sets that are replaced, and

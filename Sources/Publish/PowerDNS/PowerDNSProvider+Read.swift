@@ -46,7 +46,7 @@ extension PowerDNSProvider {
             cuts.withoutGlue(contents.entries()).at(places), objection: obstacles.objection)
     }
 
-    /// Marks of a zone are written to the registry, as far as is known.
+    /// Whether the zone's ownership marks are TXT records instead of comments, as far as is known.
     func marksInRegistry(_ state: ZoneState) -> Bool {
         settings.forcesRegistry || state.usesRegistry
     }
@@ -64,7 +64,8 @@ extension PowerDNSProvider {
         return names
     }
 
-    /// False if the whole zone has to be read, or is read as quickly.
+    /// Reads only the record sets at and around the names `places` into `contents`. Returns false
+    /// if the whole zone has to be read instead, or that is as fast.
     private func read(
         _ places: Set<DomainName>, of zone: String, _ contents: inout ZoneContents,
         _ cuts: inout Cuts
@@ -93,7 +94,8 @@ extension PowerDNSProvider {
         return true
     }
 
-    /// `nil` if the search does not tell everything, or takes longer than reading the whole zone.
+    /// Fetches the record sets at these names through the search API; `nil` if the result may be
+    /// incomplete, or reading the whole zone is faster.
     private func search(
         _ names: [DomainName], in zone: String
     ) async throws(ProviderError) -> [FoundSet]? {
@@ -129,8 +131,8 @@ extension PowerDNSProvider {
         return found.filter { names.contains($0.key.owner) }
     }
 
-    /// Reads the registry's marks of sets that have none as a comment. If marks are written to the
-    /// registry, reads whatever stands at their names. False if these are too many.
+    /// Reads the TXT marks of sets that have no mark in a comment or, if the zone uses TXT marks,
+    /// everything at the marks' names. Returns false if there are too many names.
     private func readRegistry(
         _ places: Set<DomainName>, of zone: String, _ contents: inout ZoneContents,
         _ cuts: inout Cuts

@@ -48,7 +48,8 @@ extension PowerDNSProvider {
         return traits
     }
 
-    /// Replaces the state of all zones, but keeps what is known of backends, and cuts for a while.
+    /// Rebuilds `zones` from the server's list. Zones that are not in `changed` keep their cached
+    /// state.
     private func remember(_ present: [DomainName: ServerZone], changed: Set<DomainName>) {
         let earlier = zones
         zones = [:]
@@ -93,8 +94,8 @@ extension PowerDNSProvider {
         }
     }
 
-    /// Records that are written to a zone that was signed elsewhere have no signatures, and
-    /// validating resolvers reject them.
+    /// Blocks writing to a zone that was signed elsewhere (PRESIGNED). New records would have no
+    /// signatures, and validating resolvers would reject them.
     private func checkSignatures(of name: DomainName) async throws(ProviderError) {
         guard let state = zones["\(name)"], state.obstacle == nil, let path = state.path else {
             return

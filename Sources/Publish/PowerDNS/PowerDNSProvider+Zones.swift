@@ -59,8 +59,8 @@ extension PowerDNSProvider {
         }
     }
 
-    /// The zone's details show `api_rectify` as false also where nothing is set and the server's
-    /// default holds, so the metadata are asked, and then the server.
+    /// Whether PowerDNS rectifies the zone after API changes. The zone's details show `api_rectify`
+    /// as false even if it is only unset, so the metadata and the server's default are checked too.
     private func rectifiesItself(
         _ state: ZoneState, at path: String
     ) async throws(ProviderError) -> Bool {
@@ -148,7 +148,8 @@ extension PowerDNSProvider {
         return details
     }
 
-    /// Two changes within a second would get the same serial.
+    /// Waits until a second has passed since the zone's last change, if the deadline allows. With
+    /// time-based serials, two changes within a second would get the same one.
     private func waitForNextSecond(
         _ state: ZoneState, by end: ContinuousClock.Instant
     ) async {

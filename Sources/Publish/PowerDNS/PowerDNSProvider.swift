@@ -25,10 +25,11 @@ package actor PowerDNSProvider: Provider {
         steps: PatchQueue.maximumSets, octets: PatchQueue.maximumOctets)
 
     let settings: PowerDNSSettings
-    /// The zones that names go into beside those of the settings.
+    /// Further zones to publish into, in addition to `settings.zones`.
     package var addedZones: Set<DomainName> = []
     let client: PowerDNSClient
-    /// PowerDNS over SQLite answers two writers at once with "database is locked".
+    /// Serialises writes: PowerDNS over SQLite answers two writers at once with "database is
+    /// locked".
     let turn = Turnstile()
     /// The cached state of each zone, keyed by the zone names of the survey.
     var zones: [String: ZoneState] = [:]

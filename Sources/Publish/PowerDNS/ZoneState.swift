@@ -15,14 +15,14 @@ struct ZoneState {
     var details: ZoneDetails?
     /// When `details` were read.
     var detailsReadAt: ContinuousClock.Instant?
-    /// A write may have left names between an entry and the apex missing. True at first, since
-    /// nothing is known of earlier writes.
+    /// Whether a write may have left empty non-terminals or DNSSEC data for PowerDNS to rectify.
+    /// True at first, since nothing is known of earlier writes.
     var needsRectifying = true
-    /// The names at which the zone ends.
+    /// The zone's delegations and DNAME redirections.
     var cuts: Cuts
-    /// Marks are in the registry.
+    /// Whether the zone's ownership marks are TXT records instead of comments.
     var usesRegistry = false
-    /// Single names are found through the server's search; `nil` if that was not tried.
+    /// Whether the server's search API works for this zone; `nil` until it was tried.
     var searches: Bool?
     /// Record sets in the zone when it was last read as a whole.
     var setCount = 0
@@ -30,7 +30,7 @@ struct ZoneState {
     private(set) var nextSecond: ContinuousClock.Instant?
     /// Comments of others that have to be kept.
     private(set) var otherComments: [RecordSetKey: [Comment]] = [:]
-    /// Entries of the registry by the set that they mark.
+    /// The TXT ownership marks, or what occupies their names, keyed by the marked record set.
     private(set) var registry: [RecordSetKey: RegistryEntry] = [:]
     /// Sets that are missing though they have a mark of ours.
     private(set) var orphaned: Set<RecordSetKey> = []
@@ -38,8 +38,9 @@ struct ZoneState {
     var suspects = Suspects()
     /// What is known of writes that failed without a cause.
     var failures = ServerFailures<EncodedGroup>()
+    /// The names that were read individually since the last survey.
     private var readPlaces: Set<DomainName> = []
-    /// Names whose marks of all types were read in the registry.
+    /// The names whose TXT ownership marks were read for all record types.
     private var markedPlaces: Set<DomainName> = []
     private var isReadWhole = false
 
@@ -82,8 +83,8 @@ struct ZoneState {
         return now - detailsReadAt > Self.detailsLifetime
     }
 
-    /// Records what was read. `places` are `nil` for the whole zone; `withMarks` says that the
-    /// registry was read for all types there.
+    /// Caches the comments and marks read at the names `places`, or in the whole zone if `nil`.
+    /// `withMarks` says that the TXT marks of all record types were read for these names.
     mutating func remember(
         _ contents: ZoneContents, places: Set<DomainName>?, withMarks: Bool
     ) {
@@ -120,8 +121,8 @@ struct ZoneState {
     /// Records a change of the zone.
     mutating func noteChange(now: ContinuousClock.Instant) { nextSecond = now + .seconds(1) }
 
-    /// The places that were not read since the last survey; with `withMarks`, also those whose
-    /// marks were not read in the registry for all types.
+    /// The names among `places` that were not read since the last survey; with `withMarks`, also
+    /// those whose TXT marks were not read for all record types.
     func unread(_ places: Set<DomainName>, withMarks: Bool) -> Set<DomainName> {
         isReadWhole || zone == nil ? [] : places.subtracting(withMarks ? markedPlaces : readPlaces)
     }

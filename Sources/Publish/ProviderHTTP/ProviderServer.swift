@@ -89,6 +89,7 @@ package struct ProviderServer: Sendable {
         }
     }
 
+    /// The transient error for a server that does not answer.
     private func silence(_ error: HTTPError) -> ProviderError {
         var silence = ProviderError(
             .transient, reason: "\(product) does not answer: \(error)",

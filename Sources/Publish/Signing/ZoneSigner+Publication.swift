@@ -4,8 +4,8 @@ package import Zones
 
 /// The signer's next batch of changes to a zone, while it is being assembled.
 struct Draft {
-    /// About how many octets a publication takes; with one more set of the largest size it is still
-    /// below what a command may have.
+    /// The approximate size limit of a publication, in bytes. With one more set of the largest
+    /// size, it still fits into one command of the replicated log.
     static let octetsLimit = 512 * 1_024
     /// How many sets that are due may be renewed together with a change, so that a zone that
     /// changes all the time is renewed too.
@@ -13,8 +13,10 @@ struct Draft {
     /// The approximate size of an RRSIG record.
     private static let signatureOctets = 128
 
+    /// The time of signing, in seconds since 1970.
     let seconds: UInt64
     let setLimit: Int
+    /// Whether the zone is already served signed, so that each batch has to leave it valid.
     let isServed: Bool
     /// The zone's own sets as they are to be; `nil` for those that are to be removed.
     var changes: [RecordSetKey: RecordSet?] = [:]
@@ -27,7 +29,7 @@ struct Draft {
     var removed: Set<RecordSetKey> = []
     /// Sets that are signed together at the end, each once.
     var toSign: [RecordSet] = []
-    /// How many of the open sets that the caller named are done.
+    /// How many of the caller's changed but unpublished ("open") sets this batch covers.
     var handledOpen = 0
     private(set) var estimatedSets = 0
     private(set) var estimatedOctets = 0
@@ -88,7 +90,8 @@ extension ZoneSigner {
             isComplete: isDone && pending.isEmpty && pendingQueue.isEmpty && transition.isEmpty)
     }
 
-    /// All sets of the chain have the TTL that follows from the SOA.
+    /// Queues all NSEC or NSEC3 sets for renewal if their TTL, which derives from the SOA, has
+    /// changed.
     private mutating func followAuthority(_ soa: RecordSet, _ content: Content) {
         let ttl = Self.denialTTLSeconds(soa)
         guard ttl != denialTTLSeconds else { return }
@@ -97,6 +100,7 @@ extension ZoneSigner {
         pending.formUnion(chain.allKeys(tree))
     }
 
+    /// The SOA set with its serial replaced.
     private func authority(_ soa: RecordSet, _ serial: SerialNumber) -> RecordSet {
         var data = soa.data[0]
         data.replaceSubrange(
@@ -104,6 +108,7 @@ extension ZoneSigner {
         return RecordSet(owner: apex, type: .soa, ttlSeconds: soa.ttlSeconds, data: [data])
     }
 
+    /// Drops outdated entries from the expiry index once they far outnumber the signed sets.
     private mutating func pruneDue(_ content: Content, atSeconds seconds: UInt64) {
         guard due.count > 2 * tally.signedSets + 4_096 else { return }
         due.prune { key in
@@ -117,6 +122,7 @@ extension ZoneSigner {
 // MARK: - Open sets
 
 extension ZoneSigner {
+    /// Adds changed but unpublished ("open") sets to the draft, name by name, while it has room.
     private mutating func includeOpen(
         _ open: Set<RecordSetKey>, _ content: Content, _ draft: inout Draft
     ) {
@@ -137,8 +143,8 @@ extension ZoneSigner {
         }
     }
 
-    /// Takes the open sets of one name. `false` if not all of them could be; the rest is in the
-    /// queue again.
+    /// Adds the changed sets of one name to the draft. Returns false if not all of them fit; the
+    /// rest is queued again.
     private mutating func include(
         _ group: [RecordSetKey], _ content: Content, _ draft: inout Draft
     ) -> Bool {
@@ -162,14 +168,15 @@ extension ZoneSigner {
         return true
     }
 
-    /// With this set added or removed, the zone begins or ceases to end at its owner, so that the
-    /// names below have to change in the same step.
+    /// Whether adding (`isThere`) or removing this NS or DNAME set hides or reveals the names below
+    /// it, which then have to change in the same batch.
     private func divides(_ key: RecordSetKey, with isThere: Bool) -> Bool {
         let types = tree.types(at: key.owner)
         let after = Self.types(types, key.type, isThere)
         return tree.isDivision(key.owner, types) != tree.isDivision(key.owner, after)
     }
 
+    /// Returns `types` with `type` added if `isThere`, and otherwise removed.
     private static func types(
         _ types: [RecordType], _ type: RecordType, _ isThere: Bool
     ) -> [RecordType] {
@@ -177,7 +184,8 @@ extension ZoneSigner {
         return isThere ? (types + [type]).sorted() : types.filter { $0 != type }
     }
 
-    /// False if names below have to change in the same step, and there is no room for them.
+    /// Reserves room in the draft for the names that adding or removing this set hides or reveals.
+    /// Returns false if they do not fit.
     private func clear(
         below key: RecordSetKey, with isThere: Bool, _ draft: inout Draft
     ) -> Bool {
@@ -191,8 +199,8 @@ extension ZoneSigner {
         return true
     }
 
-    /// Too much lies below a name to appear or disappear in one step: it is removed first, piece by
-    /// piece, and is open afterwards.
+    /// Unpublishes as many sets below `name` as the draft has room for. Used if a new or removed
+    /// zone cut affects too many for one batch; they are published again afterwards.
     private mutating func evict(
         below name: DomainName, _ content: Content, _ draft: inout Draft
     ) {
@@ -252,6 +260,7 @@ extension ZoneSigner {
         for key in concerned.doubtful { renew(key, content, &draft) }
     }
 
+    /// Adds a set to the draft, to be signed only if it is authoritative data.
     private mutating func put(_ set: RecordSet, _ content: Content, _ draft: inout Draft) {
         if tree.isSigned(set.key) {
             sign(set, content, &draft)
@@ -261,6 +270,7 @@ extension ZoneSigner {
         }
     }
 
+    /// Adds a set to the draft, and queues it for `signAll`.
     private mutating func sign(_ set: RecordSet, _ content: Content, _ draft: inout Draft) {
         note(set.unsigned, content, &draft)
         draft.toSign.append(set)
@@ -297,7 +307,7 @@ extension ZoneSigner {
         draft.removed.insert(key)
     }
 
-    /// Called when a published set is removed or replaced.
+    /// Updates the signature counts for a published set that is removed or replaced.
     private mutating func leave(_ former: RecordSet, _ seconds: UInt64) {
         tally.count(former, -1)
         if !former.signatures.isEmpty, !signer.isSignedRight(former) {
@@ -338,6 +348,7 @@ extension ZoneSigner {
 // MARK: - Renewal
 
 extension ZoneSigner {
+    /// Adds the next sets of a switch between NSEC and NSEC3 to the draft, while it has room.
     private mutating func includeTransition(_ content: Content, _ draft: inout Draft) {
         while draft.hasRoom, let key = transition.popLast() { renew(key, content, &draft) }
     }

@@ -33,15 +33,16 @@ package struct ZoneSigner: Sendable {
     var chain: DenialChain
     /// When signatures expire, except those of the SOA set.
     var due = DueIndex()
+    /// When the SOA's signature has to be renewed, in seconds since 1970.
     var soaDueSeconds: UInt64 = 0
-    /// Sets that may have to be renewed, besides the open ones that the caller knows.
+    /// Sets that may have to be renewed, besides the changed ones that the caller passes in.
     var pending: Set<RecordSetKey> = []
     /// The pending sets whose renewal has begun, in descending order.
     var pendingQueue: [RecordSetKey] = []
     /// The sets that change between NSEC and NSEC3, the last step first. Until all are published,
     /// no other set changes.
     var transition: [RecordSetKey] = []
-    /// The caller's open sets that are still to be done, in descending order.
+    /// The changed sets that are still to be published, in descending order.
     var openQueue: [RecordSetKey] = []
     var tally = SignatureTally()
     /// The TTL of the chain's sets, in seconds; follows the SOA (RFC 9077).
@@ -117,7 +118,8 @@ package struct ZoneSigner: Sendable {
 // MARK: - At the beginning
 
 extension ZoneSigner {
-    /// Finds out which published sets are as they should be, and until when.
+    /// Scans the published sets at startup: indexes when their signatures expire, and queues those
+    /// that are not signed correctly.
     private mutating func survey(
         _ published: [RecordSetKey: RecordSet], atSeconds seconds: UInt64
     ) {
@@ -141,6 +143,8 @@ extension ZoneSigner {
         surveyMade(published, atSeconds: seconds)
     }
 
+    /// Checks the published DNSSEC sets (keys, NSEC, NSEC3), and queues the wrong, missing and
+    /// obsolete.
     private mutating func surveyMade(
         _ published: [RecordSetKey: RecordSet], atSeconds seconds: UInt64
     ) {
@@ -182,8 +186,9 @@ extension ZoneSigner {
         beginTransition(missing, published)
     }
 
-    /// A change between NSEC and NSEC3 begins with the new chain. The NSEC3PARAM record follows,
-    /// which says which one counts; the old chain goes last (RFC 5155 sections 10.4 and 10.5).
+    /// Queues a switch between NSEC and NSEC3, if one is needed: first the new chain, then
+    /// NSEC3PARAM, which says which one counts. The old chain goes last (RFC 5155 sections 10.4 and
+    /// 10.5).
     private mutating func beginTransition(
         _ missing: [RecordSetKey], _ published: [RecordSetKey: RecordSet]
     ) {
@@ -200,6 +205,7 @@ extension ZoneSigner {
         pending.subtract(transition)
     }
 
+    /// When a set's signatures have to be renewed; 0 if it is not signed correctly.
     private func dueSeconds(of set: RecordSet, atSeconds seconds: UInt64) -> UInt64 {
         guard signer.isSignedRight(set, atSeconds: seconds),
             let end = SetSigner.expirationSeconds(of: set, atSeconds: seconds)
@@ -211,7 +217,8 @@ extension ZoneSigner {
 // MARK: - Sets that signing makes
 
 extension ZoneSigner {
-    /// A set that signing makes, without signatures; `nil` if there is to be none.
+    /// Generates an unsigned DNSSEC set, such as DNSKEY or NSEC; `nil` if the zone should not have
+    /// it.
     func madeSet(_ key: RecordSetKey, atSeconds seconds: UInt64) -> RecordSet? {
         switch key.type {
         case .nsec, .nsec3: return chain.set(key, ttlSeconds: denialTTLSeconds, tree)

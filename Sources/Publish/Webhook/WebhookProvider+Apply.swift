@@ -57,8 +57,8 @@ extension WebhookProvider {
                 + "zones that are not for pipam")
     }
 
-    /// What is sent for each set: the provider's own version of it. For one that changes, it keeps
-    /// what somebody chose at the host besides, such as Cloudflare's proxy.
+    /// The endpoint to send for each set, as the provider adjusted it. A changed set keeps its
+    /// provider-specific settings, such as Cloudflare's proxy.
     private func endpoints(
         for chunk: [Plan<RecordSetKey, RecordSet>.Group], _ records: ZoneRecords
     ) async throws(ProviderError) -> [RecordSetKey: Endpoint] {

@@ -6,7 +6,7 @@ package import Records
 import Threads
 
 extension WebhookProvider {
-    /// How many sets are sent to be adjusted at once.
+    /// The most record sets in one request to `/adjustendpoints`.
     private static let adjustedTogether = 1_000
     /// How many adjusted sets are remembered; if there are more, only those asked for are kept.
     private static let maximumAdjusted = 20_000
@@ -72,6 +72,7 @@ extension WebhookProvider {
         }
     }
 
+    /// Asks `/adjustendpoints` how the provider would store the sets, and caches the answers.
     private func adjust(_ sets: [RecordSet]) async throws(ProviderError) {
         let endpoints = try await client.adjusted(
             sets.map { Endpoint($0) }, deadline: settings.readDeadline)
@@ -117,7 +118,7 @@ extension WebhookProvider {
         }
     }
 
-    /// Our marks of sets that are missing at a name belong to it.
+    /// Whether the set is at one of the names `places`, or is the TXT mark of a set there.
     private static func belongs(_ key: RecordSetKey, to places: Set<DomainName>) -> Bool {
         places.contains(key.owner) || key.markedKey.map { places.contains($0.owner) } ?? false
     }
@@ -148,7 +149,7 @@ extension WebhookClient {
             interim: settings.interim)
     }
 
-    /// `null` is an empty list, as Go writes it.
+    /// Requests a list of endpoints. `null` counts as an empty list, as Go writes it.
     private func list(
         _ method: HTTPRequest.Method, _ path: String, _ body: JSONValue?, deadline: Duration
     ) async throws(ProviderError) -> [Endpoint] {

@@ -27,12 +27,13 @@ package actor WebhookProvider: Provider {
     package nonisolated let chunkLimit = ChunkLimit(steps: 50, octets: 256 << 10)
 
     let settings: WebhookSettings
-    /// The zones that names go into beside those of the settings.
+    /// Further zones to publish into, in addition to `settings.zones`.
     package var addedZones: Set<DomainName> = [] {
         didSet { client.zones = addedZones.union(settings.zones).sorted() }
     }
     private(set) var client: WebhookClient
     let store: any MarkStore
+    /// Lets only one read or write run at a time, since actors are reentrant.
     let turn = Turnstile()
     /// The sets that should be in a zone, from the last call of `adjusted`.
     var wanted: [String: Set<RecordSetKey>] = [:]

@@ -86,9 +86,9 @@ struct Conversation {
     /// A request that was sent, and what its answers are verified with.
     struct Sent {
         let id: UInt16
-        /// The request as messages describe it.
+        /// The kind of request, for error messages.
         let call: Call
-        /// `nil` without a key.
+        /// Verifies the TSIG signatures of the answers; `nil` without a key.
         fileprivate var answers: TSIGAnswers?
         /// All messages so far are verified.
         var isVerified: Bool { answers?.isComplete ?? true }
@@ -108,8 +108,8 @@ struct Conversation {
         return Sent(id: id, call: call, answers: session.map { TSIGAnswers(to: $0) })
     }
 
-    /// The next message. It must not be used before `Sent.isVerified`. The caller has to find the
-    /// request by the message's id.
+    /// Reads the next answer, and checks its TSIG signature. It must not be used before
+    /// `Sent.isVerified`. The caller has to find the request by the message's id.
     ///
     /// - `sent`: the requests by id; notes what was verified.
     /// - `allowsBareRefusal`: an unsigned REFUSED or SERVFAIL is returned, unverified.

@@ -4,6 +4,7 @@ import Planning
 
 /// Turns failures of a server into errors that tell the operator what to do.
 struct Failures: Sendable {
+    /// The server's host and port, for messages.
     private let place: String
     private let key: TSIGKey?
 
@@ -17,7 +18,7 @@ struct Failures: Sendable {
         ProviderError(.cancelled, reason: "the request to \(place) was cancelled")
     }
 
-    /// The connection ended before its time.
+    /// The error for a connection that closed before the exchange was complete.
     var broken: ProviderError { noAnswer("it closed the connection") }
 
     /// No answer came.
@@ -35,7 +36,7 @@ struct Failures: Sendable {
             remedy: "check that dns.rfc2136.server points to a DNS server")
     }
 
-    /// An answer whose signature is missing or wrong. `code` is its response code.
+    /// The error for an answer whose TSIG signature is missing or wrong. `code` is its RCODE.
     func unbelievable(_ failure: TSIGFailure, code: UInt16, to call: Call) -> ProviderError {
         let name = key.flatMap { DomainName(wire: $0.name) }.map { "\($0)" } ?? "of the settings"
         var kind = ProviderError.Kind.permanent
@@ -69,7 +70,8 @@ struct Failures: Sendable {
         return ProviderError(kind, reason: "\(place) \(reason)", remedy: remedy)
     }
 
-    /// An unsigned answer denies that there is a zone around a name, though there is one.
+    /// The error for an unsigned answer that denies having a zone for `name`, although the server
+    /// is known to have one.
     func denied(_ name: DomainName) -> ProviderError {
         ProviderError(
             .transient,
@@ -90,8 +92,8 @@ struct Failures: Sendable {
             remedy: call.remedy(for: code))
     }
 
-    /// Why a record set was not written if the server fails without a cause. The most frequent one
-    /// is a set of more `records` than the server accepts.
+    /// The message for a record set whose UPDATE failed without a stated cause (such as SERVFAIL).
+    /// The most frequent cause is a set of more `records` than the server accepts.
     func failed(_ code: UInt16, to zone: DomainName, records: Int) -> String {
         let refusal = refused(code, to: .update(zone))
         let reason = refusal.reason

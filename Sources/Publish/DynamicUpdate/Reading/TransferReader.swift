@@ -79,8 +79,8 @@ struct TransferReader {
         }
     }
 
-    /// The serial is not later than the one asked about (RFC 1982 section 3.2). A later one alone
-    /// begins a transfer: some servers send it in a message of its own.
+    /// Whether the server's serial is no newer than the IXFR query's (RFC 1982 section 3.2). A lone
+    /// SOA with a newer serial begins a transfer: some servers send it in a message of its own.
     private var isNothingNew: Bool {
         base.map { Int32(bitPattern: serial &- $0) <= 0 } ?? false
     }
@@ -116,6 +116,7 @@ struct TransferReader {
         }
     }
 
+    /// Handles one record of a full transfer. `serial` is set if it is an SOA record.
     private mutating func parseWhole(_ record: WireRecord, _ serial: UInt32?) throws(Disorder) {
         state = .whole
         guard let serial else { return copy.add(record) }
@@ -134,6 +135,7 @@ struct TransferReader {
         }
     }
 
+    /// Handles one record among an IXFR's additions, which lead to the serial `reached`.
     private mutating func parseAddition(
         _ record: WireRecord, _ serial: UInt32?, _ reached: UInt32
     ) throws(Disorder) {

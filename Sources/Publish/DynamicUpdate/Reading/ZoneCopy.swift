@@ -9,7 +9,7 @@ struct ZoneCopy: Sendable {
     /// The TTL and data of one record set in the zone copy.
     struct Found: Hashable, Sendable {
         var ttlSeconds: UInt32
-        /// In the order in which it came.
+        /// The RDATA of each record, in the order received.
         var data: [[UInt8]]
     }
 
@@ -32,6 +32,7 @@ struct ZoneCopy: Sendable {
     /// Types that DNSSEC adds to other records; the copy leaves them out.
     private static let signatureTypes: Set<RecordType> = [.rrsig, .nsec, .nsec3]
 
+    /// The DNSKEY record type.
     private static let keyType = RecordType(rawValue: 48)
 
     init(apex: DomainName, serial: UInt32) {
@@ -101,7 +102,7 @@ struct ZoneCopy: Sendable {
     /// The zone has DNSKEY records (RFC 4034 section 2).
     var isSigned: Bool { self.set(RecordSetKey(owner: apex, type: Self.keyType)) != nil }
 
-    /// The names at which the zone ends.
+    /// The zone's delegations and DNAME redirections.
     var cuts: Cuts {
         var cuts = Cuts(apex: apex, now: .now)
         for key in divisions {
@@ -141,7 +142,8 @@ extension ZoneCopy.Found {
         }
     }
 
-    /// The presentation form of the only string of the only record; `nil` if it cannot be a mark.
+    /// The set's quoted TXT text if it could be an ownership mark: one record with one string of
+    /// plain characters. Otherwise `nil`.
     var markText: String? {
         guard data.count == 1, let length = data[0].first, data[0].count == 1 + Int(length),
             data[0].dropFirst().allSatisfy({ $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "\"") })

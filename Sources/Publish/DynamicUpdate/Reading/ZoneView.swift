@@ -8,12 +8,13 @@ import Records
 struct ZoneView {
     /// All record sets at the names, except marks whose set exists.
     let entries: [RecordSetKey: FoundEntry<RecordSet>]
-    /// Entries of the registry by the set that they mark.
+    /// The TXT ownership marks, or what occupies their names, keyed by the marked record set.
     let registry: [RecordSetKey: RegistryEntry]
     /// What keeps our sets out of the zone.
     let obstacles: Obstacles
 
-    /// `places` is `nil` for all names. Our marks of sets that are missing at a name belong to it.
+    /// Reads the record sets at the names `places`, or at all names if that is `nil`. Our orphaned
+    /// marks for those names are included.
     init(_ copy: ZoneCopy, cluster: ClusterID, interim: ClusterID? = nil, places: Set<DomainName>?)
     {
         let owners = places.map(Self.surroundings)
@@ -41,7 +42,8 @@ struct ZoneView {
         obstacles = Obstacles(cuts: cuts, registry: registry)
     }
 
-    /// The names, those of their marks, and those of the sets that they mark themselves.
+    /// Adds to `places` the names of their TXT marks and, for a mark's name, the name that it
+    /// marks.
     private static func surroundings(_ places: Set<DomainName>) -> Set<DomainName> {
         var names = places
         for place in places {
@@ -51,6 +53,7 @@ struct ZoneView {
         return names
     }
 
+    /// Pairs each record set with its ownership, and adds entries for orphaned marks.
     private static func entries(
         _ sets: [RecordSetKey: ZoneCopy.Found], _ registry: [RecordSetKey: RegistryEntry],
         _ sealer: inout Sealer

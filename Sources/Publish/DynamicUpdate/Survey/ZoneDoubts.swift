@@ -8,12 +8,12 @@ import Planning
 /// missing from what is wanted there, so a comparison of these zones would remove its records.
 /// Other zones get the same plan as if the server had answered everything.
 struct ZoneDoubts: Sendable {
-    /// Why, for the names that failed and all above them.
+    /// The errors of failed SOA queries, keyed by the queried name and each of its ancestors.
     private let failures: [DomainName: ProviderError]
-    /// The zones that wait, with the reason, whether the server has them or not.
+    /// The zones that must not be written for now, with the reason. The server may not have them.
     private(set) var waiting: [DomainName: ProviderError]
 
-    /// `failed` are the names that were asked for and whose zone the server did not tell.
+    /// `failed` holds the error for each name whose SOA query failed.
     init(_ failed: [DomainName: ProviderError]) {
         var failures = failed
         for (name, failure) in failed.sorted(by: { $0.key < $1.key }) {
@@ -25,9 +25,9 @@ struct ZoneDoubts: Sendable {
         waiting = failures
     }
 
-    /// Whether the zone of an entry is in doubt; then all zones around it wait. `probe` is the name
-    /// that was asked for. A zone between it and the entry is found only by other names below it,
-    /// so a failure of one of these counts, too.
+    /// Returns whether a failed query leaves the zone of `owner` unknown, and if so adds `owner`
+    /// and its ancestors to `waiting`. `probe` is the name queried for it. A zone between the two
+    /// is found only through other names below `probe`, so their failures count too.
     mutating func concern(_ owner: DomainName, probe: DomainName) -> Bool {
         guard let reason = failures[probe] else { return false }
         for zone in owner.selfAndAncestors where waiting[zone] == nil { waiting[zone] = reason }

@@ -19,8 +19,8 @@ struct ZoneFinder: Sendable {
         }
     }
 
-    /// How long an answer is used. That there is no zone holds less long, since somebody may be
-    /// about to create it.
+    /// How long an answer is cached. A negative answer expires sooner, since somebody may be about
+    /// to create the zone.
     static let lifetimes: (zone: Duration, none: Duration) = (.seconds(600), .seconds(50))
     /// How many answers are remembered.
     static let maximum = 200_000
@@ -60,7 +60,7 @@ struct ZoneFinder: Sendable {
     /// The zone around a name; `nil` if the server has none, or was not asked.
     func zone(around name: DomainName) -> DomainName? { answers[name]?.zone }
 
-    /// Whether the server had a zone that is none of these when it was last asked.
+    /// Whether any cached answer names a zone that is not in `doubtful`.
     func hasZone(outside doubtful: [DomainName: some Any]) -> Bool {
         answers.values.contains { answer in answer.zone.map { doubtful[$0] == nil } ?? false }
     }
@@ -109,6 +109,7 @@ struct ZoneFinder: Sendable {
         return name
     }
 
+    /// Builds the SOA query for a name.
     static func question(_ name: DomainName, id: UInt16) -> RequestWriter {
         RequestWriter(id: id, name: name.wire, type: RecordType.soa.rawValue)
     }
@@ -151,8 +152,8 @@ struct ZoneFinder: Sendable {
         (message.answers + message.authorities).first { $0.type == RecordType.soa.rawValue }?.serial
     }
 
-    /// BIND answers for private reverse zones that nobody gave it (RFC 6303). Their SOA names the
-    /// zone itself as its server, the root as its contact, and the serial 0.
+    /// Whether an SOA record is from one of BIND's automatic empty zones (RFC 6303). Their SOA
+    /// names the zone itself as its server, the root as its contact, and the serial 0.
     private static func isBuiltIn(_ authority: WireRecord) -> Bool {
         authority.data.starts(with: authority.owner + [0, 0, 0, 0, 0])
             && authority.data.count == authority.owner.count + 1 + 20

@@ -8,7 +8,7 @@ import Records
 struct UpdateEncoder {
     /// Our cluster, whose mark is written.
     let cluster: ClusterID
-    /// Entries of the registry by the set that they mark.
+    /// The TXT ownership marks, or what occupies their names, keyed by the marked record set.
     let registry: [RecordSetKey: RegistryEntry]
     let entries: [RecordSetKey: FoundEntry<RecordSet>]
     /// The server signs the zone.
@@ -57,16 +57,16 @@ struct UpdateEncoder {
         return update.changes.isEmpty ? nil : update
     }
 
-    /// Types that are often beside an address and would exclude an alias. No prerequisite says
-    /// "nothing but these". If another type is added in the same instant, our set is removed and
-    /// the alias omitted, which the next plan reports.
+    /// Record types that must be absent when a CNAME replaces an address. The common ones are
+    /// listed, since no prerequisite says "nothing but these". If another type is added in the same
+    /// instant, our set is removed and the CNAME omitted, which the next plan reports.
     private static let neighbours: [RecordType] =
         [.a, .aaaa, .ptr, .ns, .dname, .mx, .txt, .srv, .caa]
         // HINFO, RP, LOC, NAPTR, DS, SSHFP, TLSA, SMIMEA, OPENPGPKEY, SVCB, HTTPS, SPF, URI
         + [13, 17, 29, 35, 43, 44, 52, 53, 61, 64, 65, 99, 256].map(RecordType.init(rawValue:))
 
-    /// A server silently omits what a CNAME excludes (RFC 2136 section 3.4.2.2), so the absence of
-    /// such records is a prerequisite.
+    /// Adds prerequisites that rule out a CNAME conflict for a new set. A server would silently
+    /// ignore the conflicting records (RFC 2136 section 3.4.2.2).
     private func demandRoom(
         for key: RecordSetKey, _ removed: Set<RecordSetKey>, _ update: inout UpdateGroup
     ) {
@@ -83,9 +83,9 @@ struct UpdateEncoder {
         }
     }
 
-    /// In a zone that it signs, Knot omits an alias that replaces addresses in the same update,
-    /// because it still sees their signatures. If the name is empty then, the alias is sent once
-    /// more.
+    /// Builds a follow-up UPDATE that adds a CNAME again if its name is still empty. In a signed
+    /// zone, Knot omits a CNAME that replaces addresses in the same update, because it still sees
+    /// their signatures.
     private func repair(_ alias: RecordSet) -> UpdateGroup {
         var repair = UpdateGroup(keys: [])
         repair.demandNothing(at: alias.key.owner)
@@ -111,6 +111,7 @@ struct UpdateEncoder {
         update.remove(mark)
     }
 
+    /// Adds the prerequisite and the change that write a set's TXT ownership mark.
     private func mark(_ set: RecordSet, _ update: inout UpdateGroup) throws(ProviderError) {
         let mark = try registry.markKey(for: set.key)
         let data = MarkRecords.data(MarkRecords.text(set, of: cluster))
@@ -125,7 +126,7 @@ struct UpdateEncoder {
 }
 
 extension RegistryEntry {
-    /// The data of our mark's record, as it is there; `nil` where it is not ours.
+    /// The RDATA of our TXT mark at the server; `nil` if the entry is not ours.
     fileprivate var ownData: [UInt8]? {
         switch self {
         case .ours(_, let text, _): MarkRecords.data(text)

@@ -32,7 +32,7 @@ struct UpdateGroup: Hashable, Sendable, SentGroup {
     /// The length of its records in a message.
     var octets: Int { (prerequisites + changes).reduce(0) { $0 + $1.octets } }
 
-    /// How many records the largest set has that it writes.
+    /// The record count of the largest set that the group adds.
     var largestSet: Int {
         let added = changes.filter { $0.recordClass == .internet }
         return Dictionary(grouping: added, by: \.type).values.map(\.count).max() ?? 0
@@ -40,20 +40,20 @@ struct UpdateGroup: Hashable, Sendable, SentGroup {
 
     // MARK: Comparisons
 
-    /// The set has to be there and hold just these records (section 2.4.2).
+    /// Adds the prerequisite that the set has exactly these records (RFC 2136 section 2.4.2).
     mutating func demand(_ key: RecordSetKey, _ data: [[UInt8]]) {
         prerequisites += data.map {
             Element(owner: key.owner, type: key.type.rawValue, recordClass: .internet, data: $0)
         }
     }
 
-    /// There has to be no such set (section 2.4.3).
+    /// Adds the prerequisite that the set does not exist (RFC 2136 section 2.4.3).
     mutating func demandNone(_ key: RecordSetKey) {
         prerequisites.append(
             Element(owner: key.owner, type: key.type.rawValue, recordClass: .none))
     }
 
-    /// There has to be nothing at the name (section 2.4.5).
+    /// Adds the prerequisite that the name is not in use (RFC 2136 section 2.4.5).
     mutating func demandNothing(at owner: DomainName) {
         prerequisites.append(
             Element(owner: owner, type: RecordTypeNumber.any, recordClass: .none))

@@ -23,7 +23,7 @@ struct UpdateQueue {
     private(set) var missed: [RecordSetKey] = []
     /// Too many groups were refused.
     private(set) var isGivenUp = false
-    /// Groups that were refused alone, to be kept for the next chunk.
+    /// Groups that were refused even in an UPDATE of their own; carried over to the next chunk.
     private(set) var suspects: Suspects
     /// Failures of the server, to be kept for the next chunk.
     private(set) var failures: ServerFailures<UpdateGroup>
@@ -78,7 +78,7 @@ struct UpdateQueue {
         waiting += groups.flatMap(\.repairs).map { [$0] }
     }
 
-    /// Called when an update changed nothing, because records were not as they had been read.
+    /// Handles an UPDATE whose prerequisites failed: splits it, or adds a single group to `missed`.
     mutating func miss(_ groups: [UpdateGroup]) {
         if groups.count == 1 { missed += groups[0].keys } else { halve(groups) }
     }
@@ -90,7 +90,8 @@ struct UpdateQueue {
         isGivenUp = refusals >= Self.maximumRefusals
     }
 
-    /// Called when the server failed without a cause. False if nothing should be sent for now.
+    /// Handles an UPDATE that failed without a stated cause (such as SERVFAIL). Returns false if
+    /// nothing more should be sent for now.
     mutating func fail(_ groups: [UpdateGroup], reason: String) -> Bool {
         if groups.count == 1, suspects.isGuilty(groups[0]) || groups[0].keys.isEmpty {
             settle(groups[0], reason: reason)
@@ -117,6 +118,7 @@ struct UpdateQueue {
         return true
     }
 
+    /// Records a group as refused, and remembers to send it alone next time.
     private mutating func settle(_ group: UpdateGroup, reason: String) {
         // A repair has no entries.
         guard !group.keys.isEmpty else { return }

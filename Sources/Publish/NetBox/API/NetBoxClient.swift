@@ -18,7 +18,7 @@ final class NetBoxClient: Sendable {
     static let server = ProviderServer("NetBox", section: "ipam.netbox")
 
     private let client: HTTPClient
-    /// The URL of the settings.
+    /// NetBox's base URL, without `/api/`.
     private let place: String
     private let base: String
     private let settings: NetBoxSettings
@@ -116,7 +116,8 @@ final class NetBoxClient: Sendable {
         return response.status != 403 || NetBoxLogin(response) != .lacksPermission
     }
 
-    /// Reads each row into another value. Those of a long list take less memory than its JSON.
+    /// Lists the matching objects, converting each as it arrives: in a long list, the converted
+    /// rows take less memory than the JSON.
     ///
     /// - `read`: reads one row; `nil` leaves it out.
     func list<Row>(
@@ -134,7 +135,7 @@ final class NetBoxClient: Sendable {
         return rows.sorted { $0.key < $1.key }.map(\.value)
     }
 
-    /// Splits filters into parts of a query that are short enough each.
+    /// Splits filters into query strings that each fit the server's limit on URL length.
     static func portions(of filters: [(name: String, value: String)]) -> [String] {
         var portions: [String] = []
         for filter in filters {
@@ -148,8 +149,8 @@ final class NetBoxClient: Sendable {
         return portions
     }
 
-    /// Each page is requested by the last id of the one before, so that no row is missed or comes
-    /// twice when somebody changes the list meanwhile.
+    /// Fetches all pages of a list. Each page starts after the last id of the one before, so that
+    /// no row is missed or comes twice when somebody changes the list meanwhile.
     private func pages<Row>(
         of model: NetBoxModel, _ fields: String, _ filter: String, _ read: (JSONValue) -> Row?
     ) async throws(ProviderError) -> [(id: Int, row: Row)] {

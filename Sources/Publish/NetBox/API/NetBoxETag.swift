@@ -50,6 +50,7 @@ struct NetBoxETag: Hashable, Sendable {
         text.split(whereSeparator: { !$0.isNumber }).compactMap { Int($0) }
     }
 
+    /// Pads a number with a zero to two digits.
     private static func digits(_ number: Int) -> String {
         number < 10 ? "0\(number)" : "\(number)"
     }

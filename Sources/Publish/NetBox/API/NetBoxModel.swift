@@ -102,12 +102,12 @@ struct NetBoxVersion: Hashable, Comparable, Sendable, CustomStringConvertible {
 
     /// An interface takes its MAC address as text; before, it takes a MAC object.
     var acceptsMACAsText: Bool { self >= NetBoxVersion(major: 4, minor: 7) }
-    /// The server knows `If-Match`, and adds and removes single tags.
+    /// Whether the server supports `If-Match`, and adding and removing single tags.
     var matchesVersions: Bool { self >= NetBoxVersion(major: 4, minor: 6) }
-    /// The server refuses a list with an object that is gone, or that the user may not write.
-    /// Before, it skips the object and says nothing.
+    /// Whether a bulk write fails if one object is gone or the user may not write it. Older
+    /// versions silently skip the object.
     var refusesMissing: Bool { self >= NetBoxVersion(major: 4, minor: 7) }
-    /// A VM may be paused (4.2.4).
+    /// Whether the server has the VM status "paused" (added in 4.2.4).
     var knowsPaused: Bool { self >= NetBoxVersion(major: 4, minor: 3) }
 
     var description: String { "\(major).\(minor)" }

@@ -12,10 +12,11 @@ enum NetBoxRefusal {
         return text.isEmpty ? response.reason : text
     }
 
-    /// What it says about one object.
+    /// Formats NetBox's JSON errors for one object as one line.
     static func text(of errors: JSONValue) -> String { ServerText.line(words(of: errors)) }
 
-    /// Of several objects, the first that is wrong counts.
+    /// Flattens a JSON error into text. For a bulk error with an `errors` list, only the first
+    /// counts.
     private static func words(of value: JSONValue) -> String {
         if let text = value.text { return text }
         if let elements = value.elements {
@@ -44,8 +45,8 @@ extension NetBoxRefusal {
         "ConnectionError", "TimeoutError", "BusyLoadingError", "MemoryError", "OSError",
     ]
 
-    /// A failure (500) may be due to one object, which a validator, plugin or script of this NetBox
-    /// cannot handle.
+    /// Whether an HTTP 500 may be caused by a single object, which a validator, plugin or script of
+    /// this NetBox cannot handle, rather than by an outage.
     static func mayBeObjects(_ response: HTTPResponse) -> Bool {
         guard response.status == 500, let document = try? JSONValue(parsing: response.body),
             let exception = document["exception"]?.text
@@ -78,10 +79,10 @@ extension NetBoxRefusal {
         return "\(text.hasSuffix(".") ? String(text.dropLast()) : text); \(remedy)"
     }
 
-    /// How the text of a failure at one object begins.
+    /// The prefix of the message for an HTTP 500 that a single object caused.
     static let failure = "NetBox fails at it: "
 
-    /// The reason if the token's user may do this to other objects only.
+    /// The message for an operation that the constraints of a NetBox permission forbid.
     static func constraints(of operation: NetBoxOperation) -> String {
         let isNew = if case .create = operation.action { true } else { false }
         return "the constraints of the permission \(operation.permission) leave it out; widen them "

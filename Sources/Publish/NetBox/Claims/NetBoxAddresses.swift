@@ -52,7 +52,7 @@ package struct NetBoxAddresses: AddressServer {
         return try await utilizedPrefixes(in: place, vrf: vrf).isEmpty
     }
 
-    /// The ranges to keep away from.
+    /// The IP ranges that overlap the pool and are reserved, or marked as populated or utilized.
     private func ranges(
         in place: ClaimPool, vrf: Int?
     ) async throws(ProviderError) -> [(addresses: ClosedRange<IPAddress>, isPopulated: Bool)] {
@@ -67,8 +67,8 @@ package struct NetBoxAddresses: AddressServer {
         }
     }
 
-    /// A prefix around the network counts only if the network has none of its own: otherwise the
-    /// mark says that the larger one was divided up.
+    /// The pool's addresses that lie in prefixes marked as utilized. A parent prefix counts only if
+    /// the pool has no prefix of its own: otherwise the flag says that the parent was divided up.
     private func utilizedPrefixes(
         in place: ClaimPool, vrf: Int?
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
@@ -88,6 +88,8 @@ package struct NetBoxAddresses: AddressServer {
             .compactMap { $0["prefix"]?.text.flatMap { CIDR($0) } }
     }
 
+    /// The addresses of a NetBox IP range if it is in the VRF, overlaps `network`, and is reserved
+    /// or marked as populated or utilized; otherwise `nil`.
     private static func reserved(
         _ range: JSONValue, vrf: Int?, in network: CIDR
     ) -> ClosedRange<IPAddress>? {
@@ -101,7 +103,7 @@ package struct NetBoxAddresses: AddressServer {
         return first...last
     }
 
-    /// A context that has only the VRFs.
+    /// Fetches NetBox's VRFs into an otherwise empty context.
     private func tables() async throws(ProviderError) -> NetBoxContext {
         var context = NetBoxContext()
         for value in try await client.list(.vrf, fields: "id,name") { context.add(vrf: value) }
@@ -191,6 +193,7 @@ package struct NetBoxAddresses: AddressServer {
             .filter { $0.host == address && $0.vrf == vrf }
     }
 
+    /// Parses the address that a POST created. Throws if the request failed.
     private func made(
         by response: HTTPResponse, to call: String
     ) throws(ProviderError) -> AllocatedAddress {
@@ -209,6 +212,7 @@ package struct NetBoxAddresses: AddressServer {
         row.host.map { AllocatedAddress(object: "\(row.id)", address: $0) }
     }
 
+    /// The id of the pool's prefix at NetBox. Throws if there is none.
     private func prefix(
         of place: ClaimPool, vrf: Int?
     ) async throws(ProviderError) -> Int {
@@ -258,6 +262,7 @@ package struct NetBoxAddresses: AddressServer {
         return found
     }
 
+    /// Parses a NetBox address, and classifies it as ours or somebody else's.
     private func claimRow(
         _ value: JSONValue, _ claims: ClaimedAddresses
     ) -> (key: NetBoxAddressKey, row: ClaimRow)? {
@@ -318,6 +323,7 @@ package struct NetBoxAddresses: AddressServer {
         }
     }
 
+    /// Fetches the addresses that have our mark for one of these claim numbers.
     private func rows(made numbers: [UInt64]) async throws(ProviderError) -> [NetBoxRow] {
         let clusters = [cluster, settings.interim].compactMap(\.self)
         let marks = Set(
@@ -328,7 +334,8 @@ package struct NetBoxAddresses: AddressServer {
 }
 
 extension NetBoxClient {
-    /// Has the server refuse if the object changed since it was read; empty if it cannot.
+    /// The `If-Match` header that makes NetBox refuse a write if the row changed since it was read;
+    /// empty if the server does not support it.
     fileprivate func precondition(_ row: NetBoxRow) -> [HTTPRequest.Header] {
         guard version?.matchesVersions ?? false,
             let tag = row.lastUpdated.flatMap({ NetBoxETag(lastUpdated: $0) })

@@ -1,6 +1,6 @@
 import ForeignInventory
 
-/// The description of a claim's address at NetBox, which stores texts as they are.
+/// How NetBox stores the description field of a claimed address: unaltered, up to a length limit.
 enum NetBoxDescription: ClaimDescription {
     typealias Field = NetBoxField
 

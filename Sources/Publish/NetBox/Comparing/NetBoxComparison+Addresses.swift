@@ -9,7 +9,7 @@ extension NetBoxRow {
     /// Roles with which NetBox lets an address exist several times.
     private static let sharedRoles: Set = ["anycast", "vip", "vrrp", "hsrp", "glbp", "carp"]
 
-    /// Other objects may have the same address.
+    /// Whether the address has a role, such as anycast or VRRP, for which NetBox allows duplicates.
     var mayBeDouble: Bool { Self.sharedRoles.contains(role) }
 }
 
@@ -71,8 +71,9 @@ extension NetBoxComparison {
         }
     }
 
-    /// The name of a VRF in which people have an address that would be made in the global table: on
-    /// the guest's VM, or while the global table has no prefix for it.
+    /// The name of a VRF that already has an unmarked copy of an address meant for the global
+    /// table. A copy counts only if it is on the guest's VM, or the global table has no prefix for
+    /// it.
     func inOtherTable(_ key: NetBoxAddressKey, of guest: IPAMGuest) -> String? {
         guard key.vrf == nil, let rows = index.addressesInVRFs[key.address] else { return nil }
         let hasPrefix = view.context.prefixLength(around: key.address, vrf: nil) != nil
@@ -127,7 +128,8 @@ extension NetBoxComparison {
                 current: current))
     }
 
-    /// Somebody else's address can be taken over if it is on the guest's interface, or on none.
+    /// Plans to adopt an unmarked address that is on the guest's interface or on none, if adoption
+    /// was requested. Otherwise adds a conflict.
     private mutating func takeOver(
         _ address: IPAMGuest.Address, _ key: NetBoxAddressKey, of guest: IPAMGuest,
         _ row: NetBoxRow, _ place: NetBoxReference
@@ -236,6 +238,7 @@ extension NetBoxComparison {
             isCounted: isRenamed && !guest.hasEndedName(address), operations)
     }
 
+    /// Whether this plan creates the interface, which therefore has no id yet.
     private func isMadeNow(_ interface: NetBoxReference) -> Bool {
         if case .made = interface { true } else { false }
     }
@@ -246,7 +249,8 @@ extension NetBoxComparison {
         return now.isEmpty || row.written[NetBoxField.interface.rawValue].map { $0 == now } ?? true
     }
 
-    /// Empties the primary address of the VM that an address leaves; NetBox would not let it.
+    /// An operation that clears a VM's primary IP before that address leaves the VM, which NetBox
+    /// would otherwise refuse; `nil` if none is needed.
     ///
     /// - `place`: the interface that it goes to; `nil` for none.
     func clearingPrimary(_ row: NetBoxRow, to place: NetBoxReference? = nil) -> NetBoxOperation? {

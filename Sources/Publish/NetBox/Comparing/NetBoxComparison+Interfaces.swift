@@ -54,8 +54,9 @@ extension NetBoxComparison {
         }
     }
 
+    /// Matches a NIC to somebody else's interface by position, if the VM has as many as the guest.
     /// People, Ansible and Terraform name interfaces as the guest does and often give no MAC
-    /// addresses: if there are as many as the guest has, they are matched in order.
+    /// addresses.
     private func foreignRowByOrder(
         for interface: IPAMGuest.Interface, of guest: IPAMGuest, among rows: [NetBoxRow]
     ) -> NetBoxRow? {
@@ -68,6 +69,8 @@ extension NetBoxComparison {
         return has(row, addressOf: guest.interfaces) ? nil : row
     }
 
+    /// Plans to adopt somebody else's interface if adoption was requested; otherwise adds a
+    /// conflict.
     private mutating func takeOver(
         _ interface: IPAMGuest.Interface, of guest: IPAMGuest, _ row: NetBoxRow
     ) {

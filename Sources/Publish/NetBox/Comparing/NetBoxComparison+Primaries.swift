@@ -6,8 +6,8 @@ import Planning
 extension NetBoxComparison {
     private static let families = [(NetBoxField.primary4, AddressFamily.ipv4), (.primary6, .ipv6)]
 
-    /// The guest with a primary address of each family for which it names none: the VM's present
-    /// one, or else the first one of the NIC that had it.
+    /// Fills in the primary IP of each family for which a guest with several NICs has none: the
+    /// VM's current one at NetBox, or else the first address of the NIC that had it.
     func withPrimaries(_ guest: IPAMGuest, in vm: NetBoxRow) -> IPAMGuest {
         guard guest.interfaces.count > 1, !movesPrimaries(guest, in: vm) else { return guest }
         var guest = guest
@@ -26,7 +26,7 @@ extension NetBoxComparison {
         return guest
     }
 
-    /// The guest names a NIC that has had none of the VM's primary addresses.
+    /// Whether the guest's primary IPs are now all on other NICs than those recorded at NetBox.
     private func movesPrimaries(_ guest: IPAMGuest, in vm: NetBoxRow) -> Bool {
         let former = Set(Self.families.compactMap { vm.written[Self.nicName(of: $0.0)] })
         let named = primaryNICs(of: guest).values
@@ -64,5 +64,6 @@ extension NetBoxComparison {
         }?.key
     }
 
+    /// The key in `pipam_written` that records which NIC has this primary IP field's address.
     static func nicName(of field: NetBoxField) -> String { "\(field.rawValue)_card" }
 }

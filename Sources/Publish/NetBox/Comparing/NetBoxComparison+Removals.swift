@@ -6,7 +6,8 @@ import Planning
 // MARK: - Removals and releases
 
 extension NetBoxComparison {
-    /// Removes or releases the objects with our mark that no guest has kept; see `ObjectEnd`.
+    /// Plans to delete or release (unmark) our objects that no guest needs any more; see
+    /// `ObjectEnd`.
     mutating func endLeftovers() {
         let asked = request.only.map { Set($0.map { mark(of: $0) }) }
         let isAsked = { [self] (row: NetBoxRow) in
@@ -43,6 +44,7 @@ extension NetBoxComparison {
         reportCopies()
     }
 
+    /// Adds a conflict for each VM that duplicates another VM's ownership mark.
     private mutating func reportCopies() {
         for copy in index.copies {
             plan.conflicts.append(
@@ -54,7 +56,8 @@ extension NetBoxComparison {
         }
     }
 
-    /// Returns what is done to the VM; `nil` if nothing.
+    /// Plans to delete or release (unmark) a leftover VM. Returns the action; `nil` if there is
+    /// none.
     private mutating func endVM(_ row: NetBoxRow) -> IPAMStep.Action? {
         guard let end = request.end(of: guest(of: row)) else { return nil }
         let object = IPAMObjectName(
@@ -89,7 +92,8 @@ extension NetBoxComparison {
         return .remove
     }
 
-    /// Returns whether the address leaves its interface.
+    /// Plans to delete or release (unmark) a leftover address. Returns whether it leaves its
+    /// interface.
     ///
     /// - `withVM`: its VM is released.
     private mutating func endAddress(_ row: NetBoxRow, withVM: Bool) -> Bool {
@@ -136,6 +140,8 @@ extension NetBoxComparison {
         return true
     }
 
+    /// Plans to delete or release (unmark) a leftover interface.
+    ///
     /// - `leaving`: the addresses that leave their interfaces.
     private mutating func endInterface(
         _ row: NetBoxRow, withVM: Bool, without leaving: Set<Int>
@@ -168,7 +174,7 @@ extension NetBoxComparison {
 // MARK: - Deciding
 
 extension NetBoxComparison {
-    /// Notes that the object has to be inspected before its end is decided.
+    /// Adds the object to `ending` if it has to be inspected before it is deleted or released.
     private mutating func ask(about row: NetBoxRow, _ model: NetBoxModel, _ end: ObjectEnd) {
         let matters = end == .gone || end == .cleaned || end == .disowned && row.origin == nil
         if matters, isOurs(row), row.origin != .adopted {
@@ -176,6 +182,8 @@ extension NetBoxComparison {
         }
     }
 
+    /// Why a leftover object is only unmarked instead of deleted; `nil` if there is no reason.
+    ///
     /// - `below`: what else speaks against deleting it.
     private mutating func reasonToRelease(
         _ row: NetBoxRow, _ model: NetBoxModel, _ end: ObjectEnd, withVM: Bool = false,
@@ -189,17 +197,18 @@ extension NetBoxComparison {
             addition: inspection.additions[NetBoxObject(model, row.id)] ?? below)
     }
 
-    /// Its guest lost the address only a short while ago.
+    /// Whether the guest lost the address so recently that it is kept for now.
     private func isAwaited(_ address: NetBoxRow) -> Bool {
         guard request.purpose == .bringIntoStep, let host = address.host else { return false }
         return shownGuest(of: address)?.missingAddresses.contains(host) ?? false
     }
 
+    /// Whether the address's guest is known not to have it any more.
     private func isKnownLost(_ address: NetBoxRow) -> Bool {
         address.host.flatMap { shownGuest(of: address)?.isKnownToLack($0) } ?? isSeen(address)
     }
 
-    /// The guest runs, and was seen without the object.
+    /// Whether the object's guest is running, so that it was actually observed without the object.
     private func isSeen(_ row: NetBoxRow) -> Bool { shownGuest(of: row)?.runState == .running }
 
     /// The guest that an object's mark names.
@@ -238,8 +247,8 @@ extension NetBoxComparison {
         return operation
     }
 
-    /// Removes the mark. Unless a person asked for that, the object remembers it, so that its guest
-    /// can have it back.
+    /// An operation that removes our mark from an object. Unless the operator asked for that, the
+    /// old mark is saved in `pipam_written`, so that its guest can have the object back.
     private func release(
         _ row: NetBoxRow, _ model: NetBoxModel, at stage: NetBoxOperation.Stage, _ end: ObjectEnd,
         written: [String: String]

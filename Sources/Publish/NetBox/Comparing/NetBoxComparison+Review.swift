@@ -5,7 +5,8 @@ import Planning
 // MARK: - What people made already
 
 extension NetBoxComparison {
-    /// Reports others' VMs that a guest seems to be, and what taking one over would do.
+    /// Adds a conflict for unmarked VMs that match the guest, saying what adopting one would
+    /// change.
     mutating func report(_ foreignRows: [NetBoxRow], insteadOf guest: IPAMGuest) {
         let current = foreignRows.map { "VM \($0.fields[.name] ?? "") (\($0.id))" }
         guard foreignRows.count == 1, let foreignRow = foreignRows.first else {
@@ -29,7 +30,7 @@ extension NetBoxComparison {
                 isAdoptable: true, current: current))
     }
 
-    /// What changes once a VM is taken over, and what stays.
+    /// Describes which fields adopting the VM would change and which would stay, for a message.
     private func consequences(of guest: IPAMGuest, in row: NetBoxRow) -> String {
         let merge = FieldMerge(
             current: row.fields, wanted: fields(of: guest, in: row), written: row.written,

@@ -32,8 +32,8 @@ extension NetBoxComparison {
         }
     }
 
-    /// Others' VMs in our cluster that the guest seems to be: by its name, or else by its MAC
-    /// address or its name in DNS. Of several, the MAC address identifies the right one.
+    /// The unmarked VMs in our cluster that match the guest: by name, or else by MAC address or DNS
+    /// name. If several have the name, the MAC address decides.
     private func foreignRows(for guest: IPAMGuest) -> [NetBoxRow] {
         guard let cluster else { return [] }
         let named = index.foreignRows(named: wanted.name(of: guest), in: cluster.row.id)
@@ -215,7 +215,8 @@ extension NetBoxComparison {
             [preparation(merge, guest, row), operation].compactMap(\.self))
     }
 
-    /// The operation that has to come before all others of a change; `nil` if none has to.
+    /// An operation to run before a VM's change: it frees a name that another guest needs, and
+    /// forgets primary IPs that are about to be set again. `nil` if neither is needed.
     private func preparation(
         _ merge: FieldMerge<NetBoxField>, _ guest: IPAMGuest, _ row: NetBoxRow
     ) -> NetBoxOperation? {
@@ -240,7 +241,7 @@ extension NetBoxComparison {
         return operation
     }
 
-    /// Writes only the mark. The next plan changes the fields that differ.
+    /// Plans to adopt a VM by writing only our mark. The next plan changes the fields that differ.
     private mutating func takeOver(_ row: NetBoxRow, for guest: IPAMGuest) {
         takenVMs.insert(row.id)
         let fields = fields(of: guest, in: row).filter { field, value in
@@ -252,7 +253,7 @@ extension NetBoxComparison {
         plan.add(.adopt, object(guest), of: guest.id, [operation])
     }
 
-    /// What counts as written by pipam in an object that is taken over.
+    /// The `pipam_written` value for an adopted object: the fields that pipam manages from now on.
     func takenOver(_ row: NetBoxRow, _ fields: FieldValues) -> [String: String] {
         FieldMerge(current: row.fields, wanted: fields, written: row.written, isTakenOver: true)
             .takenOver(row.fields, wanted: fields, written: row.written).of(.adopted)
@@ -269,6 +270,7 @@ extension NetBoxComparison {
         return Set(known + (view.context.hasTag(kind) ? [] : [kind]))
     }
 
+    /// Records, for the plan's notes, the fields that stay as people set them.
     mutating func note(_ kept: [NetBoxField], of label: String) {
         keptFields += kept.map { "\($0.rawValue) of \(label)" }
     }
@@ -311,7 +313,7 @@ extension FieldValues {
 }
 
 extension [String: String] {
-    /// What pipam wrote, with how the object came to have its mark.
+    /// Returns this `pipam_written` value with the object's origin (created or adopted) added.
     func of(_ origin: NetBoxRow.Origin) -> Self {
         merging([NetBoxRow.originName: origin.rawValue]) { $1 }
     }

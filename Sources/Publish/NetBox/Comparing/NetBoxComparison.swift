@@ -17,17 +17,17 @@ struct NetBoxComparison {
     let index: NetBoxIndex
     /// The guest that holds each address; see `IPAMPlanRequest.holders`.
     let holders: [NetBoxAddressKey: GuestID]
-    /// Objects that the plan may delete, which depends on `view.inspection`.
+    /// Leftover objects that have to be inspected (`view.inspection`) before they may be deleted.
     var ending: Set<NetBoxObject> = []
-    /// Addresses of ours that stay.
+    /// The NetBox ids of our addresses that guests still need.
     var keptAddresses: Set<Int> = []
     var keptInterfaces: Set<Int> = []
     /// Others' VMs that this plan takes over.
     var takenVMs: Set<Int> = []
     /// Addresses that guests have and that belong to others at NetBox, by id.
     var othersAddresses: Set<Int> = []
-    /// Others' VMs in clusters that are not ours, or in none, which guests seem to be: names by
-    /// cluster.
+    /// The names of unmarked VMs outside our cluster that match guests, keyed by NetBox's cluster
+    /// id ("" for none).
     var guestsElsewhere: [String: Set<String>] = [:]
     /// Fields that people set and pipam leaves alone: "comments of web (101)".
     var keptFields: [String] = []
@@ -68,11 +68,13 @@ struct NetBoxComparison {
 
     func mark(of id: GuestID) -> GuestMark { GuestMark(id, of: settings.cluster) }
 
-    /// If only the record of what pipam wrote changes, the plan shows that.
+    /// The changes that a plan shows: `fields`, or a placeholder if only pipam's own records
+    /// change.
     static func reported(_ fields: [IPAMStep.Field]) -> [IPAMStep.Field] {
         fields.isEmpty ? [.init(GuestMark.writtenField, to: "as it stands")] : fields
     }
 
+    /// The final plan, with defaults filled into new objects, conflicts sorted and notes added.
     private func finished() -> Plan {
         var plan = plan
         if let fields = view.details?.newFields {
@@ -88,7 +90,7 @@ struct NetBoxComparison {
         return plan
     }
 
-    /// The guests that are asked for, by number.
+    /// The guests that the request covers, sorted by id.
     private var checkedGuests: [IPAMGuest] {
         request.guests.values.filter { request.only?.contains($0.id) ?? true }
             .sorted { $0.id < $1.id }
@@ -171,8 +173,8 @@ extension NetBoxComparison {
             fields: [.init("type", to: "Proxmox VE")], operations + [cluster])
     }
 
-    /// The cluster stays, without our mark, whoever made it: the agent needs the permission to
-    /// delete clusters for nothing else.
+    /// Plans to remove our mark from the NetBox cluster. The cluster stays, whoever made it, so
+    /// that the agent needs no permission to delete clusters.
     private mutating func releaseCluster() {
         guard let found = cluster else { return }
         var operation = NetBoxOperation(

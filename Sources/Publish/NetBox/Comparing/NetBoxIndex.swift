@@ -13,6 +13,7 @@ struct NetBoxIndex {
     private var foreignRows: [String: [NetBoxRow]] = [:]
     /// All VMs, by cluster and name in lower case.
     private var named: [String: [Int]] = [:]
+    /// All VMs, keyed by NetBox id.
     private(set) var vmsByNumber: [Int: NetBoxRow] = [:]
     /// VMs without a mark, keyed by the MAC addresses of their interfaces.
     private var foreignRowsByMAC: [String: [NetBoxRow]] = [:]
@@ -54,12 +55,13 @@ struct NetBoxIndex {
         }
     }
 
-    /// Names are unique in a cluster without regard to case.
+    /// The lookup key for a cluster and a VM name. Names are unique in a cluster regardless of
+    /// case.
     private static func place(_ cluster: String?, _ name: String?) -> String {
         "\(cluster ?? "")/\((name ?? "").lowercased())"
     }
 
-    /// A VM of that name in the cluster of another one.
+    /// Another VM with this name in the same cluster as `row`.
     func vm(named name: String, beside row: NetBoxRow) -> NetBoxRow? {
         guard name.lowercased() != row.fields[.name]?.lowercased() else { return nil }
         return named[Self.place(row.fields[.cluster], name)]?.first.flatMap { vmsByNumber[$0] }
@@ -93,8 +95,8 @@ struct NetBoxIndex {
         }.filter { $0.mark == nil }
     }
 
-    /// Others' VMs that the guest seems to be, in any cluster: with its MAC address, with its name
-    /// and one of its addresses, or with its name and in no cluster.
+    /// The unmarked VMs in any cluster that match the guest: by MAC address, by name and one of its
+    /// addresses, or by name alone if they are in no cluster.
     func foreignRows(elsewhere guest: IPAMGuest, at keys: [NetBoxAddressKey]) -> [NetBoxRow] {
         let name = guest.name.lowercased()
         let named = foreignRows(at: keys).filter { row in
@@ -105,7 +107,7 @@ struct NetBoxIndex {
         return (foreignRows(like: guest) + named + free).distinct
     }
 
-    /// Others' VMs with a MAC address of the guest's, in any cluster, by number.
+    /// The unmarked VMs in any cluster that have one of the guest's MAC addresses, sorted by id.
     func foreignRows(like guest: IPAMGuest) -> [NetBoxRow] {
         guest.interfaces.compactMap(\.mac).flatMap { foreignRowsByMAC[$0.description] ?? [] }
             .distinct

@@ -61,6 +61,8 @@ extension NetBoxView {
         return heirs
     }
 
+    /// Gives VMs, interfaces and addresses the mark of the guest that inherits them. `heirs` maps
+    /// old marks to new ones.
     private mutating func passOn(to heirs: [GuestMark: GuestMark]) {
         guard !heirs.isEmpty else { return }
         var passed: Set<GuestMark> = []

@@ -30,7 +30,8 @@ struct NetBoxInspection: Sendable {
         }
     }
 
-    /// What NetBox would delete with a VM, and is not pipam's alone; `nil` if nothing.
+    /// Why deleting a VM would also delete an interface or address that people made or edited;
+    /// `nil` if it would not.
     ///
     /// - `addresses`: those on the VM's interfaces.
     func addition(

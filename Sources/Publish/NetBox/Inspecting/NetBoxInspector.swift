@@ -16,7 +16,7 @@ struct NetBoxInspector: Sendable {
         /// The objects that one refers to.
         let read: @Sendable (JSONValue) -> [NetBoxObject?]
 
-        /// One that names the kind and the id of its target, in `PREFIX_type` and `PREFIX_id`.
+        /// Creates a relation whose target is given by the fields `PREFIX_type` and `PREFIX_id`.
         init(_ model: NetBoxModel, to targets: Set<NetBoxModel>, by prefix: String) {
             self.init(
                 model, to: targets, filter: "\(prefix)_id", fields: "\(prefix)_type,\(prefix)_id"
@@ -37,7 +37,7 @@ struct NetBoxInspector: Sendable {
         }
     }
 
-    /// Kinds of objects that pipam only looks at, and does without if it may not.
+    /// Kinds of objects that pipam only reads, and for which the view permission is optional.
     static let optionalModels: [NetBoxModel] = [
         .device, .journalEntry, .image, .contactAssignment, .tunnelTermination, .objectChange,
     ]
@@ -64,7 +64,8 @@ struct NetBoxInspector: Sendable {
     let settings: NetBoxSettings
     let claims: ClaimedAddresses
 
-    /// Objects that are gone meanwhile have no additions.
+    /// Fetches the objects and what refers to them, and reports what people have added. Objects
+    /// that no longer exist have no additions.
     func inspect(_ objects: Set<NetBoxObject>) async throws(ProviderError) -> NetBoxInspection {
         var inspection = NetBoxInspection()
         guard !objects.isEmpty else { return inspection }
@@ -89,7 +90,7 @@ struct NetBoxInspector: Sendable {
         return inspection
     }
 
-    /// Why objects cannot be deleted now, by id. For the moment before they are.
+    /// Checks objects again just before deletion. Returns why some must stay, keyed by id.
     func obstacles(
         toRemoving ids: [Int], _ model: NetBoxModel
     ) async throws(ProviderError) -> [Int: String] {
@@ -122,6 +123,7 @@ struct NetBoxInspector: Sendable {
         }
     }
 
+    /// The relation from services to their VM, whose fields changed in NetBox 4.3.
     private var services: Relation {
         let filter = "virtual_machine_id"
         guard client.version.map({ $0 < NetBoxVersion(major: 4, minor: 3) }) ?? false else {
@@ -150,6 +152,8 @@ struct NetBoxInspector: Sendable {
         return found
     }
 
+    /// Records an addition for each object that something refers to through `relation`, or for all
+    /// its targets if the token may not check.
     private func follow(
         _ relation: Relation, to objects: some Collection<NetBoxObject>,
         _ inspection: inout NetBoxInspection
@@ -172,7 +176,8 @@ struct NetBoxInspector: Sendable {
         }
     }
 
-    /// NetBox keeps its change log for 90 days, unless it is told otherwise.
+    /// Looks up in NetBox's change log which of the objects pipam created. By default, NetBox keeps
+    /// that log for 90 days.
     private func readOrigins(
         of objects: Set<NetBoxObject>, _ inspection: inout NetBoxInspection
     ) async throws(ProviderError) {

@@ -78,7 +78,7 @@ struct WholeObject: Sendable {
 }
 
 extension JSONValue {
-    /// It says nothing: null, "", 0, or a list or table without anything.
+    /// Whether the value is null, "", 0, or an empty array or object.
     fileprivate var isBlank: Bool {
         self == .null || elements?.isEmpty ?? members?.isEmpty ?? ["", "0"].contains(text)
     }

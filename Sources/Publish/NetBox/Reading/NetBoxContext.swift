@@ -66,7 +66,8 @@ struct NetBoxContext: Sendable {
     /// The names of VRFs by id. NetBox lets several have one name.
     private(set) var vrfNames: [Int: String] = [:]
     private var vrfsByName: [String: [Int]] = [:]
-    /// Those whose names have other characters than a routing domain's.
+    /// The ids of VRFs, keyed by their names converted to routing domains, which allow fewer
+    /// characters.
     private var vrfsBySpelling: [RoutingDomain: [Int]] = [:]
     /// The names of the devices in our cluster by id; `nil` if the token may not view devices.
     var devices: [Int: String]? = [:]
@@ -84,6 +85,7 @@ struct NetBoxContext: Sendable {
     /// VLANs that NetBox lets the cluster's site use, since they are for its region or site group.
     var vlansAround: Set<Int> = []
     private var prefixes: [Int: Set<CIDR>] = [:]
+    /// The key in `prefixes` for those that are in no VRF.
     private static let globalTable = 0
 
     /// The index of our cluster in `clusters`: by its mark, or else by the name in the settings.

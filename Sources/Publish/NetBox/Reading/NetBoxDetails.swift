@@ -51,14 +51,14 @@ struct NetBoxDetails: Sendable {
         fullRanges.append(FullRange(vrf: value["vrf"]?["id"]?.integer, addresses: first...last))
     }
 
-    /// The full range that an address lies in.
+    /// The range marked as populated that contains the address, if any.
     func fullRange(around key: NetBoxAddressKey) -> ClosedRange<IPAddress>? {
         fullRanges.first { $0.vrf == key.vrf && $0.addresses.contains(key.address) }?.addresses
     }
 }
 
 extension NetBoxReader {
-    /// For how many addresses it is read who has them.
+    /// The most conflicting addresses for which the assigned object is looked up.
     private static let maximumHolders = 200
 
     /// Reads the `NetBoxDetails` that a plan depends on.

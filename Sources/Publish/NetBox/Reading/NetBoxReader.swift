@@ -13,7 +13,8 @@ struct NetBoxView: Sendable {
     var addresses: [NetBoxRow] = []
     /// Further data that is read on demand; `nil` if the plan does not depend on it.
     var details: NetBoxDetails?
-    /// What speaks against deleting the objects that the plan ends; `nil` before it was read.
+    /// The findings on whether leftover objects are safe to delete; `nil` before they were
+    /// inspected.
     var inspection: NetBoxInspection?
 
     /// Whether a NIC is in a VLAN whose number its interface does not show.
@@ -76,7 +77,7 @@ struct NetBoxReader: Sendable {
         return context
     }
 
-    /// Names by id; `nil` if the token may not view devices.
+    /// The names of a cluster's devices, keyed by id; `nil` if the token may not view devices.
     private func devices(in cluster: Int) async throws(ProviderError) -> [Int: String]? {
         try await client.listIfPermitted(
             .device, fields: "id,name,cluster", where: [("cluster_id", "\(cluster)")]
@@ -142,7 +143,8 @@ struct NetBoxReader: Sendable {
             ).compactMap { $0["id"]?.integer })
     }
 
-    /// `nil` if the token may not see locations.
+    /// The id of a location's site; `nil` if NetBox refuses, as when the token may not view
+    /// locations.
     private func site(ofLocation id: Int) async throws(ProviderError) -> Int? {
         let path = "dcim/locations/\(id)/"
         let response = try await client.send(.get, "\(path)?fields=id,site")
@@ -220,6 +222,8 @@ struct NetBoxReader: Sendable {
         return (try await named + vms(of: interfaces, but: named), interfaces)
     }
 
+    /// Fetches the VMs with these names, ignoring case.
+    ///
     /// - `names`: in lower case.
     private func vms(named names: Set<String>) async throws(ProviderError) -> [NetBoxRow] {
         try await client.rows(.machine, where: "name__ie", in: names.sorted()).filter {

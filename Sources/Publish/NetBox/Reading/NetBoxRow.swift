@@ -61,7 +61,7 @@ struct NetBoxRow: Sendable {
         mark?.isClaim == true ? .created : written[Self.originName].flatMap(Origin.init)
     }
 
-    /// Counts the row as one with this mark, which the plan then writes.
+    /// Gives the row this ownership mark locally, and sets `needsMark` so that the plan writes it.
     mutating func assume(_ mark: GuestMark) {
         guard mark != self.mark else { return }
         self.mark = mark
@@ -73,7 +73,7 @@ struct NetBoxRow: Sendable {
     /// The name under which `pipam_written` has the mark of a released object.
     static let releasedName = "released"
 
-    /// Which interface of its guest it is: `net0`.
+    /// For an interface, the Proxmox NIC that it stands for, such as `net0`.
     var key: String? { written[Self.keyName] }
     /// The name under which `pipam_written` has the interface's key.
     static let keyName = "key"
@@ -172,7 +172,7 @@ extension NetBoxRow {
         return former.map { $0.address != host } ?? false
     }
 
-    /// "2" for 2, 2.0 and "2.00".
+    /// Normalises a number for comparison: "2" for 2, 2.0 and "2.00".
     private static func plainNumber(_ value: JSONValue?) -> String {
         guard let text = value?.text else { return "" }
         guard let number = Double(text) else { return text }

@@ -53,9 +53,10 @@ package struct NetBoxOperation: Sendable {
     var body: [String: JSONValue] = [:]
     /// Members of the body that are ids of other objects.
     var references: [String: NetBoxReference] = [:]
-    /// References that `pipam_written` has too, by field.
+    /// References whose resolved ids are also recorded in `pipam_written`, keyed by field.
     var remembered: [NetBoxField: NetBoxReference] = [:]
-    /// What `pipam_written` had before for fields that refer to an object.
+    /// The previous `pipam_written` values of primary IP fields, restored if the new address cannot
+    /// be created.
     var former: [NetBoxField: String] = [:]
 
     /// What is written to the object if it cannot be removed.

@@ -9,11 +9,11 @@ struct NetBoxRequest: Sendable {
 
     /// The outcome of a batch. Items in neither list were not tried.
     struct Answer: Sendable {
-        /// With the ids of the objects.
+        /// The items that were carried out, each with its object's id.
         var done: [(Item, Int?)] = []
         var refused: [(Item, String)] = []
         var failure: ProviderError?
-        /// The token's user may do this to no object of the kind; other kinds are still written.
+        /// Set if the token's user lacks a permission altogether. Other operations are still sent.
         var denial: NetBoxDenial?
     }
 
@@ -59,6 +59,8 @@ struct NetBoxRequest: Sendable {
         return answer
     }
 
+    /// Sends the items as one bulk request or, given an ETag in `tag`, `first` alone with
+    /// `If-Match`.
     private func exchange(
         _ items: [Item], _ first: Item, _ tag: String?
     ) async throws(ProviderError) -> HTTPResponse {
@@ -90,7 +92,8 @@ struct NetBoxRequest: Sendable {
         return Set(ids).subtracting((document.elements ?? []).compactMap { $0["id"]?.integer })
     }
 
-    /// `nil` if the user has the permission, but its constraints leave out one of the objects.
+    /// Probes which permission is missing after a 403; `nil` if the user has the permission, but
+    /// its constraints exclude one of the objects.
     private func denial(
         _ response: HTTPResponse, _ first: Item
     ) async throws(ProviderError) -> NetBoxDenial? {
@@ -110,6 +113,8 @@ struct NetBoxRequest: Sendable {
         return nil
     }
 
+    /// Handles a refused batch: records the objects that NetBox names and resends the rest, or
+    /// resends the batch in halves if it names none.
     private func refused(
         _ items: [Item], _ first: Item, _ response: HTTPResponse
     ) async -> Answer {
@@ -206,9 +211,10 @@ struct NetBoxRequest: Sendable {
 
 /// A permission that the token's user does not have.
 struct NetBoxDenial: Sendable {
-    /// That of the refused operations: "virtualization.add_vminterface".
+    /// The permission of the refused operations, such as "virtualization.add_vminterface".
     let permission: String
-    /// The one that the user lacks. It may be for an object that NetBox creates along with others.
+    /// The permission that the user lacks. It may be for an object that NetBox creates along with
+    /// others.
     let missing: String
     let error: ProviderError
 

@@ -7,11 +7,12 @@ import Planning
 /// and operations of the same kind share a request.
 struct NetBoxWriter {
     typealias Step = IPAMPlan<[NetBoxOperation]>.Step
+    /// A check before each write, which throws if this node may no longer write.
     typealias Licence = @Sendable () async throws(ProviderError) -> Void
 
-    /// Larger requests are no faster, and hold a worker of the server's for long.
+    /// The most objects in one request. Larger ones are no faster, and tie up a NetBox worker.
     static let largestPortion = 100
-    /// Smaller requests cost more than they save.
+    /// The lowest limit of objects per request. Smaller requests cost more than they save.
     static let smallestPortion = 10
 
     /// An operation that is ready to be sent.
@@ -26,18 +27,21 @@ struct NetBoxWriter {
     private let client: NetBoxClient
     private let inspector: NetBoxInspector
     private let version: NetBoxVersion
+    /// The most objects to send in one request.
     private let portion: Int
     private let mayWrite: Licence
     private let steps: [Step]
+    /// The NetBox ids of the objects created so far, keyed by their placeholders.
     private var made: [NetBoxPlace: Int] = [:]
     /// Objects that were written to since they were read.
     private var touched: Set<[String]> = []
     /// Permissions that the token's user does not have.
     private var denials: [NetBoxDenial] = []
-    /// Steps that need one of them.
+    /// The indices of steps that need a missing permission.
     private var denied: Set<Int> = []
     /// Tags that could not be created. Objects are written without them.
     private var missingTags: Set<String> = []
+    /// For each step, the number of its operations that are not done yet.
     private var left: [Int]
     private var outcome = IPAMOutcome()
 
@@ -54,7 +58,8 @@ struct NetBoxWriter {
         left = steps.map(\.work.count)
     }
 
-    /// Goes on until everything is done or refused, or nothing more can be done.
+    /// Sends all operations, stage by stage, until each is done or refused, or a failure stops the
+    /// run.
     mutating func run() async -> IPAMOutcome {
         var stages: [NetBoxOperation.Stage: [(step: Int, operation: NetBoxOperation)]] = [:]
         for (step, content) in steps.enumerated() {
@@ -129,13 +134,15 @@ struct NetBoxWriter {
         return Item(step: item.step, operation: operation, body: .object(body))
     }
 
-    /// VMs are removed one by one if the server can check that nobody changed them meanwhile.
+    /// The batch size for these items. VMs are removed one by one if the server can check that
+    /// nobody changed them meanwhile.
     private func portion(for items: [Item]) -> Int {
         let isVM = items.first.map { $0.operation.model == .machine && $0.operation.isRemoval }
         return isVM == true && version.matchesVersions ? 1 : portion
     }
 
-    /// `nil` if something that it refers to could not be created, which is reported there.
+    /// Resolves an operation's references to ids and builds its body. `nil` if its permission is
+    /// missing, or an object that it needs could not be created, which that object's step reports.
     private func item(_ step: Int, _ operation: NetBoxOperation) -> Item? {
         guard !isDenied(operation) else { return nil }
         var body = operation.body
@@ -169,11 +176,12 @@ struct NetBoxWriter {
         return Item(step: step, operation: operation, body: .object(body))
     }
 
-    /// The token's user was refused the same for other objects.
+    /// Whether the token's user is already known to lack this operation's permission.
     private func isDenied(_ operation: NetBoxOperation) -> Bool {
         denials.contains { $0.permission == operation.permission }
     }
 
+    /// The NetBox id of the referenced object; `nil` if it has not been created.
     private func number(of reference: NetBoxReference) -> Int? {
         switch reference {
         case .known(let id): id
@@ -245,7 +253,8 @@ extension NetBoxWriter {
         }
     }
 
-    /// What `If-Match` compares for one object: its last change, as ETags have it.
+    /// The ETag for `If-Match`; `nil` unless the batch is one object that this run has not yet
+    /// written.
     private static func tag(of items: [Item], _ touched: Set<[String]>) -> String? {
         guard items.count == 1, let item = items.first, let id = item.id,
             !touched.contains([item.operation.model.rawValue, "\(id)"])

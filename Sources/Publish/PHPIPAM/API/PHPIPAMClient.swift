@@ -8,15 +8,17 @@ import Synchronization
 /// Sends requests to one phpIPAM, logs in if needed, and turns refusals into errors.
 package final class PHPIPAMClient: Sendable {
     static let server = ProviderServer("phpIPAM", section: "ipam.phpipam")
+    /// How long to avoid listing all addresses after such a request failed.
     private static let listingPause = Duration.seconds(3_600)
 
     private let client: HTTPClient
-    /// The URL of the settings.
+    /// phpIPAM's base URL, without the API's path.
     private let place: String
     private let base: String
     private let deadline: Duration
-    /// `nil` if the app's code is the token.
+    /// Gets tokens with a user's password; `nil` if the app code is the token.
     private let login: PHPIPAMLogin?
+    /// The app code, which is sent as the token; `nil` if a user logs in.
     private let code: Secret?
     private let sent = Atomic(0)
     /// Before this time, nobody asks for a list of all addresses.
@@ -109,7 +111,8 @@ package final class PHPIPAMClient: Sendable {
         return answer
     }
 
-    /// Answers about the app or the API (400, 404 and 503) say nothing about the password.
+    /// Logs in once, and classifies the result. Errors about the app or the API (400, 404 and 503)
+    /// do not count as a wrong password.
     private static func logIn(
         _ request: HTTPRequest, at place: String, through client: HTTPClient
     ) async -> PHPIPAMLogin.Outcome {

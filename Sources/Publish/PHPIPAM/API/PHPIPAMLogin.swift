@@ -19,7 +19,7 @@ actor PHPIPAMLogin {
         case failed(ProviderError)
     }
 
-    /// How long a refusal counts.
+    /// How long to wait before a refused password is tried again.
     static let retryPause = Duration.seconds(900)
 
     private let attempt: @Sendable () async -> Outcome

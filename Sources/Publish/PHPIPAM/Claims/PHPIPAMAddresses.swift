@@ -42,7 +42,8 @@ package struct PHPIPAMAddresses: AddressServer {
             + rows.filter { !$0.isOurs(settings, claims) }.map { $0.address...$0.address }
     }
 
-    /// phpIPAM has no `first_free` in a subnet that has other subnets in it.
+    /// Whether phpIPAM can pick a free address. Its `first_free` fails if the subnet has nested
+    /// ones.
     package func choosesFreeAddress(in place: ClaimPool) async throws(ProviderError) -> Bool {
         try await nestedSubnets(in: place).isEmpty
     }
@@ -151,7 +152,7 @@ package struct PHPIPAMAddresses: AddressServer {
         return rows.compactMap { $0.kept(claims) }
     }
 
-    /// The subnets that a claim for their prefix would get, with their sections.
+    /// Lists the subnets that addresses could be claimed from, with their sections.
     package func subnets() async throws(ProviderError) -> [ServerSubnet] {
         let networks = try await reader.networks(needsVRFs: true)
         return networks.subnets.values.compactMap { found in
@@ -194,7 +195,8 @@ package struct PHPIPAMAddresses: AddressServer {
         try await reader.networks(needsVRFs: place.routingDomain != .global)
     }
 
-    /// Other networks may be divided into subnets altogether, since no claim is written there.
+    /// The subnets nested in the pool's subnet. Empty outside `claim_networks`: no claim is written
+    /// there, so such a network may be divided into subnets altogether.
     private func nested(in place: ClaimPool, _ networks: PHPIPAMNetworks) -> [PHPIPAMSubnet] {
         guard settings.claimNetworks.contains(where: { $0.contains(place.subnet) }),
             let own = try? subnet(around: place, networks), own.network == place.subnet
@@ -226,7 +228,7 @@ package struct PHPIPAMAddresses: AddressServer {
             remedy: "create it there, or take the network out of ipam.phpipam.claim_networks")
     }
 
-    /// phpIPAM gives out no address of a subnet that has other subnets in it.
+    /// Throws if the subnet has child subnets, since phpIPAM then allocates no address in it.
     private func checkParent(_ subnet: Int, _ networks: PHPIPAMNetworks) throws(ProviderError) {
         let parts = networks.subnets.values.filter { $0.parent == subnet }.map(\.network).sorted()
         guard let network = networks.subnets[subnet]?.network, let first = parts.first else {
@@ -237,6 +239,7 @@ package struct PHPIPAMAddresses: AddressServer {
             remedy: "name those, such as \(first), as ipam.phpipam.claim_networks")
     }
 
+    /// Fetches the addresses that have our mark for this claim number, along with the subnets.
     private func rows(
         made number: UInt64, _ claims: ClaimedAddresses
     ) async throws(ProviderError) -> (networks: PHPIPAMNetworks, rows: [PHPIPAMRow]) {
@@ -260,16 +263,18 @@ package struct PHPIPAMAddresses: AddressServer {
 }
 
 extension PHPIPAMRow {
+    /// The address and why it must not be deleted, if somebody edited the row; otherwise `nil`.
     fileprivate func kept(_ claims: ClaimedAddresses) -> KeptAddress? {
         addition(claims).map { KeptAddress(address, since: $0) }
     }
 
-    /// A row in a folder has no VRF of its own.
+    /// Whether the row may be in this VRF. A row in a folder has no VRF of its own, so it matches
+    /// any.
     fileprivate func mayLie(in vrf: Int?, _ networks: PHPIPAMNetworks) -> Bool {
         networks.subnets[subnet].map { $0.vrf == vrf } ?? true
     }
 
-    /// pipam released it when its guest went.
+    /// Whether the row looks as pipam leaves that of a former guest: unmarked and tagged Offline.
     fileprivate var wasLeftByGuest: Bool { isLeftOver && fields[.tag] == PHPIPAMComparison.offline }
 
     fileprivate var describedLabel: String {

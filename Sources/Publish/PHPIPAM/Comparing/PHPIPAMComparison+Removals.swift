@@ -6,8 +6,9 @@ import Planning
 // MARK: - Removals and releases
 
 extension PHPIPAMComparison {
-    /// Removes or releases addresses of ours that no guest has kept; see `ObjectEnd`. Those of a
-    /// guest that is gone are removed in one step, since the brake counts guests.
+    /// Plans to delete or release (unmark) our addresses that no guest needs any more; see
+    /// `ObjectEnd`. Those of a deleted guest share one step, since the brake on mass removals
+    /// counts guests.
     mutating func endLeftovers() {
         let asked = request.only.map { Set($0.map { mark(of: $0) }) }
         var gone: [GuestMark: [PHPIPAMRow]] = [:]
@@ -65,7 +66,8 @@ extension PHPIPAMComparison {
             isCounted: end == .gone && shown?.isKnownToLack(row.address) != true, [operation])
     }
 
-    /// Names the addresses that ended claims and former guests have left, since no claim gets them.
+    /// A note for the plan that lists the unmarked addresses left by former claims and guests,
+    /// since they cannot be claimed again.
     var noteOnReleased: String? {
         guard request.only == nil else { return nil }
         let used = Set(request.guests.values.flatMap(\.ipAddresses))
@@ -83,7 +85,7 @@ extension PHPIPAMComparison {
         request.guest(named: mark, in: settings.cluster)
     }
 
-    /// Somebody copied an object of ours with its mark, or gave it another address.
+    /// Adds a conflict for a row with another address's mark: somebody copied or renumbered it.
     private mutating func reportCopy(_ row: PHPIPAMRow) {
         plan.conflicts.append(
             IPAMConflict(

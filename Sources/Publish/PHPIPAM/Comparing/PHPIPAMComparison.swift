@@ -14,7 +14,7 @@ struct PHPIPAMComparison {
     let rows: [IPAddress: [PHPIPAMRow]]
     /// By address, the guest that has it; see `IPAMPlanRequest.holders`.
     private let holders: [ScopedAddress: GuestID]
-    /// Addresses of ours that stay.
+    /// The ids of our rows that guests still need.
     var kept: Set<Int> = []
     /// Fields that people set and pipam leaves alone: "tag of web (101) 192.0.2.5".
     private var keptFields: [String] = []
@@ -166,7 +166,8 @@ extension PHPIPAMComparison {
                 current: current.map(\.label)))
     }
 
-    /// Somebody else's address can be taken over if all its fields fit the guest.
+    /// Plans to adopt somebody else's address if adoption was requested and its fields match the
+    /// guest. Otherwise adds a conflict.
     private mutating func takeOver(
         _ address: IPAMGuest.Address, on interface: IPAMGuest.Interface, of guest: IPAMGuest,
         _ row: PHPIPAMRow, _ wanted: FieldValues
@@ -206,6 +207,8 @@ extension PHPIPAMComparison {
             + (networks.markField ?? PHPIPAMField.owner.rawValue)
     }
 
+    /// Whether an unmarked row may be adopted for this NIC, judging by its MAC address and host
+    /// name.
     private func isFor(
         _ guest: IPAMGuest, _ interface: IPAMGuest.Interface, _ row: PHPIPAMRow,
         _ wanted: FieldValues
@@ -222,8 +225,8 @@ extension PHPIPAMComparison {
         return name.isEmpty || name == wanted[.hostname] || name == guest.name.lowercased()
     }
 
-    /// The row is as we leave that of a former guest with this name: Offline, and with the owner
-    /// that we wrote. Earlier versions left its MAC address too.
+    /// Whether pipam released the row from a former guest of this name: it is tagged Offline and
+    /// has the owner that we wrote. Earlier versions left its MAC address too.
     private func wasReleased(_ row: PHPIPAMRow, by guest: IPAMGuest) -> Bool {
         row.releasedVMID.map { row.fields[.owner] == Self.owner(guest.name, $0) } ?? false
     }
@@ -281,12 +284,14 @@ extension PHPIPAMComparison {
 typealias FieldValues = [PHPIPAMField: String]
 
 extension PHPIPAMComparison {
-    /// phpIPAM's ids of the tags that every installation has.
+    /// phpIPAM's id of the built-in tag Offline.
     static let offline = "1"
+    /// phpIPAM's id of the built-in tag Used.
     static let used = "2"
     /// The length of `owner` in databases from before version 1.5, in characters.
     private static let maximumOwner = 32
 
+    /// The text for the `owner` field, such as "web (101)", with the name truncated to fit.
     private static func owner(_ name: String, _ vmid: UInt32) -> String {
         let number = " (\(vmid))"
         return name.prefix(maximumOwner - number.count) + number
@@ -341,7 +346,8 @@ extension PHPIPAMOperation {
 }
 
 extension PHPIPAMRow {
-    /// The VMID in its owner, if the row is as we leave that of a former guest.
+    /// The VMID in `owner` if the row looks released by pipam: tagged Offline, with an owner such
+    /// as "web (101)".
     var releasedVMID: UInt32? {
         guard fields[.tag] == PHPIPAMComparison.offline, let owner = fields[.owner],
             owner.hasSuffix(")")
@@ -349,7 +355,7 @@ extension PHPIPAMRow {
         return owner.split(separator: "(").last.flatMap { UInt32($0.dropLast()) }
     }
 
-    /// It has lost the mark of a former claim or guest.
+    /// Whether the row has no mark, but shows signs of having belonged to a claim or guest.
     var isLeftOver: Bool { mark == nil && (wasClaimed || releasedVMID != nil) }
 
     /// The row as messages show it.

@@ -31,8 +31,8 @@ package struct AddressMark: Hashable, Sendable {
         self.address = PHPIPAMField.digest(address.description)
     }
 
-    /// The mark of a claim's address. phpIPAM may still have to choose that, so only the cluster's
-    /// state records it.
+    /// Creates the mark for a claim. It has no digest of the address, which phpIPAM may still have
+    /// to choose, so only the cluster's state records that.
     init(claim: GuestMark, written: [String: String]) {
         guest = claim
         self.written = written

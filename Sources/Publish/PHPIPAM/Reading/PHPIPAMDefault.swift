@@ -23,6 +23,7 @@ enum PHPIPAMDefault: Sendable {
         }
     }
 
+    /// Whether a field's value could have come from this default rather than from a person.
     func explains(_ text: String) -> Bool {
         guard case .value(let value) = self else { return true }
         return text == value || text == value.withoutTags

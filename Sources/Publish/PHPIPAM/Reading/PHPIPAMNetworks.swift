@@ -19,6 +19,7 @@ package struct PHPIPAMSubnet: Hashable, Sendable {
     let parent: Int
     /// phpIPAM writes PTR records for it by itself.
     let writesPTRs: Bool
+    /// The subnet's description at phpIPAM.
     let summary: String
 
     /// Parses a subnet of the API; `nil` if it is a folder or malformed.
@@ -39,7 +40,8 @@ package struct PHPIPAMSubnet: Hashable, Sendable {
         writesPTRs = value["DNSrecursive"]?.flag ?? false
     }
 
-    /// Unless it is a pool, an IPv4 subnet has neither its network nor its broadcast address.
+    /// Whether phpIPAM accepts the address in this subnet. An IPv4 subnet excludes its network and
+    /// broadcast addresses unless it is a pool.
     func mayHold(_ address: IPAddress) -> Bool {
         guard network.contains(address) else { return false }
         return address.bitWidth != 32 || isPool || network.hostNumbers.contains(address.number)

@@ -69,8 +69,8 @@ package struct PHPIPAMReader: Sendable {
         return name
     }
 
-    /// Every address, or at least those in `prefixes`. Throws if a subnet in `sections` cannot be
-    /// read; any other is a gap.
+    /// Lists every address, or at least those in `prefixes`. Throws if a subnet in `sections`
+    /// cannot be read; transient failures of others are recorded in the listing's `gaps`.
     func everything(
         _ networks: PHPIPAMNetworks, in prefixes: [CIDR]? = nil, needing sections: Set<String>?
     ) async throws(ProviderError) -> PHPIPAMListing {
@@ -94,7 +94,8 @@ package struct PHPIPAMReader: Sendable {
         return listing
     }
 
-    /// Adds the rows that some addresses have in a listing's gaps, with one request for each.
+    /// Searches for those of `addresses` whose subnets could not be listed, one request each, and
+    /// adds the rows found.
     func fill(
         _ listing: inout PHPIPAMListing, with addresses: some Sequence<IPAddress>,
         _ networks: PHPIPAMNetworks

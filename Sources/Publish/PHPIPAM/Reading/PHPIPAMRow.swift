@@ -103,7 +103,8 @@ package struct PHPIPAMRow: Hashable, Sendable {
         return body
     }
 
-    /// The mark as we write it; `nil` if it is not this cluster's.
+    /// The row's mark, with an interim cluster id replaced by the current one; `nil` if it is not
+    /// ours.
     func guestMark(_ settings: PHPIPAMSettings) -> GuestMark? {
         let mark = mark?.guest.moved(from: settings.interim, to: settings.cluster)
         return mark?.belongs(to: settings.cluster) ?? false ? mark : nil

@@ -6,6 +6,7 @@ import Planning
 /// write at a time.
 struct PHPIPAMWriter {
     typealias Step = IPAMPlan<[PHPIPAMOperation]>.Step
+    /// A check before each write, which throws if this node may no longer write.
     typealias Licence = @Sendable () async throws(ProviderError) -> Void
 
     /// The outcome of one write.
@@ -19,13 +20,13 @@ struct PHPIPAMWriter {
     let client: PHPIPAMClient
     let networks: PHPIPAMNetworks
     let mayWrite: Licence
-    /// A mark was read back as it was written.
+    /// Whether a mark was read back intact, which shows that phpIPAM does not truncate marks.
     private(set) var hasSeenMark: Bool
 
     private var reader: PHPIPAMReader { PHPIPAMReader(client: client) }
 
-    /// Goes on until everything is done or refused, or nothing more can be done. Removals come
-    /// last, and none for a guest of which something was refused.
+    /// Carries out the steps until each is done or refused, or a failure stops the run. Removals
+    /// come last, and are skipped for a guest with a refused step.
     mutating func run(_ steps: [Step]) async -> IPAMOutcome {
         var outcome = IPAMOutcome()
         let order =
@@ -80,7 +81,8 @@ struct PHPIPAMWriter {
         return .done
     }
 
-    /// An old database silently truncates a mark, and then nobody would own the address.
+    /// Reads a new address back; deletes it and throws if its mark differs. An old database
+    /// silently truncates marks, and then nobody would own the address.
     private mutating func checkMark(
         _ id: Int, _ body: [String: JSONValue]
     ) async throws(ProviderError) {

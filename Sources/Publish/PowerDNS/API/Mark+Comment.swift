@@ -19,7 +19,7 @@ extension Mark {
         self.init(comment, cluster: String(cluster))
     }
 
-    /// A comment whose account is known to be that of a cluster's marks.
+    /// Parses the mark in a comment whose account is already known to name `cluster`.
     init(_ comment: Comment, cluster: String) {
         let isWhole = comment.content.hasPrefix(Self.contentPrefix)
         self.init(
@@ -27,6 +27,7 @@ extension Mark {
             seal: isWhole ? Seal(comment.content.dropFirst(Self.contentPrefix.count)) : nil)
     }
 
+    /// The PowerDNS account name that identifies a cluster: "pipam/<cluster>".
     static func account(of cluster: ClusterID) -> String { "\(accountPrefix)\(cluster)" }
 
     /// The comment that marks a record set as ours.

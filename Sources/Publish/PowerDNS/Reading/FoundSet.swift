@@ -21,7 +21,7 @@ struct FoundSet {
     let ttlSeconds: UInt32?
     /// The name servers that an NS record set names.
     let hosts: [DomainName]
-    /// The only record of a TXT set, which may be a mark of the registry; `nil` for other sets.
+    /// The text of a TXT set with one record, which may be an ownership mark; otherwise `nil`.
     let registryText: String?
 }
 

@@ -6,7 +6,7 @@ import Inventory
 /// owner of a set is known only if it has no comment, or just the mark that we would write.
 /// Otherwise the name has to be read in another way.
 struct NameSearch {
-    /// The most results that are asked for; as many may mean that there are more.
+    /// The most results to request. A full page may mean that there are more.
     static let maximumResults = 1_000
 
     private let name: DomainName

@@ -1,7 +1,8 @@
-/// Reads an element of `rrsets` as PowerDNS writes nearly all of them: the documented members in
-/// any order, each once, in printable ASCII, with whole numbers. Any other element is left to
-/// jansson, which gives the same result but takes many times as long.
+/// A fast JSON parser for the usual form of an `rrsets` element: the documented members in any
+/// order, each once, in printable ASCII, with whole numbers. Any other element is left to the
+/// jansson library, which gives the same result but takes many times as long.
 struct PlainReader {
+    /// Thrown when the input needs the general JSON parser.
     private struct NotPlain: Error {}
 
     private enum Member: Int, CaseIterable {
@@ -24,7 +25,7 @@ struct PlainReader {
         static let all = allCases.map { ($0, $0.text.withUTF8Buffer { Array($0) }) }
     }
 
-    /// Enough for any TTL or date, and few enough for `Int`.
+    /// The most digits in a number: enough for any TTL or date, and few enough for `Int`.
     private static let maximumDigits = 10
 
     private let octets: [UInt8]
@@ -131,7 +132,8 @@ extension PlainReader {
         return seen
     }
 
-    /// Compares the lengths first, since most names differ in them.
+    /// Whether the input has `text` at `range`. Lengths are compared first, since most names differ
+    /// in them.
     private func has(_ text: [UInt8], at range: Range<Int>) -> Bool {
         guard text.count == range.count else { return false }
         for index in text.indices where octets[range.lowerBound + index] != text[index] {
@@ -151,6 +153,7 @@ extension PlainReader {
         repeat { try read(&self) } while try goesOn(until: UInt8(ascii: "]"))
     }
 
+    /// Consumes a comma and returns true, or the closing bracket `last` and returns false.
     private mutating func goesOn(until last: UInt8) throws(NotPlain) -> Bool {
         let octet = try next()
         position += 1
@@ -213,7 +216,7 @@ extension PlainReader {
         return String(decoding: text, as: UTF8.self)
     }
 
-    /// Digits without sign, fraction, exponent or zeros in front.
+    /// Parses an integer without sign, fraction, exponent or leading zeros.
     private mutating func number() throws(NotPlain) -> Int {
         guard let first = try next() else { throw NotPlain() }
         var number = 0

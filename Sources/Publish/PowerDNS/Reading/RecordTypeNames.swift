@@ -8,7 +8,7 @@ enum RecordTypeNames {
     private static let own: [String: UInt16] = ["ALIAS": 65_401, "LUA": 65_402]
     /// For mnemonics that are not known here. The number is reserved (RFC 6895 section 3.1).
     private static let unknown = RecordType(rawValue: 65_535)
-    /// Longer words are no mnemonics.
+    /// The length of the longest text that is accepted as a type mnemonic.
     private static let maximumOctets = 32
 
     /// The type of a mnemonic or of `TYPE123` (RFC 3597 section 5).

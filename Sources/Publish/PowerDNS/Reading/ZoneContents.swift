@@ -10,12 +10,12 @@ struct ZoneContents {
     /// `PowerDNSClient.maximumAnswerOctets` either.
     static let maximumSets = 1_000_000
 
-    /// All sets with records, except marks of the registry.
+    /// All sets that have records, except TXT ownership marks.
     private(set) var sets: [FoundSet] = []
     /// Comments of others by the set on which they stand, to be kept when it is replaced; also of
     /// sets without records.
     private(set) var otherComments: [RecordSetKey: [Comment]] = [:]
-    /// Entries of the registry by the set that they mark.
+    /// The TXT ownership marks, or what occupies their names, keyed by the marked record set.
     private(set) var registry: [RecordSetKey: RegistryEntry] = [:]
     /// At least one set has a mark of ours as a comment.
     private(set) var hasOwnComments = false
@@ -25,7 +25,7 @@ struct ZoneContents {
     private let clusterText: String
     private let account: String
 
-    /// The marks of both clusters are ours.
+    /// Creates empty contents. Marks of both `cluster` and `interim` count as ours.
     init(cluster: ClusterID, interim: ClusterID? = nil) {
         self.interim = interim
         self.cluster = cluster
@@ -48,7 +48,7 @@ struct ZoneContents {
         }
     }
 
-    /// Adds a set, to `registry` if it is a mark there.
+    /// Adds a record set to `sets`, or to `registry` if it is a TXT ownership mark.
     mutating func add(_ set: FoundSet) {
         if !set.isAbsent, let (key, entry) = registryEntry(of: set) {
             // If several sets have the name of one mark, the one that is no mark counts.
@@ -66,7 +66,7 @@ struct ZoneContents {
         if !set.isAbsent { sets.append(set) }
     }
 
-    /// The sets as entries, and marks of the registry whose set is missing.
+    /// The record sets with their ownership, plus entries for orphaned TXT marks.
     func entries() -> [RecordSetKey: FoundEntry<RecordSet>] {
         var entries: [RecordSetKey: FoundEntry<RecordSet>] = [:]
         entries.reserveCapacity(sets.count)
@@ -83,7 +83,7 @@ struct ZoneContents {
         return entries
     }
 
-    /// Sets without a mark, of types that we write, as far as the registry was read.
+    /// The sets of types that we write for which no mark has been read, in a comment or TXT record.
     var unmarkedKeys: [RecordSetKey] {
         sets.filter { RecordType.published.contains($0.key.type) && marks(of: $0).isEmpty }
             .map(\.key)
@@ -151,7 +151,8 @@ extension RawSet {
         }
     }
 
-    /// Does the same for a document whose elements are found only by parsing all of it.
+    /// Parses the whole answer as JSON, and calls `consume` with each element of `rrsets`. The
+    /// fallback for when a quick scan cannot locate the elements.
     private static func eachOfTree(
         in answer: [UInt8], call: String, _ consume: (RawSet) -> Void
     ) throws(ProviderError) {

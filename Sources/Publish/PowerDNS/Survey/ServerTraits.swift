@@ -9,9 +9,10 @@ struct ServerTraits {
     /// When the version was read.
     let readAt: ContinuousClock.Instant
 
+    /// The first major version that includes disabled records when a single name is read.
     private static let firstToShowDisabled = 5
 
-    /// How long this is used. An upgrade or changed settings are noticed after that.
+    /// How long the traits are cached. An upgrade or changed settings are noticed after that.
     private static let lifetime: Duration = .seconds(60)
 
     /// `version` is the API's. One that does not begin with a number counts as old.

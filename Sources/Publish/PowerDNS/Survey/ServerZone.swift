@@ -10,7 +10,7 @@ struct ServerZone: Hashable {
     /// "Native", "Master", "Slave" and their newer names.
     let kind: String
 
-    /// Its contents come from another server, which would overwrite what is written here.
+    /// Whether this is a secondary zone, whose primary would overwrite what is written here.
     var isTransferredIn: Bool {
         ["slave", "secondary", "consumer"].contains(kind.lowercased())
     }

@@ -13,7 +13,8 @@ struct ZoneDetails: Hashable {
 
     /// Policies that give each change a higher serial.
     private static let movingPolicies: Set = ["DEFAULT", "INCREASE", "EPOCH", "SOA-EDIT-INCREASE"]
-    /// Values of `soa_edit` that do so with the policy `SOA-EDIT`. The others follow the calendar.
+    /// The `soa_edit` values that raise the serial with each change under the policy `SOA-EDIT`.
+    /// The others follow the calendar.
     private static let movingEdits: Set = ["EPOCH", "INCREMENT-WEEKS"]
 
     /// Reads the answer of `GET /zones/{id}`.

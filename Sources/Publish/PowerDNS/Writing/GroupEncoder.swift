@@ -15,7 +15,7 @@ struct EncodedGroup: Hashable, SentGroup {
     /// How many elements of `rrsets` it has.
     let setCount: Int
 
-    /// Its share of a body.
+    /// The bytes that the group takes in a PATCH body.
     var octets: Int { removals.count + replacements.count }
 }
 
@@ -23,11 +23,11 @@ struct EncodedGroup: Hashable, SentGroup {
 struct GroupEncoder {
     /// Our cluster, whose mark is written.
     let cluster: ClusterID
-    /// Marks are in the registry, not in comments.
+    /// Whether ownership marks are written as TXT records instead of comments.
     let usesRegistry: Bool
     /// Comments of others, which are kept when their set is replaced.
     let otherComments: [RecordSetKey: [Comment]]
-    /// Entries of the registry by the set that they mark, even if marks are now comments.
+    /// What is at the name of each set's TXT ownership mark, even if marks are now comments.
     let registry: [RecordSetKey: RegistryEntry]
     /// Sets that are missing though our mark of them exists.
     let orphaned: Set<RecordSetKey>
@@ -64,15 +64,16 @@ struct GroupEncoder {
             replacements: replacements.octets, setCount: setCount)
     }
 
-    /// The sets to delete with an entry: its mark in the registry too, if that is ours. A mark that
-    /// is an entry itself stays if the set that it marks exists by now.
+    /// The sets to delete for a removal: the set itself, and its TXT mark if that is ours. An
+    /// orphaned mark stays if the set that it marks exists by now.
     private func removed(with key: RecordSetKey) -> [RecordSetKey] {
         if key.type == .txt { return key.markedKey.map(orphaned.contains) == true ? [key] : [] }
         guard registry[key]?.isOurs == true, let mark = key.markKey else { return [key] }
         return [key, mark]
     }
 
-    /// If others commented on the set, only its records go: DELETE would remove the comments too.
+    /// Encodes a set's removal. If others commented on the set, only its records are removed:
+    /// DELETE would remove the comments too.
     private func remove(_ key: RecordSetKey, to json: inout JSONWriter) {
         begin(key, to: &json)
         guard let others = otherComments[key], !others.isEmpty else {
@@ -87,6 +88,7 @@ struct GroupEncoder {
         json.raw("]},")
     }
 
+    /// Opens an `rrsets` element, and writes its name and type.
     private func begin(_ key: RecordSetKey, to json: inout JSONWriter) {
         json.raw("{\"name\":")
         json.string("\(key.owner)")
@@ -122,7 +124,7 @@ struct GroupEncoder {
         json.raw("]")
     }
 
-    /// Writes the mark of the registry, where that is used. Returns how many elements it took.
+    /// Encodes the set's TXT mark, if the zone uses those. Returns the number of elements written.
     private func mark(_ set: RecordSet, to json: inout JSONWriter) throws(ProviderError) -> Int {
         guard usesRegistry else { return 0 }
         begin(try registry.markKey(for: set.key), to: &json)

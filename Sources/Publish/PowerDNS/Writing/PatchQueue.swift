@@ -74,7 +74,8 @@ struct PatchQueue {
         }.reversed()
     }
 
-    /// `limit`: the most groups of one PATCH.
+    /// Packs groups, in order, into PATCHes that fit the size limits and have at most `limit`
+    /// groups.
     private static func packed(_ groups: [EncodedGroup], limit: Int) -> [Patch] {
         let frame = Patch.frame.head.count + Patch.frame.tail.count
         var patches: [Patch] = []
@@ -137,7 +138,8 @@ struct PatchQueue {
         if refusals >= Self.maximumRefusals || requests >= Self.maximumRequests { giveUp() }
     }
 
-    /// Called when the server failed without a cause. False if nothing should be sent for now.
+    /// Handles a PATCH that failed with HTTP 500. Returns false if nothing more should be sent for
+    /// now.
     mutating func fail(_ patch: Patch, reason: String) -> Bool {
         if patch.groups.count == 1, suspects.isGuilty(patch.groups[0]) {
             settle(patch.groups, reason: reason)
@@ -167,7 +169,7 @@ struct PatchQueue {
         return true
     }
 
-    /// Called when the server found a body too long. False if it cannot be divided any more.
+    /// Splits a PATCH that the server found too large. False if it cannot be divided any more.
     mutating func shorten(_ patch: Patch) -> Bool {
         guard patch.groups.count > 1, patch.halvings < Self.maximumHalvings else { return false }
         halve(patch, halvings: patch.halvings + 1)
@@ -176,6 +178,7 @@ struct PatchQueue {
 
     // MARK: Dividing
 
+    /// Records the groups as refused, and adds them to `suspects`.
     private mutating func settle(_ groups: [EncodedGroup], reason: String) {
         refusals += groups.count
         suspects.add(groups)
@@ -193,6 +196,7 @@ struct PatchQueue {
         waiting.append(Patch(groups: groups, halvings: halvings))
     }
 
+    /// Reports all unsent groups as refused, and empties the queue.
     private mutating func giveUp() {
         let reason =
             "not tried, since \(refusals) other record sets were refused; see their reasons"
@@ -200,8 +204,9 @@ struct PatchQueue {
         waiting = []
     }
 
-    /// The indices of the groups at the first owner that the text names. PowerDNS shows some names
-    /// with the escapes of presentation form and some without, so backslashes are ignored.
+    /// The indices of the groups at the first owner name in the server's error text. PowerDNS shows
+    /// some names with the escapes of presentation form and some without, so backslashes are
+    /// ignored.
     private static func culprits(in groups: [EncodedGroup], named text: String) -> [Int] {
         var indices: [String: [Int]] = [:]
         for (index, group) in groups.enumerated() {

@@ -34,7 +34,7 @@ struct DenialChain: Sendable {
 
     /// The NSEC or NSEC3 sets that changes to the zone affect.
     struct Concerned: Sendable {
-        /// Possibly new or different.
+        /// The sets that may be new or changed, and have to be checked.
         var doubtful: [RecordSetKey] = []
         /// Removed.
         var removed: [RecordSetKey] = []
@@ -64,6 +64,7 @@ struct DenialChain: Sendable {
         }
     }
 
+    /// Finds the NSEC sets affected by names that changed, joined the chain (`come`) or left it.
     private func followNames(
         _ touched: Set<DomainName>, come: [DomainName], gone: [DomainName], _ tree: NameTree
     ) -> Concerned {
@@ -77,6 +78,8 @@ struct DenialChain: Sendable {
         return concerned
     }
 
+    /// Updates the NSEC3 hashes, and returns the affected sets. `moved` names joined or left the
+    /// chain.
     private mutating func followHashes(
         _ touched: Set<DomainName>, moved: [DomainName], _ tree: NameTree
     ) -> Concerned {
@@ -113,7 +116,7 @@ struct DenialChain: Sendable {
             doubtful: doubtful.compactMap(key), removed: removed.compactMap(key))
     }
 
-    /// The name's hash is in the chain: it, or a name below it, has visible records.
+    /// Whether the name belongs in the NSEC3 chain: it, or a name below it, has visible records.
     private func isCircled(_ name: DomainName, _ tree: NameTree) -> Bool {
         if tree.isOccluded(name) { return false }
         return tree.node(at: name) != nil || tree.hasNames(below: name)
@@ -187,7 +190,7 @@ extension DenialChain {
             + TypeBitmap.octets(of: seen)
     }
 
-    /// The types that are seen at a name, in ascending order.
+    /// The types for a name's NSEC or NSEC3 type bitmap, including `own`, in ascending order.
     private func types(
         _ name: DomainName, _ node: NameTree.Node, _ tree: NameTree, with own: [RecordType]
     ) -> [RecordType] {

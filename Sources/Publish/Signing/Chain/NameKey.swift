@@ -38,6 +38,7 @@ struct NameKey: Sendable {
         low = UInt64(truncatingIfNeeded: prefix.number)
     }
 
+    /// Packs the first 16 bytes of a name's sort key into one integer.
     private struct Prefix {
         static let octets = 16
 

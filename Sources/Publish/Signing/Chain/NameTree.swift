@@ -16,9 +16,9 @@ struct NameTree: Sendable {
     private(set) var names = SortedBlocks<NameKey, Node>()
     /// The names at which the zone ends: owners of NS sets but the zone's own, and of DNAME sets.
     private var divisions: Set<DomainName> = []
-    /// One array for all names with the same types.
+    /// Interned lists of record types, so that names with the same types share one array.
     private var typeLists: [[RecordType]: [RecordType]] = [:]
-    /// Names with further combinations have an array each; no ordinary zone has so many.
+    /// The most type lists that are interned; no ordinary zone has so many combinations.
     private static let typeListLimit = 4_096
 
     /// Builds the tree from the keys of sets, without the types that signing makes.
@@ -62,6 +62,7 @@ struct NameTree: Sendable {
         return Node(types: shared(types), isChained: false)
     }
 
+    /// Returns the interned copy of a list of types, to save memory.
     private mutating func shared(_ types: [RecordType]) -> [RecordType] {
         if let known = typeLists[types] { return known }
         if typeLists.count < Self.typeListLimit { typeLists[types] = types }
@@ -101,7 +102,7 @@ struct NameTree: Sendable {
 // MARK: - Where the zone ends
 
 extension NameTree {
-    /// With these types the zone ends at the name.
+    /// Whether a name with these types hides the names below it, by a delegation or a DNAME.
     func isDivision(_ name: DomainName, _ types: [RecordType]) -> Bool {
         types.contains { $0 == .dname || $0 == .ns && name != apex }
     }
@@ -117,7 +118,7 @@ extension NameTree {
         return name.ancestors.contains(where: divisions.contains)
     }
 
-    /// A set of the zone's own content gets signatures (RFC 4035 section 2.2).
+    /// Whether the set is authoritative data, and so gets signatures (RFC 4035 section 2.2).
     func isSigned(_ key: RecordSetKey) -> Bool {
         guard !isOccluded(key.owner) else { return false }
         return key.type == .ds || !isCut(key.owner, types(at: key.owner))
@@ -138,7 +139,7 @@ extension NameTree {
         }
     }
 
-    /// All chained names in canonical order.
+    /// All names in the NSEC or NSEC3 chain that have records, in canonical order.
     var chainedNames: [DomainName] {
         names.entries.compactMap { $0.value.isChained ? $0.key.name : nil }
     }

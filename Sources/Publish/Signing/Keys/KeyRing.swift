@@ -47,6 +47,7 @@ struct KeyRing: Sendable {
             .sorted { $0.tag < $1.tag }
     }
 
+    /// Looks up the decrypted form of each key. Throws if one is missing or does not match.
     private static func opened(
         _ keys: [ZoneKey], _ opened: [UInt16: OpenedKey]
     ) throws(SigningError) -> [OpenedKey] {
@@ -82,7 +83,7 @@ struct KeyRing: Sendable {
             owner: apex, type: type, ttlSeconds: policy.keyTTLSeconds, data: data)
     }
 
-    /// The key that the parent should name: the newest that every resolver has seen. A resolver
+    /// The key to announce in CDS and CDNSKEY: the newest that every resolver has seen. A resolver
     /// that still had only older keys would reject the whole zone if the parent named a newer one.
     private func announced(atSeconds seconds: UInt64) -> ZoneKey {
         let candidates = keys.filter { $0.role.signsKeys && $0.stage.isListed }

@@ -182,17 +182,18 @@ private struct Moment {
         return moved
     }
 
-    /// No key of its algorithm is active.
+    /// Whether the key introduces a new algorithm: no key of that algorithm is active yet.
     private func isNewcomer(_ key: ZoneKey) -> Bool {
         !keys.contains { $0.stage == .active && $0.algorithm == key.algorithm }
     }
 
+    /// The stage changes, by key tag, that activate `key` and retire the keys that it replaces.
     private func changes(to key: ZoneKey) -> [(UInt16, ZoneKey.Stage)] {
         let succeeded = keys.filter { $0.stage == .active && isSucceeded($0, by: key) }
         return [(key.tag, .active)] + succeeded.map { ($0.tag, .retired) }
     }
 
-    /// All keys of one algorithm replace all others.
+    /// The stage changes, by key tag, that activate this algorithm's keys and withdraw all others.
     private func algorithmChanges(
         to algorithm: SigningPolicy.Algorithm
     ) -> [(UInt16, ZoneKey.Stage)] {

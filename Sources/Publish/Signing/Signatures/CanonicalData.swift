@@ -21,8 +21,8 @@ enum CanonicalData {
         return Set(canonical).sorted { $0.lexicographicallyPrecedes($1) }
     }
 
-    /// `nil` for types whose data stay as they are. The numbers are those of the registry; most of
-    /// the types are obsolete, but a zone may have them.
+    /// Where a type's RDATA has names to lowercase; `nil` if it stays as it is. The numbers are
+    /// IANA's; most of the types are obsolete, but a zone may have them.
     private static func layout(of type: RecordType) -> Layout? {
         switch type.rawValue {
         // NS, MD, MF, CNAME, MB, MG, MR, PTR, NXT, DNAME.
@@ -43,7 +43,7 @@ enum CanonicalData {
         }
     }
 
-    /// Malformed data is changed up to the first error, and left as it is from there.
+    /// Lowercases the names in RDATA. Malformed data is left as it is from the first error on.
     private static func lowercased(_ data: [UInt8], _ layout: Layout) -> [UInt8] {
         var octets = data
         var place = layout.leading

@@ -1,32 +1,32 @@
 import Inventory
 import Records
 
-/// An index of record sets by the time when their signatures expire. A note stays when its set is
-/// signed again or deleted: the caller of `popDue` has to look at the set's present signature, and
-/// `prune` removes outdated notes.
+/// An index of record sets by the time when their signatures expire. An entry stays when its set is
+/// signed again or deleted: the caller of `popDue` has to check the set's current signature, and
+/// `prune` removes outdated entries.
 struct DueIndex: Sendable {
-    /// Signatures that end within so many seconds of one another are noted, and made again,
-    /// together: each publication has a new serial, which all secondaries fetch.
+    /// The time span of one bucket. Signatures that expire in the same bucket are renewed together,
+    /// since each publication has a new serial, which all secondaries fetch.
     static let widthSeconds: UInt64 = 3_600
 
     private var buckets = SortedBlocks<UInt64, [RecordSetKey]>()
-    /// How many notes there are, outdated ones included.
+    /// The number of entries, outdated ones included.
     private(set) var count = 0
 
     /// The number of the bucket for signatures that end then.
     static func bucket(of expirationSeconds: UInt64) -> UInt64 { expirationSeconds / widthSeconds }
 
-    /// When all of a bucket have ended.
+    /// The time by which all signatures in a bucket have expired.
     private static func end(of bucket: UInt64) -> UInt64 { (bucket + 1) * widthSeconds }
 
-    /// A signature that ends then is to be made again.
+    /// Whether a signature with this expiration time is due for renewal.
     static func isDue(
         _ expirationSeconds: UInt64, refreshSeconds: UInt64, atSeconds seconds: UInt64
     ) -> Bool {
         end(of: bucket(of: expirationSeconds)) <= seconds + refreshSeconds
     }
 
-    /// When the first signature is to be made again; `nil` if none is noted.
+    /// When the next signature is due for renewal; `nil` if the index is empty.
     func nextSeconds(refreshSeconds: UInt64) -> UInt64? {
         buckets.first.map { place in
             let end = Self.end(of: buckets[place].key)
@@ -47,7 +47,7 @@ struct DueIndex: Sendable {
         count += 1
     }
 
-    /// Removes a note that is due, and returns its set.
+    /// Removes and returns one record set that is due for renewal; `nil` if there is none.
     mutating func popDue(refreshSeconds: UInt64, atSeconds seconds: UInt64) -> RecordSetKey? {
         guard let place = buckets.first,
             Self.end(of: buckets[place].key) <= seconds + refreshSeconds
@@ -61,7 +61,8 @@ struct DueIndex: Sendable {
         return key
     }
 
-    /// Removes notes that `expirationSeconds` does not confirm, and duplicates.
+    /// Removes duplicates, and entries whose bucket no longer matches the set's
+    /// `expirationSeconds`.
     mutating func prune(_ expirationSeconds: (RecordSetKey) -> UInt64?) {
         var kept: [SortedBlocks<UInt64, [RecordSetKey]>.Entry] = []
         count = 0

@@ -50,6 +50,7 @@ final class ParallelWork<Value: Sendable, Outcome: Sendable>: Sendable {
         }
     }
 
+    /// Takes and processes batches of values on the calling thread until none are left.
     private func doShare() {
         var mine: [(start: Int, outcomes: [Outcome])] = []
         while true {

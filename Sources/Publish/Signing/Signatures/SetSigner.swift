@@ -7,7 +7,7 @@ import Zones
 struct SetSigner: Sendable {
     let ring: KeyRing
 
-    /// Signatures are valid from so long before they are made: resolvers' clocks may be slow.
+    /// How far a signature's inception is backdated, since resolvers' clocks may be slow.
     static let leadSeconds: UInt64 = 3_600
 
     /// How long before its end a signature is renewed. At most three quarters of its life, or a
@@ -84,7 +84,8 @@ struct SetSigner: Sendable {
             .map { Self.seconds($0.inception, near: seconds) + leadSeconds }.max()
     }
 
-    /// A time modulo 2^32 as the one nearest to now (RFC 4034 section 3.1.5).
+    /// Expands a 32-bit RRSIG timestamp to the full time nearest to `seconds` (RFC 4034 section
+    /// 3.1.5).
     static func seconds(_ time: UInt32, near seconds: UInt64) -> UInt64 {
         let distance = Int32(bitPattern: time &- UInt32(truncatingIfNeeded: seconds))
         let exact = Int64(seconds) + Int64(distance)

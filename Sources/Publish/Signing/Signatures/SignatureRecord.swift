@@ -22,11 +22,12 @@ package struct SignatureRecord: Hashable, Sendable {
     package let signer: DomainName
     package var signature: [UInt8] = []
 
+    /// The length of the RRSIG fields before the signer's name.
     static let fixedOctets = 18
 }
 
 extension SignatureRecord {
-    /// Everything but the signature.
+    /// Fills in the RRSIG fields for a set, leaving `signature` empty.
     init(
         of set: RecordSet, inception: UInt32, expiration: UInt32, tag: UInt16,
         algorithm: SigningPolicy.Algorithm, signer: DomainName

@@ -21,10 +21,9 @@ struct SignatureTally: Sendable {
     /// How many sets a key has signed, by its tag; no count is 0.
     private(set) var counts: [UInt16: Int] = [:]
     private(set) var signedSets = 0
-    /// Never falls: what was published once may still be in caches.
+    /// The longest TTL counted so far. It never falls, since removed sets may still be in caches.
     private(set) var longestTTLSeconds: UInt32 = 0
-    /// When the last set with signatures of other keys than it should have was replaced, as far as
-    /// that is known.
+    /// When a set signed by an outdated choice of keys was last replaced, as far as that is known.
     private(set) var latestSeconds: UInt64 = 0
 
     /// Adds a set (`change` is 1), or removes it (-1).
@@ -40,8 +39,8 @@ struct SignatureTally: Sendable {
         }
     }
 
-    /// Called for each set at the beginning. Nobody knows then which set was the last to be
-    /// replaced, so the one with the latest signature counts.
+    /// Raises `latestSeconds` to the time when the set was signed. Used at startup, when the last
+    /// replacement is unknown and the newest signature stands in for it.
     mutating func noteSigning(_ set: RecordSet, near seconds: UInt64) {
         guard !set.key.type.describesKeys,
             let made = SetSigner.madeSeconds(of: set, atSeconds: seconds)
@@ -49,13 +48,13 @@ struct SignatureTally: Sendable {
         latestSeconds = max(latestSeconds, min(made, seconds))
     }
 
-    /// Called when a set with signatures of other keys than it should have is replaced.
+    /// Records that a set signed by an outdated choice of keys was replaced.
     mutating func noteReplacement(atSeconds seconds: UInt64) {
         latestSeconds = max(latestSeconds, seconds)
     }
 }
 
 extension RecordType {
-    /// Signed by keys that sign keys.
+    /// Whether the type is DNSKEY, CDS or CDNSKEY, which key-signing keys sign.
     var describesKeys: Bool { self == .dnskey || self == .cds || self == .cdnskey }
 }

@@ -20,8 +20,8 @@ struct DomainFilter: Hashable, Sendable {
     /// A filter with more domains is ignored, so that every name passes.
     private static let maximumRules = 10_000
 
-    /// Go's regular expressions and names that are not ASCII are left to the provider: what it does
-    /// not accept is found out after it was written.
+    /// Parses the include and exclude lists. Go's regular expressions and non-ASCII names are left
+    /// to the provider: what it does not accept is found out after it was written.
     init(_ document: JSONValue) {
         let lists = ["include", "exclude"].map { document[$0]?.elements ?? [] }
         guard lists.joined().count <= Self.maximumRules else { return }

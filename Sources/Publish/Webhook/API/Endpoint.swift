@@ -9,7 +9,8 @@ struct Endpoint: Hashable, Sendable {
     let data: [[UInt8]]?
     /// The texts of a TXT record set, between quotes.
     let texts: [String]
-    /// The host chooses among several sets with this name and type.
+    /// Whether it has a `setIdentifier`: the DNS host chooses among several sets of this name and
+    /// type.
     let isOneOfSeveral: Bool
     /// The JSON as it came or is sent, with everything that only the provider understands.
     let json: JSONValue
@@ -91,7 +92,8 @@ struct Endpoint: Hashable, Sendable {
         }
     }
 
-    /// Providers give texts with quotes or without, and long ones in several pieces.
+    /// Normalises TXT data to one quoted string. Providers send it with or without quotes, and long
+    /// texts in several pieces.
     private static func quoted(_ text: String) -> String {
         guard text.hasPrefix("\""), text.hasSuffix("\""), text.utf8.count > 1 else {
             return "\"\(text)\""

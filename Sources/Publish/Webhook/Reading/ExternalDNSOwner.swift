@@ -21,7 +21,8 @@ enum ExternalDNSOwner {
         types.map { RecordSetKey(owner: owner, type: $0) } + [typedKey(owner)].compactMap(\.self)
     }
 
-    /// A mark with the type in its name: external-dns wrote this set, even if it is missing.
+    /// Whether the set has a TXT mark with the type in its name, such as `a-web`. External-dns then
+    /// owns the set, even if it is missing.
     static func isCertain(_ key: RecordSetKey, in records: ZoneRecords) -> Bool {
         guard let label = key.owner.labels.first, let parent = key.owner.parent,
             let mark = DomainName(
@@ -30,6 +31,7 @@ enum ExternalDNSOwner {
         return records.endpoints[RecordSetKey(owner: mark, type: .txt)] != nil
     }
 
+    /// The set that a mark's name with a type prefix stands for: `web` A for `a-web`.
     private static func typedKey(_ owner: DomainName) -> RecordSetKey? {
         guard let label = owner.labels.first, let parent = owner.parent else { return nil }
         for type in types {

@@ -69,7 +69,8 @@ struct WrittenMark: Hashable {
         return "\"heritage=pipam,cluster=\(cluster),seal=\(present.text)\(rest)\""
     }
 
-    /// The set with the TTL that was asked for; `nil` if we did not write this data.
+    /// Checks `data` against the mark's seals. Returns the set with the TTL that we requested;
+    /// `nil` if we did not write this data.
     func content(_ key: RecordSetKey, _ data: [[UInt8]], _ sealer: inout Sealer) -> RecordSet? {
         guard sealer.owns(cluster) else { return nil }
         for version in [present, former].compactMap(\.self) {

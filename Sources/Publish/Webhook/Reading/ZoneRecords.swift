@@ -7,15 +7,15 @@ import Records
 /// The records of one zone as a provider lists them, whoever wrote them.
 struct ZoneRecords: Sendable {
     let apex: DomainName
-    /// Most providers list a set as one endpoint, some each target by itself.
+    /// The endpoints of each record set. Most providers list one per set, some one per target.
     private(set) var endpoints: [RecordSetKey: [Endpoint]] = [:]
-    /// Entries of the registry by the set that they mark.
+    /// The TXT ownership marks, or what occupies their names, keyed by the marked record set.
     private(set) var registry: [RecordSetKey: RegistryEntry] = [:]
     /// PTR sets among `endpoints` that the provider does not list; their marks tell what they are.
     private(set) var unlisted: Set<RecordSetKey> = []
     /// Sets that external-dns wrote, with the owner that it names.
     private var controllers: [RecordSetKey: String] = [:]
-    /// The names at which the zone ends.
+    /// The zone's delegations and DNAME redirections.
     private(set) var cuts: Cuts
 
     /// Selects the records of the zone `apex` from a provider's list.
@@ -54,6 +54,7 @@ struct ZoneRecords: Sendable {
         addUnlisted()
     }
 
+    /// Reconstructs, from our marks, the PTR sets that the provider accepted but does not list.
     private mutating func addUnlisted() {
         for key in registry.keys where key.type == .ptr && endpoints[key] == nil {
             guard let mark = markText(of: key).flatMap(WrittenMark.init), let sent = mark.sent

@@ -25,9 +25,10 @@ struct ChangeSender {
 
     let client: WebhookClient
     let settings: WebhookSettings
-    /// Nothing is sent later.
+    /// The deadline after which nothing more is sent.
     let end: ContinuousClock.Instant
-    /// The failure may be temporary: if nothing at all succeeds, no set is refused for it.
+    /// Whether a total failure counts as temporary: it is then thrown, and no set is refused for
+    /// it.
     let retriesFailures: Bool
     /// Sets that failed when others succeeded: they are the cause, not the provider.
     let suspects: Set<RecordSetKey>
@@ -116,6 +117,7 @@ struct ChangeSender {
         changes.allSatisfy { $0.isDone(in: records) }
     }
 
+    /// The message for a change that the provider accepted but does not list.
     private static func withoutEffect(_ settings: WebhookSettings) -> String {
         "\(settings.place) reports success, but does not have the record; see the provider's log, "
             + "and whether its DNS host has the zone"

@@ -15,7 +15,7 @@ struct ChunkWriter {
     /// The sets as the provider would store them.
     let endpoints: [RecordSetKey: Endpoint]
     var sender: ChangeSender
-    /// See `WebhookProvider.storesTexts`.
+    /// Whether the DNS host stores TXT records; `nil` until that is known.
     var storesTexts: Bool?
     /// Marks that `store` has.
     var kept: [RecordSetKey: String]
@@ -64,7 +64,7 @@ struct ChunkWriter {
         }
     }
 
-    /// `nil` if only marks change.
+    /// The record change to send for a step; `nil` if only marks change.
     private func change(_ step: Step) -> RecordChange? {
         let old = sender.records.endpoints[step.key] ?? []
         switch step {
@@ -90,7 +90,8 @@ extension ChunkWriter {
         return set
     }
 
-    /// Changes or removes such records. The provider's word has to do.
+    /// Changes or removes PTR records that the provider does not list. They cannot be read back, so
+    /// its response is trusted.
     private mutating func writeUnlisted(_ steps: [Step]) async throws(ProviderError) {
         var taken: [RecordSet] = []
         var gone: [RecordSetKey] = []
@@ -113,7 +114,8 @@ extension ChunkWriter {
         outcome.done += gone
     }
 
-    /// Writes into the marks of such records what was sent, so that it can be removed later.
+    /// Stores the targets of unlisted PTR records in their marks, so that they can be removed
+    /// later.
     private mutating func markAsSent(_ sets: [RecordSet]) async throws(ProviderError) {
         var sealer = Sealer(cluster: sender.settings.cluster)
         var changes: [ChangeSender.Group] = []
@@ -177,8 +179,8 @@ extension ChunkWriter {
         return false
     }
 
-    /// A provider that lists no records may be unable to read, and then we would write over the
-    /// sets of others. Writes a test record to find out, and removes it.
+    /// Throws if the provider cannot read the zone, since we would then overwrite others' sets. If
+    /// it lists no records, writes a test record to find out, and removes it.
     private mutating func checkSight() async throws(ProviderError) {
         let apex = sender.records.apex
         guard sender.records.endpoints.isEmpty,
@@ -232,6 +234,7 @@ extension ChunkWriter {
             key: endpoint.key, old: sender.records.endpoints[endpoint.key] ?? [], new: endpoint)
     }
 
+    /// Saves marks in the `MarkStore`; an empty text deletes one.
     private mutating func keep(_ marks: [RecordSetKey: String]) async throws(ProviderError) {
         guard !marks.isEmpty else { return }
         try await store.keep(marks, stamp: stamp)
@@ -256,7 +259,8 @@ extension ChunkWriter {
 }
 
 extension ChunkWriter.Step {
-    /// The set whose mark goes with the step. If a mark itself is removed, the set that it names.
+    /// The record set whose mark has to be deleted after this step; `nil` unless the step is a
+    /// removal.
     fileprivate var removedKey: RecordSetKey? {
         guard case .remove(let key, _) = self else { return nil }
         return key.type == .txt ? key.markedKey : key

@@ -16,7 +16,7 @@ struct RecordChange {
         return new.data.map { Set($0) } == records.data(of: key).map { Set($0) }
     }
 
-    /// The body of a request with several changes. Old and new are at equal places.
+    /// The body of `POST /records`. `updateOld` and `updateNew` correspond by index.
     static func document(_ changes: [RecordChange]) -> JSONValue {
         var lists: [String: [JSONValue]] = [:]
         for change in changes {
