@@ -13,6 +13,7 @@ private let usage = """
       --once             list the guests' interfaces with VLAN, bridge and uplinks, and exit
     """
 
+/// Prints an error on standard error, and exits with `status`.
 private func stop(_ text: String, status: Int32) -> Never {
     let line = "pipam-observer: \(text)\n"
     _ = write(STDERR_FILENO, line, line.utf8.count)

@@ -24,7 +24,8 @@ struct Pipam: AsyncParsableCommand {
             Enroll.self, Web.self, Setup.self, WriteTags.self, Version.self,
         ])
 
-    /// First reports a command that is misspelt or belongs to `pipamctl`.
+    /// Parses the command line and runs it. An unknown command gets the list of valid ones, and a
+    /// pointer to `pipamctl`.
     static func main() async {
         ProcessEnvironment.prepareLibraries()
         let arguments = EarlyOptions(["--config": true, "-c": true])

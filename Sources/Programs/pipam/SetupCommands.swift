@@ -42,7 +42,7 @@ struct SetupNetBox: AsyncParsableCommand {
         }
     }
 
-    /// The file's text without any white space. No error quotes it.
+    /// Reads an API token from a file, dropping all white space. Errors never include the token.
     private static func token(_ path: String) throws -> String {
         do {
             let octets = try FileContent(path: path, maximumOctets: 4_096).octets

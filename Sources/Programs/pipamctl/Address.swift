@@ -16,7 +16,7 @@ struct Address: AsyncParsableCommand {
             ExportEntries.self, Claim.self, Confirm.self, Release.self,
         ])
 
-    /// Options that name an address of a network by its key.
+    /// Options that identify a claim by its key or ID, and its routing domain.
     struct Holder: ParsableArguments {
         @Option(
             help: "The key that holds the address: the guest's name, a MAC address, or any text.")
@@ -155,6 +155,8 @@ struct Address: AsyncParsableCommand {
             if let warning = answer.warning { StandardStreams.complain("pipamctl: \(warning)") }
         }
 
+        /// Returns the only declared network, which is the default for a claim. Throws if there are
+        /// none or several.
         private func onlyNetwork(among known: [NetworkSummary]) throws -> NetworkSummary {
             let declared = known.filter {
                 $0.isDeclared && holder.scope.routingDomain ?? $0.routingDomain == $0.routingDomain
@@ -175,7 +177,8 @@ struct Address: AsyncParsableCommand {
         }
     }
 
-    /// Options that name an address, and conditions for the change.
+    /// The arguments of `address confirm` and `address release`: which claim, and optional
+    /// preconditions.
     struct Grant: ParsableArguments {
         @Argument(
             help: "The network's name, or its prefix such as 10.0.0.0/24.",
@@ -240,6 +243,7 @@ struct Address: AsyncParsableCommand {
 enum ClaimPart: String, CaseIterable, ExpressibleByArgument {
     case address, cidr, ipconfig0, net0
 
+    /// The property of the response that holds this part as a line of output.
     var line: KeyPath<AddressAnswer, String> {
         switch self {
         case .address: \.addressLine

@@ -2,11 +2,11 @@ import ArgumentParser
 import Control
 import Inventory
 
-/// Completes words with names from the agent. If no agent answers within a second, there are no
-/// completions and no error, since somebody is typing.
+/// Shell completions that are fetched from the agent. If it does not answer within a second, there
+/// are no completions and no error, since the user is typing.
 enum AgentCompletion {
     private static let deadline: Duration = .seconds(1)
-    /// More names are of no use to people.
+    /// The most completions to offer; a longer list would not help the user.
     private static let maximumWords = 1000
 
     /// Guests by name, and by VMID if the word begins with a digit.
@@ -71,7 +71,7 @@ enum AgentCompletion {
         }
     }
 
-    /// The codes of the problems that stand or are muted.
+    /// Completes the codes of active and muted problems.
     static var problems: CompletionKind {
         .custom { words, _, beginning in
             await offer(words, beginning, ProblemAPI.list()) { answer in
@@ -80,6 +80,8 @@ enum AgentCompletion {
         }
     }
 
+    /// Sends `call` to the agent, and returns the names in its response that start with
+    /// `beginning`. `words` is the command line so far, which may contain `--socket`.
     private static func offer<Answer: Decodable>(
         _ words: [String], _ beginning: String, _ call: ControlCall<Answer>,
         _ names: (Answer) -> [String]
@@ -93,8 +95,8 @@ enum AgentCompletion {
         return Array(fitting.sorted().prefix(maximumWords))
     }
 
-    /// Whether the shell can take the name as a plain word. People without rights on this host
-    /// choose guests' names.
+    /// Whether the name is safe to pass to the shell unquoted. Guest names are untrusted: users
+    /// without rights on this host choose them.
     private static func isHarmless(_ name: String) -> Bool {
         !name.isEmpty && !name.hasPrefix("-")
             && name.utf8.allSatisfy { $0.isLetterOrDigit || "-._/:".utf8.contains($0) }

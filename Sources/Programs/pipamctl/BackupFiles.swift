@@ -8,7 +8,8 @@ enum BackupFiles {
     private static let prefix = "pipam-"
     private static let suffix = ".backup"
 
-    /// "pipam-20261224T030000Z.backup": sorted names are in the order of their times.
+    /// A file name with the current time, such as "pipam-20261224T030000Z.backup". Such names sort
+    /// chronologically.
     static func name() -> String {
         prefix + Wording.time(UInt64(clamping: time(nil))).filter { !"-:".contains($0) } + suffix
     }
@@ -78,8 +79,8 @@ enum BackupFiles {
         }
     }
 
-    /// Whether a file's name begins as `name()` makes it. People give their own backups others,
-    /// such as "pipam-0.1-last.backup".
+    /// Whether a file name starts with the timestamped pattern of `name()`. Backups that users
+    /// named themselves, such as "pipam-0.1-last.backup", do not match and are never pruned.
     private static func isDated(_ name: String) -> Bool {
         let form = Array(Self.name().utf8)
         let octets = Array(name.utf8.prefix(form.count))

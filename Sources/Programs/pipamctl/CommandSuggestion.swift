@@ -8,8 +8,8 @@ struct CommandSuggestion {
     /// How many letters may be wrong, missing or too many.
     private static let tolerance = 2
 
-    /// What people guess, and the commands that do it. "_" stands for the next word that they have
-    /// typed; the rest is appended.
+    /// Maps commands that users often guess to the real ones. Each "_" is replaced by the next
+    /// argument that the user typed; remaining arguments are appended.
     private static let guesses: [String: [String]] = [
         "import": ["address import", "zone import"], "list": ["guest list", "address list"],
         "rename": ["guest set _ --name _"], "guest rename": ["guest set _ --name _"],
@@ -31,8 +31,9 @@ struct CommandSuggestion {
         "notify enable": ["setup --notify"], "notify off": ["setup --no-notify"],
         "notify disable": ["setup --no-notify"],
     ]
+    /// The commands to suggest for "reserve".
     private static let reserving = ["address add", "network set NETWORK --reserved"]
-    /// Options that people guess, after their command.
+    /// Maps a command with a commonly guessed option to what to suggest instead.
     private static let guessedOptions = [
         "setup --tags": "'--address-tags'", "setup --mail": "'--notify'",
         "address export --csv": "'pipamctl address list --csv'",
@@ -44,7 +45,8 @@ struct CommandSuggestion {
         "info": "show",
     ]
 
-    /// The error message; `nil` if the words lead to a command, or to help.
+    /// The error message for an unknown subcommand, with suggestions; `nil` if the arguments name a
+    /// valid command or ask for help.
     static func complaint(
         about arguments: [String], to root: any ParsableCommand.Type
     ) -> String? {
@@ -72,7 +74,7 @@ struct CommandSuggestion {
         return nil
     }
 
-    /// The commands that may be meant, if the word at this place is none of `commands`.
+    /// The commands to suggest when the argument at index `place` matches none of `commands`.
     private static func meant(
         by arguments: [String], at place: Int, among commands: [any ParsableCommand.Type]
     ) -> [String] {
@@ -106,6 +108,7 @@ struct CommandSuggestion {
         return filled("address add _ --name _", with: [address, name] + arguments[4...])
     }
 
+    /// Replaces each "_" in `command` with the next typed argument, and appends the rest.
     private static func filled(_ command: String, with typed: ArraySlice<String>) -> String {
         var rest = typed.map(\.shellWord)[...]
         let words = command.split(separator: " ").map {

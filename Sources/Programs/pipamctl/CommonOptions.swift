@@ -67,7 +67,7 @@ struct CommonOptions: ParsableArguments {
         return answer
     }
 
-    /// Prints an answer's text, or with `json` its octets.
+    /// Prints a response as text, or with `--json` prints `octets`, its JSON encoding.
     func print<Answer>(
         _ answer: Answer, as octets: [UInt8], text: KeyPath<Answer, String>,
         in table: TableOptions? = nil

@@ -19,6 +19,7 @@ struct ColumnOption: ParsableArguments {
             """, valueName: "title=role"))
     var column: [String] = []
 
+    /// All `--column` values joined by commas, as the API expects them; `nil` if there are none.
     var choices: String? { column.isEmpty ? nil : column.joined(separator: ",") }
 }
 
@@ -27,6 +28,9 @@ struct EditDialog: ParsableArguments {
     @OptionGroup var question: ChangeQuestion
     @OptionGroup var trial: DryRunOption
 
+    /// Sends the edit and prints the result. On a terminal, first shows a dry run and asks for
+    /// confirmation.
+    ///
     /// - `makeCall`: gets whether it is a dry run, and the answer that was shown, if any.
     func run(
         _ common: CommonOptions,
@@ -46,7 +50,7 @@ struct EditDialog: ParsableArguments {
 }
 
 extension EditAnswer {
-    /// For those who have just read the changes.
+    /// The result without the list of changes, for a user who has just confirmed that list.
     fileprivate var briefText: String {
         outcome == .done ? "Done.\n" + (edit?.undoText ?? "") : text
     }

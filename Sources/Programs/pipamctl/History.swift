@@ -82,7 +82,8 @@ struct History: AsyncParsableCommand {
         try await common.withClient { client in try await follow(query, client) }
     }
 
-    /// Each request continues after the last change shown, also after the agent's restart.
+    /// Long-polls the history and prints new changes until interrupted. Each request continues
+    /// after the last change shown, also after the agent's restart.
     private func follow(_ first: HistoryQuery, _ client: ControlClient) async throws {
         var query = first
         query.after = after

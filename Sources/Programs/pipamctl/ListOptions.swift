@@ -45,7 +45,7 @@ struct ListOptions: ParsableArguments {
 
     @OptionGroup var table: TableOptions
 
-    /// The words of the filters, which some lists have as columns with other names.
+    /// Lets `--sort` accept a filter's name where the list calls that column differently.
     private static let synonyms = ["host": "node", "state": "status", "tag": "tags"]
 
     var filter: ListFilter {

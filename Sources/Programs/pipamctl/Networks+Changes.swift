@@ -73,7 +73,7 @@ extension Networks {
 
         @OptionGroup var trial: DryRunOption
 
-        /// The value that takes a property away.
+        /// The option value that clears a property.
         private static let none = "none"
 
         func validate() throws {
@@ -103,9 +103,11 @@ extension Networks {
             return request
         }
 
+        /// Converts "none" to the empty string, which clears the property in the API.
         private static func text(_ value: String?) -> String? { value == none ? "" : value }
 
-        /// An option may be repeated, or have several values with commas between them.
+        /// Flattens a repeated or comma-separated option. Returns `nil` if it was not given, and an
+        /// empty list for "none".
         private static func list(_ values: [String]) -> [String]? {
             guard !values.isEmpty else { return nil }
             return values.flatMap { $0.split(separator: ",") }
@@ -200,5 +202,6 @@ extension Networks {
 }
 
 extension NetworkChangeAnswer {
+    /// Whether the change was submitted, not as a dry run, and now waits for approval.
     fileprivate var isWaiting: Bool { held != nil && edit?.outcome != .shown }
 }

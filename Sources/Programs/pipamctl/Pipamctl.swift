@@ -48,7 +48,7 @@ struct Pipamctl: AsyncParsableCommand {
                 subcommands: [Cluster.self, Config.self, Topology.self, Collect.self, Events.self]),
         ])
 
-    /// First reports a misspelt command, with a suggestion.
+    /// Parses the command line and runs it. A misspelt command is reported with a suggestion.
     static func main() async {
         var arguments = EarlyOptions(["--socket": true, "--json": false])
             .behindCommand(Array(CommandLine.arguments.dropFirst()))
@@ -92,7 +92,7 @@ struct Pipamctl: AsyncParsableCommand {
         }
     }
 
-    /// With --json, mistakes in the command line are printed as JSON too.
+    /// Prints a usage error as JSON on standard output, if the arguments contain `--json`.
     private static func emitMistake(_ text: String, _ arguments: [String]) {
         guard arguments.contains("--json") else { return }
         let error = ControlError.invalid(text, remedy: "correct the command line")
@@ -269,6 +269,7 @@ struct Conflicts: AsyncParsableCommand {
         }
     }
 
+    /// Fetches and formats the addresses that are in conflict; empty if the request fails.
     private func addressText(_ client: ControlClient) async -> String {
         var query = AddressQuery()
         query.filter.state = .conflict

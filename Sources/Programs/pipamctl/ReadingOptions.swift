@@ -23,7 +23,8 @@ struct ReadingOptions: ParsableArguments {
     @Flag(exclusivity: .exclusive)
     var reading: Reading?
 
-    /// The request with this option; without one, the agent decides.
+    /// Applies `--stale` or `--consistent` to a request. Without either, the agent's default
+    /// applies.
     func of<Answer: Decodable>(_ call: ControlCall<Answer>) -> ControlCall<Answer> {
         reading.map { call.reading(stale: $0 == .stale) } ?? call
     }

@@ -6,7 +6,8 @@ enum SecretInput {
     /// Enough for a secret with some empty lines before it.
     private static let maximumOctets = 4096
 
-    /// The first line that is not empty, without any white space; for `nil`, of standard input.
+    /// Returns the first non-empty line of a file, without white space. Reads standard input if
+    /// `path` is `nil`.
     static func read(_ path: String?) throws(ControlError) -> String {
         let place = path ?? "standard input"
         let file = path.map { open($0, O_RDONLY | O_CLOEXEC) } ?? STDIN_FILENO

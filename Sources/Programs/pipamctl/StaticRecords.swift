@@ -50,6 +50,8 @@ extension Record {
 
         private var typed: TypedRecord { TypedRecord(name: name, type: type, data: data) }
 
+        /// Throws if the record data is missing or contains a misspelt option. `verb` is the
+        /// subcommand to name in the message.
         func check(for verb: String) throws {
             try checkOptions(in: data)
             guard typed.data.isEmpty else { return }

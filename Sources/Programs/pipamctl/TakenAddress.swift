@@ -5,10 +5,12 @@ import Inventory
 import TerminalText
 
 extension StatusAnswer {
-    /// The text, and below it the program that has an address of the name server. The kernel shows
-    /// it to root, and not to an agent with a user of its own.
+    /// The status text, followed by the program that occupies the name server's port, if any.
+    /// pipamctl looks that up, since the kernel reveals it to root but not to the unprivileged
+    /// agent.
     var textWithPortHolders: String { text + portHolder }
 
+    /// The text of `status --all`, followed by the program that occupies the name server's port.
     var wholeTextWithPortHolders: String { wholeText + portHolder }
 
     private var portHolder: String { nameServer?.taken?.line.map { "\n\($0.printable)\n" } ?? "" }

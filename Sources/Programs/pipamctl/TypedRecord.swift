@@ -9,7 +9,7 @@ struct TypedRecord {
     /// The TTL that was given before the type; `nil` without one.
     private(set) var ttl: TimeSpan?
 
-    /// The types that are recognised in another place than the second.
+    /// The record types that are recognised even when they are not the second argument.
     private static let types: Set<String> = [
         "A", "AAAA", "CAA", "CNAME", "DNAME", "DS", "HTTPS", "MX", "NAPTR", "NS", "PTR", "SPF",
         "SRV", "SSHFP", "SVCB", "TLSA", "TXT",

@@ -29,7 +29,7 @@ struct Web: AsyncParsableCommand {
         }
     }
 
-    /// Reads a host, or an address as a browser shows it. The result ends with a slash.
+    /// Normalises a host name or URL to the web page's HTTPS base URL, with a trailing slash.
     static func page(_ text: String) throws(ValidationError) -> String {
         let whole = (text.contains("://") ? text : "https://\(text)").prefix { $0 != "#" }
         guard let parts = URLComponents(string: String(whole), encodingInvalidCharacters: false),

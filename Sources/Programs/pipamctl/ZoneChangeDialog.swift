@@ -61,6 +61,8 @@ struct ZoneChangeDialog {
         return try await carryOut(client, shown: shown.version)
     }
 
+    /// Sends the change and prints the result. `shown` is the version that the user previewed,
+    /// which the records must still have.
     private func carryOut(_ client: ControlClient, shown: UInt64?) async throws
         -> RecordChangeAnswer.Outcome
     {

@@ -1,7 +1,8 @@
 import Control
 import HTTPServer
 
-/// The author of a request for an action, known to everything that is done for the request.
+/// The user who requested a change. It is task-local, so all code that serves the request can read
+/// it.
 package struct ControlAuthor: Codable, Hashable, Sendable {
     /// The author of the request that this task works for; `nil` for what the agent does by itself.
     @TaskLocal package static var current: ControlAuthor?
@@ -20,7 +21,7 @@ package struct ControlAuthor: Codable, Hashable, Sendable {
 
     /// The user whose process sent the request.
     package let user: User
-    /// The user who had logged in, if that is another one.
+    /// The original login user, if `sudo` or `su` made that differ from `user`.
     package let login: User?
     /// The host that received the request; empty for this one.
     package var host: String

@@ -2,13 +2,15 @@ package import Control
 import HTTPServer
 import Synchronization
 
-/// The user behind a request that `pipam web` passed on, known to everything that is done for it.
+/// The user of a request that `pipam web` proxied to the agent. It is task-local, so all code that
+/// serves the request can check permissions.
 package final class RemoteCaller: Sendable {
     /// The remote caller of this task's request; `nil` for a request on the control socket.
     @TaskLocal package static var current: RemoteCaller?
 
     package let user: RemoteUser
-    /// Paths in Proxmox, of which the request needs a privilege on one.
+    /// The Proxmox ACL paths on one of which the request needs a privilege. A refusal returns them,
+    /// so that `pipam web` can check them and retry.
     let needs = Mutex<[String]>([])
 
     package init(_ user: RemoteUser) {

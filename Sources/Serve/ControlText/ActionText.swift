@@ -101,7 +101,7 @@ extension CleanAnswer {
 }
 
 extension Event {
-    /// One line of text, with its end.
+    /// The event as one line, with a trailing newline.
     package var text: String {
         let subjects = [guest.map { "guest \($0)" }, provider, zone].compactMap { $0 }
         let about = subjects.isEmpty ? "" : subjects.joined(separator: " ") + ": "

@@ -3,7 +3,7 @@ import TerminalText
 
 /// A network's addresses for a terminal, one line for each. What has no room is cut off.
 struct AddressLines {
-    /// A holder keeps so many characters, even if its line then gets too long.
+    /// The minimum width of the HOLDER column, even if lines then exceed the terminal's width.
     private static let narrowestHolder = 20
 
     private let cells: [[String]]
@@ -48,8 +48,8 @@ struct AddressLines {
         ]
     }
 
-    /// A gap's end without the groups that it shares with its start: "10.0.5.12-99". The end of a
-    /// long gap in IPv6 is left out.
+    /// The row's address, or its range in short form: "10.0.5.12-99". The end of a long IPv6 range
+    /// is replaced by an ellipsis.
     private static func shortPlace(of row: AddressRow) -> String {
         guard let last = row.last, last != row.address else { return row.address }
         let separator: Character = last.contains(":") ? ":" : "."

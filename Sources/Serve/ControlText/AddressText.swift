@@ -68,7 +68,7 @@ extension AddressListAnswer: TabularAnswer {
         addresses ?? claims.map { AddressRow(address: $0.address, routingDomain: $0.routingDomain) }
     }
 
-    /// By routing domain and address.
+    /// The claims, keyed by `[routing domain, address]`.
     var claimsByAddress: [[String]: AddressClaim] {
         Dictionary(claims.map { ([$0.routingDomain, $0.address], $0) }) { $1 }
     }
@@ -81,6 +81,7 @@ extension AddressReleaseAnswer {
         return "\(address) of \(place) is free.".printable + "\n"
     }
 
+    /// The subnet, with its routing domain unless that is the global one.
     private var place: String {
         routingDomain == "global" ? subnet : "\(subnet) in \(routingDomain)"
     }
@@ -91,6 +92,7 @@ extension AddressClaim {
         "ADDRESS", "SUBNET", "ROUTING DOMAIN", "KEY", "STATE", "FENCE", "EXPIRES",
     ]
 
+    /// The columns that may be dropped on a narrow terminal.
     fileprivate static let minor = ["ROUTING DOMAIN", "FENCE", "SUBNET", "EXPIRES"]
 
     fileprivate static func table(_ claims: [AddressClaim], now: UInt64) -> String {
@@ -100,7 +102,8 @@ extension AddressClaim {
         return table.text
     }
 
-    /// Whom it is for, where the key does not say so.
+    /// The suffix of the KEY cell: the guest's name if it differs from the key, and the Proxmox
+    /// user who made the claim.
     private var remark: String {
         let parts = [name == key ? nil : name, user].compactMap(\.self)
         return parts.isEmpty ? "" : " (\(parts.joined(separator: " of ")))"

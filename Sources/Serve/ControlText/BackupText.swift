@@ -21,6 +21,7 @@ extension RestoreAnswer {
             + (file ?? "")
     }
 
+    /// The advice that is printed after a restore.
     private static let afterwards = """
         Guests that Proxmox does not have yet keep their names, addresses and claims for 30 days.
         If the hosts were installed anew, give the new /var/lib/pipam-web/ca.crt to browsers, \

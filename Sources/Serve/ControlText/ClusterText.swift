@@ -17,6 +17,7 @@ extension ClusterStatusAnswer {
             + (isSettled ? settledLine : "")
     }
 
+    /// One line for each cluster problem and each pending item, without duplicates.
     private var unsettled: [String] {
         let shown = Set(pending.compactMap(\.code))
         let rest = Set(clusterCodes ?? []).subtracting(shown)
@@ -69,6 +70,7 @@ extension ClusterStatusAnswer {
         return "\(voters)\(reachable): \(spare ?? "quorum is held")"
     }
 
+    /// A note if all members support a higher feature level than the active one; otherwise empty.
     private var levelNote: String {
         highestLevel > level ? ", all members support level \(highestLevel)" : ""
     }
@@ -85,6 +87,7 @@ extension ClusterStatusAnswer {
             + snapshot
     }
 
+    /// Says whether all nodes have the same zones, according to their digests.
     private var digestLine: String {
         guard let digests else { return "zones have not been compared yet" }
         guard digests.nodes.count(where: { $0.digest != nil }) > 1 else {
@@ -136,7 +139,7 @@ extension ClusterMembersAnswer: TabularAnswer {
         return table.text + "\nAs of log entry \(index).\n"
     }
 
-    /// The beginning of a UUID, enough to distinguish a few nodes.
+    /// How many leading characters of a node's UUID are shown, enough to distinguish a few nodes.
     private static let shortID = 8
 }
 

@@ -19,7 +19,8 @@ extension EditAnswer {
         return warningSummary + ["to list each line, add: --dry-run | less"]
     }
 
-    /// The same for a problem that is muted or unmuted, whose code and subject only scripts need.
+    /// The output of `problem mute` and `unmute`. A terminal gets a plain sentence, since only
+    /// scripts need the problem's code and subject.
     package var mutingText: String {
         guard TableLayout.current.isTerminal, let edit, edit.outcome == .done else { return text }
         let sentence =
@@ -30,7 +31,8 @@ extension EditAnswer {
             + section("Warnings", warnings + (edit.warnings ?? []))
     }
 
-    /// Both answers for each name that differs from an imported list, and how to keep the list's.
+    /// Lists the names that pipam resolves differently from an imported file, with both values, and
+    /// how to keep the file's values.
     private var differingText: String {
         let all = differingNames ?? []
         let list = { (texts: [String]) in texts.joined(separator: " ") }
@@ -84,6 +86,7 @@ extension EditReport {
             ?? (isFinal == true ? "This cannot be undone.\n" : "")
     }
 
+    /// One line per change, and the number of omitted changes.
     var linesText: String {
         let rest =
             furtherChanges > 0 ? ["and \(Wording.count(furtherChanges, "further change"))"] : []
@@ -92,7 +95,7 @@ extension EditReport {
 }
 
 extension EditResponse {
-    /// The subject's own words, followed by the changes. A dry run has only these.
+    /// Returns `summary`, followed by the changes and how to undo them. A dry run omits `summary`.
     func text(after summary: String) -> String {
         guard let edit, edit.outcome == .shown || !edit.lines.isEmpty else { return summary }
         return edit.outcome == .shown ? edit.text : summary + edit.linesText + edit.undoText

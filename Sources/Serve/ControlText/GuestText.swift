@@ -32,8 +32,8 @@ extension GuestListAnswer.GuestSummary {
     /// Its published names, and then its aliases.
     var allNames: [String] { ownNames + (aliases ?? []) }
 
-    /// Its published addresses, and then the others. Those of IPv6 are left out if it has published
-    /// ones, since they come and go.
+    /// The published addresses, followed by the unpublished ones. Unpublished IPv6 addresses change
+    /// often, so they are listed only if no address is published.
     fileprivate var knownAddresses: [String] {
         addresses + (unpublishedAddresses ?? []).filter { addresses.isEmpty || !$0.contains(":") }
     }
@@ -77,12 +77,13 @@ extension GuestAnswer {
             + end
     }
 
-    /// A link with the guest's name where it has only scheme and port.
+    /// Inserts the guest's published name into a link that has only a scheme and a port.
     private func whole(_ link: String) -> String {
         link.replacing(
             "://:", with: "://\(names.first(where: \.isPublished)?.value.dropLast() ?? ""):")
     }
 
+    /// The first line of `guest show`: the guest's name, state, host and resources.
     private var head: String {
         var parts = ["\(type) guest \(vmid)", name.map { "named \($0)" } ?? "without name"]
         if TableLayout.current.isTerminal {
@@ -101,6 +102,7 @@ extension GuestAnswer {
         return parts.joined(separator: ", ")
     }
 
+    /// One line for each address seen in the guest's traffic, and whether pipam accepts it.
     private var heard: [String] {
         interfaces.flatMap { interface in
             (interface.heard ?? []).map { heard in
@@ -112,6 +114,7 @@ extension GuestAnswer {
         }
     }
 
+    /// One line for each NIC that was probed by ARP, with the result.
     private var questions: [String] {
         interfaces.compactMap { interface in
             interface.question.map { question in
@@ -121,6 +124,7 @@ extension GuestAnswer {
         }
     }
 
+    /// One line for each NIC whose connection on the host differs from its configuration.
     private var drifts: [String] {
         interfaces.compactMap { interface in interface.drift.map { "\(interface.key): \($0)" } }
     }
@@ -146,6 +150,7 @@ extension GuestAnswer {
         return table.text + (paths.isEmpty ? "" : "\n" + paths.joined())
     }
 
+    /// A table of the guest's names or addresses, with `title` as its first heading.
     private func items(_ title: String, _ items: [Item], withInterface: Bool) -> String {
         let place = withInterface ? ["INTERFACE"] : []
         var table = TextTable(

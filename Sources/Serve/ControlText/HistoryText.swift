@@ -11,7 +11,7 @@ extension HistoryItem {
     /// The cause of the change, with the operator's comment if there is one.
     package var why: String { HistoryItem.command(for: cause) + (comment.map { ": \($0)" } ?? "") }
 
-    /// One line, with its end.
+    /// The change as `history --follow` prints it, with a trailing newline.
     package var line: String {
         guard !TableLayout.current.isTerminal else {
             return Prose.paragraph("\(heading): \(change)", hanging: 2)
@@ -20,7 +20,7 @@ extension HistoryItem {
         return "\(Wording.time(time)) \(who) on \(host): \(change) (\(why))".printable + "\n"
     }
 
-    /// When, who and why.
+    /// The change's time, user, host and cause, for a terminal.
     fileprivate var heading: String {
         let time = Wording.time(time).dropLast().replacing("T", with: " ")
         let place = host.isEmpty ? "" : " on \(host)"
@@ -36,7 +36,7 @@ extension HistoryItem {
 }
 
 extension HistoryGap {
-    /// What is missing, in one line without its end.
+    /// Says which log entries are missing from the history, without a trailing newline.
     package var text: String {
         "Missing: the changes of log entries \(after + 1) to \(until), before "
             + "\(Wording.time(time))."
@@ -100,8 +100,8 @@ extension HistoryAnswer: TabularAnswer {
         }.joined()
     }
 
-    /// The number of each change that can be undone, with the first thing that it changed. A
-    /// reverse name only follows from the others.
+    /// One `pipamctl undo` hint for each change that can be undone, naming the first item changed.
+    /// Items outside reverse zones are preferred, since PTR records only follow from them.
     private var undoLines: [String] {
         (undoable ?? []).compactMap { index in
             let changed = items.filter { $0.index == index }
@@ -116,6 +116,7 @@ extension HistoryAnswer: TabularAnswer {
         }
     }
 
+    /// The notes below the history: current holders, omitted rows, undo hints and gaps.
     private func remarks(undo: [String]) -> String {
         var lines = (holders ?? []).map { "Now: \($0.sentence).".printable }
         lines += (unlisted ?? []).map {

@@ -11,7 +11,7 @@ package protocol ListAnswer: TabularAnswer, Codable, Sendable {
     var values: [[String]] { get }
     /// The list as a table.
     var text: String { get }
-    /// The list with the items at these places, in this order.
+    /// A copy of the list with only the items at these indices, in this order.
     func picking(_ places: [Int]) -> Self
 }
 

@@ -13,6 +13,7 @@ extension NetworkListAnswer: TabularAnswer {
 }
 
 extension NetworkSummary {
+    /// The prefix, followed by "@" and the routing domain unless that is the global one.
     fileprivate var place: String {
         routingDomain == "global" ? prefix : "\(prefix)@\(routingDomain)"
     }
@@ -35,6 +36,7 @@ extension NetworkSummary {
         return table.text + conflicts.joined()
     }
 
+    /// Two summary lines: the network's main properties, and its used and available addresses.
     fileprivate var head: String {
         var parts = [name.map { "\($0), \(place)" } ?? place]
         if !bridges.isEmpty { parts.append("on \(Wording.list(bridges))") }
@@ -99,8 +101,8 @@ extension NetworkAnswer: TabularAnswer {
 }
 
 extension NetworkSummary {
-    /// The warning of a claim that got this network without naming it; `nil` unless all guests are
-    /// in other networks.
+    /// The warning for a claim that defaulted to this network although all guests are in other
+    /// networks; otherwise `nil`.
     package func warningAsDefault(among all: [NetworkSummary]) -> String? {
         let isIPv6 = prefix.contains(":")
         let inhabited = all.filter { $0.usedByGuests != nil && $0.prefix.contains(":") == isIPv6 }
@@ -146,9 +148,11 @@ extension NetworkChangeAnswer {
 
 extension AddressRow {
     fileprivate static let headings = ["ADDRESS", "KIND", "HOLDER", "SINCE", "KNOWN FROM"]
-    /// We do not see printers, so no address is ever called free.
+    /// The wording for an address without a known user. It avoids "free", since pipam may not see
+    /// devices such as printers.
     private static let unused = "not known to be in use"
 
+    /// The address or range, followed by "@" and the routing domain unless that is the global one.
     var place: String {
         (last == nil || last == address ? address : "\(address)-\(last ?? "")")
             + (routingDomain == "global" ? "" : "@\(routingDomain)")
@@ -172,7 +176,8 @@ extension AddressRow {
             + (others.isEmpty ? "" : "; also \(rest)")
     }
 
-    /// A line for each use. Ranges are named in gaps alone.
+    /// A table with one line for each user of an address, and one for each unused range. DHCP and
+    /// reserved ranges are not repeated beside an address's holder.
     static func table(_ rows: [AddressRow], now: UInt64) -> String {
         var table = TextTable(
             headings + HintColumns.added, minor: ["KNOWN FROM", "SINCE"],
@@ -206,6 +211,7 @@ extension AddressRow {
 }
 
 extension AddressHolder {
+    /// Whether this stands for a DHCP or reserved range, rather than for a user of the address.
     var isRange: Bool { kind == .dhcp || kind == .reserved }
 
     /// Such as "101 web (stopped)".
@@ -220,6 +226,7 @@ extension AddressHolder {
             ? Wording.nothing : parts.compactMap(\.self).joined(separator: " ")
     }
 
+    /// The holder as part of a sentence, such as "guest 101 web" or "an entry".
     fileprivate var words: String {
         let kind =
             isRange ? "the \(kind == .dhcp ? "DHCP" : "reserved") range" : Wording.words(kind)
@@ -229,5 +236,5 @@ extension AddressHolder {
     }
 }
 
-/// Nobody reads the digits of what an IPv6 network has.
+/// Formats a count of addresses. Above 2^32 it is "billions": IPv6 counts are too long to read.
 private func amount(_ count: UInt64) -> String { count > 1 << 32 ? "billions" : "\(count)" }

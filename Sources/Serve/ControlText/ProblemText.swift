@@ -53,7 +53,7 @@ extension [ReportedProblem] {
 }
 
 extension ProblemListAnswer {
-    /// For a list of guests, the messages of these codes contain the title.
+    /// The problem codes whose messages, when they list several guests, already contain the title.
     private static let titledLists: [ProblemCode] = [
         .guestNoAgent, .guestAgentNotRunning, .guestLocked, .guestNoAddress, .guestNoUsableName,
     ]
@@ -76,7 +76,7 @@ extension ProblemListAnswer {
                 mutes.map { Self.arguments($0.code, $0.subjects).description })
     }
 
-    /// Unlike the status, this has every remedy.
+    /// The list for a terminal, with all remedies of each problem; `status` shows only the best.
     private var terminalText: String {
         let standing = problems.map(Self.paragraphs)
         let unmutes = mutes.map {

@@ -55,7 +55,8 @@ extension SearchAnswer {
 }
 
 extension SearchAnswer.Record {
-    /// The operator's comment, or the key that it belongs to and what covers it.
+    /// The COMMENT cell: the operator's comment or, for a dynamic update's record, its TSIG key,
+    /// what overrides it and when it was last written.
     fileprivate var remark: String? {
         guard let key else { return comment }
         return "of key \(key)" + (coveredBy.map { ", covered by \($0)" } ?? "")

@@ -36,6 +36,7 @@ extension SigningStatus {
         return text
     }
 
+    /// The signing state as words that follow the zone's name, such as "is signed".
     private var sentence: String {
         switch state {
         case .preparing: "is being signed, and served unsigned until then"
@@ -46,6 +47,7 @@ extension SigningStatus {
 }
 
 extension SigningKeyItem {
+    /// When the key's DS record was confirmed at the parent zone, as a table cell.
     fileprivate func parentText(now: UInt64) -> String {
         guard ds != nil else { return Wording.nothing }
         return parentSince.map { Wording.past($0, now: now) } ?? "not confirmed"

@@ -39,7 +39,8 @@ extension StatusAnswer {
     private static let setupCodes = [ProblemCode.noDomain, .apiNotConfigured, .tokenMissing].map(
         \.name)
 
-    /// Nothing is configured, and the operator has not accepted that.
+    /// Whether `pipamctl setup` still has to run: nothing is configured, and the resulting error is
+    /// not muted.
     private var awaitsSetup: Bool {
         let codes = problems.filter { $0.isMuted != true }.map(\.code)
         let isEmpty =
@@ -54,7 +55,8 @@ extension StatusAnswer {
         return "pipam is not set up yet. Run pipamctl setup\n" + (others > 0 ? rest : "")
     }
 
-    /// The whole state. How many guests have a name comes first, and in a pipe the first error.
+    /// The full status, for `--all` and pipes. It starts with the number of named guests and, in a
+    /// pipe, the first error.
     package var wholeText: String {
         let errors = problems.filter { $0.isMuted != true }
         let urgent = TableLayout.current.isTerminal ? nil : errors.first
@@ -79,7 +81,8 @@ extension StatusAnswer {
         resolvers?.first { $0.zones.contains { $0.state == .failing } }
     }
 
-    /// How to get the names to other computers, while no resolver is known to have them.
+    /// The "Next step" hint to connect a resolver, or to check a watched one that fails; empty if
+    /// none is needed.
     private var nextStep: String {
         guard needsResolver != true else {
             return """
@@ -104,6 +107,7 @@ extension StatusAnswer {
         return step(checking: failingResolver, which: "failed its last check")
     }
 
+    /// The "Next step" hint to run `resolver check`. `fault` says what is wrong with the resolver.
     private func step(checking resolver: ResolverStatus, which fault: String) -> String {
         "\nNext step: find out why a watched resolver \(fault).\n"
             + "  pipamctl resolver check --server \(resolver.address.shellWord)".printable + "\n"

@@ -17,6 +17,7 @@ struct TextTree {
         return lines.map { $0 + "\n" }.joined()
     }
 
+    /// Appends this subtree's lines. `first` prefixes its first line, and `others` all later ones.
     private func add(to lines: inout [String], first: String, others: String) {
         let next = others + (branches.isEmpty ? "   " : "│  ")
         let width = TableLayout.current.width.map { max(Self.narrowest, $0 - next.count) }

@@ -20,6 +20,7 @@ extension TopologyAnswer {
 }
 
 extension TopologyAnswer.Host {
+    /// The quoted Graphviz node ID of an interface or guest on this host.
     private func node(_ link: String) -> String { TopologyAnswer.quoted("\(name) \(link)") }
 
     fileprivate var linkLines: [String] {

@@ -34,10 +34,12 @@ extension TopologyAnswer.Duplicate {
 }
 
 extension TopologyAnswer.Host {
+    /// The advice for a host whose network configuration has unapplied changes.
     fileprivate var pending: String {
         "\(name): see Network in Proxmox, then Apply Configuration or Revert"
     }
 
+    /// One line for each guest NIC whose connection differs from its configuration.
     fileprivate var drifts: [String] {
         interfaces.compactMap { interface in
             interface.drift.map { "\(interface.title): \($0)" }
@@ -78,8 +80,8 @@ extension TopologyAnswer.Host {
 
     // MARK: Links
 
-    /// For a tag on a bridge without VLANs of its own, Proxmox makes a second bridge (`vmbr1v50`).
-    /// Its guests are shown on the first one.
+    /// Whether Proxmox created this bridge (`vmbr1v50`) for a VLAN tag on a bridge that is not VLAN
+    /// aware. Its guests are shown on the original bridge.
     private func isDerived(_ bridge: TopologyAnswer.Link) -> Bool {
         guard let mark = bridge.name.lastIndex(of: "v"), mark != bridge.name.startIndex,
             bridge.name[mark...].dropFirst().allSatisfy(\.isNumber)
@@ -92,7 +94,8 @@ extension TopologyAnswer.Host {
         return ports.isEmpty ? ", no uplink" : " over \(ports.joined(separator: " and "))"
     }
 
-    /// "bond0 (eno1, eno2)", "eno2.50 on eno2", "ln_vnet1 to vmbr0v50".
+    /// Describes an uplink with its bond members, parent or peer: "bond0 (eno1, eno2)", "eno2.50 on
+    /// eno2", "ln_vnet1 to vmbr0v50".
     private func described(_ link: TopologyAnswer.Link) -> String {
         let members = links.filter { $0.master == link.name && link.type == .bond }.map(\.name)
         let own = members.isEmpty ? link.name : "\(link.name) (\(members.joined(separator: ", ")))"

@@ -34,10 +34,11 @@ extension RecordListAnswer: TabularAnswer {
 }
 
 extension RecordItem {
-    /// Whose it is.
+    /// The record's owner for display: a guest's VMID, an update key, or else its origin.
     var owner: String { guest.map { "\($0)" } ?? key.map { "key \($0)" } ?? origin.rawValue }
 
-    /// The operator's comment, the host that it was made for, or its cover and last write.
+    /// The COMMENT cell: the operator's comment or else, where known, what overrides the record,
+    /// its last write, its requester and its MAC address.
     var remark: String? {
         let parts = [
             coveredBy.map { "covered by \($0)" }, lastWritten.map { "written \(Wording.day($0))" },

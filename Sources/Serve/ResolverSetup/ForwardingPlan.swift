@@ -5,7 +5,7 @@ package import Inventory
 package struct ForwardingPlan: Hashable, Sendable {
     /// The most agents in a recipe: more would make the configuration longer, but no safer.
     package static let maximumServers = 6
-    /// Older clients search no more domains.
+    /// The most domains in a search list, which is the limit of older clients.
     private static let maximumDomains = 6
 
     /// A zone, as configurations write it.
@@ -25,7 +25,7 @@ package struct ForwardingPlan: Hashable, Sendable {
         }
     }
 
-    /// Forward zones first.
+    /// The zones that the resolver is to forward to pipam, with reverse zones last.
     let zones: [Zone]
     /// Reverse zones that are left out, since others than guests may have names in them.
     let sharedZones: [String]
@@ -39,7 +39,7 @@ package struct ForwardingPlan: Hashable, Sendable {
     let furtherServers: Int
     /// The domains that clients should search for short names.
     let searchDomains: [String]
-    /// An alias leads out of our zones.
+    /// Whether a CNAME or DNAME in pipam's zones points to a name outside them.
     let hasOutsideAlias: Bool
 
     /// Selects the zones and agents for a recipe. Throws `unavailable` if there are no zones or no

@@ -1,9 +1,11 @@
-/// Proposes a domain for the guests where a resolver keeps their present one to itself.
+/// Proposes another domain for the guests if a resolver treats their present one as local and does
+/// not forward it.
 enum OtherDomain {
-    /// For a resolver that keeps only the domain itself.
+    /// A subdomain of `zone`, for a resolver that does forward subdomains of its local domain.
     static func below(_ zone: String) -> String { (zone.hasPrefix("vm.") ? "pve." : "vm.") + zone }
 
-    /// For a resolver that also keeps all below its own domain, which may be a parent of the zone.
+    /// An unrelated domain, for a resolver that forwards nothing below its local domain, which may
+    /// be a parent of `zone`.
     static func apart(from zone: String) -> String {
         ".\(zone)".hasSuffix(".internal") ? "vm.home.arpa" : "vm.internal"
     }

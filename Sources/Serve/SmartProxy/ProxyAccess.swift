@@ -55,7 +55,7 @@ extension ProvisioningError {
         }
     }
 
-    /// The usual answer to the error.
+    /// The default HTTP status and message for this error.
     var failure: ProxyFailure {
         switch self {
         case .taken, .interfaceTaken: ProxyFailure(409, text)

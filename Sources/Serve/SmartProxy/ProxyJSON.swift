@@ -7,6 +7,7 @@ enum ProxyJSON: Sendable {
     case list([ProxyJSON])
     case object([(name: String, value: ProxyJSON)])
 
+    /// An object with these members in order, omitting those that are `nil`.
     static func members(_ members: KeyValuePairs<String, ProxyJSON?>) -> Self {
         .object(members.compactMap { name, value in value.map { (name, $0) } })
     }

@@ -68,6 +68,7 @@ struct ProxyResponder: Sendable {
         throw .unknownPath
     }
 
+    /// Reads the request's query and form body into a `ProxyCall`.
     private func call(of request: ServedRequest) async throws(ProxyFailure) -> ProxyCall {
         let query = request.target.drop { $0 != "?" }.dropFirst()
         guard var fields = URLText.fields(of: query) else {
@@ -143,6 +144,7 @@ struct ProxyResponder: Sendable {
         ]
     }
 
+    /// Records a finished request in the `RequestLog` and in the agent's log.
     private func note(
         _ request: ServedRequest, _ path: Substring, _ module: ProxyModule?,
         _ reply: Result<ProxyReply, ProxyFailure>, _ status: Int

@@ -22,9 +22,10 @@ package struct SmartProxyServer: Service {
     private let responder: ProxyResponder
     private let tls: ListenerTLS
     private var endpoints: [(place: Endpoint, isTLS: Bool)]
-    /// The ports of all endpoints with an address of IPv4, which `::` must leave to them.
+    /// The ports that have an IPv4 listener. An IPv6 listener on such a port must be IPv6-only.
     private let portsOfIPv4: Set<UInt16>
     private let logger: Logger
+    /// Looks up which program occupies a port, for the error if listening fails.
     private let holder: @Sendable (UInt16) -> String?
     private let whenListening: @Sendable (Endpoint, _ isTLS: Bool) -> Void
 

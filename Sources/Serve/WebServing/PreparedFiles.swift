@@ -5,8 +5,8 @@ import Inventory
 import OpenSSL
 import Synchronization
 
-/// The page's certificate, its clients and the way to Proxmox's API, as root prepared them last.
-/// The files are read again when needed, so a change takes no restart and drops no request.
+/// The TLS certificate, client access list and Proxmox API settings that `pipam web prepare` wrote
+/// as root. The files are reread on demand, so a change needs no restart and drops no request.
 final class PreparedFiles: Sendable {
     /// The parsed content of the prepared files.
     struct Content: Sendable {
@@ -15,7 +15,9 @@ final class PreparedFiles: Sendable {
         let client: HTTPClient
         let proxmox: WebSettings.Proxmox
         let access: AccessList
+        /// Proxmox's previous certificate fingerprints, which stay trusted after a renewal.
         fileprivate let formerFingerprints: [String]
+        /// The raw content of the files, to detect changes.
         fileprivate let octets: [[UInt8]?]
     }
 
@@ -31,7 +33,8 @@ final class PreparedFiles: Sendable {
         state = Mutex((try Self.load(directory, after: nil), .now))
     }
 
-    /// While the files cannot be used, what they had before.
+    /// The files' content, reread at most once per `interval`. While they are invalid, it is the
+    /// last valid content.
     var current: Content {
         state.withLock { state in
             guard .now >= state.readAt + Self.interval else { return state.content }

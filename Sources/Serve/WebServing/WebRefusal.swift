@@ -12,6 +12,7 @@ struct WebRefusal: Error, Encodable {
     /// Where to log in to Proxmox: at this URL, or at this port of the same host.
     var loginUrl: String?
     var loginPort: Int?
+    /// This host's names and port, with which the page detects a reverse proxy.
     var ownHost: WebSettings.OwnHost?
 
     static func unauthenticated(_ error: String, remedy: String) -> Self {

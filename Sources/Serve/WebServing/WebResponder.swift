@@ -19,12 +19,14 @@ struct WebResponder: Sendable {
     }
 
     private static let sessionCookie = "__Host-pipam"
-    /// The page sends it with each change. A form cannot, nor can a script of another origin.
+    /// The header that the page sends with each change, against CSRF. Neither a form nor a script
+    /// of another origin can set it.
     private static let pageHeader = "Pipam-Page"
     private static let maximumBodyOctets = 64 << 10
-    /// For an imported file or a list of records to remove, from a user who may change.
+    /// The body limit for an import or a list of records to remove, if the user may make changes.
     private static let maximumImportOctets = 4 << 20
-    /// Scripts of the page could read Proxmox's ticket, so none runs but the page's own files.
+    /// The security headers of every response. Only the page's own scripts may run, since a script
+    /// could read Proxmox's ticket.
     private static let guards = [
         (
             "Content-Security-Policy",
@@ -42,12 +44,12 @@ struct WebResponder: Sendable {
     let files: PageFiles
     let logins: Logins
     let sessions: LinkSessions
-    /// `nil` without Proxmox.
+    /// Checks that a user may see all guests; `nil` without Proxmox.
     let visibility: GuestVisibility?
     let agent: AgentProxy
     let prepared: PreparedFiles
 
-    /// The answer; errors become answers too.
+    /// Handles a request, turns errors into responses, and adds the security headers.
     @Sendable func respond(to request: ServedRequest) async -> ServedResponse {
         var response: ServedResponse
         do throws(WebRefusal) {
@@ -79,6 +81,7 @@ struct WebResponder: Sendable {
         }
     }
 
+    /// Where browsers find Proxmox's web interface: at a port of this host, or at a URL.
     private var proxmoxPage: (port: Int?, url: String?, ownHost: WebSettings.OwnHost?) {
         let proxmox = prepared.current.proxmox
         guard proxmox.isOnThisHost, proxmox.pageUrl == nil else {
@@ -97,7 +100,8 @@ struct WebResponder: Sendable {
                 proxmoxUrl: page.url, proxmoxPort: page.port, ownHost: page.ownHost))
     }
 
-    /// A token goes before cookies, and a link's session before a ticket.
+    /// Authenticates a request by its API token, else by the session cookie of a login link, else
+    /// by its Proxmox ticket.
     private func identify(_ request: ServedRequest) async throws(WebRefusal) -> (
         user: RemoteUser, credential: Credential?
     ) {
@@ -123,7 +127,8 @@ struct WebResponder: Sendable {
         return (try await logins.user(of: ticket, from: request.clientKey), ticket)
     }
 
-    /// The user, who has no right to look or change unless Proxmox shows them every guest.
+    /// Authenticates a request. A user who may not see every guest in Proxmox loses the right to
+    /// read and change, and `barrier` is the error that says why.
     ///
     /// - `needsGuests`: whether to refuse while the agent knows no guests to ask about.
     private func admit(_ request: ServedRequest, needsGuests: Bool) async throws(WebRefusal) -> (
@@ -146,8 +151,8 @@ struct WebResponder: Sendable {
         }
     }
 
-    /// Guests have names beside the hosts', so their pages are the same site, and browsers send
-    /// cookies with their forms.
+    /// Rejects cross-origin requests (CSRF). SameSite cookies are not enough: guests share the
+    /// hosts' domain, so browsers send cookies with forms on guests' pages.
     private static func checkOrigin(of request: ServedRequest) throws(WebRefusal) {
         guard let host = request.authority, request.header("Origin") == "https://\(host)",
             request.header(pageHeader) != nil
@@ -159,6 +164,7 @@ struct WebResponder: Sendable {
         }
     }
 
+    /// Exchanges the secret of a one-time login link for a session cookie.
     private func redeem(_ request: ServedRequest) async throws(WebRefusal) -> ServedResponse {
         try Self.checkOrigin(of: request)
         let body = try await body(of: request, upTo: Self.maximumBodyOctets)
@@ -190,6 +196,8 @@ struct WebResponder: Sendable {
 
     // MARK: The control API
 
+    /// Authenticates a control API request and proxies it to the agent. If the agent needs further
+    /// privileges, checks them with Proxmox and retries.
     private func pass(_ request: ServedRequest, to path: String) async throws(WebRefusal)
         -> ServedResponse
     {
@@ -255,7 +263,7 @@ struct WebResponder: Sendable {
 }
 
 extension ServedRequest {
-    /// The client as failures are counted: its address, or its /64 of IPv6.
+    /// The key for rate-limiting failed logins: the client's IPv4 address or IPv6 /64.
     fileprivate var clientKey: String {
         let address = client.address ?? ""
         return IPv6Address(address).map { "\($0.octets.prefix(8))" } ?? address

@@ -28,8 +28,9 @@ package struct WebSettings: Codable, Hashable, Sendable {
         }
     }
 
-    /// What lets a browser tell that it has come through a reverse proxy, and find Proxmox then.
-    /// The server cannot tell: a proxy may write any header.
+    /// This host's own names, page port and Proxmox URL. With them the browser detects that it came
+    /// through a reverse proxy, and still finds Proxmox. The server cannot detect that, since a
+    /// proxy may write any header.
     package struct OwnHost: Codable, Hashable, Sendable {
         private let names: [String]
         private let pagePort: UInt16
@@ -44,7 +45,7 @@ package struct WebSettings: Codable, Hashable, Sendable {
         }
     }
 
-    /// An `AccessList` as the file has it.
+    /// The `Codable` form of the `AccessList` that says which client addresses may connect.
     package struct Clients: Codable, Hashable, Sendable {
         private let allowed: [String]
         private let denied: [String]

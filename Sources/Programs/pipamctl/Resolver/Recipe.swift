@@ -4,8 +4,8 @@ import Inventory
 import ResolverSetup
 import TerminalText
 
-/// A resolver as a type. So each resolver is a command of its own, which help, completion and
-/// suggestions include.
+/// Represents a `ResolverKind` as a type. This makes each resolver a subcommand of its own, which
+/// appears in help, completion and suggestions.
 protocol RecipeKind {
     /// The resolver that this type stands for.
     static var kind: ResolverKind { get }
@@ -46,7 +46,8 @@ struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
     }
 }
 
-/// A value of `--guests-only`.
+/// A value of `--guests-only`: the prefix of a network whose reverse zone is to be forwarded to
+/// pipam, or "all".
 struct GuestsOnly: ExpressibleByArgument {
     let networks: [CIDR]
 

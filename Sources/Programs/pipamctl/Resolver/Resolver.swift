@@ -112,7 +112,8 @@ struct Resolver: AsyncParsableCommand {
             if isAttentionNeeded { throw CommonOptions.attention }
         }
 
-        /// For somebody who gives an address as the guest, and may mean a resolver.
+        /// A hint to use `--server`, if the guest argument is an IP address that may be meant as a
+        /// resolver; otherwise `nil`.
         private var serverHint: String? {
             guard server == nil, let meant = guest.flatMap({ NameServerEndpoint($0) }),
                 let own = try? ResolverConfiguration.servers()

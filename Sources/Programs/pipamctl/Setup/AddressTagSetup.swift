@@ -11,6 +11,7 @@ struct AddressTagSetup {
         var file: TaggedFile
         let wanted: Set<AddressTag>
 
+        /// Lists the guest's tags to remove (-) and add (+). `obstacle` is why that must wait.
         func line(obstacle: String?) -> String {
             let steps =
                 file.addressTags.subtracting(wanted).texts.map { "- \($0)" }
@@ -21,10 +22,11 @@ struct AddressTagSetup {
         }
     }
 
+    /// `true` for `--address-tags`, `false` for `--no-address-tags`.
     let isOn: Bool
     let client: ControlClient
 
-    /// Throws unless every host can follow the switch.
+    /// Throws unless this is a Proxmox host and all cluster members support address tags.
     static func check(on host: SetupHost, commonLevel: UInt32?) throws(ControlError) {
         guard host.isProxmox else {
             throw .invalid(
@@ -85,7 +87,9 @@ struct AddressTagSetup {
         }
     }
 
-    /// A guest whose file cannot be read still has its tags: it may have moved to another host.
+    /// Rereads the guests' configuration files, and returns the changes of guests that still have
+    /// address tags. If a file cannot be read, its tags count as present: the guest may have
+    /// migrated.
     private func remaining(of changes: [Change]) async -> [Change] {
         var left: [Change] = []
         for var change in changes {
@@ -103,6 +107,7 @@ struct AddressTagSetup {
         return left
     }
 
+    /// The guests whose address tags have to change; `nil` if the agent does not answer.
     private func changes() async -> [Change]? {
         var query = GuestQuery()
         query.showsAddressTags = isOn

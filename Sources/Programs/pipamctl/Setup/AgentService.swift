@@ -6,6 +6,7 @@ import TerminalText
 /// The agent of this host: its program, and its systemd service.
 struct AgentService {
     private let agent: ChildProgram
+    /// `systemctl`; `nil` if systemd is not running.
     private let manager: ChildProgram?
 
     /// Finds the agent's program, first beside this one. Throws if there is none.
@@ -32,7 +33,7 @@ struct AgentService {
         try run(["enroll"])
     }
 
-    /// Throws the problems of the settings.
+    /// Runs `pipam check-config` on the file, and throws the errors that it reports.
     func checkSettings(_ path: String) throws(ControlError) {
         try run(["check-config", "--config", path])
     }

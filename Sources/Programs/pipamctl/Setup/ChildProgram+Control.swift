@@ -1,7 +1,7 @@
 import Control
 import GuardedFiles
 
-/// Other programs, with failures as pipamctl reports them.
+/// Runs child processes, converting their errors to `ControlError`.
 extension ChildProgram {
     func run(_ arguments: [String], deadline: Duration = .seconds(60)) throws(ControlError)
         -> Result

@@ -8,8 +8,8 @@ struct DomainChoice {
     let host: SetupHost
     let client: ControlClient
 
-    /// A person who typed a domain that is in use is asked again, with a subdomain as the default.
-    /// Typing the same domain again keeps it.
+    /// Returns the chosen domain. If it is already in use, an interactive user is asked again, with
+    /// a subdomain as the default. Typing the same domain again keeps it.
     func run(_ settings: SetupSettings) async throws -> String {
         var domain = try questions.domain(proposing: settings.domains.first ?? host.proposedDomain)
         var decided = Set(settings.domains)
@@ -25,6 +25,7 @@ struct DomainChoice {
         return domain
     }
 
+    /// Queries this host's resolvers for signs that the domain is in use; `nil` if there are none.
     private func use(of domain: String) async -> DomainUse? {
         let zones = (try? await client.answer(to: ZoneAPI.forwarding().reading(stale: true)))?.zones
         return await DomainUse.ask(

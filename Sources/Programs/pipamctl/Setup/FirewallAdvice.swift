@@ -4,6 +4,7 @@ import TerminalText
 /// Shows the ports that Proxmox's firewall blocks, as the agent finds them. A query from the host
 /// itself passes the firewall, so setup's own test does not notice them.
 enum FirewallAdvice {
+    /// Whether the problem says that Proxmox's firewall blocks or restricts a port of pipam.
     static func isAbout(_ problem: ReportedProblem) -> Bool {
         problem.code == "firewall_blocks" || problem.code == "firewall_limits"
     }

@@ -4,7 +4,7 @@ import Inventory
 /// A network that guests may be in, and where it was found.
 struct GuestNetwork: Hashable {
     let network: CIDR
-    /// The bridge, or the number of guests.
+    /// Where the network was found, for display: an interface name, or a text such as "3 guests".
     let place: String
 
     /// RFC 1918 and RFC 4193.
@@ -12,7 +12,8 @@ struct GuestNetwork: Hashable {
         "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7",
     ]
     .compactMap { CIDR($0) }
-    /// More guests hardly add networks, and each is a read of Proxmox's file system.
+    /// The most guest configurations to read. More hardly add networks, and each costs a read of
+    /// Proxmox's file system.
     private static let maximumGuests = 200
 
     /// The networks in which guests of this host have fixed addresses. The host itself may have no
@@ -39,6 +40,8 @@ struct GuestNetwork: Hashable {
         return seen(guests, in: networks, guesses: guesses)
     }
 
+    /// The private networks without a domain that contain unpublished addresses of `guests`. With
+    /// `guesses`, an IPv4 address outside all known networks yields its /24.
     static func seen(
         _ guests: [GuestListAnswer.GuestSummary], in summaries: [NetworkSummary],
         guesses: Bool = true
@@ -64,7 +67,7 @@ struct GuestNetwork: Hashable {
         return list(counts)
     }
 
-    /// Those of which no command has said yet whether they get names.
+    /// Drops the networks for which `pipamctl network` has already set a domain or `--no-names`.
     static func undecided(_ found: [GuestNetwork], in summaries: [NetworkSummary]) -> [GuestNetwork]
     {
         let decided = summaries.filter { $0.isAdded == true && $0.isDecided || $0.hasOwnNames }
@@ -72,7 +75,7 @@ struct GuestNetwork: Hashable {
         return found.filter { !decided.contains($0.network) }
     }
 
-    /// Those with the most guests first.
+    /// Converts guest counts per network to a list, with the most populated network first.
     private static func list(_ counts: [CIDR: Int]) -> [GuestNetwork] {
         counts.sorted { ($1.value, "\($0.key)") < ($0.value, "\($1.key)") }.map { network, count in
             GuestNetwork(network: network, place: count == 1 ? "a guest" : "\(count) guests")
@@ -97,6 +100,7 @@ extension NetworkSummary {
     /// Its guests have a domain, or get no names on purpose.
     fileprivate var isDecided: Bool { namesDomain != nil || noNames == true }
 
-    /// A command has decided that, so that the domain of `setup` does not apply.
+    /// Whether `pipamctl network` has set a domain or `--no-names` for it, which overrides the
+    /// domain of `setup`.
     var hasOwnNames: Bool { hasOwnDomain == true || noNames == true }
 }

@@ -86,6 +86,7 @@ struct HostInterfaces {
             .map(String.init)
     }
 
+    /// The sysfs paths of the devices underneath an interface, such as a VLAN's parent.
     private static func lowerInterfaces(_ folder: String) -> [String] {
         (FolderListing.names(in: folder) ?? []).filter { $0.hasPrefix("lower_") }
             .map { "\(folder)/\($0)" }

@@ -95,11 +95,13 @@ struct NameCheck {
         return lines
     }
 
+    /// The guest's first published name within `domains`, without the trailing dot.
     private func name(of guest: GuestListAnswer.GuestSummary) -> String? {
         guest.names.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
             .first { name in domains.contains { name.hasSuffix(".\($0)") } }
     }
 
+    /// Queries this host's DNS endpoints for `name`, until one returns an address of the guest.
     private func ask(
         for name: String, of guest: GuestListAnswer.GuestSummary, _ status: StatusAnswer
     ) async -> Outcome {

@@ -2,10 +2,11 @@ import Control
 import Inventory
 import TerminalText
 
-/// The networks whose names a command has decided, so that they do not follow `setup`.
+/// The networks that have their own domain or `--no-names` from `pipamctl network`, and so do not
+/// follow the domain chosen in `setup`.
 struct OwnDomains {
     private var networks: [NetworkSummary] = []
-    /// The domains of those among them that setup names otherwise.
+    /// The domains that override setup's domain in networks that overlap the chosen ones.
     private(set) var overriding: [String] = []
 
     init() {}
@@ -27,7 +28,7 @@ struct OwnDomains {
         }
     }
 
-    /// Whether guests go on being named in a domain.
+    /// Whether any of these networks still names its guests in `domain` or a subdomain of it.
     func use(_ domain: String) -> Bool {
         networks.contains { ".\($0.namesDomain ?? "")".hasSuffix(".\(domain)") }
     }

@@ -2,19 +2,22 @@ import Control
 import GuardedFiles
 import Inventory
 
-/// Another program that answers DNS where the agent should, and how both can run.
+/// Another program that occupies port 53 where the agent should listen, and alternative endpoints
+/// that let both run.
 struct PortConflict {
     /// The ports that are proposed instead. 5353 is that of multicast DNS.
     private static let sparePorts: ClosedRange<UInt16> = 5300...5320
-    /// By the name of a process, which the kernel cuts to 15 characters.
+    /// Maps a process name, which the kernel cuts to 15 characters, to its `pipamctl resolver`
+    /// subcommand.
     private static let recipes: [Substring: String] = [
         "dnsmasq": "dnsmasq", "pihole-FTL": "pi-hole", "unbound": "unbound", "named": "bind",
         "pdns_recursor": "powerdns", "AdGuardHome": "adguard-home",
         "systemd-resolve": "systemd-resolved",
     ]
 
+    /// The endpoint that the other program occupies.
     let place: Endpoint
-    /// Such as `dnsmasq (process 1234)`.
+    /// The program that occupies the port, such as `dnsmasq (process 1234)`.
     let holder: String
     /// Its name for `pipamctl resolver`; `nil` if there is no recipe for it.
     let recipe: String?
@@ -50,11 +53,12 @@ struct PortConflict {
         """
     }
 
-    /// Whether the agent answers there.
+    /// Whether pipam's agent listens at the endpoint.
     static func isOurs(_ place: Endpoint) -> Bool {
         programs(at: place).contains(where: isAgent)
     }
 
+    /// The program other than pipam that listens at the endpoint, if there is one.
     private static func holder(of place: Endpoint) -> String? {
         programs(at: place).first { !isAgent($0) }
     }
@@ -69,12 +73,14 @@ struct PortConflict {
 }
 
 extension SetupSettings {
-    /// The file with which the agent leaves port 53 to another program; `nil` if there is none.
+    /// The path of the marker file that makes the agent leave port 53 to another program; `nil` if
+    /// it does not exist.
     var portRecord: String? { existing(DNSPortFiles.inUse) }
 
     /// The agent has answered at port 53, or was told to. Resolvers may then rely on that port.
     var ownsPort: Bool { portRecord == nil && existing(DNSPortFiles.tried) != nil }
 
+    /// The path of a file in the agent's data directory; `nil` if it does not exist.
     private func existing(_ name: String) -> String? {
         let path = "\(own.text.texts(["data_dir"])?.first ?? "/var/lib/pipam")/\(name)"
         return FileContent.exists(path) ? path : nil

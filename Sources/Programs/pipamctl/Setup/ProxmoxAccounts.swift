@@ -10,8 +10,9 @@ struct ProxmoxAccounts {
     static let tokenName = "cluster"
     static let token = "\(user)!\(tokenName)"
     static let role = "Pipam"
-    /// Proxmox VE 8 and 9 each drop the other's privilege for guest agents from a role of ours.
-    /// This role of Proxmox's own only reads, and has the privilege on each host that runs 9.
+    /// Proxmox's built-in read-only role, which includes the guest agent privilege on each host
+    /// that runs version 9. It is needed because Proxmox VE 8 and 9 each drop the other's guest
+    /// agent privilege from a custom role.
     private static let auditor = "PVEAuditor"
 
     /// `pveum role list`
@@ -129,6 +130,7 @@ struct ProxmoxAccounts {
         ]
     }
 
+    /// The command that grants roles on `/` to `name`. `whom` is `--users` or `--tokens`.
     private func grant(_ roles: [String], _ whom: String, _ name: String) -> AccountCommand {
         AccountCommand("acl", "modify", "/", whom, name, "--roles", roles.joined(separator: ","))
     }

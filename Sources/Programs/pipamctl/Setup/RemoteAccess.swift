@@ -13,7 +13,8 @@ struct RemoteAccess {
     /// SHA-256 of the server's certificate; `nil` if its CA is trusted.
     let fingerprint: String?
 
-    /// The same commands that setup runs on a Proxmox host.
+    /// The `pveum` commands that the user must run on a Proxmox host to create pipam's token. Setup
+    /// runs the same ones when it is on such a host.
     static var commands: [AccountCommand] {
         let reading = "Pool.Audit,SDN.Audit,Sys.Audit,VM.Audit,VM.GuestAgent.Audit"
         let administrator = ProxmoxAccounts.Role(roleid: "Administrator", privs: reading)

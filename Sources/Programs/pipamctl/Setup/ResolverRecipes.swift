@@ -6,7 +6,8 @@ struct ResolverRecipes {
     /// The resolvers' names as arguments of that command.
     var names = ResolverKind.allCases.map(\.rawValue)
 
-    /// The name that is meant: "pihole" means "pi-hole", and "adguard" is enough.
+    /// Resolves user input to a resolver's name, ignoring case and punctuation and accepting a
+    /// unique prefix: "pihole" and "adguard" both work.
     func name(_ text: String) throws(ControlError) -> String {
         let wanted = Self.letters(text)
         let exact = names.first { Self.letters($0) == wanted }
@@ -21,6 +22,7 @@ struct ResolverRecipes {
         return name
     }
 
+    /// The text in lower case, with only its letters and digits.
     private static func letters(_ text: String) -> String {
         text.lowercased().filter { $0.isLetter || $0.isNumber }
     }

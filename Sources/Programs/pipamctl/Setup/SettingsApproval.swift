@@ -43,13 +43,15 @@ struct DomainChange: Hashable {
 struct SettingsApproval {
     let client: ControlClient
     let change: DomainChange?
-    /// The name that this host has until a domain is chosen; `nil` once one is.
+    /// This host's DNS name in the provisional domain; `nil` if a domain is already configured.
     private let initialName: String?
-    /// The latest version before, in force or waiting; `nil` if the files do not change.
+    /// The newest version of the cluster's settings, active or awaiting approval, before setup
+    /// wrote anything; `nil` if the files do not change or the agent did not answer.
     private let earlier: UInt64?
 
     private static let interval = Duration.milliseconds(500)
-    /// Agents read the files every five seconds, or copies that are up to two seconds old.
+    /// How long to allow for the agent to notice changed files. It reads them every five seconds,
+    /// possibly from copies that are up to two seconds old.
     private static let checkInterval = Duration.seconds(10)
     private static let timeout = Duration.seconds(30)
 
@@ -100,7 +102,8 @@ struct SettingsApproval {
         return true
     }
 
-    /// Settings that wait for approval; `nil` once those of the files are in force.
+    /// Polls until the agent has read the new settings. Returns them if they await approval; `nil`
+    /// if they are in force, or on timeout.
     private func waiting() async -> HeldSettings? {
         let start = ContinuousClock.now
         while .now - start < Self.timeout {
@@ -115,6 +118,7 @@ struct SettingsApproval {
         return nil
     }
 
+    /// After a change of domain, adds a temporary zone whose DNAME record redirects the old names.
     private func keepFormerNames() async throws {
         guard let change, change.keepsNames else { return }
         do {

@@ -23,7 +23,7 @@ struct SettingsText {
     }
 
     private(set) var octets: [UInt8]
-    /// Used in messages.
+    /// The file's path, for error messages.
     let path: String
     private var values: [Value] = []
     private var tables: [Table] = []
@@ -103,18 +103,21 @@ struct SettingsText {
         "[" + texts.map { "\"\($0)\"" }.joined(separator: ", ") + "]"
     }
 
-    /// Whether a value is in the table, although that has no header, or is in its place.
+    /// Whether either key path is a prefix of the other: the value then lies in the table or
+    /// replaces it, as with dotted keys and inline tables.
     private func isAbout(_ path: [String], _ table: [String]) -> Bool {
         let isInside = path.starts(with: table)
         return isInside || table.starts(with: path)
     }
 
+    /// The error that asks the user to make the edit `what` manually.
     private func byHand(_ what: String) -> ControlError {
         .conflict(
             "\(path) has a form that setup cannot change",
             remedy: "change it by hand: \(what)")
     }
 
+    /// Formats a key path as a dotted TOML key, with quotes where needed.
     private static func name(_ path: [String]) -> String {
         path.map { part in
             let isBare = part.utf8.allSatisfy { SettingsScanner.isBare($0) }
@@ -122,7 +125,7 @@ struct SettingsText {
         }.joined(separator: ".")
     }
 
-    /// Letter case does not matter in keys.
+    /// Lowercases a key path, since pipam's keys are case-insensitive.
     private static func folded(_ path: [String]) -> [String] { path.map { $0.lowercased() } }
 
     private mutating func scan() throws(ControlError) {
@@ -146,6 +149,7 @@ struct SettingsScanner {
         self.path = path
     }
 
+    /// Whether the byte is allowed in an unquoted TOML key.
     static func isBare(_ octet: UInt8) -> Bool {
         octet.isLetterOrDigit || "-_".utf8.contains(octet)
     }

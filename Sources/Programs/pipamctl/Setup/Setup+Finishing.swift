@@ -28,8 +28,8 @@ extension Setup {
         if plan.settings.isPageChanged { try service.restartPage() }
     }
 
-    /// Proposes the networks that show only now that the token lets the agent ask guest agents.
-    /// Returns whether it mapped some.
+    /// Offers to add networks to the domain that were discovered only after the new API token
+    /// allowed reading QEMU guest agents. Returns whether any were added.
     func mapNewNetworks(
         _ answers: SetupQuestions.Answers, on host: SetupHost, _ client: ControlClient,
         _ service: AgentService

@@ -210,11 +210,13 @@ struct Setup: AsyncParsableCommand {
         [domain, resolver, url].contains { $0 != nil } || !(networks + listen).isEmpty || newToken
     }
 
-    /// A person only turns switches, so nothing is said about names.
+    /// Whether an interactive rerun only toggles features, so that setup skips the network mapping
+    /// and the final name test.
     private func isBrief(_ questions: SetupQuestions) -> Bool {
         questions.isAsked && questions.isFocused && !changesNames
     }
 
+    /// Whether any on/off option, such as `--web` or `--no-notify`, was given.
     private var hasSwitch: Bool {
         [
             guestAgents, listenToGuests, web, proxmoxCertificate, proxmoxAccessList, notify,
@@ -222,7 +224,7 @@ struct Setup: AsyncParsableCommand {
         ].contains { $0 != nil }
     }
 
-    /// Whether questions can be asked.
+    /// Whether setup is interactive: it runs on a terminal, without `--yes`.
     var isAsked: Bool {
         !yes && isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1
     }
@@ -236,6 +238,7 @@ struct Setup: AsyncParsableCommand {
         return given
     }
 
+    /// Parses and validates the command line's values, except for the token file.
     private func options() throws -> SetupQuestions.Given {
         var given = SetupQuestions.Given()
         do {
@@ -276,6 +279,8 @@ struct Setup: AsyncParsableCommand {
         return AccountProgram(program: program)
     }
 
+    /// Asks the remaining questions and builds the plan, without changing anything.
+    ///
     /// - `seen`: the networks in which the agent sees guests.
     /// - `known`: all networks that the agent knows.
     private func prepare(
@@ -335,6 +340,8 @@ struct Setup: AsyncParsableCommand {
         return (plan, answers)
     }
 
+    /// The `pveum` commands that create the missing role, user, token and permissions. Throws if
+    /// running them here would remove `VM.Monitor`, which hosts with Proxmox VE 8 need.
     private func missing(
         _ program: AccountProgram, _ host: SetupHost, _ questions: SetupQuestions,
         _ settings: SetupSettings

@@ -8,7 +8,7 @@ import TerminalText
 
 /// This host before the setup: the paths of its files, and its name in Proxmox.
 struct SetupHost {
-    /// This host's entry in Proxmox's file system (pmxcfs(8)).
+    /// The content of `/etc/pve/.members`: this node's name, its cluster and all nodes (pmxcfs(8)).
     private struct Members: Decodable {
         struct Cluster: Decodable {
             let name: String?
@@ -68,7 +68,8 @@ struct SetupHost {
     var sharedSettings: String { "\(root)/etc/pve/pipam/cluster.toml" }
     /// The settings of this host.
     var ownSettings: String { "\(root)/etc/pipam/config.toml" }
-    /// The file with the token: one for all hosts and only for root, else beside the settings.
+    /// The path of the Proxmox API token: cluster-wide and readable only by root on a Proxmox host,
+    /// otherwise in /etc/pipam.
     var tokenFile: String {
         isProxmox ? "\(root)/etc/pve/priv/pipam/proxmox-token" : "\(root)/etc/pipam/proxmox-token"
     }
@@ -82,7 +83,8 @@ struct SetupHost {
         return "\(words.isEmpty ? "guests" : String(words.prefix(63))).internal"
     }
 
-    /// The domain that setup proposes: the cluster's name, but no host's.
+    /// The default that setup offers: "CLUSTER.internal", or "vm.internal" if that would be named
+    /// after this host.
     var proposedDomain: String { clusterName == name ? "vm.internal" : initialDomain }
 
     /// The domains of this host's search list, which are usually the router's.
@@ -184,7 +186,8 @@ struct SettingsFile {
         try Self.write(octets, to: target ?? path, mode: mode, group: group)
     }
 
-    /// Creates a folder in an existing one, so never in an empty mount point.
+    /// Creates a directory if it is missing, but not its parents, so that no tree is built under an
+    /// empty mount point.
     static func makeFolder(_ path: String, mode: mode_t) throws(ControlError) {
         guard mkdir(path, mode) == 0 || errno == EEXIST else { throw failure("making", path) }
     }

@@ -19,8 +19,8 @@ struct SetupPlan {
         accounts.isEmpty && settings.changed.isEmpty && token == nil && portRecord == nil
     }
 
-    /// Whether every line that somebody wrote stays, and every program keeps its port, so that
-    /// Enter may confirm the plan.
+    /// Whether the plan only adds configuration lines, takes no port from another program and
+    /// touches no tags. The confirmation prompt then defaults to yes.
     var isHarmless: Bool {
         portRecord == nil && tagPreview.isEmpty && settings.changed.allSatisfy(\.onlyAdds)
     }
@@ -98,6 +98,7 @@ struct SetupPlan {
         }
     }
 
+    /// Saves the Proxmox API token to `host.tokenFile`, with restricted permissions.
     private func keep(_ token: String) throws(ControlError) {
         let file = try SettingsFile(path: host.tokenFile)
         let octets = Array("\(token)\n".utf8)

@@ -18,11 +18,11 @@ struct SetupQuestions {
 
     /// Where this host is to answer DNS.
     struct ListenChoice {
-        /// `nil` to leave them as they are.
+        /// The endpoints to write to `nameserver.listen`; `nil` to keep the setting.
         let places: [Endpoint]?
         /// The operator has chosen port 53, whoever had it before.
         let takesPort: Bool
-        /// The recipe for the program that keeps port 53.
+        /// The `pipamctl resolver` name of the program that keeps port 53, if it is a known one.
         let resolver: String?
     }
 
@@ -49,12 +49,14 @@ struct SetupQuestions {
     /// The highest level that every member supports; `nil` if no agent answers. Older members
     /// refuse the shared settings if these have a key that they do not know.
     var commonLevel: UInt32?
-    /// The host is set up, and the command line says what to change. The rest stays as it is.
+    /// Whether this is a rerun with options on a configured host, which changes only what the
+    /// options name.
     var isFocused = false
 
     /// Whether a person is asked about what the command line does not mention.
     var asksAll: Bool { isAsked && !isFocused }
 
+    /// How often a prompt is shown before invalid answers make setup give up.
     private static let attempts = 5
 
     // MARK: The questions
@@ -175,8 +177,8 @@ struct SetupQuestions {
         return try ask("Listen to them", "yes", Self.isYes)
     }
 
-    /// Whether hosts that listen also ask VMs and hear devices; `nil` to leave it as it is. That
-    /// comes with listening, and is asked once where listening is on already.
+    /// Whether to enable ARP probes of VMs and device detection; `nil` to keep the settings. Both
+    /// are enabled along with listening. If listening was already on, the user is asked once.
     ///
     /// - `listens`: the answer of `listensToGuests`.
     func extendsListening(_ settings: SetupSettings, listens: Bool?) throws -> Bool? {
@@ -257,7 +259,8 @@ struct SetupQuestions {
         }
     }
 
-    /// Those of the networks in which nobody but guests has a name, as far as a person says so.
+    /// Asks which networks contain only guests, so that their reverse zones can be forwarded to
+    /// pipam. Empty if the user is not asked.
     func guestsOnly(among networks: [CIDR]) throws -> [CIDR] {
         guard asksAll || isAsked && given.resolver != nil else { return [] }
         try StandardStreams.emit(
@@ -273,7 +276,8 @@ struct SetupQuestions {
         }
     }
 
-    /// Asks for the final confirmation until the answer is valid; without one, nothing is done.
+    /// Asks for the final confirmation. `isSure` makes yes the default. Returns `false` if no valid
+    /// answer comes.
     func agrees(isSure: Bool) throws -> Bool {
         for _ in 0..<Self.attempts {
             try StandardStreams.emit("\nDo this? [\(isSure ? "Y/n" : "y/N")] ")
@@ -349,6 +353,7 @@ struct SetupQuestions {
         return try some(networks.filter { seen.insert($0).inserted })
     }
 
+    /// Returns `networks`, or throws if it is empty.
     private static func some(_ networks: [CIDR]) throws(ControlError) -> [CIDR] {
         guard !networks.isEmpty else {
             throw .invalid(
@@ -358,6 +363,7 @@ struct SetupQuestions {
         return networks
     }
 
+    /// Parses listen addresses that are separated by spaces or commas.
     private static func places(_ answer: String) throws(ControlError) -> [Endpoint] {
         var places: [Endpoint] = []
         for word in answer.split(whereSeparator: { $0 == " " || $0 == "," }) {
@@ -388,6 +394,7 @@ struct SetupQuestions {
             remedy: "name an address with --listen")
     }
 
+    /// Formats endpoints as the default of a prompt, omitting port 53.
     private static func words(_ places: [Endpoint]) -> String {
         places.map { $0.port == 53 ? "\($0.address)" : "\($0)" }.joined(separator: " ")
     }

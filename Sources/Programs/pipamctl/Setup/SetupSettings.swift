@@ -33,10 +33,12 @@ struct SetupSettings {
 
     /// The file that hosts share; `nil` on other hosts than Proxmox's.
     private(set) var shared: Document?
+    /// This host's own configuration file.
     private(set) var own: Document
     /// Set if a domain is renamed.
     private(set) var domainChange: DomainChange?
     private(set) var ownDomains = OwnDomains()
+    /// Whether a `[web]` setting changed, so that pipam-web needs a restart.
     private(set) var isPageChanged = false
     /// The file that this host uses in place of `own`, if its settings are in YAML or JSON.
     private let foreign: String?
@@ -64,7 +66,8 @@ struct SetupSettings {
     /// The files that change.
     var changed: [Document] { [shared, own].compactMap(\.self).filter(\.isChanged) }
 
-    /// Whether the host's own file says how guests are read. That goes before the cluster's token.
+    /// Whether this host's file sets `proxmox.url`, which takes precedence over the cluster's
+    /// token.
     var hasOwnAccess: Bool { own.text.has(["proxmox", "url"]) }
 
     /// Sets access to the API of another host, with the token in a file.
@@ -82,15 +85,17 @@ struct SetupSettings {
 
     // MARK: Domains
 
-    /// False if somebody wrote domains in the host's own file and none are shared.
+    /// Whether `[mapping]` is edited in the cluster-wide file. It is not if there is no such file,
+    /// or if only this host's file has a mapping.
     private var isMappingShared: Bool {
         guard let shared else { return false }
         return shared.text.has(["mapping"]) || !own.text.has(["mapping"])
     }
 
+    /// The configuration text that holds the `[mapping]` tables.
     private var mapping: SettingsText { isMappingShared ? shared?.text ?? own.text : own.text }
 
-    /// In the order of the file.
+    /// The domains under `[mapping]`, in file order.
     var domains: [String] { mapping.keys(below: ["mapping"]) }
 
     func networks(of domain: String) -> [CIDR] {
@@ -131,7 +136,8 @@ struct SetupSettings {
         if isMappingShared { shared?.text = text } else { try changeOwn(text) }
     }
 
-    /// In another routing domain, the same prefixes are other networks.
+    /// Whether the domain's mapping is in the global routing domain. In any other, the same
+    /// prefixes denote different networks.
     private func isGlobal(_ domain: String) -> Bool {
         mapping.texts(["mapping", domain, "routing_domain"]).map { $0 == ["global"] } ?? true
     }
@@ -147,6 +153,7 @@ struct SetupSettings {
         (own.text.texts(["nameserver", "listen"]) ?? []).compactMap { Endpoint(listen: $0) }
     }
 
+    /// Sets `nameserver.listen` in this host's file.
     mutating func answer(at places: [Endpoint]) throws(ControlError) {
         guard places != listen else { return }
         var text = own.text
@@ -162,16 +169,16 @@ struct SetupSettings {
     /// Whether unmapped global IPv6 addresses get the name of their NIC's IPv4 address.
     var inheritsIPv4Names: Bool { flag("ipv6_inherit_ipv4_fqdn") ?? true }
 
-    /// `nil` if nobody has decided.
+    /// `listening.enabled`: whether hosts learn addresses from VM traffic; `nil` if unset.
     var listensToGuests: Bool? { flag("listening", "enabled") }
 
-    /// `nil` if nobody has decided.
+    /// `listening.ask`: whether hosts may probe VMs for their addresses; `nil` if unset.
     var asksGuests: Bool? { flag("listening", "ask") }
 
-    /// `nil` if nobody has decided.
+    /// `listening.devices`: whether hosts detect devices by their ARP traffic; `nil` if unset.
     var hearsDevices: Bool? { flag("listening", "devices") }
 
-    /// Decides what goes with listening, as far as nobody has.
+    /// Sets `listening.ask` and `listening.devices`, each only if it is unset.
     mutating func extendListening(_ isWanted: Bool) throws(ControlError) {
         for (key, decided) in [("ask", asksGuests), ("devices", hearsDevices)] where decided == nil
         {
@@ -184,9 +191,10 @@ struct SetupSettings {
         try shared?.text.set("enabled", in: ["listening"], to: "\(isWanted)")
     }
 
-    /// `nil` if nobody has decided. On Proxmox, only the file of all hosts counts as a decision.
+    /// `notify.enabled`; `nil` if unset. On Proxmox, only the cluster-wide file is consulted.
     var sendsMail: Bool? { (shared ?? own).text.flag(["notify", "enabled"]) }
 
+    /// Sets `notify.enabled`, which turns mail about problems on or off.
     mutating func sendMail(_ isWanted: Bool) throws(ControlError) {
         guard isWanted != sendsMail else { return }
         var text = (shared ?? own).text
@@ -194,12 +202,13 @@ struct SetupSettings {
         if shared == nil { try changeOwn(text) } else { shared?.text = text }
     }
 
+    /// Sets `address_tags.enabled` in the cluster-wide file.
     mutating func writeAddressTags(_ isWanted: Bool) throws(ControlError) {
         guard isWanted != shared?.text.flag(["address_tags", "enabled"]) else { return }
         try shared?.text.set("enabled", in: ["address_tags"], to: "\(isWanted)")
     }
 
-    /// `nil` if nobody has decided.
+    /// `web.enabled`: whether this host serves the web page; `nil` if unset.
     var servesPage: Bool? { own.text.flag(["web", "enabled"]) }
 
     mutating func servePage(_ isWanted: Bool) throws(ControlError) {
@@ -239,11 +248,13 @@ struct SetupSettings {
         try setForPage("proxmox_certificate", to: isWanted)
     }
 
+    /// Sets whether the web page applies pveproxy's allow and deny lists.
     mutating func followAccessList(_ isWanted: Bool) throws(ControlError) {
         guard isWanted != own.text.flag(["web", "proxmox_access_list"]) else { return }
         try setForPage("proxmox_access_list", to: isWanted)
     }
 
+    /// Sets a flag in the `[web]` table of this host's file.
     private mutating func setForPage(_ key: String, to value: Bool) throws(ControlError) {
         var text = own.text
         try text.set(key, in: ["web"], to: "\(value)")
@@ -251,6 +262,7 @@ struct SetupSettings {
         isPageChanged = true
     }
 
+    /// Stages new content for this host's TOML file. Throws if the host uses YAML or JSON.
     private mutating func changeOwn(_ text: SettingsText) throws(ControlError) {
         guard text.octets != own.text.octets else { return }
         if let foreign {

@@ -1,8 +1,8 @@
 package import Control
 import Synchronization
 
-/// The last events, for readers that continue where they stopped. Nothing is kept for a single
-/// reader, so a slow one costs no memory, but may find its events gone.
+/// A bounded buffer of recent events, which clients read by index. It keeps no queue per reader, so
+/// a slow reader costs no memory, but may miss events.
 ///
 /// Uses a lock and is not an actor, so that appending never waits and events keep their order.
 package final class EventBuffer: Sendable {
@@ -19,8 +19,9 @@ package final class EventBuffer: Sendable {
         var events: ArraySlice<Event> = []
         var octets = 0
         var nextIndex: UInt64 = 1
+        /// The last ID given to a waiting reader, as its key in `waiting`.
         var lastTicket: UInt64 = 0
-        /// Bounded by `RequestShares`.
+        /// The readers that wait for the next event. `RequestShares` limits their number.
         var waiting: [UInt64: CheckedContinuation<Void, Never>] = [:]
 
         var oldestIndex: UInt64 { events.first?.index ?? nextIndex }

@@ -27,6 +27,7 @@ package struct MetricsServer: Service {
     private let metrics: Source
     private let settings: Settings
     private let logger: Logger
+    /// Looks up which program occupies a port, for the error if listening fails.
     private let holder: @Sendable (UInt16) -> String?
     private let whenListening: @Sendable (Int) -> Void
 

@@ -20,7 +20,7 @@ extension MetricFamily {
         return "{\(pairs.joined(separator: ","))}"
     }
 
-    /// Prometheus expects numbers as Go writes them.
+    /// Formats a sample's value in Go's syntax, which Prometheus expects.
     private static func text(_ value: Double) -> String {
         if value.isNaN { return "NaN" }
         if value.isInfinite { return value < 0 ? "-Inf" : "+Inf" }

@@ -30,10 +30,11 @@ struct GivenField {
         }
     }
 
-    /// The fields of plain text in which people type names.
+    /// The plain text fields in which users type names. Names of several words are refused.
     private static let nameFields: Set = ["name", "network", "address", "about"]
     private static let usualRemedy = "correct that value and try again"
 
+    /// A validation error whose message is the field's name followed by `words`.
     private func fault(_ words: String, remedy: String = usualRemedy) -> ControlError {
         .invalid("\(name) \(words)", remedy: remedy)
     }
@@ -75,6 +76,7 @@ struct GivenField {
         return text
     }
 
+    /// Validates free text: at most `octets` bytes, and no control characters.
     private func phrase(upTo octets: Int) throws(ControlError) -> String {
         guard case .string(let text) = value, text.utf8.count <= octets, Self.isOneLine(text) else {
             throw fault("is not text of at most \(octets) bytes in one line")
@@ -82,6 +84,7 @@ struct GivenField {
         return text
     }
 
+    /// Validates that the value is one of `words`.
     private func word(of words: [String]) throws(ControlError) -> String {
         let text = try text(upTo: 32)
         guard words.contains(text) else {
@@ -109,6 +112,7 @@ struct GivenField {
 
     // MARK: DNS
 
+    /// Converts an internationalised domain name to its ASCII form (IDNA).
     private func ascii(_ text: String) throws(ControlError) -> String {
         try ControlError.refuseWords(in: text)
         do throws(InternationalName.Refusal) {

@@ -83,8 +83,9 @@ extension ControlEndpoint {
     /// The operation reports the agent's status or health.
     var isStatus: Bool { self == StatusAPI.status.endpoint || self == StatusAPI.health.endpoint }
 
-    /// An empty state would give wrong answers. The other operations show why it is empty, or end
-    /// that.
+    /// Whether requests must wait until the agent has loaded its state, since an empty state would
+    /// give wrong answers. Status and cluster operations do not: they diagnose or fix a missing
+    /// state.
     fileprivate var needsState: Bool {
         !isStatus && !path.hasPrefix(ClusterAPI.status.endpoint.path)
     }

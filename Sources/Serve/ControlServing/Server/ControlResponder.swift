@@ -9,9 +9,10 @@ struct ControlResponder: Sendable {
     let settings: ControlSettings
     let access: SocketAccess
     let logger: Logger
+    /// Limits each user's concurrent requests.
     let shares = RequestShares()
 
-    /// The answer; errors become answers too.
+    /// Authorises and handles a request. Errors are returned as HTTP error responses.
     func respond(to request: ServedRequest) async -> ServedResponse {
         let peer = request.client.process
         do throws(ControlError) {
@@ -91,6 +92,7 @@ struct ControlResponder: Sendable {
 
     // MARK: Reading
 
+    /// Routes a request, checks the caller's permission, and parses its fields.
     private func read(
         _ request: ServedRequest, by peer: SocketPeer
     ) async throws(ControlError) -> (Route, RequestFields, RemoteCaller?) {

@@ -7,8 +7,8 @@ package struct ControlSettings: Hashable, Sendable {
     /// The group whose members may use the socket, besides root and the agent's own user; `nil` for
     /// no group.
     package var group: String? = Self.packageGroup
-    /// The socket is that of `pipam web`: every request is a remote user's, and gets only the
-    /// operations that are open to these. Its directory is the group's too.
+    /// Whether this is the socket for `pipam web`, whose requests are made for remote users and
+    /// limited to the operations open to them. The socket's directory belongs to `group` too.
     package var isForWeb = false
     /// How long a read request may take. Default 30 s.
     package var readDeadline: Duration = .seconds(30)

@@ -121,6 +121,7 @@ struct ControlSocket: ~Copyable {
         }
     }
 
+    /// Sets the group, if one is given, and the mode of a file or directory.
     private static func give(
         _ path: String, to group: UInt32?, mode: mode_t
     ) throws(ControlError) {

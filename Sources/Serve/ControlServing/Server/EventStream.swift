@@ -8,7 +8,7 @@ struct EventStream: Sendable {
 
     let query: EventQuery
     let events: EventBuffer
-    /// Held for as long as the stream lasts.
+    /// The request's slot in its user's concurrency limit, held until the stream ends.
     let place: RequestShares.Place
 
     /// The answer. Throws if the first event is not kept any more. If later ones are lost, the

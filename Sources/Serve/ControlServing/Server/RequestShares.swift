@@ -1,8 +1,8 @@
 import Control
 import Synchronization
 
-/// Gives each user a share of a socket's connections, so that nobody's requests hold up another's.
-/// A user's changes do not wait for that user's reads either.
+/// Limits concurrent requests per user and kind of request, so that one user cannot starve another,
+/// and a user's changes do not wait for that user's reads.
 final class RequestShares: Sendable {
     /// Who sent a request.
     enum User: Hashable {
@@ -21,7 +21,7 @@ final class RequestShares: Sendable {
         case change = "changes"
     }
 
-    /// A request's place in its share, which is free again once nobody holds this.
+    /// A request's slot in its user's limit. The slot is freed when this object is released.
     final class Place: Sendable {
         private let release: @Sendable () -> Void
 
@@ -36,8 +36,10 @@ final class RequestShares: Sendable {
     }
 
     private struct State {
+        /// The last ID given to a queued request.
         var lastTicket: UInt64 = 0
-        /// In the order of arrival; the first `runningLimit` are being answered.
+        /// The open requests of each user and kind, in order of arrival. The first `runningLimit`
+        /// are running; the others wait until their `turn` stream is finished.
         var queues: [Key: [(ticket: UInt64, turn: AsyncStream<Never>.Continuation)]] = [:]
     }
 
@@ -45,7 +47,7 @@ final class RequestShares: Sendable {
     static let remoteStreamLimit = 16
     /// A user's requests of one kind that are answered at a time.
     static let runningLimit = 64
-    /// The same with those that wait for their turn.
+    /// The most requests of one user and kind, running and queued together.
     static let pendingLimit = 128
 
     private let state = Mutex(State())
@@ -80,6 +82,7 @@ final class RequestShares: Sendable {
         return remoteStreamLimit
     }
 
+    /// Removes a finished request from its queue, and starts the next waiting one.
     private func leave(_ key: Key, _ ticket: UInt64) {
         let next = state.withLock { state in
             let queue = (state.queues[key] ?? []).filter { $0.ticket != ticket }

@@ -20,6 +20,7 @@ struct SocketAccess: Hashable, Sendable {
         throw .notPermitted("only root may do this", remedy: "run it as root")
     }
 
+    /// Whether the peer runs as root or as the agent's own user.
     func isOwner(_ peer: SocketPeer) -> Bool { peer.user == 0 || peer.user == ownUser }
 
     /// The remedy for a user who is not admitted.

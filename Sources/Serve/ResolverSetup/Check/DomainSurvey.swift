@@ -4,8 +4,9 @@ struct DomainSurvey {
     var replies: [DNSQuestion: DNSReply] = [:]
     /// The addresses of guests, by the names that they would get.
     private var guests: [String: [String]] = [:]
-    /// Random names below the domain and beside it.
+    /// A random name within the domain, which detects a wildcard.
     private let child: String
+    /// A random name in the parent domain, which detects a wildcard further up.
     private let sibling: String
 
     init(_ domain: String, guests: [String: [String]]) {
@@ -19,11 +20,13 @@ struct DomainSurvey {
         }
     }
 
-    /// The most telling come first, since time may run out.
+    /// All queries to send, the most informative first, since time may run out.
     var questions: [DNSQuestion] { [authority] + Self.questions(for: sibling) + inside }
 
+    /// The query for the domain's SOA record.
     private var authority: DNSQuestion { DNSQuestion(name: domain, type: .soa) }
 
+    /// The queries for the domain itself, a random name in it, "www" and the guests' names.
     private var inside: [DNSQuestion] {
         Self.questions(for: domain) + Self.questions(for: child)
             + Set(guests.keys + ["www.\(domain)"]).sorted().map { DNSQuestion(name: $0, type: .a) }
@@ -33,7 +36,8 @@ struct DomainSurvey {
         [.a, .aaaa, .mx].map { DNSQuestion(name: name, type: $0) }
     }
 
-    /// `nil` if nothing shows a use, or if the resolver asks pipam already.
+    /// Evaluates the replies. Returns `nil` if nothing shows that the domain is in use, or if its
+    /// SOA record names one of `primaries`, so that the resolver already forwards to pipam.
     func evidence(primaries: Set<String>) -> DomainUse.Evidence? {
         // Through a wildcard CNAME, a reply may have the SOA record of any other zone.
         let primary = questions.compactMap { replies[$0] }.flatMap(\.soaRecords)
@@ -67,13 +71,15 @@ struct DomainSurvey {
         return random.first { replies[$0] != nil }.map { data($0) != data(question) } ?? false
     }
 
-    /// An alias counts by its target, whose addresses may differ from one reply to the next.
+    /// The reply's record data, for comparison. For a CNAME it is the target, whose addresses may
+    /// differ from one reply to the next.
     private func data(_ question: DNSQuestion) -> [String] {
         guard let reply = replies[question] else { return [] }
         return reply.data(of: .cname).first.map { [$0] } ?? reply.data(of: question.type).sorted()
     }
 
-    /// What would be lost. A guest's name that has the guest's address would stay as it is.
+    /// One line for each answer that forwarding the domain to pipam would change or remove. Names
+    /// that already resolve to their guest's address are left out.
     private func lines(_ answered: [DNSQuestion]) -> [String] {
         var seen: Set<[String]> = []
         return answered.compactMap { question in

@@ -1,7 +1,7 @@
 /// What a resolver knows of a domain that pipam is about to serve. Questions can show that a domain
 /// is in use, but never that it is free.
 package struct DomainUse: Sendable {
-    /// What shows the use.
+    /// The kind of DNS answer that shows that the domain is in use.
     enum Evidence: Equatable {
         /// A zone or records; a line for each thing that would stop working or change.
         case names([String])
@@ -60,6 +60,7 @@ package struct DomainUse: Sendable {
         lead + (names.isEmpty ? "" : ": ") + names.joined(separator: ", ") + "; " + advice
     }
 
+    /// The opening of the warning, which precedes the list of affected names.
     private var lead: String {
         switch evidence {
         case .names:

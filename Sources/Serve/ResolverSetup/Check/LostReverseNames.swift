@@ -4,7 +4,7 @@ import Inventory
 /// Finds reverse names that a resolver has lost by forwarding their zone to the agents: those that
 /// the router has for phones and laptops in a guest's network.
 package enum LostReverseNames {
-    /// A router has its own names at hand.
+    /// The timeout of queries to the router. It is short, since a router answers from local data.
     private static let timeout = Duration.seconds(2)
 
     /// This host's IPv4 default gateway; `nil` if it has none.

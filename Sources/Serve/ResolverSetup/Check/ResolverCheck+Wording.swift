@@ -73,7 +73,8 @@ extension ResolverCheckAnswer {
         steps.contains { ![.answers, .leftToOthers].contains($0.state) }
     }
 
-    /// A server that fails for one query mostly fails for another for the same reason.
+    /// One line per failure with its remedy. Duplicates are dropped, since a server's queries
+    /// mostly fail for the same reason.
     private static func advice(_ steps: [Step]) -> [String] {
         steps.reduce(into: []) { lines, step in
             guard let message = step.message else { return }

@@ -15,6 +15,7 @@ package struct ResolverCheck: Sendable {
     private static let zonesAtOnce = 8
 
     private let forwarding: ForwardingAnswer
+    /// Looks up the firewall commands that would let a blocked resolver reach pipam.
     private let opening: Opening
 
     package init(_ forwarding: ForwardingAnswer, opening: @escaping Opening) {
@@ -51,7 +52,7 @@ package struct ResolverCheck: Sendable {
             zones: Array(zones.joined()))
     }
 
-    /// Those with guests first.
+    /// The forward zones to check, at most `zoneLimit`, those with guests first.
     private var forwardZones: [ForwardedZone] {
         let all = forwarding.zones.filter { !$0.isReverse && ForwardingPlan.isPlain($0.name) }
         let hasGuests = { (zone: ForwardedZone) in
@@ -69,6 +70,8 @@ package struct ResolverCheck: Sendable {
         return zip(asked, outcomes).map { Step(agent: $0.node, $0.at, $0.record, $1) }
     }
 
+    /// Checks one record at a resolver. For a forwarded PTR record, also checks whether the
+    /// resolver has lost the router's reverse names.
     private func steps(
         for record: WantedRecord, at resolver: NameServerEndpoint, _ program: ResolverProgram,
         router: NameServerEndpoint?

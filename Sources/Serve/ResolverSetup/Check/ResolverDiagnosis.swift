@@ -10,11 +10,16 @@ struct ResolverDiagnosis {
 
     private var zone: String { findings.probe.name }
     private var kind: ResolverKind? { findings.program.kind }
+    /// The name and type to cite in messages: the expected record, or else the zone's SOA.
     private var record: String { findings.wanted?.text ?? "\(zone) SOA" }
+    /// Whether Proxmox's firewall blocks the resolver's queries to pipam.
     private var isShutOut: Bool { !opening.isEmpty }
-    /// Unbound stops asking a server that was silent for minutes. It often hides its version.
+    /// Whether the resolver may be Unbound, which stops querying a server that was silent for
+    /// minutes. An unidentified resolver counts too, since Unbound often hides its version.
     private var mayHaveGivenUp: Bool { kind ?? .unbound == .unbound }
 
+    /// The diagnosis as one result of `resolver check`.
+    ///
     /// - `asked`: the guest's record, if the check is about one.
     func step(for asked: WantedRecord? = nil) -> ResolverCheckAnswer.Step {
         .init(
@@ -63,6 +68,7 @@ struct ResolverDiagnosis {
         }
     }
 
+    /// The phrase for a cached NXDOMAIN of a parent domain; `nil` if none was found.
     private var denial: String? {
         findings.deniedParent.map { "has cached that \($0) does not exist" }
     }
@@ -108,13 +114,17 @@ struct ResolverDiagnosis {
         }
     }
 
+    /// The remedy to apply the configuration that `pipamctl resolver` prints.
     private var recipe: Remedy { .configureResolver(kind) }
 
+    /// The additional step to restart a resolver that may be Unbound; otherwise empty.
     private var restart: [Phrase] {
         mayHaveGivenUp
             ? ["restart it with that configuration (Unbound needs infra-keep-probing)"] : []
     }
 
+    /// The clause of a remedy that recreates the resolver's wildcard in pipam; empty if pipam has
+    /// one, or if the zone's name would need quoting.
     private var wildcardMove: Phrase {
         guard findings.probe.zone.hasWildcard != true, ForwardingPlan.isPlain(zone) else {
             return ""
@@ -123,7 +133,8 @@ struct ResolverDiagnosis {
         return " and run `pipamctl record add *.\(zone) A \(words: addresses)`"
     }
 
-    /// What else in the resolver may keep the zone from the agents.
+    /// The remedy for a resolver setting that may override the forwarding to pipam, such as a local
+    /// domain of the same name.
     private var rival: Remedy? {
         switch kind {
         case nil:

@@ -1,4 +1,4 @@
-/// What a resolver tells of itself.
+/// A resolver's software, as identified by a `version.bind` query or by its address.
 struct ResolverProgram: Sendable {
     /// `nil` if it is not recognised.
     var kind: ResolverKind?
@@ -7,7 +7,8 @@ struct ResolverProgram: Sendable {
     /// Whether it answered the question at all.
     var hasAnswered = false
 
-    /// A resolver needs nobody else for this answer, and some never give it.
+    /// The timeout of the version query. It is short, since the answer needs no recursion and some
+    /// resolvers never give it.
     private static let timeout = Duration.seconds(2)
 
     static func ask(_ server: NameServerEndpoint) async -> Self {
@@ -21,7 +22,8 @@ struct ResolverProgram: Sendable {
 }
 
 extension ResolverKind {
-    /// Whether it refuses a query because it has no server to ask. Others refuse a client so.
+    /// Whether this resolver answers REFUSED when it has no upstream server to ask. From others,
+    /// REFUSED means that the client is not allowed.
     var refusesForLackOfServers: Bool { isDnsmasq || self == .systemdResolved }
 
     var isDnsmasq: Bool { [.dnsmasq, .openWrt, .piHole, .uniFi].contains(self) }

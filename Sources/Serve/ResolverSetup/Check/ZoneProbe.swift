@@ -6,19 +6,21 @@ struct ZoneProbe: Sendable {
     /// Where a resolver has its answer from.
     enum Source { case agents, others }
 
-    /// Several, since a second server for the zone answers only some of them.
+    /// How many random names are queried. One is not enough, since a second upstream server for the
+    /// zone answers only some of them.
     private static let count = 3
-    /// An agent has its answer at hand.
+    /// The timeout of queries to agents. It is short, since they answer from local data.
     private static let agentTimeout = Duration.seconds(2)
 
     let zone: ForwardedZone
     /// The first name server in the agents' SOA record; `nil` if it is not known.
     private(set) var primary: String?
-    /// Empty for a reverse zone.
+    /// The queries for random names; empty for a reverse zone.
     private(set) var questions: [DNSQuestion]
-    /// Where a wildcard CNAME or a DNAME of ours leads the names.
+    /// The CNAME targets that the agents return for the names, due to a wildcard CNAME or a DNAME.
     private(set) var aliases: Set<String> = []
-    /// The record that has to be right. It has the agents' data too, since guests may share a name.
+    /// The record that the resolver must return. It also accepts the data that the agents return,
+    /// since guests may share a name.
     private(set) var required: WantedRecord?
 
     var name: String { zone.name.undotted }
@@ -32,7 +34,7 @@ struct ZoneProbe: Sendable {
         }
     }
 
-    /// Also asks agents, to learn how they answer.
+    /// Creates a probe, and sends its queries to `agents` first to learn the expected answers.
     init(_ zone: ForwardedZone, for record: WantedRecord?, asking agents: [NameServerEndpoint])
         async
     {
@@ -61,7 +63,8 @@ struct ZoneProbe: Sendable {
         aliases.isEmpty && !zone.isReverse ? .init(name: Self.freshName(in: zone), type: .a) : nil
     }
 
-    /// Judges the outcome of one of `questions`; `nil` if the resolver got no answer itself.
+    /// Whether the resolver's reply to one of `questions` came from the agents or from elsewhere;
+    /// `nil` for no reply or SERVFAIL.
     func source(of outcome: DNSExchange.Outcome) -> Source? {
         guard let reply = outcome.reply, reply.code != DNSReply.Code.serverFailure else {
             return nil

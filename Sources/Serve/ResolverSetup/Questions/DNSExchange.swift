@@ -73,6 +73,8 @@ enum DNSExchange {
         }
     }
 
+    /// Ends the queries that timed out. If their server has answered nothing, ends its other open
+    /// queries too.
     private static func endOverdue(among inquiries: [Inquiry]) {
         let overdue = inquiries.filter(\.isOverdue)
         let answering = inquiries.filter { $0.outcome?.reply != nil }.map(\.server)
@@ -101,6 +103,7 @@ private final class Inquiry {
     /// When to stop waiting; `nil` until it is sent.
     private var end: ContinuousClock.Instant?
 
+    /// Whether the query has no result yet.
     var isOpen: Bool { outcome == nil }
     var isOverdue: Bool { isOpen && end.map { $0 <= .now } == true }
 
@@ -123,7 +126,8 @@ private final class Inquiry {
 
     deinit { if descriptor >= 0 { close(descriptor) } }
 
-    /// Returns when it next needs attention.
+    /// Sends or retransmits the query if it is due and the rate limit allows. Returns the time of
+    /// the next attempt or of the timeout, whichever is earlier.
     func sendIfDue() -> ContinuousClock.Instant {
         let now = ContinuousClock.now
         if due <= now {
@@ -159,6 +163,7 @@ private final class Inquiry {
     /// The longest answer that is read; the query asks for shorter ones.
     private static let maximumOctets = 4096
 
+    /// Ends the query with the socket error in `errno`, unless that is transient.
     private func fail() {
         switch errno {
         case ECONNREFUSED: outcome = .closed

@@ -31,7 +31,9 @@ struct DNSReply: Hashable, Sendable {
     private(set) var explanations: [UInt16] = []
 
     private static let headerOctets = 12
+    /// The record type OPT (EDNS).
     private static let optionRecord: UInt16 = 41
+    /// The EDNS option code of an Extended DNS Error (RFC 8914).
     private static let explanationOption = 15
 
     /// Reads a message; `nil` if it does not answer the query with this id, or breaks the format.
@@ -91,6 +93,7 @@ struct DNSReply: Hashable, Sendable {
     private struct Reader {
         let message: [UInt8]
 
+        /// The big-endian 16-bit number at `offset`; `nil` if it is out of bounds.
         func number(at offset: Int) -> Int? {
             guard offset >= 0, offset + 2 <= message.count else { return nil }
             return Int(message[offset]) << 8 | Int(message[offset + 1])
@@ -126,6 +129,7 @@ struct DNSReply: Hashable, Sendable {
             }
         }
 
+        /// The Extended DNS Error codes in an OPT record's data.
         func explanations(from start: Int, to end: Int) -> [UInt16] {
             var found: [UInt16] = []
             var offset = start

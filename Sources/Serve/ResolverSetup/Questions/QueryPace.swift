@@ -5,9 +5,10 @@ import Synchronization
 /// AdGuard Home drops what exceeds 20 queries a second, counted for a whole /24. So a burst of ours
 /// would cost the owner's computers their answers too.
 final class QueryPace: Sendable {
-    /// The pace of this process.
+    /// The rate limiter that the whole process shares.
     static let shared = QueryPace()
-    /// The most queries in `window`. The agent and `pipamctl` may ask at the same time.
+    /// The most queries to one resolver per `window`. It is half of AdGuard Home's limit, since the
+    /// agent and `pipamctl` may query at the same time.
     static let limit = 10
     /// A second, and a margin for queries that are delayed on their way.
     static let window = Duration.milliseconds(1_100)
@@ -28,7 +29,7 @@ final class QueryPace: Sendable {
         }
     }
 
-    /// Takes back the queries to an address where nobody listens.
+    /// Resets the query count of a server that turned out to be unreachable.
     func forget(_ server: NameServerEndpoint) {
         sent.withLock { $0.removeAll { $0.server == server } }
     }

@@ -1,6 +1,6 @@
 package import Inventory
 
-/// What resolvers call some IPv4 addresses.
+/// The results of PTR queries for IPv4 addresses at several resolvers.
 package struct ReverseLookup: Sendable {
     /// What is known of one address.
     package enum Answer: Equatable, Sendable {
@@ -15,7 +15,7 @@ package struct ReverseLookup: Sendable {
     /// How long all questions may take, also if other checks use up the `QueryPace`.
     private static let patience = Duration.seconds(20)
 
-    /// Without the addresses that nobody replied about.
+    /// The result for each address; missing if no resolver gave a usable reply.
     package var answers: [IPAddress: Answer] = [:]
     /// The resolvers that replied to nothing.
     package var silent: Set<NameServerEndpoint> = []

@@ -1,6 +1,6 @@
 extension ForwardingPlan {
-    /// AdGuard Home has a separate list of servers for private addresses, at least one of which
-    /// must serve all zones.
+    /// The forwarding configuration for AdGuard Home. AdGuard Home has a separate list of servers
+    /// for private addresses, at least one of which must serve all zones.
     var adGuardHome: Recipe {
         let servers = endpoints.map(\.description).joined(separator: " ")
         let line = { (zone: Zone) in "[/\(zone.name)/]\(servers)" }

@@ -28,8 +28,9 @@ extension ForwardingPlan {
                 names.isEmpty ? [] : ["//   except-from { \(names) };"])
     }
 
-    /// A zone of the type `forward` would lose against a parent zone that BIND serves itself, even
-    /// a built-in empty one. The forwarders are still needed: `server-addresses` takes no port.
+    /// A `static-stub` zone statement for each zone. A zone of the type `forward` would lose
+    /// against a parent zone that BIND serves itself, even a built-in empty one. The forwarders are
+    /// still needed: `server-addresses` takes no port.
     private var bindZones: [String] {
         let forwarders = endpoints.map { "\($0.address) port \($0.port);" }.joined(separator: " ")
         let addresses = Set(endpoints.map { "\($0.address);" }).sorted().joined(separator: " ")

@@ -11,7 +11,7 @@ extension ForwardingPlan {
             notes: dnsmasqCosts + (leftOut.isEmpty ? [] : ["dnsmasq cannot name \(leftOut)."]))
     }
 
-    /// OpenWrt makes the lines of its dnsmasq from these options.
+    /// The `uci` commands from which OpenWrt generates the forwarding lines of its dnsmasq.
     var openWrt: Recipe {
         let servers = zonesWithoutSlash.flatMap { zone in
             endpoints.map { "server='/\(zone.name)/\($0.text(separator: "#"))'" }
@@ -38,7 +38,8 @@ extension ForwardingPlan {
             ])
     }
 
-    /// Removes the agents' former addresses. A line that names several domains is the owner's.
+    /// Shell lines that delete earlier `server` entries for pipam's zones. An entry that names
+    /// several domains was written by the user, and stays.
     private var openWrtCleanup: [String] {
         ["for old in $(uci -q get dhcp.@dnsmasq[0].server); do", "  case ${old%/*#*} in"]
             + zonesWithoutSlash.map {
@@ -49,7 +50,8 @@ extension ForwardingPlan {
     /// DHCP option 119, as dnsmasq writes it.
     var searchOption: String { "option:domain-search," + wholeSearchList(separator: ",") }
 
-    /// How to get short names from a resolver that may be the DHCP server too.
+    /// Advice on the DNS search list for a resolver that may also be the DHCP server. `line` is the
+    /// setting to add, and `place` says where.
     func shortNames(adding place: String, _ line: String) -> String {
         shortNames(
             """
@@ -75,7 +77,8 @@ extension ForwardingPlan {
     /// A note for each line of `dnsmasqLines` that affects other names than ours.
     var dnsmasqCosts: [String] { globalOptions.map { "\($0.name) \($0.cost)" } }
 
-    /// The options that dnsmasq cannot limit to a zone.
+    /// The needed options that dnsmasq cannot limit to a zone, each with a note on its side
+    /// effects.
     private var globalOptions: [(name: String, cost: String)] {
         let allServers = """
             sends every query of your network to all upstream servers at once, even with \

@@ -1,6 +1,7 @@
 extension ForwardingPlan {
-    /// A file in /etc/resolver takes three servers, and one port for all (resolver(5)).
-    /// Terminal's zsh takes `#` for a command, so `sh` gets the text.
+    /// Commands that create a file in /etc/resolver for each zone. Such a file allows three
+    /// servers, and one port for all (resolver(5)). They run in `sh`, since Terminal's zsh treats
+    /// `#` as a command.
     var macOS: Recipe {
         let port = endpoints.first?.port ?? NameServerEndpoint.usualPort
         let servers = endpoints.filter { $0.port == port }.prefix(3).map {

@@ -1,5 +1,5 @@
 extension ForwardingPlan {
-    /// For a person: the lines, and their place in Pi-hole's web page.
+    /// Instructions for entering the forwarding lines in Pi-hole's web interface.
     var piHoleByHand: Recipe {
         let place = """
             # In Pi-hole's web page, switch Settings from Basic to Expert, and open All settings >
@@ -21,7 +21,7 @@ extension ForwardingPlan {
             notes: [ownDomain, script])
     }
 
-    /// For a shell on the Pi-hole.
+    /// A script that sets up forwarding when pasted into a root shell on the Pi-hole.
     var piHoleScript: Recipe {
         let settings = piHoleSettings
         // Our former lines: those for these zones, and those that lead to these agents.
@@ -38,8 +38,8 @@ extension ForwardingPlan {
         return piHoleRecipe([Self.piHoleFunctions] + piHoleExceptions + [list], notes: [])
     }
 
-    /// Pi-hole's resolver is dnsmasq. Its own setting `dns.revServers` accepts only networks, with
-    /// one server for each.
+    /// The lines for `misc.dnsmasq_lines`; Pi-hole's resolver is dnsmasq. Its own setting
+    /// `dns.revServers` is not enough: it accepts only networks, with one server for each.
     private var piHoleSettings: [String] { dnsmasqLines.filter { !$0.hasPrefix("#") } }
 
     private func piHoleRecipe(_ lines: [String], notes: [String]) -> Recipe {
@@ -57,9 +57,10 @@ extension ForwardingPlan {
             notes: dnsmasqCosts + notes + [docker])
     }
 
-    /// Each write restarts FTL, which then saves the settings that it has read. A second write in
-    /// that time is lost, so `ftl_set` waits, reads back and repeats. `ftl_add` adds a JSON list to
-    /// a setting, in place of the items that match a pattern.
+    /// Shell functions that change Pi-hole's settings. Each write restarts FTL, which then saves
+    /// the settings that it has read. A second write in that time is lost, so `ftl_set` waits,
+    /// reads back and repeats. `ftl_add` adds a JSON list to a setting, in place of the items that
+    /// match a pattern.
     private static let piHoleFunctions = #"""
         # Paste this into a root shell on the Pi-hole. It keeps your other lines.
         ftl_set() {
@@ -79,7 +80,8 @@ extension ForwardingPlan {
         }
         """#
 
-    /// Pi-hole forwards its own domain only with `dns.domain.local` off.
+    /// Script lines for the domains that Pi-hole would otherwise answer locally: its own, which
+    /// needs `dns.domain.local` off, and those of `piHoleReservedZones`.
     private var piHoleExceptions: [String] {
         let names = forwardZones.map(\.name)
         guard !names.isEmpty else { return [] }
@@ -94,9 +96,9 @@ extension ForwardingPlan {
             }
     }
 
-    /// Since 6.2, Pi-hole forwards `home.arpa` and `internal` only if an entry of `dns.revServers`
-    /// has that domain. The entry needs a network too, and an agent's own address takes no other
-    /// reverse name away.
+    /// The `dns.revServers` entries for `home.arpa` and `internal`, which Pi-hole since 6.2
+    /// forwards only with such an entry. An entry needs a network too; using an agent's own address
+    /// redirects no other reverse lookups.
     private var piHoleReservedZones: [(zone: String, entry: String)] {
         guard let agent = endpoints.first else { return [] }
         let network = "\(agent.address)/\(agent.isIPv6 ? 128 : 32)"

@@ -1,5 +1,6 @@
 extension ForwardingPlan {
-    /// A static entry of RouterOS forwards to one address, or to a named list of them.
+    /// The RouterOS commands that forward the zones. They create a named list of forwarders, since
+    /// a static entry takes either one address or such a list.
     var mikroTik: Recipe {
         atUsualPort("RouterOS") { addresses in
             let list = Self.forwarderList(for: zones[0])
@@ -29,12 +30,14 @@ extension ForwardingPlan {
         }
     }
 
-    /// The list of agents is named after the first zone, so a second cluster has another.
+    /// The name of the RouterOS forwarder list. It contains the first zone's name, so that a second
+    /// cluster gets its own list.
     private static func forwarderList(for zone: Zone) -> String {
         "pipam-" + zone.name.replacing(".", with: "-").replacing("/", with: "-")
     }
 
-    /// Any of the zones may have been the first before. Up to 0.6.0, the list was named `pipam`.
+    /// RouterOS commands that remove what an earlier paste added. The forwarder list may have been
+    /// named after any of the zones or, up to 0.6.0, `pipam`.
     private var mikroTikCleanup: [String] {
         zones.flatMap { zone in
             let list = Self.forwarderList(for: zone)
@@ -49,7 +52,9 @@ extension ForwardingPlan {
         ]
     }
 
-    /// The top of the list would also be ahead of the owner's own entries within the zone.
+    /// The RouterOS command that moves the zone's entry just before the first entry of a parent
+    /// domain. At the top of the list, it would also override the user's own entries within the
+    /// zone.
     private static func moveAheadOfParents(_ zone: Zone) -> String? {
         guard !zone.parents.isEmpty else { return nil }
         let names = zone.parents.map { "name=\"\($0)\"" }.joined(separator: " or ")
@@ -58,7 +63,7 @@ extension ForwardingPlan {
             + "destination=$parent }"
     }
 
-    /// UniFi has only its web pages for this.
+    /// The Forward Domain records to enter in UniFi's web interface, the only way to set them.
     var uniFi: Recipe {
         atUsualPort("UniFi") { addresses in
             Recipe(

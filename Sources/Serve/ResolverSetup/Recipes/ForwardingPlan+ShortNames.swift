@@ -1,12 +1,13 @@
 /// The advice on search lists. A search list affects every name that a computer looks up, so it is
 /// never among the lines to paste.
 extension ForwardingPlan {
-    /// The search list that keeps the owner's short names. Only he knows its first domain.
+    /// The search list to recommend: a placeholder for the user's present domain, which pipam does
+    /// not know, and then the guests' domains. This order keeps existing short names working.
     func wholeSearchList(separator: String) -> String {
         (["PRESENT-DOMAIN"] + searchDomains).joined(separator: separator)
     }
 
-    /// For a resolver that is not known to be a DHCP server.
+    /// Advice on setting the DNS search list, for a resolver that is not known to be a DHCP server.
     var shortNamesByDHCP: String {
         shortNames(
             """
@@ -16,7 +17,7 @@ extension ForwardingPlan {
             """)
     }
 
-    /// The steps that set `wholeSearchList`, and what its order costs.
+    /// Appends the caveats about the search list's order to `steps`, which say how to set the list.
     func shortNames(_ steps: String) -> String {
         """
         \(steps)
@@ -28,6 +29,7 @@ extension ForwardingPlan {
         """
     }
 
+    /// The warning against putting pipam's domain first in the DNS search list.
     static let costOfSearchingFirst = """
         In that order, your other short names (ssh nas) hang for up to 20 seconds or fail while \
         the host is off.

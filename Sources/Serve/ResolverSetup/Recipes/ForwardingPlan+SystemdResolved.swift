@@ -1,7 +1,7 @@
 extension ForwardingPlan {
-    /// Since version 258, systemd-resolved can have servers for certain domains. Before, only links
-    /// and the whole system have servers, and those of the system also get queries for all other
-    /// names.
+    /// The configuration for systemd-resolved, in two forms. Since version 258, systemd-resolved
+    /// can have servers for certain domains. Before, only links and the whole system have servers,
+    /// and those of the system also get queries for all other names.
     var systemdResolved: Recipe {
         let servers = endpoints.map(\.description).joined(separator: " ")
         // With a tilde, a domain is not searched for short names.
@@ -41,8 +41,9 @@ extension ForwardingPlan {
             notes: [cost, links] + (insecureZones.isEmpty ? [] : [anchors]), isCheckable: false)
     }
 
-    /// The system's search domains go before those of links. A link's search domain also sends the
-    /// domain's queries to that link's servers.
+    /// Advice on the DNS search list with systemd-resolved. The system's search domains go before
+    /// those of links. A link's search domain also sends the domain's queries to that link's
+    /// servers.
     private var resolvedShortNames: String {
         """
         Give your home connection these search domains, with its present domain, such as lan, \

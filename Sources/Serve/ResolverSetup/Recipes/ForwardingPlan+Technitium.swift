@@ -1,5 +1,6 @@
 extension ForwardingPlan {
-    /// Uses the HTTP API, since the web pages need one dialog for each zone and server.
+    /// A script that creates forwarder zones through Technitium's HTTP API, since its web pages
+    /// need one dialog for each zone and server.
     var technitium: Recipe {
         let servers = endpoints.map { "'\($0)'" }.joined(separator: " ")
         let zones = zones.map { "'\($0.name)'" }.joined(separator: " ")

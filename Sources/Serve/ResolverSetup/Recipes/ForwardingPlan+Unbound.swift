@@ -6,7 +6,8 @@ extension ForwardingPlan {
             removal: "delete that file, and restart Unbound.")
     }
 
-    /// OPNsense reads Unbound's own files in addition to the settings of its web pages.
+    /// An Unbound configuration file for OPNsense, which reads it in addition to the settings of
+    /// its web pages.
     var opnSense: Recipe {
         var recipe = unboundRecipe(
             "# Write this to /usr/local/etc/unbound.opnsense.d/pipam.conf, then:",
@@ -20,7 +21,7 @@ extension ForwardingPlan {
         return recipe
     }
 
-    /// The DNS Resolver of pfSense is Unbound.
+    /// The custom options for pfSense's DNS Resolver, which is Unbound.
     var pfSense: Recipe {
         unboundRecipe(
             "# Services > DNS Resolver > Display Custom Options: add this at the end, in place of",
@@ -28,6 +29,8 @@ extension ForwardingPlan {
             removal: "delete these lines there, Save and Apply Changes.")
     }
 
+    /// Unbound's configuration with its notes. `place` has the comment lines that say where to
+    /// paste it, and `removal` says how to undo it.
     private func unboundRecipe(_ place: String..., removal: String) -> Recipe {
         let probing = """
             infra-keep-probing applies to all servers: Unbound keeps sending a query now and then \
@@ -46,6 +49,7 @@ extension ForwardingPlan {
             notes: [wildcardNote(about: exposed), probing])
     }
 
+    /// The note that Unbound's own wildcards for these zones stop working, and how to move them.
     private func wildcardNote(about exposed: [Zone]) -> String {
         let ours = zones.map(\.name)
         let parent = exposed.flatMap(\.parents).first { !ours.contains($0) }
@@ -85,7 +89,8 @@ extension ForwardingPlan {
         return lines
     }
 
-    /// "Use nodefault for exactly that zone, transparent for a part of it" (unbound.conf(5)).
+    /// The `local-zone` lines that keep Unbound from answering for the zone itself. "Use nodefault
+    /// for exactly that zone, transparent for a part of it" (unbound.conf(5)).
     private func localZones(_ zone: Zone) -> [String] {
         let isBuiltIn = BuiltInZones.around(zone.name) == zone.name
         let own =

@@ -42,7 +42,8 @@ extension ForwardingPlan {
         """,
     ]
 
-    /// WireGuard's `DNS` takes all queries, so it cannot name pipam.
+    /// The `DNS` line for WireGuard clients. It names the user's resolver and not pipam, since that
+    /// server gets all queries.
     var wireGuard: Recipe {
         Recipe(
             lines: [

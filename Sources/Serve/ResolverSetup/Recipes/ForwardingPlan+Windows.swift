@@ -1,5 +1,6 @@
 extension ForwardingPlan {
-    /// Both methods of Windows query port 53 only.
+    /// PowerShell commands that add conditional forwarders on a DNS server, or NRPT rules on a
+    /// client. Both can query port 53 only.
     var windows: Recipe { atUsualPort("Windows", windowsCommands) }
 
     private func windowsCommands(_ addresses: [String]) -> Recipe {
@@ -27,7 +28,8 @@ extension ForwardingPlan {
             ], removal: removal, shortNames: shortNames(short), notes: [replication])
     }
 
-    /// Rules of earlier versions have no mark, so ours are those for exactly one of the zones.
+    /// Creates or updates the conditional forwarders or NRPT rules. Rules from earlier versions
+    /// have no mark, so any rule for exactly one of the zones is replaced.
     private static let windowsScript = """
         if (Get-Service -Name DNS -ErrorAction SilentlyContinue) {
             foreach ($zone in $zones) {

@@ -8,11 +8,11 @@ import TerminalText
 struct Recipe {
     private static let width = 88
 
-    /// With comments that say where they belong.
+    /// The configuration lines, with comments that say where to paste them.
     let lines: [String]
     /// How to undo the lines, as the end of a sentence; `nil` if they change nothing.
     let removal: String?
-    /// How to get short names, and what that costs; `nil` if it is up to the DHCP server.
+    /// Advice on the DNS search list and its side effects; `nil` for the general advice on DHCP.
     var shortNames: String?
     /// Paragraphs, which are wrapped. A line that begins with a blank stays whole, to be copied.
     var notes: [String] = []
@@ -45,7 +45,7 @@ struct Recipe {
 }
 
 extension ForwardingPlan {
-    /// "lab.example, 1 reverse zone from pve1, pve2"
+    /// The zones and hosts for a recipe's title: "lab.example, 1 reverse zone from pve1, pve2".
     fileprivate var summary: String {
         let reverse = zones.count - forwardZones.count
         let names =
@@ -101,7 +101,7 @@ extension ForwardingPlan {
             ], removal: nil)
     }
 
-    /// The lines below a remark; empty if there are no lines.
+    /// Returns `lines` preceded by the comment `remark`; empty if there are no lines.
     static func remarked(_ remark: String, _ lines: [String]) -> [String] {
         lines.isEmpty ? [] : [remark] + lines
     }

@@ -29,8 +29,8 @@ extension ProxyCall {
         return .v4(address)
     }
 
-    /// Reads octets of one or two digits between colons; `nil` for the 20 octets of InfiniBand,
-    /// which we do not support.
+    /// Parses a colon-separated MAC address with one or two digits per byte; `nil` for the 20 bytes
+    /// of InfiniBand, which we do not support.
     func mac(_ text: String) throws(ProxyFailure) -> MACAddress? {
         let octets = text.split(separator: ":", omittingEmptySubsequences: false)
         let numbers = octets.compactMap { octet in

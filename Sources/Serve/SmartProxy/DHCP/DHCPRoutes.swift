@@ -16,6 +16,7 @@ extension ProxyRoute {
         .json(.list(await call.dhcpNetworks().map(\.json)))
     }
 
+    /// Lists a network's reservations and leases.
     private static let hosts: Handler = { call throws(ProxyFailure) in
         let network = try await call.dhcpNetwork()
         var reservations: [ProxyJSON] = []

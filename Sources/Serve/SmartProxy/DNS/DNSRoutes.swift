@@ -89,8 +89,8 @@ extension HostRecord {
         return address
     }
 
-    /// Accepts letters, digits and hyphens, except for a hyphen at the beginning of a label; in a
-    /// service's name also underscores.
+    /// Parses a DNS name of letters, digits and hyphens, in which no label starts with a hyphen.
+    /// `isService` also allows underscores, for SRV records.
     static func name(_ text: String, isService: Bool = false) throws(ProxyFailure) -> DomainName {
         let labels = (text.hasSuffix(".") ? text.dropLast() : text[...])
             .split(separator: ".", omittingEmptySubsequences: false)
@@ -107,6 +107,7 @@ extension HostRecord {
         return name
     }
 
+    /// Parses an SRV value: "priority weight port target".
     private static func service(
         _ owner: DomainName, _ value: String
     ) throws(ProxyFailure) -> HostRecord {

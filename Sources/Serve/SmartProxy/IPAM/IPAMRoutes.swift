@@ -95,6 +95,7 @@ extension ProxyRoute {
 }
 
 extension HostNetwork {
+    /// Whether the network is in this External IPAM group. An empty name matches all networks.
     fileprivate func isIn(_ name: String) -> Bool { name.isEmpty || group == name }
 
     fileprivate var ipamJSON: ProxyJSON {
@@ -108,6 +109,8 @@ extension HostNetwork {
 // MARK: - Reading requests
 
 extension ProxyCall {
+    /// Converts an error to status 500 with `text`, or with a connection error if it is
+    /// `unavailable`.
     fileprivate func failure(_ error: ProvisioningError, _ text: String) -> ProxyFailure {
         if case .unavailable = error {
             return ProxyFailure(500, "Unable to connect to External IPAM server")
@@ -115,7 +118,8 @@ extension ProxyCall {
         return ProxyFailure(500, text)
     }
 
-    /// The networks for a list. pipam's own groups are listed also while a server cannot be asked.
+    /// The networks for Foreman's group listings. If an IPAM server cannot be reached, falls back
+    /// to pipam's own networks that have a group.
     fileprivate func groupedNetworks(
         in group: String = ""
     ) async throws(ProxyFailure) -> [HostNetwork] {

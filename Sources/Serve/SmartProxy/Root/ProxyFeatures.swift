@@ -36,7 +36,7 @@ extension ProxyResponder {
         ])
     }
 
-    /// The last requests.
+    /// The response to `GET /logs`: the recent requests, from `from_timestamp` on.
     func logs(_ call: ProxyCall) throws(ProxyFailure) -> ProxyReply {
         let since = call.field("from_timestamp") ?? "0"
         guard let seconds = Double(since.isEmpty ? "0" : since), seconds.isFinite else {

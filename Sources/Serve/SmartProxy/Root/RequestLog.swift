@@ -18,6 +18,7 @@ package final class RequestLog: Sendable {
         let seconds: Double
         let status: Int
         let text: String
+        /// The start of the `X-Request-Id` header.
         let request: String?
     }
 
@@ -35,6 +36,7 @@ package final class RequestLog: Sendable {
     /// How many requests there were since the agent's start.
     package var counts: [Kind: UInt64] { state.withLock { $0.counts } }
 
+    /// Records and counts a request. `request` is its ID from `X-Request-Id`.
     func note(_ text: String, module: ProxyModule?, status: Int, request: String?) {
         var now = timespec()
         clock_gettime(CLOCK_REALTIME, &now)
@@ -48,6 +50,7 @@ package final class RequestLog: Sendable {
         }
     }
 
+    /// The requests since a Unix time, in the format of the Smart Proxy's `GET /logs`.
     func answer(sinceSeconds since: Double) -> ProxyJSON {
         let entries = state.withLock { $0.entries }.filter { $0.seconds >= since }
         return .members([

@@ -6,7 +6,7 @@ struct Credential: Sendable, CustomStringConvertible {
     /// The user that it names; only Proxmox can tell whether that is true.
     let user: String
     let isToken: Bool
-    /// The header that shows it to Proxmox.
+    /// The HTTP header that authenticates a request to Proxmox with this credential.
     let header: (name: String, value: String)
 
     private static let maximumOctets = 4_096
@@ -51,7 +51,7 @@ struct Credential: Sendable, CustomStringConvertible {
         self.header = header
     }
 
-    /// What answers about it are remembered by.
+    /// The credential's SHA-256, used as a cache key so that the secret itself is not stored.
     var digest: [UInt8] { SHA256Digest.of(Array(header.value.utf8)) }
 
     var description: String { "the login of \(user)" }

@@ -1,6 +1,6 @@
-/// Finds out whether a login may see every guest, since the page hides none. Privileges on `/vms`
-/// do not tell: a role may not propagate, and NoAccess on a guest or pool is in no answer of
-/// Proxmox but the one about that guest.
+/// Checks that a login may see every guest in Proxmox, since the web page does not filter guests.
+/// Privileges on `/vms` are not enough: a role may not propagate, and NoAccess on a guest or pool
+/// shows only when Proxmox is asked about that guest.
 actor GuestVisibility {
     /// The outcome of a check.
     enum Verdict: Sendable {
@@ -12,15 +12,17 @@ actor GuestVisibility {
         case failed(WebRefusal)
     }
 
-    /// The highest VMID. It stands for a guest without permissions of its own.
+    /// The highest VMID, used to query the privileges inherited by a guest without its own ACL.
     private static let plainGuest: UInt32 = 999_999_999
-    /// The most guests that are missing in the user's list, and are then asked about one by one.
+    /// The most guests whose privileges are queried one by one because Proxmox does not list them
+    /// to the user.
     private static let doubtLimit = 256
     /// The most verdicts that are remembered.
     private static let limit = 4_096
 
     private let source: any PermissionSource
     private let knownGuests: @Sendable () async -> [UInt32]?
+    /// The cached checks with their expiry, keyed by the credential's digest.
     private var verdicts: [[UInt8]: (task: Task<Verdict, Never>, end: ContinuousClock.Instant)] =
         [:]
 
@@ -31,7 +33,8 @@ actor GuestVisibility {
         self.knownGuests = knownGuests
     }
 
-    /// Requests that come together share one check, which is remembered for a moment.
+    /// Returns whether the login may see every guest. Concurrent requests share one check, whose
+    /// result is cached for `Logins.memory`.
     func verdict(on credential: Credential) async -> Verdict {
         guard credential.isToken || credential.user != "root@pam" else { return .seesAll }
         let digest = credential.digest
@@ -82,6 +85,7 @@ actor GuestVisibility {
         return .seesAll
     }
 
+    /// Whether the login has `VM.Audit` on the guest.
     private func sees(_ vmid: UInt32, _ credential: Credential) async throws(WebRefusal) -> Bool {
         guard let privileges = try await source.privileges(of: credential, on: "/vms/\(vmid)")
         else { throw .refused(credential) }

@@ -5,7 +5,7 @@ import OpenSSL
 /// Issues and verifies the session cookies of one-time login links. A signed cookie holds the user
 /// and expiry, so the server keeps no state and its restart logs nobody out.
 struct LinkSessions: Sendable {
-    /// How long a link lets its browser in.
+    /// The lifetime of a session that was started with a login link.
     static let lifeSeconds: UInt64 = 12 * 3_600
 
     let secret: [UInt8]
@@ -16,7 +16,8 @@ struct LinkSessions: Sendable {
         return "\(text):\(signature(of: text[...]))"
     }
 
-    /// `nil` if the cookie is not of this server, or its session has ended.
+    /// Verifies a session cookie and returns its user; `nil` if the signature is wrong or the
+    /// session has expired.
     func user(of cookie: Substring, nowSeconds: UInt64) -> RemoteUser? {
         guard let last = cookie.lastIndex(of: ":") else { return nil }
         let text = cookie[..<last]

@@ -1,31 +1,38 @@
 import Control
 
-/// Checks logins, remembers for a moment what Proxmox said of them, and limits failures by client.
-/// It keeps digests, and no ticket, token or cookie.
+/// Authenticates logins with Proxmox, briefly caches their privileges, and rate-limits failures per
+/// client. It stores only digests, never a ticket, token or cookie.
 actor Logins {
+    /// The cache key of a privilege lookup: a credential's digest and a Proxmox ACL path.
     private struct Request: Hashable {
         let digest: [UInt8]
         let path: String
     }
 
+    /// The privileges that Proxmox reported; `.success(nil)` if it rejected the login.
     private typealias Answer = Result<Set<String>?, WebRefusal>
 
-    /// How long a deleted token or a withdrawn privilege may still count.
+    /// How long privileges are cached, and so how long a deleted token or a revoked privilege may
+    /// still work.
     static let memory = Duration.seconds(30)
     /// So many logins of one client may fail within `failureMemory`.
     private static let failureLimit = 10
+    /// How long a failed login counts towards `failureLimit`.
     private static let failureMemory = Duration.seconds(60)
-    /// For so long, a login that Proxmox accepted is checked again whatever its client's failures.
+    /// How long a login that Proxmox accepted is exempt from its client's failure limit.
     private static let acceptanceMemory = Duration.seconds(2 * 3_600)
     /// The most answers and clients that are remembered.
     private static let limit = 4_096
 
     private let source: (any PermissionSource)?
     private let now: @Sendable () -> ContinuousClock.Instant
+    /// The cached privilege lookups, running or finished, with their expiry.
     private var answers: [Request: (task: Task<Answer, Never>, end: ContinuousClock.Instant)] = [:]
+    /// The recently failed logins with their expiry, keyed by client address.
     private var failures: [String: [(digest: [UInt8], end: ContinuousClock.Instant)]] = [:]
-    /// Each client's logins that are new, and are being checked.
+    /// The running lookups for logins that are not yet accepted, keyed by client address.
     private var checks: [String: [Request: Task<Answer, Never>]] = [:]
+    /// When each accepted login's exemption from the failure limit ends, keyed by its digest.
     private var accepted: [[UInt8]: ContinuousClock.Instant] = [:]
 
     /// - `source`: `nil` without Proxmox.
@@ -37,7 +44,8 @@ actor Logins {
         self.now = now
     }
 
-    /// The user with what the login may do everywhere.
+    /// Authenticates a login, and derives its right to read or change from its privileges on `/`
+    /// and `/vms`.
     func user(of credential: Credential, from client: String) async throws(WebRefusal) -> RemoteUser
     {
         let root = try await privileges(of: credential, on: "/", from: client)
@@ -72,6 +80,7 @@ actor Logins {
         return privileges
     }
 
+    /// The cached lookup; `nil` if there is none or it has expired.
     private func answer(to request: Request) -> Task<Answer, Never>? {
         answers[request].flatMap { $0.end > now() ? $0.task : nil }
     }
@@ -80,6 +89,7 @@ actor Logins {
         accepted[digest].map { $0 > now() } ?? false
     }
 
+    /// Starts a privilege lookup at Proxmox, and caches its task.
     private func ask(
         _ source: any PermissionSource, _ request: Request, _ credential: Credential,
         from client: String
@@ -128,7 +138,7 @@ actor Logins {
         return Self.failureLimit - count
     }
 
-    /// The same login counts once.
+    /// Counts a failed login against the client. Repeated failures of one credential count once.
     func recordFailure(_ digest: [UInt8], from client: String) {
         let now = now()
         let others = (failures[client] ?? []).filter { $0.end > now && $0.digest != digest }

@@ -4,7 +4,7 @@ import Threads
 
 /// Looks up which privileges a login has on a path.
 protocol PermissionSource: Sendable {
-    /// `nil` if the login is not valid.
+    /// The login's privileges on a Proxmox ACL path; `nil` if the login is not valid.
     func privileges(of credential: Credential, on path: String) async throws(WebRefusal) -> Set<
         String
     >?
@@ -16,9 +16,10 @@ protocol PermissionSource: Sendable {
 /// Reads a login's privileges from Proxmox's API, authenticating with that login. Checking only the
 /// ticket's signature would miss disabled users and yield no privileges.
 struct ProxmoxPermissions: PermissionSource {
-    /// Proxmox delays each refusal by three seconds.
+    /// The timeout of a request. It allows for the three seconds by which Proxmox delays a refusal.
     private static let deadline = Duration.seconds(10)
-    /// How long root may take to hand over a certificate that Proxmox has begun to show.
+    /// How long to retry if Proxmox's certificate is untrusted. After a renewal, `pipam web
+    /// prepare` needs time to pass on the new one.
     private static let renewalTime = Duration.seconds(8)
 
     let files: PreparedFiles
@@ -49,7 +50,8 @@ struct ProxmoxPermissions: PermissionSource {
         return Set(listing?.data.compactMap(\.vmid) ?? [])
     }
 
-    /// `nil` if the login is not valid.
+    /// Sends a GET request to Proxmox's API, trying each URL in turn, and parses the response.
+    /// Returns `nil` if the login is not valid.
     private func get<Value>(
         _ target: String, as credential: Credential, upTo limitOctets: Int,
         parse: ([UInt8]) -> Value?
