@@ -23,11 +23,11 @@ package protocol CredentialsSource: Sendable {
 
 /// The protocols between agents (ALPN).
 enum PeerProtocol {
-    /// Between nodes, with certificates on both sides.
+    /// The protocol between nodes that both have a certificate (mutual TLS).
     static let raft = "pipam-raft/1"
-    /// For one request by a node that has no certificate yet. The name decides whether the server
-    /// asks for a certificate during the handshake. So no connection under the other name can lack
-    /// one, and no later check has to see to it.
+    /// The protocol for one join request by a node that has no certificate yet. The ALPN name
+    /// decides whether the handshake requires a client certificate, so a `raft` connection always
+    /// has one and needs no later check.
     static let join = "pipam-join/1"
 }
 

@@ -17,16 +17,20 @@ final class PeerHub {
     private(set) var tls: PeerTLS
     private let jobs: AsyncStream<PeerJob>.Continuation
     private var peers: [ReplicaID: Peer] = [:]
+    /// The members' Raft IDs, keyed by the SAN URI of their certificates.
     private var identities: [String: ReplicaID] = [:]
     private var links: [ReplicaID: PeerLink] = [:]
+    /// The highest start counter seen from each member, to detect a disk restored from an old copy.
     private var incarnations: [ReplicaID: UInt64] = [:]
     private var listeners: [any Channel] = []
     private var accepted: [ObjectIdentifier: AcceptedConnection] = [:]
     private var gate: HandshakeLimit
+    /// Rate-limits join requests by source address.
     private var joins: AddressLimiter
     private var isStopped = false
-    /// What to run for each open wait if the network ends first.
+    /// Callbacks that abort pending operations if the network stops first; see `atEnd`.
     private var waits: [UInt64: @Sendable () -> Void] = [:]
+    /// The key most recently used in `waits`.
     private var lastWait: UInt64 = 0
 
     init(
@@ -79,7 +83,8 @@ final class PeerHub {
     /// The peers that messages can reach now, sorted.
     var reachable: [ReplicaID] { links.filter { $0.value.isOpen }.keys.sorted() }
 
-    /// Records a member's incarnation. Returns `false` if it had a higher one before.
+    /// Records a member's start counter (incarnation). Returns `false` if it was higher before,
+    /// which means that the member's disk was restored from an old copy.
     func accepts(incarnation: UInt64, of replica: ReplicaID) -> Bool {
         if let seen = incarnations[replica], seen > incarnation {
             log.rolledBack(replica, from: seen, to: incarnation)
@@ -171,13 +176,13 @@ final class PeerHub {
         gate.leave(connection.address)
     }
 
-    /// A connection has ended.
+    /// Forgets an accepted connection that has closed.
     func ended(_ connection: AcceptedConnection) {
         accepted[ObjectIdentifier(connection)] = nil
     }
 
-    /// A member's connection is in use, so older ones of the same kind are not needed. Those from
-    /// before the member's restart end at once, others after messages under way arrived.
+    /// Closes the member's older connections with the same purpose as this one. Those from before
+    /// the member's restart close at once, others after a grace period for messages in flight.
     func replaceOthers(like connection: AcceptedConnection) {
         for other in accepted.values where other !== connection && other.isLike(connection) {
             if other.incarnation == connection.incarnation {
@@ -208,6 +213,7 @@ final class PeerHub {
 
     // MARK: Life
 
+    /// Registers a listening socket, so that `stop` closes it.
     func listens(on channel: any Channel) { listeners.append(channel) }
 
     /// Uses other credentials, and cuts connections whose CA is not trusted any more.

@@ -19,9 +19,11 @@ package final class PeerNetwork: PeerTransport {
     private let hub: NIOLoopBoundBox<PeerHub?>
     private let jobs: AsyncStream<PeerJob>
     private let queues = Mutex<[ReplicaID: SharedQueue]>([:])
+    /// The peers to which a snapshot is being sent.
     private let sending = Mutex<Set<ReplicaID>>([])
     /// The event loop takes no more work.
     private let hasEnded = Mutex(false)
+    /// Counts the calls that are using the event loop, so that shutdown waits for them.
     private let uses = LoopUses()
 
     /// Reads the credentials. Opens no connection before `start`.
@@ -230,6 +232,8 @@ package final class PeerNetwork: PeerTransport {
 
     private var loop: any EventLoop { hub.eventLoop }
 
+    /// Runs `begin` on the event loop to send a request, and waits for the answer. Throws if the
+    /// request is too large or the network has stopped.
     private func exchange(
         _ octets: [UInt8],
         _ begin: @escaping @Sendable (PeerHub, EventLoopPromise<[UInt8]>) -> Void

@@ -6,8 +6,10 @@ import Synchronization
 /// Counts events of the network, and logs refused connections. Each kind is logged at most once in
 /// ten seconds, since anybody who can reach the port could fill the disk otherwise.
 final class PeerLog: Sendable {
+    /// The shortest time between two log lines about the same kind of refusal.
     private static let pause = TimeAmount.seconds(10)
 
+    /// When a kind of refusal was last logged, and how many were suppressed since.
     private struct Reported {
         var time: NIODeadline
         var suppressed = 0

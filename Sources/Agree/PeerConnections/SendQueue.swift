@@ -118,7 +118,8 @@ struct AddressLimiter {
     let perMinute: Int
     private(set) var attempts: [String: [UInt64]] = [:]
 
-    /// Whether one more attempt is allowed, by any monotonic clock. If it is, it counts.
+    /// Counts an attempt, or returns `false` if it is over the limit. The time may come from any
+    /// monotonic clock.
     mutating func allows(_ address: String, nowNanoseconds: UInt64) -> Bool {
         let isFresh = { (time: UInt64) in time + Self.minuteNanoseconds > nowNanoseconds }
         var own = attempts[address, default: []].filter(isFresh)

@@ -4,13 +4,13 @@ package struct Secret: Hashable, Sendable {
     /// The secret in clear text. Never log it, never put it on a command line.
     package let exposed: String
 
-    /// Stands in where only the values beside a secret matter.
+    /// A dummy secret, for when settings need one but only their other values are used.
     package static let placeholder = Secret()
 
     private init() { exposed = "-" }
 
-    /// `nil` if the text is empty or has anything but visible ASCII: it would break the header that
-    /// it is sent in.
+    /// Wraps a secret; `nil` if the text is empty or has anything but visible ASCII, which would
+    /// break the header that it is sent in.
     package init?(_ text: String) {
         guard !text.isEmpty, text.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else { return nil }
         exposed = text

@@ -15,8 +15,8 @@ package struct Brake: Hashable, Sendable {
 
     /// Why the brake holds removals and changes.
     package enum Reason: Hashable, Sendable, CustomStringConvertible {
-        /// There are too many within the window; `asked` includes those that were already done in
-        /// it. `earlier` of them are in both numbers, although nobody knows whose they were.
+        /// There are too many within the window. `earlier` counts those already done, whose guests
+        /// are unknown; both `asked` and `entries` include them.
         case tooMany(asked: Int, entries: Int, allowed: Int, earlier: Int = 0)
         /// No entry would be left.
         case wouldEmpty(entries: Int)

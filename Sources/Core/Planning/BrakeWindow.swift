@@ -14,7 +14,7 @@ extension Brake {
                 self.count = count
             }
 
-            /// It still counts.
+            /// Whether the event is still inside the brake's one-hour window.
             fileprivate func isRecent(atSeconds now: UInt64) -> Bool {
                 now < atSeconds || now - atSeconds < Brake.windowSeconds
             }

@@ -1,15 +1,16 @@
 /// Identifies an entry at a provider, such as a record set, an address or a VM.
 package protocol EntryKey: Hashable, Comparable, Sendable, CustomStringConvertible {
-    /// What entries have in common that may exclude each other: for record sets, the owner's name.
+    /// Groups the entries that may conflict with each other: for record sets, the owner name.
     associatedtype Place: Hashable, Comparable, Sendable
 
+    /// The group within which this entry may conflict with others, such as its owner name.
     var place: Place { get }
 
     /// The two cannot exist at the same time, such as a CNAME and an A set at one name. Holds both
     /// ways, and only within one place.
     func excludes(_ other: Self) -> Bool
 
-    /// A DHCP server puts this entry beside those that it writes for a lease.
+    /// Whether the entry marks its name as written by a DHCP server, as a DHCID record does.
     var marksLease: Bool { get }
 }
 
@@ -17,7 +18,7 @@ extension EntryKey {
     package var marksLease: Bool { false }
 }
 
-/// Who owns an entry, as its mark at the provider says. Nothing else decides that.
+/// Who owns an entry at a provider, judged only by the ownership mark that pipam stores with it.
 package enum Ownership: Hashable, Sendable {
     /// The entry has no mark: a person or another program made it.
     case unmarked

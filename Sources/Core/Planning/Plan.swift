@@ -33,7 +33,8 @@ package struct Plan<Key: EntryKey, Content: Hashable & Sendable>: Hashable, Send
             if case .remove = self { true } else { false }
         }
 
-        /// Whether the step is a change or removal, which the brake counts unless it is a sighting.
+        /// Whether the step is a change or removal, which counts towards the mass-change limit
+        /// (`Brake`) unless its key is in `sightings`.
         package var isCounted: Bool {
             switch self {
             case .create, .adopt: false
@@ -56,7 +57,8 @@ package struct Plan<Key: EntryKey, Content: Hashable & Sendable>: Hashable, Send
             steps.allSatisfy { $0.isRemoval }
         }
 
-        /// How many steps the brake counts; sightings are left out.
+        /// How many steps count towards the mass-change limit (`Brake`): the changes and removals
+        /// whose keys are not in the exempt set `sightings`.
         package func countedSteps(except sightings: Set<Key>) -> Int {
             steps.count { $0.isCounted && !sightings.contains($0.key) }
         }
@@ -95,7 +97,8 @@ package struct Plan<Key: EntryKey, Content: Hashable & Sendable>: Hashable, Send
     package let conflicts: [Conflict]
     /// Entries of ours at the provider that are as they should be already.
     package let settled: [Key]
-    /// See `Planner.ZoneContext`.
+    /// The entries that changed because guests were seen with other addresses. They are exempt from
+    /// the mass-change limit (`Brake`).
     let sightings: Set<Key>
 
     /// There is nothing to do, and no conflict.

@@ -3,8 +3,8 @@ package struct Planner<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
     /// The plan for one zone, with this planner's key and content types.
     package typealias ZonePlan = Plan<Key, Content>
 
-    /// What a plan depends on besides the entries: what the brake has to know, and what a person
-    /// wants.
+    /// A plan's inputs besides the entries: the data for the mass-change limit (`Brake`), and the
+    /// operator's options.
     package struct ZoneContext: Hashable, Sendable {
         package var brake = Brake()
         /// Removals and changes done within the brake's window.
@@ -20,7 +20,7 @@ package struct Planner<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
         package var sightings: Set<Key> = []
         /// A person wants the plan carried out, so that the brake holds nothing.
         package var isForced = false
-        /// Entries without a mark that have the right content get ours.
+        /// Whether to take ownership of unmarked entries that already have the desired content.
         package var adopts = false
 
         package init() {}
@@ -59,6 +59,7 @@ package struct Planner<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
             sightings: context.sightings)
     }
 
+    /// Why the planned changes and removals exceed the mass-change limit; `nil` if they may pass.
     private func objection(
         to groups: [ZonePlan.Group], _ context: ZoneContext
     ) -> Brake.Reason? {
@@ -80,12 +81,14 @@ package struct Planner<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
 // MARK: - Entry by entry
 
 extension Planner {
+    /// A plan's steps, conflicts and up-to-date entries, before the brake is applied.
     private struct Draft {
         var groups: [ZonePlan.Group] = []
         var conflicts: [ZonePlan.Conflict] = []
         var settled: [Key] = []
     }
 
+    /// Compares desired and found entries, and orders the steps: creations, changes, removals.
     private func draft(adopts: Bool) -> Draft {
         var draft = Draft()
         let open = openPlaces(adopts: adopts, &draft.settled)
@@ -102,8 +105,8 @@ extension Planner {
         return draft
     }
 
-    /// The places where something is not as it should be. Usually these are few, and the entries at
-    /// all other places need no second check.
+    /// Returns the places (in DNS, owner names) that need a step or have a conflict. Usually these
+    /// are few; our entries at all other places go to `settled` and need no second check.
     private func openPlaces(adopts: Bool, _ settled: inout [Key]) -> Set<Key.Place> {
         var open = Set(desired.keys.filter { found[$0] == nil }.map(\.place))
         var quiet: [Key] = []
@@ -157,6 +160,7 @@ extension Planner {
         return steps
     }
 
+    /// The result of comparing one existing entry with the desired one.
     private enum Finding {
         case step(ZonePlan.Step), conflict(ConflictReason), settled, ignored
     }
@@ -187,8 +191,8 @@ extension Planner {
         }
     }
 
-    /// A removal and the creation that it makes room for are one group; every other step is its
-    /// own.
+    /// Groups steps into transactions. A removal and the creation that it makes room for share one;
+    /// every other step gets its own.
     private static func grouped(_ steps: [ZonePlan.Step]) -> [ZonePlan.Group] {
         let isTied: (ZonePlan.Step) -> Bool = { step in
             steps.contains { $0.key.excludes(step.key) }

@@ -88,6 +88,7 @@ package struct Survey<Key: EntryKey>: Sendable {
 package struct Reading<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
     /// Everything at the places that were asked for, whoever owns it.
     package let entries: [Key: FoundEntry<Content>]
+    /// Returns why the zone cannot have an entry with this key; `nil` if it can.
     private let objection: @Sendable (Key) -> String?
 
     /// Wraps the entries that were read. `objection` returns why the zone cannot have an entry that

@@ -1,10 +1,11 @@
-/// The problems that the operator accepts.
+/// The set of problems that the operator has muted.
 package struct Mutes: Equatable, Sendable {
     /// The most keys that can be muted.
     package static let limit = 10_000
-    /// The ways in which a host's absence shows. Muting one accepts that the host is off.
+    /// The problem codes that mean that a host is down. Muting one mutes all of them for that host.
     package static let absences: [ProblemCode] = [.proxmoxHostOffline, .voterDead, .memberSilent]
 
+    /// The muted keys, grouped by the first word of their subject, such as a VMID or host name.
     private var byHead: [String: Set<ProblemKey>] = [:]
     package private(set) var count = 0
 
@@ -31,18 +32,20 @@ package struct Mutes: Equatable, Sendable {
         return keys
     }
 
-    /// Whether a key is muted: by itself, by its first word, or since its host may be off.
+    /// Whether a key is muted: directly, through the first word of its subject (such as a VMID), or
+    /// because it reports a host's outage that is muted under another code.
     package func covers(_ key: ProblemKey) -> Bool {
         self[key] || self[ProblemKey(code: key.code, subject: key.head)]
             || Self.absences.contains { $0.name == key.code } && mayBeOff(key.head)
     }
 
-    /// Whether all of a problem is muted, or it follows from the absence of hosts that may be off.
+    /// Whether all items of a problem are muted, or it is caused only by muted host outages.
     package func covers(_ problem: Problem) -> Bool {
         !problem.absentHosts.isEmpty && problem.absentHosts.allSatisfy(mayBeOff)
             || problem.allItems.allSatisfy { covers(problem.key(of: $0)) }
     }
 
+    /// Whether the operator has muted this host's outage.
     private func mayBeOff(_ host: String) -> Bool {
         Self.absences.contains { self[ProblemKey($0, host)] }
     }
@@ -58,8 +61,8 @@ package struct Mutes: Equatable, Sendable {
         return [parts[false], parts[true]].compactMap(\.self)
     }
 
-    /// A problem for each of the first things, and one that counts the rest. Muted ones are listed
-    /// apart, so that they take no other's place.
+    /// Makes a problem for each of the first `shown` things, and one that counts the rest. Muted
+    /// things are handled separately, so that they do not crowd out unmuted ones.
     package func problems<Thing>(
         _ things: [Thing], _ code: ProblemCode, shown: Int, items: (Thing) -> [String],
         each: (Thing) -> Problem, rest: (Int) -> Problem

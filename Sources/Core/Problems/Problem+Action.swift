@@ -21,7 +21,7 @@ extension Problem {
         case configureResolver(recipe: String?)
     }
 
-    /// A network as it could be declared.
+    /// Suggested settings for a network, offered by the `nameNetwork` action.
     package struct ProposedNetwork: Hashable, Sendable {
         package let name: String
         package let prefix: String

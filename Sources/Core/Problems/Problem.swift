@@ -36,7 +36,8 @@ package struct Problem: Hashable, Sendable {
     package var variant: String?
     /// How many further guests have the same problem.
     package var others = 0
-    /// The subjects of its `keys`, where `subject` does not tell them: all guests of a list.
+    /// The individual things affected, such as a list of guests, each of which gets a `ProblemKey`.
+    /// Empty if `subject` alone identifies what is affected.
     package var items: [String]
     /// Whether the summary names each of the `items`.
     package let namesAllItems: Bool
@@ -44,7 +45,7 @@ package struct Problem: Hashable, Sendable {
     package var absentHosts: [String]
     /// The host that has the problem, if each can have its own. A `ProblemRegistry` sets this.
     var host: String?
-    /// Whether the operator accepts all of it. A `ProblemRegistry` sets this.
+    /// Whether the operator has muted the whole problem. A `ProblemRegistry` sets this.
     package var isMuted = false
     /// When the problem was raised, in seconds since 1970; `nil` outside a `ProblemRegistry`.
     package var sinceSeconds: UInt64?

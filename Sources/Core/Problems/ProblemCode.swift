@@ -63,7 +63,7 @@ package struct ProblemCode: Sendable {
                 .contains(self)
     }
 
-    /// Its place in `all`.
+    /// The code's index in `all`; lower means more urgent.
     var rank: Int { Self.ranks[name] ?? Self.all.count }
 
     private static let ranks = Dictionary(

@@ -1,9 +1,10 @@
-/// One thing that is wrong, whatever its message says: what is muted, and what counts as new.
+/// Identifies a problem by code and subject, regardless of its message. Used for muting, and to
+/// tell whether a problem is new.
 package struct ProblemKey: Codable, Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The name of a `ProblemCode`.
     package let code: String
-    /// Words with commas between them: "pve2", "101", "101,10.0.0.5". A guest or a host comes
-    /// first. Empty for a problem that the cluster can have only once.
+    /// What the problem is about, as comma-separated words: "pve2", "101", "101,10.0.0.5". A guest
+    /// or host comes first. Empty for a problem that the cluster can have only once.
     package let subject: String
 
     /// The most characters in the subject of a problem's key.
@@ -34,7 +35,7 @@ extension Problem {
     /// A key for each guest or other thing that the problem is about; never empty.
     package var keys: [ProblemKey] { allItems.map(key) }
 
-    /// `items`, or else the subject as the only one.
+    /// The things that the problem affects: `items`, or just its subject if there are none.
     package var allItems: [String] { items.isEmpty ? [subject.words] : items }
 
     /// The VMIDs of the guests that the problem is about.
@@ -49,12 +50,14 @@ extension Problem {
         return items.compactMap { UInt32(ProblemKey(code, $0).head) }
     }
 
+    /// The key for one affected item, prefixed with the host's name if the problem is per host.
     func key(of item: String) -> ProblemKey {
         ProblemKey(code, host.map { "\($0) \(item)" } ?? item)
     }
 }
 
 extension Problem.Subject {
+    /// The subject as it appears in a `ProblemKey`; empty if it has no name or number.
     fileprivate var words: String {
         switch self {
         case .agent, .api, .guests: ""
@@ -66,7 +69,7 @@ extension Problem.Subject {
 }
 
 extension ProblemCode {
-    /// What the first word in the keys of a code names.
+    /// What the first word of a `ProblemKey`'s subject identifies, such as a host or a guest.
     package enum KeyHead: Sendable {
         /// Nothing: the cluster has the problem only once.
         case cluster
@@ -77,6 +80,7 @@ extension ProblemCode {
         case other
     }
 
+    /// What the first word of the subject identifies in this code's `ProblemKey`s.
     package var keyHead: KeyHead {
         switch self {
         case .noQuorum, .proxmoxNoQuorum, .statesDiffer, .settingsWaiting, .noDomain,

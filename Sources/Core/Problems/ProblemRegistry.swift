@@ -79,6 +79,8 @@ package struct ProblemRegistry: Sendable {
         _ = gather(atSeconds: 0)
     }
 
+    /// Rebuilds `all` from every owner's problems and applies the mutes. Returns the problems that
+    /// began or ended.
     private mutating func gather(atSeconds seconds: UInt64) -> Changes {
         let former = all
         let times = Dictionary(former.map { (Identity($0), $0.sinceSeconds) }) { first, _ in first }

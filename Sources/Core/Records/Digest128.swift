@@ -49,7 +49,9 @@ extension Digest128: CustomStringConvertible {
 
 /// MurmurHash3_x64_128.
 private enum Murmur {
+    /// MurmurHash3's multiplier c1.
     private static let first: UInt64 = 0x87C3_7B91_1142_53D5
+    /// MurmurHash3's multiplier c2.
     private static let second: UInt64 = 0x4CF5_AD43_2745_937F
 
     static func hash(_ octets: [UInt8]) -> (UInt64, UInt64) {
@@ -76,12 +78,14 @@ private enum Murmur {
         return (one, two &+ one)
     }
 
+    /// Mixes one input word: multiplies by `before`, rotates left by `turn`, multiplies by `after`.
     private static func scrambled(
         _ word: UInt64, _ before: UInt64, _ turn: UInt64, _ after: UInt64
     ) -> UInt64 {
         (word &* before).rotated(turn) &* after
     }
 
+    /// Reads `count` bytes at `start` as a little-endian number.
     private static func word(_ octets: [UInt8], _ start: Int, _ count: Int) -> UInt64 {
         var word: UInt64 = 0
         for offset in 0..<count {
@@ -90,6 +94,7 @@ private enum Murmur {
         return word
     }
 
+    /// MurmurHash3's finalization mix (fmix64).
     private static func finished(_ value: UInt64) -> UInt64 {
         var value = value
         value = (value ^ value >> 33) &* 0xFF51_AFD7_ED55_8CCD

@@ -58,7 +58,7 @@ package struct RecordType: RawRepresentable, Hashable, Sendable {
     /// Whether the type is NS or DNAME, so that names below its owner are answered elsewhere.
     package var isDivision: Bool { self == .ns || self == .dname }
 
-    /// SOA or NS: records that name a zone's servers, which each server has of its own.
+    /// Whether the type is SOA or NS. These name a zone's servers, so each server has its own.
     package var isAuthority: Bool { self == .soa || self == .ns }
 }
 

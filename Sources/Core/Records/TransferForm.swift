@@ -53,6 +53,7 @@ package enum TransferForm {
         }
     }
 
+    /// Appends record data, and compresses its first `names` domain names if they lie in the zone.
     private static func append(
         _ data: [UInt8], names: Int, apex: [UInt8], to octets: inout [UInt8]
     ) {

@@ -4,7 +4,7 @@ import Records
 /// Records that follow from the settings and the hosts: NS sets, and the addresses of name servers
 /// and hosts with their PTR records. No guest can have their names.
 struct FixedRecords: Sendable {
-    /// By name and type.
+    /// The record sets, keyed by name and type.
     private(set) var sets: [RecordSetKey: RecordSet] = [:]
     /// Names that no guest can have: the owners of the sets, and other names of hosts and servers.
     private(set) var names: Set<DomainName> = []
@@ -69,7 +69,7 @@ struct FixedRecords: Sendable {
         }
     }
 
-    /// If several hosts have one address, its PTR record names the first.
+    /// Adds PTR records for the hosts' addresses. A shared address points to its first host.
     private mutating func addPointers(
         to hosts: [ZoneSettings.NameServer], settings: ZoneSettings, reverse: ReverseIndex
     ) {

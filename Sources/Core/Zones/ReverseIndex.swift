@@ -3,7 +3,7 @@ import Inventory
 /// Finds the reverse zone of an address by looking up one network per prefix length in use.
 struct ReverseIndex: Sendable {
     private var zones: [CIDR: ReverseZone] = [:]
-    /// Longest first.
+    /// The distinct prefix lengths of the zones' networks, longest first.
     private var prefixLengths: [Int] = []
 
     init(_ reverse: [ReverseZone]) {

@@ -110,6 +110,7 @@ package struct ReverseZone: Hashable, Sendable {
         return network.prefixLength < (isOwn ? 7 : 16)
     }
 
+    /// The reverse zones for one network, split at the next byte (IPv4) or nibble (IPv6) boundary.
     private static func cut(_ network: CIDR, isClassless: Bool) -> [ReverseZone] {
         if isClassless, network.network.isIPv4, network.prefixLength > 24 {
             return [classless(network)]

@@ -47,7 +47,7 @@ package struct Zone: Hashable, Sendable {
     /// Every set in canonical order, the SOA included.
     package var allSets: [RecordSet] { unsortedSets.sorted { $0.key < $1.key } }
 
-    /// The same in no particular order.
+    /// Every record set, the SOA included, in no particular order.
     var unsortedSets: [RecordSet] { sets.values + [soa] }
 
     /// The set of one name and type.

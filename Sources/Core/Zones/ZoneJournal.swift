@@ -28,18 +28,20 @@ package struct ZoneJournal: Hashable, Sendable {
         }
     }
 
-    /// A zone at one serial: that number and the SOA record.
+    /// The version of a zone from which journal steps start: its serial and SOA record.
     package struct Start: Hashable, Sendable {
         package let serial: SerialNumber
         /// The SOA record in the form of `TransferForm`.
         package let authority: [UInt8]
     }
 
-    /// How many steps a piece has. Copies of the journal share all pieces but the last.
+    /// The most steps in one chunk of `pieces`. Copies of the journal share all chunks but the
+    /// last.
     private static let pieceSteps = 64
 
     /// The oldest serial from which the changes are known.
     package private(set) var start: Start
+    /// The steps, oldest first, in chunks so that appending to a copy is cheap.
     private var pieces: [[Step]] = []
     private var stepsDigest = Digest128()
     /// Octets of all steps.
@@ -76,6 +78,7 @@ package struct ZoneJournal: Hashable, Sendable {
         return digest
     }
 
+    /// Encodes an SOA record as a zone transfer sends it.
     private static func authority(_ soa: RecordSet, of apex: DomainName) -> [UInt8] {
         var octets: [UInt8] = []
         TransferForm.append(soa, in: apex, to: &octets)
@@ -161,6 +164,7 @@ extension ZoneJournal {
         sizeOctets += step.sizeOctets
     }
 
+    /// Drops the oldest steps until the journal fits in `limitOctets`.
     private mutating func limit(to limitOctets: Int) {
         while sizeOctets > limitOctets, let oldest = pieces.first?.first {
             pieces[0].removeFirst()
@@ -208,7 +212,7 @@ extension ZoneJournal {
 // MARK: - Journals of zones
 
 extension ZoneSet {
-    /// Notes how a zone came to its present serial.
+    /// Adds the changes that led to a zone's current serial to its IXFR journal.
     mutating func note(_ changes: [ZoneJournal.Change], in apex: DomainName) {
         guard let zone = zones[apex] else { return }
         guard var journal = journals.removeValue(forKey: apex) else {
@@ -220,7 +224,8 @@ extension ZoneSet {
         journals[apex] = journal
     }
 
-    /// The same for a zone that was rebuilt, or is new.
+    /// Adds a rebuilt zone's differences from `former` to its IXFR journal. Without `former`,
+    /// starts an empty journal.
     mutating func note(_ apex: DomainName, since former: Zone?) {
         guard let zone = zones[apex], let former else {
             journals[apex] = zones[apex].map { ZoneJournal($0) }

@@ -37,8 +37,8 @@ extension ZoneSet {
         return catalog
     }
 
-    /// A label that stays with the zone: to secondaries another one means another zone (section
-    /// 4.1).
+    /// The name of a zone's member entry in the catalog. Its label is a hash of the zone's name and
+    /// so stable: secondaries take a new label for a new zone (RFC 9432 section 4.1).
     private static func member(_ zone: DomainName, of list: DomainName) -> DomainName? {
         DomainName(label: "\(Digest128(hashing: zone.wire))".utf8, in: list)
     }

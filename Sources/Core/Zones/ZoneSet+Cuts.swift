@@ -9,7 +9,7 @@ package import Records
 struct ZoneCuts: Sendable {
     /// NS and DS sets, and glue.
     var sets: [RecordSetKey: RecordSet] = [:]
-    /// The names that they follow from: those of the inner zones and of their name servers.
+    /// The names that the delegations depend on: those of the inner zones and their name servers.
     var names: Set<DomainName> = []
 }
 
@@ -75,6 +75,7 @@ extension ZoneSet {
         }
     }
 
+    /// Builds the NS, DS and glue sets by which a zone delegates the zones inside it.
     private func makeCuts(in outer: DomainName) -> ZoneCuts {
         var cuts = ZoneCuts(sets: statics.cuts[outer] ?? [:])
         for inner in innerZones[outer] ?? [] where !isHidden(inner, in: outer) {

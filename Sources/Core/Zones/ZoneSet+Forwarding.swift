@@ -6,9 +6,9 @@ extension ZoneSet {
     /// How many record sets of a large zone are considered as samples.
     private static let candidateLimit = 1_000
 
-    /// Up to three sets of addresses that the zone answers with. Private IPv4 addresses go first,
-    /// since rebinding protection removes them. The name server's is among them, since no DHCP
-    /// server has it from a lease.
+    /// Up to three A or AAAA sets of the zone, for testing a resolver. Private IPv4 addresses go
+    /// first, since rebinding protection removes them. The name server's is among them, since no
+    /// DHCP server has it from a lease.
     package func samples(of zone: Zone) -> [RecordSet] {
         let isAnswered = { (set: RecordSet) in
             let name = set.key.owner

@@ -16,7 +16,8 @@ extension ZoneSet {
         }
     }
 
-    /// Gives every zone a serial above all that secondaries may have of either set.
+    /// Prepares zones restored from a backup to replace `former`: raises their serials above any
+    /// that secondaries may have of either.
     ///
     /// Returns the changes for those who have `former`.
     package mutating func succeed(_ former: ZoneSet, atSeconds seconds: UInt64) -> [ZoneChange] {

@@ -60,6 +60,7 @@ extension ZoneSet {
         if zones[name] == nil || key.type == .dname { touched.divisions.insert(name) }
     }
 
+    /// Records for the next commit that a non-guest set is about to change, and what its name had.
     mutating func noteOwn(_ key: RecordSetKey) {
         let types = rules.sharesNames ? Set(ownSets(at: key.owner).keys) : []
         touched.note(key, wasOwn: isOwn(key.owner), types: types)
@@ -85,12 +86,12 @@ extension ZoneSet {
         statics.zones[apex] != nil && !configuredApexes.contains(apex)
     }
 
-    /// The name has a record set that is no guest's, or is reserved for one.
+    /// Whether the name has, or is reserved for, records from the operator or the settings.
     func isOwn(_ name: DomainName) -> Bool {
         fixed.names.contains(name) || statics.holds(name) || statics.services.names.contains(name)
     }
 
-    /// A set is no guest's, or would be none if it existed.
+    /// Whether the set comes from the operator or the settings, or would if it existed.
     func isOwn(_ key: RecordSetKey) -> Bool {
         isOwn(key.owner) && (!rules.sharesNames || ownSets(at: key.owner)[key.type] != nil)
     }
@@ -133,7 +134,7 @@ extension ZoneSet {
         }
     }
 
-    /// All record sets at a name that are no guest's, by type.
+    /// The record sets at a name that come from the operator or the settings, keyed by type.
     ///
     /// Static sets replace those of hosts. In a zone of the settings, static NS records are added
     /// to its name servers.
@@ -186,7 +187,7 @@ extension Publication.Claim {
 }
 
 extension RecordType {
-    /// A set of this type leaves no room for a guest's of another one, or the same, at its name.
+    /// Whether a static set of this type keeps a guest from having a `guests` set at the same name.
     func leavesNoRoom(for guests: RecordType) -> Bool {
         let own = RecordSetKey(owner: .root, type: self)
         let other = RecordSetKey(owner: .root, type: guests)

@@ -2,12 +2,14 @@ import CEtcdRaft
 
 /// etcd's write-ahead log, open for appending.
 struct DiskLog: ~Copyable {
+    /// Identifies the open log in calls to the Go bridge.
     private let handle: UInt64
     private let directory: String
     /// The last state in the log, and the entries after the snapshot that the log was opened with.
     let state: HardState
     let entries: [LogEntry]
 
+    /// Sets the size at which a log starts a new segment file, for the whole process.
     static func setSegmentOctets(_ octets: Int) { pipam_wal_set_segment_octets(Int64(octets)) }
 
     static func create(
@@ -111,6 +113,8 @@ struct DiskLog: ~Copyable {
         try Self.check(code, text, "clean up", directory)
     }
 
+    /// Throws the `ConsensusError` for a result code of the Go bridge, unless the call succeeded.
+    /// `text` is the bridge's error message.
     static func check(
         _ code: Int32, _ text: [UInt8], _ operation: String, _ directory: String
     ) throws(ConsensusError) {

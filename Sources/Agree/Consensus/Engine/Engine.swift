@@ -4,6 +4,7 @@ import Glibc
 /// One replica of etcd's raft, version 3.4 or 3.5. It has no clock, no thread and no file. Only one
 /// thread at a time may use it; engines do not affect each other.
 struct Engine: ~Copyable {
+    /// Identifies this replica in calls to the Go bridge.
     private let handle: UInt64
     private let id: ReplicaID
 
@@ -46,13 +47,14 @@ struct Engine: ~Copyable {
 
     deinit { pipam_raft_close(handle) }
 
-    /// 34 or 35: etcd 3.4 or 3.5.
+    /// The version of the linked etcd raft library: 34 for 3.4, 35 for 3.5.
     static var version: Int { Int(pipam_raft_engine()) }
 
     func tick() throws(ConsensusError) { _ = try checked(pipam_raft_tick(handle)) }
 
     func campaign() throws(ConsensusError) { _ = try checked(pipam_raft_campaign(handle)) }
 
+    /// Passes a Raft message from a peer to the engine.
     func step(
         _ message: [UInt8], from sender: ReplicaID, isSnapshot: Bool
     ) throws(ConsensusError) -> Answer {
@@ -140,6 +142,7 @@ struct Engine: ~Copyable {
         return (try? decoded(octets, EngineLine.list)) ?? []
     }
 
+    /// Converts a result code of the Go bridge to an `Answer`. Throws if the engine has failed.
     private func checked(_ code: Int32) throws(ConsensusError) -> Answer {
         switch code {
         case PIPAM_RAFT_DONE.code: return .done
@@ -150,6 +153,7 @@ struct Engine: ~Copyable {
         }
     }
 
+    /// Fetches the reason why the engine has failed, as an error to throw.
     private func failure() -> ConsensusError {
         let (_, text) = copyingOutput { pipam_raft_failure(handle, $0, $1) }
         return .engineFailed(reason: String(decoding: text, as: UTF8.self))

@@ -27,5 +27,6 @@ func decoded<Value>(
 
 /// Swift imports an anonymous C enumeration as `Int`, but the functions return `Int32`.
 extension Int {
+    /// This C enumeration constant as an `Int32`, to compare it with a function's result code.
     var code: Int32 { Int32(self) }
 }

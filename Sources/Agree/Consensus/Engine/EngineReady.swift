@@ -8,6 +8,7 @@ struct EngineReady {
     let snapshot: SnapshotDescriptor?
     let entries: [LogEntry]
     let messages: [OutgoingMessage]
+    /// The answers to ReadIndex requests, which serve linearizable reads.
     let reads: [ReadAnswer]
     let leader: ReplicaID?
     let role: ReplicaStatus.Role
@@ -64,6 +65,7 @@ struct EngineLine {
     let replica: ReplicaID?
     let text: String
 
+    /// Decodes the engine's buffered log lines, and adds a warning if any were lost.
     static func list(_ reader: inout OctetReader) throws(OctetReader.Ended) -> [EngineLine] {
         var lines: [EngineLine] = []
         let lost = try reader.u64()
@@ -114,6 +116,7 @@ extension ReplicaStatus {
 }
 
 extension CommittedEntry {
+    /// Decodes the list of committed entries that the engine returned.
     static func list(_ reader: inout OctetReader) throws(OctetReader.Ended) -> [CommittedEntry] {
         let count = try reader.count(ofAtLeast: 21)
         var entries: [CommittedEntry] = []

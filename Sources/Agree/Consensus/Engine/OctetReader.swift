@@ -8,6 +8,7 @@ package struct OctetReader {
     /// Thrown when the input ends before the value that is being read.
     package struct Ended: Error {}
 
+    /// Consumes `count` bytes, and returns the offset of the first.
     private mutating func advance(_ count: Int) throws(Ended) -> Int {
         guard count >= 0, count <= octets.count - position else { throw Ended() }
         defer { position += count }
@@ -40,13 +41,15 @@ package struct OctetReader {
         return Array(octets[start..<start + count])
     }
 
-    /// The number of items that follow. Throws if the rest is too short for so many.
+    /// Reads a list's 32-bit item count. Throws if the remaining input is too short for that many
+    /// items of at least `size` bytes each.
     mutating func count(ofAtLeast size: Int) throws(Ended) -> Int {
         let count = Int(try u32())
         guard count <= (octets.count - position) / size else { throw Ended() }
         return count
     }
 
+    /// Reads a list of 64-bit numbers with a count prefix.
     mutating func numbers() throws(Ended) -> [UInt64] {
         let count = try count(ofAtLeast: 8)
         var numbers: [UInt64] = []

@@ -50,7 +50,8 @@ package struct OctetWriter {
         }
     }
 
-    /// A snapshot as the engine knows it: the descriptor is its data.
+    /// Appends a snapshot in the engine's format: index, term and members, then the encoded
+    /// descriptor as the snapshot's data.
     mutating func put(_ snapshot: SnapshotDescriptor) {
         put(snapshot.index)
         put(snapshot.term)

@@ -25,9 +25,11 @@ struct Applier {
     private var progress = Progress()
     /// The last entry that was applied. A log that is opened again also passes on older ones.
     private var applied: UInt64 = 0
+    /// The callers that wait for the final snapshot before a stop.
     private var waiting: [AsyncStream<Void>.Continuation] = []
     private let writing = SnapshotWriting()
-    /// Until all known entries are applied, a snapshot would delay the first answers.
+    /// Whether the log has been replayed after the start. No snapshot is taken before that, since
+    /// it would delay the first answers.
     private var isRestored = false
 
     init(
@@ -91,6 +93,7 @@ struct Applier {
         }
     }
 
+    /// Wakes the callers that wait for the final snapshot, without writing one.
     private mutating func resumeWaiting() {
         for continuation in waiting { continuation.finish() }
         waiting = []
@@ -107,6 +110,8 @@ struct Applier {
         count(entries)
     }
 
+    /// Adds applied entries to the counters that trigger the next snapshot, and subtracts their
+    /// size from the backlog.
     private mutating func count(_ entries: [CommittedEntry]) {
         var octets = 0
         for entry in entries {
@@ -167,6 +172,7 @@ final class Backlog: Sendable {
     private let octets = Atomic(0)
     func add(_ count: Int) { octets.add(count, ordering: .relaxed) }
     func remove(_ count: Int) { octets.subtract(count, ordering: .relaxed) }
+    /// The current size of the backlog, in bytes.
     var now: Int { octets.load(ordering: .relaxed) }
 }
 
@@ -195,6 +201,7 @@ final class SnapshotWriting: Sendable {
 /// A flag that only one caller can set until it is cleared.
 final class Flag: Sendable {
     private let isSet = Atomic(false)
+    /// Sets the flag. Returns `false` if it was already set.
     func set() -> Bool {
         isSet.compareExchange(expected: false, desired: true, ordering: .acquiringAndReleasing)
             .exchanged

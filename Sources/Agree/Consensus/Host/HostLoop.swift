@@ -13,12 +13,13 @@ final class HostLoop {
     private var hasNews = false
     /// When another replica last sent a message.
     private var heardAt = ContinuousClock.now
-    /// When the last input came that may need answers of others.
+    /// When the last input arrived that was neither a status request nor a heartbeat response.
     private var busyAt = ContinuousClock.now
 
-    /// After a longer pause, for example of a stopped process, the missed ticks are skipped.
+    /// The most ticks to catch up on at once. After a longer pause, for example of a stopped
+    /// process, the other missed ticks are skipped.
     private static let maximumTicksAtOnce = 2
-    /// How long the only replica sleeps: it has no heartbeat to send, and none to miss.
+    /// How long the loop sleeps in a one-member cluster, where no heartbeats are sent or expected.
     private static let lonePause = Duration.seconds(10)
 
     init(
@@ -70,8 +71,8 @@ final class HostLoop {
         }
     }
 
-    /// When to go on without an input. A follower at rest ticks when a heartbeat wakes it anyway;
-    /// once one is missing, it ticks on time again.
+    /// When the loop must wake if no input arrives. An idle follower saves wake-ups by ticking when
+    /// a heartbeat arrives; once one is missing, it ticks on schedule again.
     private var nextWake: ContinuousClock.Instant {
         guard reads.isEmpty, !replica.wantsSnapshot, let status = outlet.status else {
             return nextTick
@@ -82,7 +83,8 @@ final class HostLoop {
         return status.role == .leader && isAlone && !hasNews ? .now + Self.lonePause : nextTick
     }
 
-    /// Nothing waits for the answers to heartbeats, so they are read just before the next tick.
+    /// Whether this replica is an idle leader whose followers are all up to date. Heartbeat
+    /// responses are then not urgent, and are read just before the next tick.
     private var isLeadingAtRest: Bool {
         guard reads.isEmpty, .now - busyAt > settings.tick * 3, let status = outlet.status,
             status.role == .leader
@@ -90,7 +92,8 @@ final class HostLoop {
         return status.progress.allSatisfy { status.isActive($0) && $1.match == status.last }
     }
 
-    /// Does what the engine asks for. With `isDue` the status is published even if nothing changed.
+    /// Processes the engine's pending work: stores entries, sends messages, and passes on committed
+    /// entries. With `isDue` the status is published even if nothing changed.
     private func carryOut(isDue: Bool) throws(ConsensusError) {
         var isDue = isDue
         while let progress = try replica.process(send: outlet.send) {
@@ -184,12 +187,13 @@ final class HostLoop {
         }
     }
 
-    /// When the log is opened again after a disk error, files that it does not know are removed.
-    /// One of them may have been completed right before, so that its input is still waiting.
+    /// Whether the snapshot's file still exists. Reopening the log after a disk error removes the
+    /// files that it does not know, perhaps one whose input is still in the mailbox.
     private func hasFile(_ snapshot: SnapshotDescriptor) -> Bool {
         outlet.store.map { Files.exists($0.path(of: snapshot)) } ?? false
     }
 
+    /// Records a newly written snapshot and compacts the log, unless the file has been removed.
     private func note(_ snapshot: SnapshotDescriptor) throws(ConsensusError) {
         guard hasFile(snapshot) else { return }
         try replica.compact(
@@ -229,6 +233,7 @@ final class HostLoop {
         }
     }
 
+    /// Fails all pending reads with the error that ended the loop.
     func finish(_ error: ConsensusError) { reads.failAll(error) }
 }
 
@@ -244,14 +249,15 @@ struct PendingReads {
 
     var isEmpty: Bool { waiting.isEmpty }
 
+    /// Queues reads, and returns the context for their ReadIndex request.
     mutating func add(_ waiters: [Waiter]) -> UInt64 {
         context += 1
         waiting[context] = (.now, waiters)
         return context
     }
 
-    /// An answer also serves the reads of earlier requests. On a slow disk or network it may take
-    /// longer than a tick, so not only the answer to the last request counts.
+    /// Resumes the reads of each answered request, and of all earlier ones. On a slow disk or
+    /// network an answer may take longer than a tick, so answers to older requests count too.
     mutating func answer(_ answers: [ReadAnswer]) {
         for answer in answers where answer.context <= context {
             for (request, found) in waiting where request <= answer.context {
@@ -261,7 +267,8 @@ struct PendingReads {
         }
     }
 
-    /// Fails reads that waited too long, and gives the next request for the others.
+    /// Fails reads that have timed out. Returns the context for a new ReadIndex request, or `nil`
+    /// if no reads are left.
     mutating func tick(timeout: Duration) -> UInt64? {
         for (request, found) in waiting where found.since + timeout <= .now {
             waiting[request] = nil

@@ -11,6 +11,7 @@ struct HostSupervisor {
     /// The log was open before. The state machine has its state, and the last writes may be in
     /// memory only.
     private var hasRun = false
+    /// The delay before the next attempt to open the log.
     private var pause = Self.shortestPause
 
     /// The pause before the next attempt doubles from the shortest to the longest.
@@ -37,7 +38,8 @@ struct HostSupervisor {
         }
     }
 
-    /// The error comes from the disk, and the state is not affected.
+    /// Whether the host can recover by reopening the log: the error comes from the disk, and the
+    /// state is not affected.
     private func isSurvived(_ error: ConsensusError) -> Bool {
         switch error {
         case .diskFull, .diskFailing: true
@@ -48,6 +50,7 @@ struct HostSupervisor {
         }
     }
 
+    /// Opens the log and runs the replica's loop until it is stopped or fails.
     private mutating func live() throws(ConsensusError) {
         try settings.prepare()
         if hasRun { try WriteAheadLog.renew(in: settings.directory) }
@@ -92,6 +95,7 @@ struct HostSupervisor {
         }
     }
 
+    /// Rejects an input while the log is closed. A status request still gets the last status.
     private func abandon(_ input: Input) {
         guard case .status(let waiter) = input else { return input.abandon() }
         waiter.resume(returning: outlet.status)

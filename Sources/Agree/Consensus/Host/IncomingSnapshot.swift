@@ -7,6 +7,7 @@ package final class IncomingSnapshot: Sendable {
     private let descriptor: SnapshotDescriptor
     private let store: SnapshotStore
     private let mailbox: Mailbox
+    /// The host's flag that allows one incoming snapshot at a time; cleared by `deinit`.
     private let isReceiving: Flag
 
     init(
@@ -56,6 +57,7 @@ package final class IncomingSnapshot: Sendable {
         }
     }
 
+    /// Runs `body` with the locked file writer. Throws `stopped` once the file is finished.
     private func access(
         _ body: @Sendable (SnapshotWriter) throws(ConsensusError) -> Void
     ) throws(ConsensusError) {

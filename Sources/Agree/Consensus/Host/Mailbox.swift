@@ -28,7 +28,7 @@ enum Input: Sendable {
         }
     }
 
-    /// A follower's answer to a heartbeat: a message's first field is its type, and that is 9
+    /// Whether this is a follower's heartbeat response. A message's first field is its type, here 9
     /// (MsgHeartbeatResp in etcd's raft.proto).
     var isHeartbeatResponse: Bool {
         if case .message(let octets, _) = self { octets.starts(with: [0x08, 9]) } else { false }
@@ -39,7 +39,7 @@ enum Input: Sendable {
         if case .status = self { true } else { isHeartbeatResponse }
     }
 
-    /// Answers the caller that waits for this input's outcome: there will be none.
+    /// Resumes the caller that waits for this input with a failure, since it will not be handled.
     func abandon() {
         switch self {
         case .propose(_, let waiter): waiter.resume(returning: .noLeader)
@@ -64,11 +64,11 @@ final class Mailbox: Sendable {
     }
 
     private let state = Mutex(State())
-    /// The thread that takes the inputs.
+    /// Tracks the progress of the thread that dequeues the inputs, to detect a stall.
     let reader = ThreadProgress()
     private let maximumInputs: Int
     private let maximumOctets: Int
-    /// A pipe: an octet in it means that the reader should take the inputs.
+    /// The read end of the wake-up pipe. A byte in the pipe tells the thread to dequeue the inputs.
     private let readEnd: Int32
     private let writeEnd: Int32
 

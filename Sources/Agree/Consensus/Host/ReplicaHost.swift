@@ -9,8 +9,10 @@ package final class ReplicaHost: Sendable {
     private let machine: any StateMachine
     private let mailbox: Mailbox
     let outlet: ReplicaOutput
+    /// The queue of work for the `Applier`.
     private let works: AsyncStream<Applier.Work>
     private let snapshotsToSend: AsyncStream<OutgoingMessage>
+    /// Set while a leader's snapshot is being received.
     private let isReceiving = Flag()
     private let hasRun = Flag()
 

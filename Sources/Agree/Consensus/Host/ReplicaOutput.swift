@@ -8,6 +8,7 @@ final class ReplicaOutput: Sendable {
     let mailbox: Mailbox
     let backlog = Backlog()
     let logger: Logger
+    /// Queues work for the `Applier`.
     private let works: AsyncStream<Applier.Work>.Continuation
     private let snapshotsToSend: AsyncStream<OutgoingMessage>.Continuation
     private let state = Mutex(State())
@@ -37,7 +38,7 @@ final class ReplicaOutput: Sendable {
         self.snapshotsToSend = snapshotsToSend
     }
 
-    /// Called whenever the log was opened.
+    /// Keeps the snapshot store of a newly opened log, and queues its snapshot to be restored.
     func begin(_ store: SnapshotStore, restored: SnapshotDescriptor?) {
         state.withLock { $0.store = store }
         if let restored { works.yield(.restore(restored)) }
@@ -54,6 +55,7 @@ final class ReplicaOutput: Sendable {
             })
     }
 
+    /// Queues a Raft round's snapshot and committed entries for the state machine.
     func handle(_ progress: Progress) {
         if let snapshot = progress.snapshot { works.yield(.restore(snapshot)) }
         guard !progress.committed.isEmpty else { return }
@@ -61,7 +63,7 @@ final class ReplicaOutput: Sendable {
         works.yield(.apply(progress.committed))
     }
 
-    /// Called when a snapshot was written or failed: the next one may be due.
+    /// Makes the `Applier` check whether another snapshot is due, after one was written or failed.
     func reconsider() { works.yield(.reconsider) }
 
     /// Asks for a snapshot before the next one would be due.
@@ -75,13 +77,13 @@ final class ReplicaOutput: Sendable {
         return stream
     }
 
-    /// Called when all entries that were known to be committed at the opening have been passed on.
+    /// Tells the `Applier` that all entries known to be committed at the log's opening are queued.
     func markRestored() { works.yield(.restored) }
 
     /// Why the log cannot be written; `nil` if it can.
     var problem: String? { state.withLock { $0.problem } }
 
-    /// Called when the log cannot be written, so that this replica neither leads nor follows.
+    /// Records that the log cannot be written, and publishes a status without a leader.
     func halt(_ error: ConsensusError) {
         let (status, isChanged) = state.withLock { state in
             defer { state.problem = "\(error)" }
@@ -92,7 +94,7 @@ final class ReplicaOutput: Sendable {
         logger.error("\(error); DNS still answers, changes wait until the log can be written")
     }
 
-    /// Called when the log was opened and can be written.
+    /// Clears the problem that `halt` recorded, once the log is open and writable.
     func goOn() {
         let wasHalted = state.withLock { state in
             defer { state.problem = nil }
@@ -119,6 +121,7 @@ final class ReplicaOutput: Sendable {
         for watcher in watchers { watcher.yield(status) }
     }
 
+    /// Returns a stream of the current status, and of each change of role, leader, term or members.
     func watch() -> AsyncStream<ReplicaStatus> {
         let (stream, watcher) = AsyncStream.makeStream(
             of: ReplicaStatus.self, bufferingPolicy: .bufferingNewest(1))
@@ -135,6 +138,7 @@ final class ReplicaOutput: Sendable {
         return stream
     }
 
+    /// Finishes all streams, after the replica's thread has stopped.
     func end() {
         works.finish()
         snapshotsToSend.finish()

@@ -13,7 +13,7 @@ final class ThreadProgress: Sendable {
 
     private let state = Mutex(State())
 
-    /// The thread calls this whenever it begins something new.
+    /// Records that the thread is making progress. The watched thread itself must call this.
     func note() {
         state.withLock { state in
             state.last = .now
@@ -28,6 +28,7 @@ final class ThreadProgress: Sendable {
         return directory.map { !Self.waitsForDisk($0) } ?? true
     }
 
+    /// The calling thread's directory below /proc; `nil` if it cannot be read.
     private static func ownDirectory() -> String? {
         var path = [CChar](repeating: 0, count: 64)
         let count = readlink("/proc/thread-self", &path, path.count)
@@ -37,8 +38,8 @@ final class ThreadProgress: Sendable {
                 decoding: path.prefix(count).map(UInt8.init(truncatingIfNeeded:)), as: UTF8.self)
     }
 
-    /// Whether the kernel lets nothing interrupt the thread: state D of proc_pid_stat(5), which
-    /// stands behind the thread's name in parentheses.
+    /// Whether the thread is in uninterruptible sleep, as during disk I/O: state D of
+    /// proc_pid_stat(5), which follows the thread's name in parentheses.
     private static func waitsForDisk(_ directory: String) -> Bool {
         guard let line = try? FileContent(path: "\(directory)/stat", maximumOctets: 4_096).octets,
             let end = line.lastIndex(of: UInt8(ascii: ")"))

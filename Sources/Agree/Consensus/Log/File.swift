@@ -68,6 +68,7 @@ struct File: ~Copyable {
         return false
     }
 
+    /// The error for the current `errno`, which tells a full or failing disk from other failures.
     static func failure(_ operation: String, _ path: String) -> ConsensusError {
         let code = errno
         let reason = String(cString: strerror(code))

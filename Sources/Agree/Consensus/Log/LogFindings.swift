@@ -12,6 +12,7 @@ package enum LogRecord: Hashable, Sendable {
 
 /// The result of scanning a write-ahead log before it is opened: where it ends, and if intact.
 package struct LogFindings: Hashable, Sendable {
+    /// The encoded `LogIdentity` that the log was created with.
     let metadata: [UInt8]
     /// The last hard state (term, vote and commit index) in the log.
     package let state: HardState
@@ -23,9 +24,11 @@ package struct LogFindings: Hashable, Sendable {
     package let holdsMarked: Bool
     /// The last segment ends in an incomplete record.
     let isTorn: Bool
+    /// The log's last segment file.
     let segment: String
     /// Where the last complete record ends in `segment`, in octets.
     let end: UInt64
+    /// The positions of the snapshots that are recorded in the log.
     private let snapshots: [LogPosition]
 
     init(_ reader: inout OctetReader) throws(OctetReader.Ended) {

@@ -36,7 +36,7 @@ struct SyncMark: Equatable {
         self.vote = ReplicaID(vote)
     }
 
-    /// What the log lost although it was synced; `nil` if nothing.
+    /// Describes the synced entry or vote that the scanned log has lost; `nil` if it lost nothing.
     func missing(in found: LogFindings) -> String? {
         let state = found.state
         if !found.holdsMarked {

@@ -52,6 +52,7 @@ package final class WriteAheadLog: ReplicaLog {
     private let identity: LogIdentity
     private let isOnlyRead: Bool
     private let lock: File
+    /// The file `synced`, which stores the `SyncMark`.
     private let markFile: File
     private var mark = SyncMark()
     /// The commit index in the last state written.
@@ -60,6 +61,7 @@ package final class WriteAheadLog: ReplicaLog {
     private var installing: LogPosition?
     private var disk: DiskBox?
 
+    /// Holds the noncopyable `DiskLog` by reference.
     private final class DiskBox {
         let log: DiskLog
         init(_ log: consuming DiskLog) { self.log = log }
@@ -210,12 +212,14 @@ package final class WriteAheadLog: ReplicaLog {
             : .engineFailed(reason: "the log was not loaded")
     }
 
+    /// Removes old snapshots, and the log segments that the oldest remaining snapshot covers.
     private func forgetOlder(_ disk: DiskBox) throws(ConsensusError) {
         if let oldest = try snapshots.prune().first {
             try disk.log.release(through: oldest.index)
         }
     }
 
+    /// Records in the `SyncMark` file how far the log has been synced.
     private func advanceMark(
         to last: LogPosition, state: HardState?
     ) throws(ConsensusError) {

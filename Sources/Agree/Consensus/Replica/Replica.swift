@@ -8,9 +8,11 @@ package final class Replica<Log: ReplicaLog> {
     private let log: Log
     private let logger: (EngineLogLevel, String) -> Void
     private var lead: Lead
-    /// A leader may change the configuration once it has committed an entry of its term, and one
-    /// change at a time. The engine makes an empty entry of a change that comes too early.
+    /// The last term in which this replica saw an entry of that same term committed. A leader may
+    /// change the membership only after that; the engine turns an earlier change into an empty
+    /// entry.
     private var settledTerm: UInt64 = 0
+    /// A membership change is proposed but not committed yet. Only one may be pending at a time.
     private var isChanging = false
     /// A snapshot is needed that includes a replica which joined after the last one: an engine
     /// ignores a snapshot without itself, and without new entries no other snapshot would become
@@ -19,6 +21,7 @@ package final class Replica<Log: ReplicaLog> {
     /// What the log held when it was opened.
     package let restored: LogContents
 
+    /// The replica's role, leader and term, kept to detect leadership changes between rounds.
     private struct Lead: Equatable {
         var role = ReplicaStatus.Role.follower
         var leader: ReplicaID?
@@ -176,13 +179,14 @@ package final class Replica<Log: ReplicaLog> {
             changesLead: changesLead, changesConfiguration: changesConfiguration)
     }
 
-    /// A snapshot without its receiver among the members: the receiver would ignore it.
+    /// Whether the message is a snapshot whose members exclude its receiver, which would ignore it.
     private func isUseless(_ message: OutgoingMessage) -> Bool {
         guard case .snapshot(let descriptor) = message.kind else { return false }
         return !descriptor.configuration.members.contains(message.receiver)
     }
 
-    /// Notes what the entries mean for changes of the configuration. Returns whether it changed.
+    /// Updates from committed entries whether a membership change may be proposed. Returns whether
+    /// they contain such a change.
     private func note(_ committed: [CommittedEntry]) -> Bool {
         var isChanged = false
         for entry in committed {
@@ -199,6 +203,7 @@ package final class Replica<Log: ReplicaLog> {
     /// Returns the current Raft status: role, term, leader, indexes and members.
     package func status() throws(ConsensusError) -> ReplicaStatus { try engine.status() }
 
+    /// Passes the engine's buffered diagnostic messages to the logger.
     private func drainLines() {
         for line in Engine.drainLines() { logger(line.level, line.text) }
     }

@@ -4,6 +4,7 @@ import Synchronization
 
 /// Reads a snapshot's file, and compares size and digest with the descriptor at the end.
 package final class SnapshotReader: Sendable {
+    /// The open file, with the running digest and size of what was read so far.
     private final class Reading {
         let file: File
         var digest = SHA256Hasher()

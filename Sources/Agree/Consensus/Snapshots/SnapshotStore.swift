@@ -35,6 +35,7 @@ package struct SnapshotStore: Sendable {
         base(descriptor) + ".state"
     }
 
+    /// The path of a snapshot's files, without their extension.
     private func base(_ descriptor: SnapshotDescriptor) -> String {
         let numbers = [descriptor.term, descriptor.index, descriptor.file]
         return directory + "/" + numbers.map(hexadecimal).joined(separator: "-")

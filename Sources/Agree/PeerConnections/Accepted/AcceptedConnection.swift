@@ -42,11 +42,14 @@ final class AcceptedConnection: ChannelInboundHandler {
     private var reader = FrameReader()
     private var tls: TLSPeer?
     private var hello: Hello?
-    /// `nil` for a node that is no member; otherwise the connection is cut when it is removed.
+    /// The peer's Raft ID; `nil` for a non-member. Removing that member closes the connection.
     private(set) var member: ReplicaID?
+    /// The handshake is over, and its slot in the hub's `HandshakeLimit` has been released.
     private var hasGreeted = false
+    /// The timer that ends the current phase: handshake timeout, maximum age or grace period.
     private var deadline: Scheduled<Void>?
     private var lastHeard = NIODeadline.now()
+    /// The idle timer, which closes the connection if nothing is received.
     private var watch: Scheduled<Void>?
     private var openRequests = 0
     private var intake: SnapshotIntake?
@@ -62,6 +65,7 @@ final class AcceptedConnection: ChannelInboundHandler {
     /// The name in the certificate, once the hello was accepted.
     var identity: String? { hello == nil ? nil : tls?.certificate?.uris.first }
     var certificate: Certificate? { tls?.certificate }
+    /// The start counter of the peer's agent, from its hello.
     var incarnation: UInt64? { hello?.incarnation }
     var isNonMember: Bool {
         switch state {
@@ -177,6 +181,8 @@ final class AcceptedConnection: ChannelInboundHandler {
         (tls?.certificate?.uris.first).map { "\($0) at \(address)" } ?? address
     }
 
+    /// Handles the end of the TLS handshake: expects a hello or a join request next, depending on
+    /// the negotiated protocol (ALPN).
     private func recognise(_ peer: TLSPeer) {
         guard state == .shakingHands else { return }
         tls = peer
@@ -222,6 +228,7 @@ final class AcceptedConnection: ChannelInboundHandler {
         }
     }
 
+    /// Validates the peer's hello, and replies with a welcome or refuses the connection.
     private func greet(_ hello: Hello?) {
         guard let hello else { return refuse(.frame, "its hello cannot be read") }
         if let (refusal, reason) = objection(to: hello) { return refuse(refusal, reason) }
@@ -241,6 +248,7 @@ final class AcceptedConnection: ChannelInboundHandler {
         if state != .request { hub.replaceOthers(like: self) }
     }
 
+    /// Why the peer's hello must be refused; `nil` if it is acceptable.
     private func objection(to hello: Hello) -> (ConnectionRefusal, String)? {
         if !hello.versions.overlaps(Hello.versions) {
             return (.version, "it speaks versions \(hello.versions)")
@@ -264,7 +272,7 @@ final class AcceptedConnection: ChannelInboundHandler {
         return nil
     }
 
-    /// The other side is known: from here on only silence or age ends the connection.
+    /// Ends the handshake phase, and starts the timers for the maximum age and the idle timeout.
     private func settle() {
         guard let context else { return }
         hasGreeted = true
@@ -294,11 +302,13 @@ final class AcceptedConnection: ChannelInboundHandler {
 
     // MARK: Requests
 
+    /// Passes a member's Raft message to the handler.
     private func deliver(_ message: [UInt8]) {
         guard let member else { return refuse(.membership, "it is not a member") }
         hub.handler.received(message: message, from: member)
     }
 
+    /// Decodes a request frame, passes it to the handler, and sends the answer.
     private func answer(_ content: [UInt8]) {
         guard let request = Exchange(content), let identity else {
             return refuse(.frame, "a request cannot be read")
@@ -380,6 +390,7 @@ final class AcceptedConnection: ChannelInboundHandler {
         linger()
     }
 
+    /// Sends one frame. `left` is called once the write has completed or failed.
     private func write(
         _ kind: FrameKind, _ content: [UInt8] = [], left: (() -> Void)? = nil
     ) {

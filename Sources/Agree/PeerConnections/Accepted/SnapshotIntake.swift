@@ -11,6 +11,7 @@ final class SnapshotIntake {
     private let channel: any Channel
     private let frames: AsyncStream<Frame>
     private let arrived: AsyncStream<Frame>.Continuation
+    /// How many bytes were received but not yet written.
     private var waiting = 0
     private var isPaused = false
 
@@ -27,7 +28,7 @@ final class SnapshotIntake {
         if waiting > Self.maximumWaiting, !isPaused { pause(true) }
     }
 
-    /// The connection ended: no more parts will come.
+    /// Tells the writing task that the connection has ended, so no more parts will come.
     func cut() { arrived.finish() }
 
     /// The task that stores the snapshot. `conclude` is called on the event loop and says whether
@@ -52,6 +53,7 @@ final class SnapshotIntake {
         }
     }
 
+    /// Counts bytes as written, and resumes reading once the backlog is down to half its limit.
     private func taken(_ octets: Int) {
         waiting -= octets
         if isPaused, waiting <= Self.maximumWaiting / 2 { pause(false) }
@@ -86,6 +88,8 @@ final class SnapshotIntake {
         }
     }
 
+    /// Writes the chunks to the sink. Returns what is wrong with their size or digest, or `nil` if
+    /// they match the offer. `taken` gets the size of each written chunk.
     private static func fill(
         _ sink: any SnapshotSink, _ offer: SnapshotOffer, _ frames: AsyncStream<Frame>,
         taken: @Sendable (Int) -> Void

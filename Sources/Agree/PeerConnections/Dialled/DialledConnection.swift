@@ -15,7 +15,7 @@ final class DialledConnection: ChannelInboundHandler {
     struct Target {
         let address: String
         let identity: String
-        /// `nil` if it is not known yet.
+        /// The expected Raft ID; `nil` if it is not known yet.
         let replica: ReplicaID?
     }
 
@@ -43,11 +43,13 @@ final class DialledConnection: ChannelInboundHandler {
     private var state = State.shakingHands
     private var context: ChannelHandlerContext?
     private var reader = FrameReader()
+    /// The timer for the handshake timeout.
     private var deadline: Scheduled<Void>?
     private var pings: Scheduled<Void>?
     private var lastHeard = NIODeadline.now()
     /// The requests that wait for their answers, keyed by number.
     private var requests: [UInt32: EventLoopPromise<[UInt8]>] = [:]
+    /// The number given to the most recent request.
     private var lastRequest: UInt32 = 0
 
     init(target: Target, hello: Hello, limits: PeerLimits, log: PeerLog, events: Events) {
@@ -167,6 +169,7 @@ final class DialledConnection: ChannelInboundHandler {
 
     // MARK: Protocol
 
+    /// Checks the peer's protocol and certificate after the TLS handshake, and sends the hello.
     private func greet(_ peer: TLSPeer, _ context: ChannelHandlerContext) {
         guard state == .shakingHands else { return }
         guard peer.protocolName == PeerProtocol.raft else {
@@ -199,6 +202,7 @@ final class DialledConnection: ChannelInboundHandler {
         }
     }
 
+    /// Validates the peer's welcome, marks the connection as open, and starts sending pings.
     private func open(_ welcome: Hello?) {
         guard let welcome else { return refuse(.frame, "its welcome cannot be read") }
         if let (refusal, reason) = objection(to: welcome) { return refuse(refusal, reason) }
@@ -211,6 +215,7 @@ final class DialledConnection: ChannelInboundHandler {
         ping()
     }
 
+    /// Why the peer's welcome must be refused; `nil` if it is acceptable.
     private func objection(to welcome: Hello) -> (ConnectionRefusal, String)? {
         if !welcome.versions.overlaps(hello.versions) {
             return (.version, "it speaks versions \(welcome.versions)")
@@ -228,6 +233,7 @@ final class DialledConnection: ChannelInboundHandler {
         return nil
     }
 
+    /// Completes the pending request that an answer frame belongs to.
     private func answer(_ frame: Frame) {
         guard let answer = Exchange(frame.content) else {
             return refuse(.frame, "an answer cannot be read")

@@ -66,14 +66,17 @@ final class PeerLink {
     let queue: SharedQueue
     private unowned let hub: PeerHub
     private var current: DialledConnection?
+    /// The connection being established, which replaces `current` once it is open.
     private var dialled: DialledConnection?
     private var isDialling = false
     private var isStopped = false
     /// Credentials changed while a connection with the old ones was being made.
     private var isOutdated = false
+    /// The index in `peer.addresses` of the address to dial.
     private var address = 0
     private var backoff: Backoff
     private var generator = SystemRandomNumberGenerator()
+    /// The timer for the next dial, after a backoff or when the connection reaches `redialAge`.
     private var timer: Scheduled<Void>?
     private var openedAt = NIODeadline.now()
 
@@ -154,6 +157,8 @@ final class PeerLink {
             started: { [weak self] connection in self?.dialled = connection })
     }
 
+    /// Switches to a newly opened connection. Returns a refusal instead if the peer's start counter
+    /// (incarnation) has gone backwards.
     private func opened(_ connection: DialledConnection, _ hello: Hello) -> ConnectionRefusal? {
         guard hub.accepts(incarnation: hello.incarnation, of: peer.replica) else {
             return .incarnation
@@ -204,6 +209,8 @@ final class PeerLink {
         dial()
     }
 
+    /// Schedules the next dial after a backoff. Without an open connection, it also drops the
+    /// queued messages and reports the peer as lost.
     private func wait() {
         if current == nil {
             let lost = queue.close()

@@ -64,7 +64,7 @@ struct SnapshotSender: Sendable {
         }
     }
 
-    /// Tries the addresses in turn.
+    /// Opens a snapshot connection, trying the peer's addresses in turn.
     private static func dial(
         _ peer: Peer, _ addresses: ArraySlice<String>, hub: PeerHub,
         opened: EventLoopPromise<any Channel>, stored: EventLoopPromise<Bool>

@@ -1,7 +1,7 @@
 import NIOCore
 
 extension ByteBuffer {
-    /// One frame.
+    /// Creates a buffer that holds one encoded frame.
     init(frame kind: FrameKind, _ content: [UInt8] = []) {
         self = ByteBufferAllocator().buffer(capacity: FrameHeader.octetCount + content.count)
         writeFrame(kind, content)

@@ -56,7 +56,8 @@ extension Hello {
             replica: ReplicaID(replica), incarnation: incarnation)
     }
 
-    /// Accepts only ASCII without blanks, since the text is compared and logged.
+    /// Decodes a text field; `nil` if it is too long, or is not printable ASCII without spaces. The
+    /// text is compared and logged.
     private static func text(_ octets: [UInt8]?) -> String? {
         guard let octets, octets.count <= maximumTextOctets,
             octets.allSatisfy({ $0 > 0x20 && $0 < 0x7F })
@@ -68,12 +69,12 @@ extension Hello {
 /// The content of a request or answer frame. An answer has the number of its request.
 struct Exchange: Hashable {
     let number: UInt32
-    /// In a request, the milliseconds within which an answer is useful. In an answer, 0, or another
-    /// number if there is no answer.
+    /// In a request, the timeout in milliseconds. In an answer, the status: 0 for success, nonzero
+    /// if the handler gave no usable answer.
     let word: UInt32
     let octets: [UInt8]
 
-    /// The octets before the content.
+    /// The size in bytes of the header, which holds `number` and `word`.
     static let headOctets = 8
     /// The most octets of content that fit in a frame.
     static let maximumOctets = FrameHeader.maximumOctets - headOctets

@@ -23,6 +23,7 @@ package struct RoutingDomain: Hashable, Sendable {
         self.init(String(name.map { Self(String($0)) == nil ? "-" : $0 }))
     }
 
+    /// Creates a domain from a name that is known to be valid.
     private init(known name: String) {
         self.name = name
     }

@@ -8,7 +8,7 @@ package struct AddressQuestion: Hashable, Sendable {
         case old, both
         /// Neither address answered, or only at times.
         case unclear
-        /// Addresses that nobody has answered too: the VM is an ARP proxy.
+        /// The VM also answered for unused addresses, so it is an ARP proxy.
         case any
     }
 

@@ -1,14 +1,15 @@
-/// An address that the network has taken from a guest. It is kept to explain why the name lost it,
-/// and since a guest agent may list it for another day.
+/// An address that is no longer valid for a guest, for example because its lease or prefix ended.
+/// It is kept to explain why the record is gone, and since a guest agent may list it for another
+/// day.
 package struct EndedAddress: Hashable, Sendable {
     /// What ended the address. The numbers are stored.
     package enum Cause: UInt8, Hashable, Sendable, CustomStringConvertible {
         case prefixEnded = 1
         case leaseOver, leasedToOther
-        /// From level 6 on.
+        /// Causes that exist from cluster level 6 on.
         case moved, notAnswering, leaseRunOut
 
-        /// It is one of those that level 6 has added, which end only IPv6 addresses.
+        /// Whether this cause was added in cluster level 6. Such causes end only IPv6 addresses.
         package var isOfLevelSix: Bool { rawValue >= Self.moved.rawValue }
 
         package var description: String {
@@ -23,10 +24,11 @@ package struct EndedAddress: Hashable, Sendable {
         }
     }
 
+    /// The address as it was last known, with its source.
     package let found: GuestAddress
     package let cause: Cause
 
-    /// The most that are kept for one NIC.
+    /// The most ended addresses that are kept for one NIC.
     package static let limit = 32
 
     package init(_ found: GuestAddress, _ cause: Cause) {

@@ -3,7 +3,7 @@
 // here may change. From level 4 on, `AddressChoice` decides before the report is made.
 
 extension GuestReport {
-    /// The report without the fields of level 6.
+    /// The report for a cluster at level 5 (see `Level`): without the fields that level 6 added.
     package var atLevelFive: GuestReport {
         var report = self
         for index in report.guest.interfaces.indices {
@@ -12,7 +12,7 @@ extension GuestReport {
         return report
     }
 
-    /// The report without the fields of level 5.
+    /// The report for a cluster at level 4 (see `Level`): without the fields that level 5 added.
     package var atLevelFour: GuestReport {
         var report = self
         report.guest.isBooting = false
@@ -23,7 +23,7 @@ extension GuestReport {
         return report
     }
 
-    /// The report without the fields of level 4.
+    /// The report for a cluster at level 3 (see `Level`): without the fields that level 4 added.
     package var atLevelThree: GuestReport {
         var report = self
         report.isChosen = false
@@ -35,8 +35,8 @@ extension GuestReport {
 }
 
 extension Guest {
-    /// Neither a silent guest agent nor a stop removes an address, unless the configuration has
-    /// another.
+    /// Carries over the addresses observed in `former`, so that neither a silent guest agent nor a
+    /// stop removes them. If the rules say so, newly configured addresses replace them.
     mutating func keepSightings(
         of former: Guest, silentFor reason: AddressSilence, under rules: DerivationRules
     ) {
@@ -62,6 +62,7 @@ extension Guest {
 }
 
 extension GuestInterface {
+    /// Clears the data that cluster level 6 added, which earlier levels cannot store.
     fileprivate mutating func dropLevelSix() {
         usesDHCP = false
         addressesBeforeMove = []
@@ -69,6 +70,7 @@ extension GuestInterface {
         for index in addresses.indices { addresses[index].outlivesPrefix = false }
     }
 
+    /// Clears the data that cluster level 5 added, which earlier levels cannot store.
     fileprivate mutating func dropLevelFive() {
         leases = []
         ended = []
@@ -78,6 +80,7 @@ extension GuestInterface {
         for index in addresses.indices { addresses[index].isListedLast = false }
     }
 
+    /// Clears the data that cluster level 4 added, which earlier levels cannot store.
     fileprivate mutating func dropLevelFour() {
         question = nil
         doubt = nil
@@ -96,8 +99,8 @@ extension GuestInterface {
         addresses = Set(addresses + kept).sorted()
     }
 
-    /// The configured addresses that the guest has from its next start on, or has without anybody
-    /// being able to see it.
+    /// The configured addresses that `before` did not have; with `isBlind`, all that were not
+    /// observed on it. The guest has them from its next start on, or already has them unseen.
     ///
     /// - `isBlind`: the guest agent is switched off, so that nothing can contradict them any more.
     fileprivate func newlyConfigured(since before: GuestInterface?, isBlind: Bool) -> [IPAddress] {

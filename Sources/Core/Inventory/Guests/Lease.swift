@@ -1,11 +1,11 @@
-/// A DHCP lease; from level 6 on also one of DHCPv6. It has a length and no end, so that a renewal
-/// changes nothing.
+/// A guest's DHCP lease, or from level 6 on its DHCPv6 lease. It stores a duration instead of an
+/// expiry time, so that a renewal does not change it.
 package struct Lease: Hashable, Sendable {
     package let address: IPAddress
     /// The lease time; `nil` if it is infinite, or if no server's answer was heard.
     package var lengthSeconds: UInt32?
-    /// More than the guest's own frames speaks for it: a server's answer, or a container's
-    /// `ip=dhcp`.
+    /// Whether the lease is confirmed by more than the guest's own packets: by a DHCP server's
+    /// answer, or by a container's `ip=dhcp`.
     package var isGranted: Bool
     /// The guest has given the lease back (DHCPRELEASE).
     package var isReleased = false

@@ -1,6 +1,7 @@
 /// Classifies an interface inside a guest by its name. A matching MAC address overrides the result.
 package enum NICName {
-    /// Made by container engines, hypervisors and tunnels inside the guest.
+    /// Name prefixes of interfaces that container engines, hypervisors and tunnels create in
+    /// guests.
     private static let innerPrefixes = [
         "antrea", "cali", "cilium", "cni", "docker", "dummy", "epair", "flannel", "fwbr", "fwln",
         "fwpr", "hassio", "incusbr", "kube-", "lxcbr", "lxdbr", "nebula", "podman", "tailscale",
@@ -14,7 +15,8 @@ package enum NICName {
             || innerPrefixes.contains { name.hasPrefix($0) }
     }
 
-    /// `br-` and the id of a network. `br-lan` is OpenWrt's own, `br-ex` OpenStack's.
+    /// Whether the name is `br-` plus a hexadecimal Docker network ID. That excludes OpenWrt's
+    /// `br-lan` and OpenStack's `br-ex`.
     private static func isDockersBridge(_ name: String) -> Bool {
         guard name.hasPrefix("br-") else { return false }
         let number = name.dropFirst(3)

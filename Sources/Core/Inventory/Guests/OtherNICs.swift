@@ -1,4 +1,5 @@
 extension GuestInterface {
+    /// The prefix of the keys of NICs that are not a netN of the Proxmox configuration.
     private static let otherPrefix = "other:"
 
     /// A NIC that the guest reports and Proxmox's configuration does not have as a netN, such as
@@ -15,8 +16,8 @@ extension GuestInterface {
 }
 
 extension Guest {
-    /// The guest as it is reported before `DerivationRules.believesEvidence`: without other NICs,
-    /// and without the addresses of NICs whose names are those of inner networks.
+    /// The guest as clusters without `DerivationRules.believesEvidence` report it: only with its
+    /// netN NICs, and without addresses on interfaces named like internal ones, such as `docker0`.
     package var judgedByNames: Guest {
         var guest = self
         guest.interfaces.removeAll(where: \.isOtherNIC)

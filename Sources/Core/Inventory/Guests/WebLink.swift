@@ -1,13 +1,14 @@
-/// Where "Open" on the page leads for a guest or device: an http or https URL, or a port at its
-/// name. From level 6 on, a URL may leave out its host, for which the name stands.
+/// Parses and validates the target of the web page's "Open" link for a guest or device: an http or
+/// https URL, or just a port on its DNS name. From level 6 on, a URL may omit its host, which then
+/// defaults to that name.
 package enum WebLink {
     /// The longest link, in bytes.
     package static let limitOctets = 500
     /// The ports at which a host without a scheme is taken to speak HTTPS.
     private static let securePorts: Set<UInt16> = [443, 8006, 8007, 8443, 9443]
 
-    /// Whether a text is such a link. A URL with a user or password is none, since every reader of
-    /// the page would see them (RFC 9110 section 4.2.4).
+    /// Whether the text is a valid link. A URL with a user or password is invalid, since every
+    /// reader of the page would see them (RFC 9110 section 4.2.4).
     package static func isValid(_ text: String) -> Bool {
         guard text.utf8.count <= limitOctets, text.unicodeScalars.allSatisfy(isAllowed) else {
             return false
@@ -27,7 +28,7 @@ package enum WebLink {
                 && host.allSatisfy { $0.isLetter || $0.isNumber || "-._".contains($0) }
     }
 
-    /// The link that a text means, such as "https:8443" or "10.0.1.5:8443"; `nil` if there is none.
+    /// Expands input such as "https:8443" or "10.0.1.5:8443" to a valid link; `nil` if it cannot.
     package static func read(_ text: String) -> String? {
         if isValid(text) { return text }
         let place = text.prefix { !"/?#".contains($0) }

@@ -156,8 +156,8 @@ extension DomainName: Comparable {
 }
 
 extension DomainName {
-    /// Hashes eight octets at a time, where an array hashes each alone. Iterators are avoided: they
-    /// are slow in builds without optimisation, in which simulations hash names all the time.
+    /// Hashes the name eight bytes at a time, which is faster than an array's byte-wise hashing.
+    /// Iterators are avoided: they are slow in debug builds, where simulations hash many names.
     package func hash(into hasher: inout Hasher) {
         let count = wire.count
         hasher.combine(count)
@@ -211,7 +211,8 @@ private enum DomainNameText {
         return true
     }
 
-    /// What follows a backslash: three decimal digits of at most 255, or one other character.
+    /// Consumes the escape after a backslash and returns its byte, lowercased: three decimal digits
+    /// of at most 255, or one other character. `nil` if it is malformed.
     private static func escaped(_ bytes: inout ArraySlice<UInt8>) -> UInt8? {
         guard let first = bytes.popFirst() else { return nil }
         guard first.isDigit else {

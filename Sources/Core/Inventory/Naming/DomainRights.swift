@@ -1,7 +1,7 @@
-/// What one guest may have in the domains of the mappings; worked out once for each domain, however
-/// many addresses the guest has.
+/// Works out whether one guest may have or choose names in each configured domain. Results are
+/// cached per domain, since a guest may have many addresses.
 struct DomainRights {
-    /// What the guest may have in one domain.
+    /// The guest's naming permissions in one domain.
     struct Right {
         let domain: DomainName
         /// The guest may choose names in it.

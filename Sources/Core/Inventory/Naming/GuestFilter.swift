@@ -46,7 +46,7 @@ package struct GuestFilter: Hashable, Sendable {
         return isWanted ? nil : .noWantedPool
     }
 
-    /// The pool is listed, or one above it: "infra/web" lies in "infra".
+    /// Whether `pools` contains the Proxmox pool or a parent of it: "infra" covers "infra/web".
     private static func holds(_ pools: Set<String>, _ pool: String) -> Bool {
         pools.contains(pool)
             || pools.contains { pool.utf8.starts(with: Array($0.utf8) + [UInt8(ascii: "/")]) }

@@ -56,8 +56,8 @@ package struct HostLabel: Hashable, Sendable {
         return spellings.first { $0.value.contains(letter) }?.key ?? String(letter)
     }
 
-    /// The label for a dotted name that lies in no zone: without an ending that stands for "here",
-    /// and with hyphens for its other dots. `nil` if that is too long.
+    /// Makes one label of a dotted name that lies in no zone: drops a final "local", "lan" or
+    /// "localdomain", and turns the other dots into hyphens. `nil` if that is no legal label.
     init?(flattening name: String) {
         var labels = name.asciiLowercased.split(separator: ".")
         if let last = labels.last, ["local", "lan", "localdomain"].contains(last) {
@@ -95,6 +95,7 @@ package enum GivenName: Hashable, Sendable {
         return .success(.full(name))
     }
 
+    /// The reason to give for an illegal host name, with a legal suggestion if there is one.
     private static func illegal(_ text: String) -> Withholding {
         let labels = text.split(separator: ".").compactMap(HostLabel.suggestion)
         // The tenant's text is cut to a fixed length, and its control characters are escaped.

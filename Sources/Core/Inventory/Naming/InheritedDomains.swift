@@ -49,7 +49,8 @@ struct InheritedDomains {
         }?.domain
     }
 
-    /// The address is of IPv6, and only other interfaces on its NIC have a name.
+    /// Whether this IPv6 address inherits no domain although its NIC has named IPv4 addresses,
+    /// because those are on other interfaces inside the guest.
     func excludes(_ verdict: AddressVerdict) -> Bool {
         !verdict.isIPv4 && named[verdict.interface] != nil && domain(for: verdict) == nil
     }

@@ -17,6 +17,8 @@ extension Naming {
         }
     }
 
+    /// Resolves a requested alias to a full name, or says why the guest may not have it.
+    /// `isAssigned` means that the operator set it, not the guest's notes.
     private mutating func alias(
         _ requested: String, of target: DomainName?, isAssigned: Bool
     ) -> Result<DomainName, Withholding> {

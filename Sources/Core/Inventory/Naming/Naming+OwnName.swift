@@ -16,8 +16,8 @@ extension Naming {
         guest.hostName.flatMap { reportedName($0) ?? trustedHostName($0) } ?? proxmoxName()
     }
 
-    /// The first label of the host name that a VM reports, if the operator has VMs named so. A full
-    /// name in a domain that trusts the guest goes first.
+    /// The first label of the host name that a VM reports, if the policy names VMs by host name.
+    /// `nil` for a full name in a domain that trusts the guest, which `trustedHostName` uses whole.
     private mutating func reportedName(_ hostName: String) -> ChosenName? {
         guard policy.usesHostNames, guest.kind == .qemu,
             let label = HostLabel(hostName.prefix { $0 != "." }),
@@ -44,6 +44,7 @@ extension Naming {
         return ChosenName(given: .label(label), isRequested: false, origin: .derived)
     }
 
+    /// Parses a name for the guest. If it is illegal, records the reason and returns `nil`.
     private mutating func read(_ text: String, isRequested: Bool) -> ChosenName? {
         switch GivenName.read(text) {
         case .success(let given):
@@ -82,6 +83,7 @@ extension Naming {
         }
     }
 
+    /// Whether the domain that contains `name` lets this guest choose its own names.
     mutating func isTrusted(_ name: DomainName) -> Bool {
         rights.right(to: name)?.isTrusted ?? false
     }
@@ -102,9 +104,10 @@ extension Naming {
     }
 }
 
-/// A name, and whether the guest's side chose it, for which the domain must trust the guest.
+/// The name selected for a guest, and where it came from.
 struct ChosenName {
     let given: GivenName
+    /// The name came from the guest's notes or host name, so its domain must trust the guest.
     let isRequested: Bool
     var origin = Publication.NameOrigin.given
     /// The operator has set it.

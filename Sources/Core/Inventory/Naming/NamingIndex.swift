@@ -19,6 +19,7 @@ final class NamingIndex: Sendable {
     /// The position of the first mapping of each domain.
     let domains: [DomainName: Int]
     let zones: Set<DomainName>
+    /// The names that resolve to all guests of a network.
     let serviceRecords: Set<DomainName>
 
     init(_ policy: NamingPolicy) {

@@ -84,7 +84,7 @@ package struct NamingPolicy: Hashable, Sendable {
     /// Up to this many networks and zones are scanned, and get no index.
     private static let scanLimit = 16
 
-    /// No zones, hence no names.
+    /// Creates an empty policy, which has no zones and so names no guest.
     package init() {}
 
     /// Speeds up the look-ups of a large policy until its next change. Results stay the same.
@@ -145,7 +145,8 @@ package struct NamingPolicy: Hashable, Sendable {
             ?? mappings.contains { $0.serviceRecords.values.contains(name) }
     }
 
-    /// An address outside the mappings may have a name that the guest has otherwise.
+    /// Whether an address in no mapped network may still be published, under a name that the guest
+    /// has anyway. Always true for IPv4; for IPv6, see `inheritsIPv4Names`.
     package func mayInherit(_ address: IPAddress) -> Bool {
         address.isIPv4 || inheritsIPv4Names ?? !AddressClass.isUniqueLocal(address)
     }

@@ -17,7 +17,8 @@ package struct Publication: Hashable, Sendable {
         /// The guest gets its name in Proxmox if somebody else has this one.
         package var hasFallBack: Bool { self == .notes || self == .inside || self == .reported }
 
-        /// The origin of the same name where it stands in for one of the notes.
+        /// The origin to use when this name is itself the fallback for a name in the notes, and so
+        /// has no further fallback.
         var withoutFallBack: Self { self == .inside ? .given : self == .reported ? .derived : self }
     }
 
@@ -42,7 +43,8 @@ package struct Publication: Hashable, Sendable {
         package let nameOrigin: NameOrigin
         /// The operator has set the address for the guest, which overrides all other evidence.
         package let isAssigned: Bool
-        /// As `GuestInterface.hasUplink`. Always `nil` before level 5.
+        /// Whether the NIC's traffic can leave its host; see `GuestInterface.hasUplink`. Always
+        /// `nil` before level 5.
         package let hasUplink: Bool?
 
         package init(

@@ -1,6 +1,7 @@
 /// Maps IP addresses to their users, for look-up by address and scans in address order.
 package struct AddressIndex<User: Comparable & Sendable>: Sendable {
     private var users: [ScopedAddress: [User]] = [:]
+    /// The used addresses as integer ranges, keyed by routing domain and IP family.
     private var numbers: [AddressSpace: NumberRuns] = [:]
     /// The addresses that have more than one user.
     package private(set) var shared: Set<ScopedAddress> = []
@@ -13,7 +14,7 @@ package struct AddressIndex<User: Comparable & Sendable>: Sendable {
     /// Every address with its users, in no particular order.
     package var all: some Collection<(key: ScopedAddress, value: [User])> { users }
 
-    /// The numbers of the addresses that have a user.
+    /// The used addresses of one routing domain and IP family, as ranges of integers.
     package func numbers(in space: AddressSpace) -> NumberRuns { numbers[space] ?? NumberRuns() }
 
     /// Adds a user, unless the address has it already.

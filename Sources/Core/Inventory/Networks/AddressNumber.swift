@@ -13,7 +13,7 @@ package struct AddressSpace: Hashable, Sendable {
         self.init(address.routingDomain, family: address.address.family)
     }
 
-    /// The addresses that numbers stand for.
+    /// Converts a range of integers to a range of IP addresses of this family.
     package func range(_ numbers: ClosedRange<UInt128>) -> AddressRange? {
         AddressRange(first: address(numbers.lowerBound), last: address(numbers.upperBound))
     }

@@ -57,5 +57,6 @@ extension AddressRange: CustomStringConvertible {
 
     package var description: String { first == last ? "\(first)" : "\(first)-\(last)" }
 
+    /// The range with its addresses as integers.
     package var numbers: ClosedRange<UInt128> { first.number...last.number }
 }

@@ -1,6 +1,6 @@
 /// A network within a routing domain, from which addresses are claimed.
 package struct ClaimPool: Hashable, Sendable {
-    /// The space in which an address means one interface.
+    /// The routing domain (VRF) within which the subnet's addresses are unique.
     package let routingDomain: RoutingDomain
     package let subnet: CIDR
 

@@ -1,5 +1,5 @@
-/// A network that addresses are given out in: what the operator declared of it, or what hosts and
-/// guests show.
+/// An IP network from which addresses are allocated, as the operator declared it or as it was
+/// discovered from hosts and guests.
 package struct Network: Hashable, Sendable {
     package var prefix: CIDR
     package var routingDomain: RoutingDomain
@@ -27,9 +27,10 @@ package struct Network: Hashable, Sendable {
     package var dhcpRanges: [AddressRange] = []
     /// Ranges that are never allocated to claims, for a reason other than DHCP.
     package var reservedRanges: [AddressRange] = []
-    /// Whether an address is checked for a device before it is given out; it is if nobody has said.
+    /// Whether to probe an address for a device before allocating it; `nil` means yes.
     package var probes: Bool?
-    /// The values were set for a network that is known otherwise, and do not declare it.
+    /// Whether these values only amend a network that is known from elsewhere, without declaring
+    /// it.
     package var isAmendment = false
 
     /// The most networks that can be declared.

@@ -1,5 +1,5 @@
-/// A set of numbers, kept as runs of neighbours in order, so that the next number that is not in it
-/// is found without looking at those that are.
+/// A set of integers, stored as sorted ranges of consecutive values ("runs"), so that the next free
+/// number is found without scanning the used ones.
 ///
 /// The runs are in blocks of at most `blockSize`: changing one moves a block and not all of them.
 package struct NumberRuns: Sendable {

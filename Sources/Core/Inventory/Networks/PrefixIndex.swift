@@ -39,6 +39,7 @@ extension PrefixIndex<Network> {
 /// Prefixes in address order, each linked to the next one around it. Not generic, since generic
 /// code is not specialised for other modules.
 private struct PrefixTree {
+    /// A prefix or a single address, as a range of integers in its address space.
     struct Span {
         let space: AddressSpace
         let numbers: ClosedRange<UInt128>
@@ -84,6 +85,7 @@ private struct PrefixTree {
         }
     }
 
+    /// The sorted indexes, in the original list, of the prefixes that overlap `span`.
     func positions(overlapping span: Span) -> [Int] {
         guard let nodes = spaces[span.space] else { return [] }
         let first = span.numbers.lowerBound

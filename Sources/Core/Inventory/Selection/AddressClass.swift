@@ -61,7 +61,7 @@ extension IPAddress {
     package var isUsable: Bool { AddressClass.rejection(of: self) == nil }
 }
 
-/// The kinds of address, of which one never takes another's place.
+/// An address's family and scope. A new address can only replace one of the same kind.
 package enum AddressKind: Hashable, Sendable {
     case ipv4, global, uniqueLocal, linkLocal
 

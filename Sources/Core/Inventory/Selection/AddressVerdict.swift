@@ -12,6 +12,7 @@ package struct AddressVerdict: Hashable, Sendable {
 
     /// The key of the NIC on which the address was found, such as `net0`.
     package let interface: String
+    /// The address as the guest has it, before NAT translation, with its source.
     package let found: GuestAddress
     /// The address as it would be published: translated, in its routing domain.
     package let address: ScopedAddress
@@ -22,6 +23,7 @@ package struct AddressVerdict: Hashable, Sendable {
 
     var isIPv4: Bool { address.address.isIPv4 }
 
+    /// A copy of the verdict that withholds the address from DNS for this reason.
     func withheld(_ reason: Withholding) -> AddressVerdict {
         AddressVerdict(
             interface: interface, found: found, address: address, outcome: .withheld(reason))
@@ -102,6 +104,7 @@ extension Withholding: CustomStringConvertible {
         }
     }
 
+    /// The wording of a reason that concerns an address; `nil` for other reasons.
     private var addressText: String? {
         switch self {
         case .notRoutable:
@@ -143,6 +146,7 @@ extension Withholding: CustomStringConvertible {
         }
     }
 
+    /// The wording of a reason that concerns the whole guest; `nil` for other reasons.
     private var guestText: String? {
         switch self {
         case .template: "a template is never published"
@@ -164,6 +168,7 @@ extension Withholding: CustomStringConvertible {
         }
     }
 
+    /// The wording of a reason that concerns a name; empty for other reasons.
     private var nameText: String {
         switch self {
         case .illegalName(let name, let suggestion):

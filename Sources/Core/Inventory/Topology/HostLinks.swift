@@ -1,7 +1,8 @@
 /// The links of one host that guests' frames can pass through, as its kernel has them: bridges,
 /// their ports, bonds, VLANs and NICs, but not what belongs to single guests.
 package struct HostLinks: Hashable, Sendable {
-    /// Where a host hears devices, or why it does not. The numbers are stored.
+    /// In which VLANs a host listens for the traffic of devices (non-guests), or why it does not
+    /// listen. The raw values are stored.
     package enum Hearing: UInt32, Hashable, Sendable {
         case unknown, off, observerDown, failed
         /// On the bridges, in the VLANs that the host is in.
@@ -20,12 +21,12 @@ package struct HostLinks: Hashable, Sendable {
     package var routers: [IPAddress] = []
     /// The IPv6 prefixes that the host has heard on each link, sorted. Empty before level 5.
     package var prefixes: [LinkPrefix.Link: [LinkPrefix]] = [:]
-    /// `unknown` before level 5.
+    /// Whether, and in which VLANs, the host listens for devices. `unknown` before level 5.
     package var hearing = Hearing.unknown
 
     /// The maximum number of links kept, the first by name: a host may have one for each SDN vnet.
     package static let maximumLinks = 2048
-    /// A link with more ranges of VLANs counts as being in all.
+    /// The most VLAN ranges kept for one link. A link with more is treated as carrying all VLANs.
     package static let maximumVLANRanges = 128
 
     /// Sorts the links, and keeps no more than `maximumLinks`.

@@ -1,6 +1,6 @@
 /// An IPv6 prefix that a router advertises on a bridge and VLAN (RFC 4861), or did so recently.
 package struct LinkPrefix: Hashable, Sendable {
-    /// Where advertisements are heard.
+    /// The bridge and VLAN on which router advertisements are received.
     package struct Link: Hashable, Comparable, Sendable {
         package let bridge: String
         /// The VLAN; `nil` for the frames that reach the bridge itself without a tag.
@@ -28,10 +28,10 @@ package struct LinkPrefix: Hashable, Sendable {
         /// It was deprecated, and its valid time is over. From level 6 on.
         case withdrawn
 
-        /// Guests keep the addresses that they made in it.
+        /// Whether the prefix is still valid, so that guests keep their addresses in it.
         package var isValid: Bool { self == .preferred || self == .deprecated }
 
-        /// Its valid time is over, and it has no successor.
+        /// Whether the prefix's valid lifetime is over, and no other prefix has replaced it.
         package var hasRunOut: Bool { self == .expired || self == .withdrawn }
     }
 
@@ -39,8 +39,8 @@ package struct LinkPrefix: Hashable, Sendable {
     /// The link-local address of the router that last advertised it.
     package var router: IPAddress
     package var status: Status
-    /// The longest valid time that it has had with this status, which begins anew when a host has
-    /// not listened. `nil` before level 6.
+    /// The longest valid lifetime advertised while the prefix had this status. The countdown
+    /// restarts from it after a host has not been listening. `nil` before level 6.
     package var validSeconds: UInt32?
 
     package init(_ prefix: CIDR, router: IPAddress, status: Status) {
@@ -51,7 +51,8 @@ package struct LinkPrefix: Hashable, Sendable {
 }
 
 extension LinkPrefix {
-    /// The prefix as level 5 has it, where only a deprecated one runs out.
+    /// The prefix for a cluster at level 5, which lacks `expired` and `withdrawn`: there, only a
+    /// deprecated prefix can run out.
     package var atLevelFive: LinkPrefix {
         let former: Status =
             status == .expired ? .preferred : status == .withdrawn ? .ended : status

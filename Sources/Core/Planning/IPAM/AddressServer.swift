@@ -16,26 +16,28 @@ package protocol AddressServer: Sendable {
     /// `held`; sorted.
     func nestedSubnets(in pool: ClaimPool) async throws(ProviderError) -> [CIDR]
 
-    /// Makes an address at the server that is free there: the given one, or the next one by the
-    /// server's own choice. Returns `nil` if somebody has the given one.
+    /// Allocates the given address at the server, or with `nil` the next free one that the server
+    /// chooses. Returns `nil` if the given one is taken.
     ///
     /// A permanent error means that nothing was made.
     func allocate(
         _ address: IPAddress?, in pool: ClaimPool, as label: AddressLabel
     ) async throws(ProviderError) -> AllocatedAddress?
 
-    /// The address that was made under a number; `nil` if there is none, or a guest has it since.
+    /// Finds the address with this allocation number; `nil` if there is none, or a guest has taken
+    /// it over.
     func find(_ number: UInt64) async throws(ProviderError) -> AllocatedAddress?
 
-    /// The rows of each claim, by its number. Leaves out those whose VRF the server lacks.
+    /// The server's rows that have each claim's address or ownership mark, keyed by allocation
+    /// number. Leaves out claims whose VRF the server lacks.
     func rows(of claims: [ClaimedAddress]) async throws(ProviderError) -> [UInt64: [ClaimRow]]
 
-    /// Removes the address that was made under a number, unless a guest has it since. Returns
-    /// what stays because somebody edited it.
+    /// Removes the address with this allocation number, unless a guest has taken it over. Returns
+    /// the addresses that stay because somebody edited them.
     @discardableResult
     func remove(_ number: UInt64) async throws(ProviderError) -> [KeptAddress]
 
-    /// What `remove` would leave.
+    /// The addresses with this allocation number that `remove` would keep, since they were edited.
     func kept(_ number: UInt64) async throws(ProviderError) -> [KeptAddress]
 
     /// The subnets that Foreman can use without their being declared in pipam.
@@ -60,7 +62,7 @@ package struct ServerSubnet: Hashable, Sendable {
     package let pool: ClaimPool
     /// What Foreman calls its group: the section of phpIPAM.
     package let group: String
-    /// Its description there.
+    /// The subnet's description at the server.
     package let summary: String
 
     package init(_ pool: ClaimPool, group: String, summary: String) {
@@ -70,13 +72,13 @@ package struct ServerSubnet: Hashable, Sendable {
     }
 }
 
-/// What the server stores with an address.
+/// What pipam stores with an address that it allocates at an IPAM server.
 package struct AddressLabel: Hashable, Sendable {
     /// The number by which the address is found again.
     package let number: UInt64
     /// Whom the address is for, as people read it.
     package let holder: String
-    /// Whether the mark records the description.
+    /// Whether the ownership mark stores a digest of the description, to detect later edits.
     package let isRecorded: Bool
 
     package init(_ number: UInt64, for holder: String, isRecorded: Bool = true) {

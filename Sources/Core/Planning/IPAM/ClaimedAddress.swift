@@ -1,15 +1,16 @@
 package import Inventory
 
-/// What pipam asked an IPAM server to make for a claim or an entry.
+/// An address that pipam asked an IPAM server to allocate, for a claim or an entry.
 package struct ClaimedAddress: Hashable, Sendable {
-    /// The number in its mark.
+    /// The allocation number, which is stored in the address's ownership mark at the server.
     package let number: UInt64
     package let pool: ClaimPool
-    /// `nil` if the server's answer was lost.
+    /// The allocated address; `nil` if the server's answer was lost.
     package let address: IPAddress?
-    /// Its description names one of these, unless `mayNameGuest`.
+    /// The holder names that pipam may have written into the address's description at the server.
+    /// With `mayNameGuest`, the list may be incomplete.
     package let holders: [String]
-    /// Its description may have a guest's name that pipam no longer knows.
+    /// Whether the description at the server may have a guest name that pipam no longer knows.
     package let mayNameGuest: Bool
 
     package init(
@@ -24,9 +25,9 @@ package struct ClaimedAddress: Hashable, Sendable {
     }
 }
 
-/// What pipam knows of the addresses that it made for claims, to tell people's edits from it.
+/// The addresses that pipam allocated at IPAM servers for claims, used to detect manual edits.
 package struct ClaimedAddresses: Sendable {
-    /// Finds those with the given numbers in the cluster's present state.
+    /// Looks up claimed addresses by allocation number in the cluster's current state.
     package typealias Lookup = @Sendable ([UInt64]) async -> ClaimedAddresses
 
     private let byNumber: [UInt64: ClaimedAddress]
@@ -35,7 +36,7 @@ package struct ClaimedAddresses: Sendable {
         byNumber = claims.reduce(into: [:]) { $0[$1.number] = $1 }
     }
 
-    /// The one with this number in its mark.
+    /// The claimed address with this allocation number; `nil` if there is none.
     package subscript(number: UInt64?) -> ClaimedAddress? { number.flatMap { byNumber[$0] } }
 
     /// The addresses that servers are known to have made.
@@ -55,7 +56,7 @@ package enum ClaimRow: Hashable, Sendable {
 /// An address that outlasts its claim at an IPAM server, and only loses its mark.
 package struct KeptAddress: Hashable, Sendable {
     package let address: IPAddress
-    /// Such as "somebody set note".
+    /// Why the address is kept, such as "somebody set note".
     package let reason: String
 
     package init(_ address: IPAddress, since reason: String) {

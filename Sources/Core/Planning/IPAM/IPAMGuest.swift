@@ -2,7 +2,7 @@ package import Inventory
 
 /// A guest as an IPAM server should show it: what is known of it, whichever names DNS has for it.
 package struct IPAMGuest: Hashable, Sendable {
-    /// An interface with the addresses that count.
+    /// A guest's NIC, with the addresses that the IPAM server should show.
     package struct Interface: Hashable, Sendable {
         /// `net0`...`net31`.
         package let key: String
@@ -76,7 +76,7 @@ package struct IPAMGuest: Hashable, Sendable {
     /// The guest was destroyed, and its objects wait for the end of the grace time.
     package var isDestroyed = false
 
-    /// A guest of which no more is known.
+    /// Creates a guest without NICs, tags or resource sizes.
     package init(id: GuestID, kind: Guest.Kind, name: String, runState: Guest.RunState) {
         self.id = id
         self.kind = kind

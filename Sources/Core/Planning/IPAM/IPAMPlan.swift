@@ -75,7 +75,7 @@ package struct IPAMStep: Hashable, Sendable {
         self.isCounted = isCounted
     }
 
-    /// The object is no longer ours afterwards.
+    /// Whether the step ends pipam's ownership of the object, by removing or releasing it.
     package var isEnd: Bool { action == .remove || action == .release }
 
     /// Why the object is released instead of deleted; `nil` for other steps.
@@ -136,8 +136,8 @@ package struct IPAMPlan<Work: Sendable>: Sendable {
     package var notes: [String] = []
     /// Permissions that the server denies, and without which pipam does less; sorted.
     package var missingPermissions: [String] = []
-    /// Addresses that were made for claims and that no guest was seen with, by the number they were
-    /// made under. Complete only if all guests were compared.
+    /// The addresses allocated for claims that no guest was seen using, keyed by allocation number.
+    /// Complete only if all guests were compared.
     package var claimed: [UInt64: IPAMObjectName] = [:]
 
     package init(place: String) {

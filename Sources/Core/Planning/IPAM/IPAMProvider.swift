@@ -50,7 +50,7 @@ package struct IPAMPlanRequest: Sendable {
     /// VMIDs whose guests Proxmox is still creating. Objects of earlier guests with these numbers
     /// wait, since the new guest may be the same one made anew.
     package var unsettled: Set<UInt32> = []
-    /// What was made for claims. Guests take these addresses over.
+    /// The addresses allocated at the server for claims, which guests take over.
     package var claims = ClaimedAddresses()
 
     package init(

@@ -1,11 +1,13 @@
 /// What was sent by mail, and when. Each host keeps a copy, and merges the others' into it.
 package struct MailLedger: Codable, Equatable, Sendable {
+    /// The problems already mailed in one `MailScope`, with a revision for merging copies.
     private struct Section: Codable, Equatable {
         /// Rises with each change. Of two copies, the higher one counts.
         var revision: UInt64 = 0
         var keys: Set<ProblemKey> = []
     }
 
+    /// The shortest time between two mails.
     private static let gapSeconds: UInt64 = 900
     private static let daySeconds: UInt64 = 86_400
     private static let messagesPerDay = 10
@@ -51,7 +53,8 @@ package struct MailLedger: Codable, Equatable, Sendable {
                 < (forErrors ? Self.messagesPerDay : Self.noticesPerDay)
     }
 
-    /// Looks both ways, so that a clock that was years ahead silences nobody for years.
+    /// The send times within `seconds` before or after `now`. Times further ahead are ignored, so
+    /// that a clock that was years ahead cannot block mail for years.
     private func times(within seconds: UInt64, of now: UInt64) -> Set<UInt64> {
         times.filter { max($0, now) - min($0, now) < seconds }
     }

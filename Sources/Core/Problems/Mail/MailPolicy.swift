@@ -17,24 +17,27 @@ package struct MailPolicy: Sendable {
         package var isEmpty: Bool { !hasMessage && forgotten.isEmpty }
     }
 
-    /// A problem is sent when it has stood for so long, and has ended when it was gone as long.
+    /// How long a problem must last before it is mailed, and be absent before it counts as ended.
     private static let standingSeconds: UInt64 = 300
     /// A message waits for the problems that began within this time after its first one.
     private static let gatheringSeconds: UInt64 = 60
-    /// After a start or an election, problems have this time to be found again.
+    /// After a start or a change of role, no problem counts as ended for this long, so that the
+    /// checks have time to detect it again.
     private static let findingSeconds: UInt64 = 600
-    /// More keys of one code count as a single one, with the subject `many`.
+    /// The most keys tracked for one problem code. More are merged into one with the subject
+    /// `many`.
     private static let keysPerCode = 1_000
     private static let many = "(many)"
 
     private var problems: [(problem: Problem, keys: [ProblemKey])] = []
     private var muted: Set<ProblemKey> = []
-    /// Since when each present problem has stood.
+    /// When each current problem began.
     private var since: [ProblemKey: UInt64] = [:]
     /// When each problem was last present, for `standingSeconds`.
     private var lastSeen: [ProblemKey: UInt64] = [:]
     private var role: Role?
     private var roleSince: UInt64 = 0
+    /// The time of the last call to `observe`.
     private var now: UInt64 = 0
 
     package init() {}
@@ -66,7 +69,7 @@ package struct MailPolicy: Sendable {
         now = time
     }
 
-    /// What is due at the time of the last observation.
+    /// Decides which new and ended problems to mail, as of the last call to `observe`.
     ///
     /// - `isChecked`: whether this host would find the problem now. If not, it cannot end.
     package func action(
@@ -105,6 +108,7 @@ package struct MailPolicy: Sendable {
 
     private func age(of key: ProblemKey) -> UInt64 { now - since[key, default: now] }
 
+    /// Whether this host, in its current role, is the one that mails problems with this code.
     private func sends(_ code: ProblemCode) -> Bool {
         switch code.mailScope {
         // Without a leader, every host's reports fail.

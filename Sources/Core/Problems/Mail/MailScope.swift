@@ -17,8 +17,8 @@ extension ProblemCode {
         return severity == .error && self != .leaderProblem ? .host : nil
     }
 
-    /// The codes that every host finds alike. Notices that anybody's packets can cause are left
-    /// out, so that no guest or device can fill the operator's mailbox.
+    /// The codes that every host detects alike, so that only the leader mails them. Notices that
+    /// anybody's packets can cause are left out, so that no guest or device can flood the mailbox.
     private static let ofCluster: Set<ProblemCode> = [
         .settingsWaiting, .joinWaiting, .zoneDisputed, .zoneDiffersElsewhere, .proxmoxNoQuorum,
         .noDomain, .providerAbandoned, .zoneBrake, .keyWaitsForParent, .signaturesEnding,

@@ -47,7 +47,7 @@ package struct Phrase: Hashable, Sendable {
         return Phrase(parts: parts)
     }
 
-    /// The names of our programs are always in lower case.
+    /// Capitalizes the first letter, except in pipam's program names, which stay in lower case.
     private static func capitalized(_ text: String) -> String {
         text.hasPrefix("pipam") ? text : text.prefix(1).uppercased() + text.dropFirst()
     }

@@ -1,9 +1,11 @@
 /// Remedies that the manual shows with a placeholder, and problems with the real value.
 extension Remedy {
+    /// How to review and force the changes that the mass-change limit holds back.
     package static let reviewBrake = Remedy(
         "see `pipamctl plan show`", "if it is right, run `pipamctl plan apply --force`",
         action: .reviewPlan)
 
+    /// How to make a host leave and rejoin the cluster if its problem persists.
     package static let leaveIfItStays: Remedy =
         """
         if it stays, run `pipamctl cluster leave` there, and `pipamctl status` says how to join \

@@ -7,19 +7,21 @@ enum KeyMnemonics {
         "ECC-GOST": 12, "ECDSAP256SHA256": 13, "ECDSAP384SHA384": 14, "ED25519": 15, "ED448": 16,
         "INDIRECT": 252, "PRIVATEDNS": 253, "PRIVATEOID": 254,
     ]
-    /// The octets of a digest by its kind (RFC 4034 section 5.1.4, RFC 4509, RFC 6605).
+    /// The length of a DS digest in bytes, keyed by digest type (RFC 4034 section 5.1.4, RFC 4509,
+    /// RFC 6605).
     static let digestOctets: [UInt8: Int] = [1: 20, 2: 32, 3: 32, 4: 48]
-    /// RFC 4398 section 2.1.
+    /// The certificate types of CERT records, keyed by mnemonic (RFC 4398 section 2.1).
     static let certificates: [String: UInt16] = [
         "PKIX": 1, "SPKI": 2, "PGP": 3, "IPKIX": 4, "ISPKI": 5, "IPGP": 6, "ACPKIX": 7,
         "IACPKIX": 8, "URI": 253, "OID": 254,
     ]
-    /// RFC 9859 section 6.2.
+    /// The notification schemes of DSYNC records, keyed by mnemonic (RFC 9859 section 6.2).
     static let schemes: [String: UInt8] = ["NOTIFY": 1]
 }
 
 /// Encodes and decodes the type bitmap of NSEC and similar records (RFC 4034 section 4.1.2).
 package enum TypeBitmap {
+    /// How many record types one window of the bitmap covers.
     private static let windowTypes: UInt16 = 256
 
     /// Encodes `types`, which must be ascending and unique; empty if there are none.
@@ -44,7 +46,7 @@ package enum TypeBitmap {
         return octets
     }
 
-    /// `nil` if the octets are not such a bitmap.
+    /// Decodes a type bitmap; `nil` if it is malformed.
     static func types(of wire: ArraySlice<UInt8>) -> [RecordType]? {
         var types: [RecordType] = []
         var rest = wire

@@ -9,8 +9,10 @@ enum LocationText {
     private static let base: Int64 = 100_000_00
     /// The default size of 1 m, and the default precisions of 10 km and 10 m.
     private static let usual: [UInt8] = [0x12, 0x16, 0x13]
+    /// Angles are stored in thousandths of an arcsecond; this is one arcsecond.
     private static let thousandths: Int64 = 1_000
 
+    /// Parses the words of a LOC record into wire form.
     static func data(of words: [RecordWord]) throws(ZoneTextError) -> [UInt8] {
         var rest = words[...]
         let latitude = try angle(&rest, limit: 90, positive: "N", negative: "S")
@@ -54,6 +56,7 @@ enum LocationText {
         return half == positive ? middle + UInt32(sum) : middle - UInt32(sum)
     }
 
+    /// The word without its optional unit "m".
     private static func metres(_ word: RecordWord) -> String {
         word.text.hasSuffix("m") ? String(word.text.dropLast()) : word.text
     }
@@ -88,7 +91,7 @@ enum LocationText {
 
     // MARK: Writing
 
-    /// `nil` if the octets are not a place, or of another version than 0.
+    /// Formats a LOC record's wire data; `nil` if it is malformed, or its version is not 0.
     static func text(of wire: ArraySlice<UInt8>) -> String? {
         let octets = Array(wire)
         guard octets.count == 16, octets[0] == 0 else { return nil }
@@ -105,6 +108,7 @@ enum LocationText {
             + sizes.joined(separator: " ")
     }
 
+    /// Formats a latitude or longitude; `nil` beyond `limit` degrees. `halves` is "NS" or "EW".
     private static func angle(_ number: Int64, limit: Int64, halves: String) -> String? {
         let offset = number - Int64(middle)
         let size = abs(offset)
@@ -115,6 +119,7 @@ enum LocationText {
         return "\(minutes / 60) \(minutes % 60) \(seconds) \(half)"
     }
 
+    /// Formats a size or precision byte (a digit and a power of ten) in metres; `nil` if invalid.
     private static func size(_ octet: UInt8) -> String? {
         let digit = Int64(octet >> 4)
         let exponent = octet & 15
@@ -122,6 +127,7 @@ enum LocationText {
         return fraction((0..<exponent).reduce(digit) { size, _ in 10 * size }, places: 2) + "m"
     }
 
+    /// Formats a fixed-point number: 150 with two places is "1.50".
     private static func fraction(_ number: Int64, places: Int) -> String {
         let digits = String(number)
         let filled = String(repeating: "0", count: max(0, places + 1 - digits.count)) + digits

@@ -3,8 +3,10 @@ import Inventory
 /// One network of an APL record (RFC 3123): `1:192.0.2.0/24`, with a "!" in front if the list
 /// excludes it.
 enum PrefixText {
+    /// The N flag in the address length byte, which stands for "!".
     private static let negation: UInt8 = 0x80
 
+    /// Parses one APL item into wire form.
     static func data(of word: RecordWord) throws(ZoneTextError) -> [UInt8] {
         let wrong = ZoneTextError(
             "\"\(word.text)\" is not a network such as 1:192.0.2.0/24 or !2:2001:db8::/32")

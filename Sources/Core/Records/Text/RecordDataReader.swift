@@ -14,7 +14,7 @@ struct RecordDataReader {
         self.origin = origin
     }
 
-    /// Throws an error about the first part that is wrong.
+    /// Parses a record's words into wire form. Throws an error about the first invalid field.
     static func data(
         of words: [RecordWord], parts: [RecordForm.Part], origin: DomainName
     ) throws(ZoneTextError) -> [UInt8] {
@@ -61,11 +61,13 @@ struct RecordDataReader {
 
     // MARK: Words
 
+    /// Consumes the next word. `wanted` describes it for the error if there is none.
     private mutating func next(_ wanted: String) throws(ZoneTextError) -> RecordWord {
         guard let word = words.popFirst() else { throw ZoneTextError("\(wanted) is missing") }
         return word
     }
 
+    /// Consumes all remaining words.
     private mutating func rest() -> [RecordWord] {
         defer { words = [] }
         return Array(words)
@@ -96,6 +98,7 @@ struct RecordDataReader {
         return number
     }
 
+    /// Reads a duration such as "300" or "1h30m", in seconds.
     private mutating func period() throws(ZoneTextError) -> UInt32 {
         let word = try next("a time in seconds")
         guard let seconds = WrittenNumber.seconds(word.text, limit: .max) else {
@@ -129,8 +132,8 @@ struct RecordDataReader {
 
     // MARK: Texts
 
-    /// A word that is too long for one string becomes several, which readers of SPF and DKIM
-    /// records join again (RFC 7208 section 3.3, RFC 6376 section 3.6.2.2).
+    /// Reads the remaining words as character strings. A word over 255 bytes becomes several, which
+    /// readers of SPF and DKIM records join again (RFC 7208 section 3.3, RFC 6376 section 3.6.2.2).
     private mutating func readStrings() throws(ZoneTextError) {
         guard !words.isEmpty else { throw ZoneTextError("a text is missing") }
         for word in rest() {
@@ -144,6 +147,7 @@ struct RecordDataReader {
         }
     }
 
+    /// Reads the property tag of a CAA record, such as `issue`.
     private mutating func readTag() throws(ZoneTextError) {
         let word = try next("a word such as issue")
         guard (1...Self.stringLimitOctets).contains(word.text.utf8.count),
@@ -154,6 +158,7 @@ struct RecordDataReader {
 
     // MARK: Digits
 
+    /// Decodes the remaining words as hexadecimal digits.
     private mutating func digits() throws(ZoneTextError) -> [UInt8] {
         let text = rest().map(\.text).joined()
         guard let octets = DigitText.octets(hexadecimal: text), !octets.isEmpty else {
@@ -162,6 +167,7 @@ struct RecordDataReader {
         return octets
     }
 
+    /// Reads an NSAP address: "0x" and hexadecimal digits, with optional dots.
     private mutating func readDottedDigits() throws(ZoneTextError) {
         let word = try next("an address such as 0x47.0005")
         let text = word.text.split(separator: ".").joined()
@@ -171,7 +177,7 @@ struct RecordDataReader {
         data += octets
     }
 
-    /// Digests of the known kinds have a fixed length.
+    /// Reads a hexadecimal DS digest, and checks its length if the digest type is known.
     private mutating func readDigest() throws(ZoneTextError) {
         let kind = data.last ?? 0
         let octets = try digits()
@@ -191,6 +197,7 @@ struct RecordDataReader {
         return octets
     }
 
+    /// Reads the 64 bits of an NID or L64 record, written like `0014:4fff:ff20:ee64`.
     private mutating func readGroups() throws(ZoneTextError) {
         let word = try next("four groups of digits")
         let groups = word.text.split(separator: ":", omittingEmptySubsequences: false)
@@ -204,6 +211,7 @@ struct RecordDataReader {
         for number in numbers { append(number) }
     }
 
+    /// Reads an EUI-48 or EUI-64 address: `count` hexadecimal pairs with hyphens between them.
     private mutating func readHyphenated(_ count: Int) throws(ZoneTextError) {
         let word = try next("an address such as 00-00-5e")
         let pairs = word.text.split(separator: "-", omittingEmptySubsequences: false)
@@ -218,7 +226,8 @@ struct RecordDataReader {
 
     // MARK: Composite parts
 
-    /// Priority 0 makes a record an alias, which has no parameters (RFC 9460 section 2.4.2).
+    /// Reads the parameters of an SVCB or HTTPS record. One of priority 0 is an alias, and must
+    /// have none (RFC 9460 section 2.4.2).
     private mutating func readParameters() throws(ZoneTextError) {
         guard words.isEmpty || !data.starts(with: [0, 0]) else {
             throw ZoneTextError("a record of priority 0 must not have parameters")
@@ -233,7 +242,7 @@ struct RecordDataReader {
         return type
     }
 
-    /// RFC 4025 section 3: the gateway's type, the key's algorithm, the gateway, the key.
+    /// Reads an IPSECKEY record's gateway type, algorithm, gateway and key (RFC 4025 section 3).
     private mutating func readGateway() throws(ZoneTextError) {
         let kind: UInt8 = try number()
         let algorithm: UInt8 = try number()
@@ -242,7 +251,7 @@ struct RecordDataReader {
         if algorithm != 0 || !words.isEmpty { data += try base64() }
     }
 
-    /// RFC 8777 section 4.3: whether discovery is optional, the relay's type, the relay.
+    /// Reads an AMTRELAY record's discovery flag, relay type and relay (RFC 8777 section 4.3).
     private mutating func readRelay() throws(ZoneTextError) {
         let isOptional: UInt8 = try number()
         let kind: UInt8 = try number()
@@ -253,6 +262,7 @@ struct RecordDataReader {
         try readPlace(kind: kind)
     }
 
+    /// Reads a gateway or relay of this type: 0 for none, 1 for IPv4, 2 for IPv6, 3 for a name.
     private mutating func readPlace(kind: UInt8) throws(ZoneTextError) {
         switch kind {
         case 0:

@@ -59,7 +59,7 @@ struct RecordForm: Sendable {
 }
 
 extension RecordForm {
-    /// By type; without those of messages, and those that no server knows any more.
+    /// The format of each record type, except meta types and those that no server knows any more.
     static let byType = Dictionary(uniqueKeysWithValues: all.map { ($0.type, $0) })
 
     private static let all = hosts + texts + keys + others

@@ -23,15 +23,15 @@ extension RecordType {
     }
 }
 
-/// Writes the data of one record, part by part.
+/// Converts one record's data from wire form to zone file text, field by field.
 package struct RecordText {
     /// The whole data. The names that were written so far are in lower case.
     private var data: [UInt8]
     /// What is still to be written, with the indices of `data`.
     private var rest: ArraySlice<UInt8>
 
-    /// The text, and the data that reading it would give. `nil` if the octets do not consist of the
-    /// type's parts, some are left over, or reading the text would refuse them.
+    /// Formats wire data as text, and also returns the data with its names in lower case. `nil` if
+    /// the bytes do not fit the type's fields, some are left over, or the text would not parse.
     fileprivate static func read(
         _ data: [UInt8], of type: RecordType
     ) -> (text: String, data: [UInt8])? {
@@ -115,6 +115,7 @@ package struct RecordText {
         return strings.isEmpty ? nil : strings.joined(separator: " ")
     }
 
+    /// Formats the property tag of a CAA record; `nil` if it is malformed.
     private mutating func tag() -> String? {
         guard let tag = rest.popFirst().flatMap({ readOctets(Int($0)) }), !tag.isEmpty,
             tag.allSatisfy(\.isLetterOrDigit)
@@ -126,6 +127,7 @@ package struct RecordText {
         readOctets(count).flatMap { IPAddress(octets: $0) }?.description
     }
 
+    /// Formats the 64 bits of an NID or L64 record, like `0014:4fff:ff20:ee64`.
     private mutating func groups() -> String? {
         guard let octets = readOctets(8) else { return nil }
         let digits = DigitText.hexadecimal(octets)
@@ -133,11 +135,12 @@ package struct RecordText {
             .joined(separator: ":")
     }
 
+    /// Formats an EUI-48 or EUI-64 address: `count` hexadecimal pairs with hyphens between them.
     private mutating func hyphenated(_ count: Int) -> String? {
         readOctets(count)?.map { DigitText.hexadecimal([$0]) }.joined(separator: "-")
     }
 
-    /// The kind stands before the digest.
+    /// Formats a DS digest in hexadecimal; `nil` if its length does not fit the preceding type.
     private mutating func digest() -> String? {
         let wanted = data[..<rest.startIndex].last.flatMap { KeyMnemonics.digestOctets[$0] }
         guard !rest.isEmpty, wanted == nil || wanted == rest.count else { return nil }
@@ -146,6 +149,7 @@ package struct RecordText {
 
     // MARK: Composite parts
 
+    /// Formats a type bitmap as mnemonics; `nil` unless it is canonically encoded.
     private mutating func types() -> String? {
         let octets = remainder()
         guard let types = TypeBitmap.types(of: octets),
@@ -154,12 +158,13 @@ package struct RecordText {
         return types.map(\.description).joined(separator: " ")
     }
 
-    /// A record of priority 0 has none.
+    /// Formats SVCB or HTTPS parameters; `nil` if malformed, or if a record of priority 0 has any.
     private mutating func parameters() -> String? {
         guard rest.isEmpty || !data.starts(with: [0, 0]) else { return nil }
         return ServiceParameters.text(of: remainder())
     }
 
+    /// Formats the networks of an APL record.
     private mutating func prefixes() -> String? {
         var networks: [String] = []
         while !rest.isEmpty {
@@ -169,6 +174,7 @@ package struct RecordText {
         return networks.joined(separator: " ")
     }
 
+    /// Formats an IPSECKEY record's gateway type, algorithm, gateway and key.
     private mutating func gateway() -> String? {
         guard let head = readOctets(2).map({ Array($0) }), let place = place(kind: head[0]) else {
             return nil
@@ -179,11 +185,13 @@ package struct RecordText {
         return "\(head[0]) \(head[1]) \(place)\(key)"
     }
 
+    /// Formats an AMTRELAY record's discovery flag, relay type and relay.
     private mutating func relay() -> String? {
         guard let octet = rest.popFirst(), let place = place(kind: octet & 0x7F) else { return nil }
         return "\(octet >> 7) \(octet & 0x7F) \(place)"
     }
 
+    /// Formats a gateway or relay of this type: 0 for none, 1 for IPv4, 2 for IPv6, 3 for a name.
     private mutating func place(kind: UInt8) -> String? {
         switch kind {
         case 0: "."

@@ -2,6 +2,7 @@ package import Inventory
 
 /// Names of types, and what a type is used for.
 extension RecordType {
+    /// The known record types, keyed by mnemonic.
     private static let types = Dictionary(
         uniqueKeysWithValues: RecordForm.byType.values.map { ($0.mnemonic, $0.type) })
 
@@ -54,7 +55,8 @@ extension RecordType {
         }
     }
 
-    /// RFC 3597 section 5: the number of octets, and their digits with or without spaces.
+    /// Parses generic record data (RFC 3597 section 5): the number of bytes, then their hexadecimal
+    /// digits, with or without spaces.
     private static func opaque(
         _ words: ArraySlice<RecordWord>
     ) throws(ZoneTextError) -> [UInt8] {

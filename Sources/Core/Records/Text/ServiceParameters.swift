@@ -2,7 +2,7 @@ import Inventory
 
 /// The parameters of an SVCB or HTTPS record (RFC 9460 section 2.1): `alpn=h2,h3 port=8443`.
 struct ServiceParameters {
-    /// By key; empty for a key without a value.
+    /// The values in wire form, keyed by SvcParamKey; empty for a key without a value.
     private var values: [UInt16: [UInt8]] = [:]
 
     /// How the value of a key is written.
@@ -17,7 +17,7 @@ struct ServiceParameters {
         (6, "ipv6hint", .addresses(octets: 16)), (7, "dohpath", .plain), (8, "ohttp", .nothing),
         (9, "tls-supported-groups", .groups),
     ]
-    /// RFC 9460 section 14.3.2 reserves it.
+    /// The key 65535, which RFC 9460 section 14.3.2 reserves as invalid.
     private static let invalidKey = UInt16.max
 
     /// Throws if a key is unknown or given twice, has a wrong value, or needs a missing key.
@@ -44,7 +44,7 @@ struct ServiceParameters {
         if let gap = Self.gap(in: values) { throw ZoneTextError(gap) }
     }
 
-    /// Which key is missing that others need (RFC 9460 sections 7.1.1 and 8); `nil` if none is.
+    /// An error message if a key that others require is missing (RFC 9460 sections 7.1.1 and 8).
     private static func gap(in values: [UInt16: [UInt8]]) -> String? {
         if let key = numbers(values[0] ?? []).first(where: { values[$0] == nil }) {
             return "\(name(of: key)) is mandatory and missing"
@@ -52,7 +52,7 @@ struct ServiceParameters {
         return values[2] != nil && values[1] == nil ? "no-default-alpn needs alpn" : nil
     }
 
-    /// Keys in their order, each with the length of its value.
+    /// The parameters in wire form: key, length and value of each, in ascending order of keys.
     var wire: [UInt8] {
         values.sorted { $0.key < $1.key }.flatMap { key, value in
             key.networkOctets + UInt16(truncatingIfNeeded: value.count).networkOctets + value
@@ -74,6 +74,7 @@ struct ServiceParameters {
         forms.first { $0.key == key }?.name ?? "key\(key)"
     }
 
+    /// Splits bytes into big-endian 16-bit numbers.
     private static func numbers(_ octets: [UInt8]) -> [UInt16] {
         stride(from: 0, to: octets.count - 1, by: 2).map { place in
             UInt16(octets[place]) << 8 | UInt16(octets[place + 1])
@@ -153,6 +154,7 @@ struct ServiceParameters {
         }
     }
 
+    /// Splits an `alpn` value into its length-prefixed protocol IDs; `nil` if it is malformed.
     private static func protocols(_ octets: [UInt8]) -> [ArraySlice<UInt8>]? {
         var rest = octets[...]
         var protocols: [ArraySlice<UInt8>] = []
@@ -166,8 +168,8 @@ struct ServiceParameters {
 
     // MARK: Writing
 
-    /// `nil` if the octets are not parameters, or their text would be refused: a value does not
-    /// suit its key, or a key is missing.
+    /// Formats wire-form parameters as zone file text. `nil` if they are malformed, a value does
+    /// not suit its key, or a required key is missing.
     static func text(of wire: ArraySlice<UInt8>) -> String? {
         var rest = wire
         var words: [String] = []
@@ -208,7 +210,7 @@ struct ServiceParameters {
         return "\(name(of: key))=\(items.joined(separator: ","))"
     }
 
-    /// In quotes where a name holds more than letters, digits, hyphens and the like.
+    /// Formats an `alpn` value as a comma-separated list, in quotes if it has special characters.
     private static func text(ofProtocols value: [UInt8]) -> String {
         let special = [UInt8(ascii: ","), UInt8(ascii: "\\")]
         let names = (protocols(value) ?? []).map { name in

@@ -1,16 +1,16 @@
 package import Inventory
 import Records
 
-/// What changed since the last commit because an address ended with its prefix, lease or link, or
-/// came back. It counts as a sighting.
+/// The addresses and aliases that changed since the last commit because an address ended with its
+/// prefix, lease or link, or came back. They are exempt from the mass-change limit (`Brake`).
 struct AddressEndings: Sendable {
     fileprivate var addresses: Set<IPAddress> = []
     fileprivate var aliases: Set<DomainName> = []
 }
 
 extension ZoneSet {
-    /// Notes which of a guest's claims go or come with an ended address. Call it before
-    /// `setClaims`, with the addresses as they are published.
+    /// Exempts from the brake the records that a guest loses or regains because an address ended or
+    /// came back. Call it before `setClaims`, with the addresses as they are published.
     ///
     /// - `ended`: the addresses that have ended, or had ended until now.
     /// - `kept`: those that the guest has. Their names may depend on an ended one.
@@ -31,15 +31,14 @@ extension ZoneSet {
         guestChanges.endings.aliases.formUnion(difference { $0.target == nil ? nil : $0.name })
     }
 
-    /// Notes the addresses that a guest has lost with a move or at the end of their lifetime, also
-    /// those whose removal is held. They count only if it is seen with another address under its
-    /// name.
+    /// Exempts from the brake the addresses that a guest lost by a move or by expiry, also those
+    /// whose removal is held. Does nothing unless it is seen with another address under its name.
     package mutating func noteLosses(_ lost: Set<IPAddress>, in claims: [StampedClaim]) {
         guard !GuestChanges.seenAddresses(of: claims).isEmpty else { return }
         guestChanges.endings.addresses.formUnion(lost)
     }
 
-    /// Whether endings explain all of a set's change.
+    /// Whether a set changes only because addresses ended or came back; see `AddressEndings`.
     func followsEnding(_ set: HeldSet) -> Bool {
         let endings = guestChanges.endings
         guard !endings.addresses.isEmpty, set.isCounted else { return false }

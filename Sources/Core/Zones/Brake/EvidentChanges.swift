@@ -12,7 +12,8 @@ struct EvidentChanges: Sendable {
     /// Addresses whose PTR records may change.
     fileprivate var addresses: Set<IPAddress> = []
 
-    /// Notes how the claims of one guest changed.
+    /// Compares a guest's old and new claims, and records the names and addresses affected by a
+    /// rename, by its deletion, or by the loss of only some of its addresses.
     mutating func note(from former: [StampedClaim], to present: [StampedClaim]) {
         guard !former.isEmpty else { return }
         let all = former + present
@@ -37,7 +38,8 @@ struct EvidentChanges: Sendable {
 }
 
 extension ZoneSet {
-    /// Marks the evident changes among sets that may change, and the PTR sets that follow them.
+    /// Exempts from the brake the pending changes that `EvidentChanges` explains, and their PTR
+    /// sets. `open` has the pending changes, keyed by zone.
     func markEvidentChanges(in open: inout [DomainName: [HeldSet]]) {
         let changes = evidentChanges
         guard !changes.names.isEmpty || !changes.thinnedNames.isEmpty else { return }

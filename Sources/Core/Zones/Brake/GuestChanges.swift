@@ -12,8 +12,9 @@ struct GuestChanges: Sendable {
     private var outdated: [DomainName: Set<IPAddress>] = [:]
     /// The names under which a running guest is newly seen with an address.
     private(set) var seenNames: Set<DomainName> = []
-    /// Those of them under which it had no address of that family.
+    /// The `seenNames` whose guest previously had no address of the new one's family.
     private(set) var regainedNames: Set<DomainName> = []
+    /// The changes caused by addresses whose prefix, lease or link has ended.
     var endings = AddressEndings()
 
     /// A guest gave up an address under a name after it was seen with a later one there.
@@ -22,7 +23,7 @@ struct GuestChanges: Sendable {
         return IPAddress(octets: octets).map(addresses.contains) ?? false
     }
 
-    /// Notes how the claims of one guest changed.
+    /// Compares a guest's old and new claims, and records the addresses it newly uses or gave up.
     mutating func note(from former: [StampedClaim], to present: [StampedClaim]) {
         let seen = Self.seenAddresses(of: present)
         let new = seen.subtracting(Self.seenAddresses(of: former))
@@ -50,6 +51,7 @@ struct GuestChanges: Sendable {
         }
     }
 
+    /// Adds the names of a guest's newly seen addresses to `seenNames` and `regainedNames`.
     private mutating func noteNames(
         of new: Set<IPAddress>, from former: [StampedClaim], to present: [StampedClaim]
     ) {

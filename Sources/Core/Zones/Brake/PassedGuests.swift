@@ -23,7 +23,7 @@ package struct PassedGuests: Hashable, Sendable {
 
     /// The changes, keyed by the guest's name.
     package private(set) var changes: [DomainName: Change] = [:]
-    /// How many of them stop counting at each time, so that a commit need not go through all.
+    /// How many changes expire at each time, so that a commit need not scan all of them.
     private var ends: [UInt64: Int] = [:]
 
     package init() {}
@@ -39,7 +39,7 @@ package struct PassedGuests: Hashable, Sendable {
         ends[change.endSeconds, default: 0] += 1
     }
 
-    /// Forgets a guest that was seen again, unless its change was the settings'.
+    /// Stops counting a guest that was seen again, unless new settings caused its change.
     mutating func forgive(_ name: DomainName) {
         if changes[name]?.isFromSettings == false { remove(name) }
     }

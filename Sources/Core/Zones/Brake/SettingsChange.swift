@@ -1,7 +1,7 @@
 package import Inventory
 import Records
 
-/// A change of the settings, as far as the brakes have to know.
+/// Whether the operator approved a settings change, which exempts it from the mass-change limit.
 package enum SettingsChange: Sendable {
     /// Nobody has looked at what it does.
     case unreviewed
@@ -13,14 +13,17 @@ package enum SettingsChange: Sendable {
 private struct Effect {
     let key: RecordSetKey
     let published: RecordSet?
+    /// The change to this set that the brake was already holding back, if any.
     let held: HeldSet?
     let wanted: RecordSet?
 
+    /// The record data that the old settings called for, whether or not the brake held it back.
     var before: Set<[UInt8]> { Set((held == nil ? published : held?.wanted)?.data ?? []) }
+    /// The record data that the new settings call for.
     var after: Set<[UInt8]> { Set(wanted?.data ?? []) }
     var gained: Set<[UInt8]> { after.subtracting(before) }
 
-    /// Neither these settings nor earlier ones take anything from the set.
+    /// Whether the new settings remove no record, and no earlier settings change is held here.
     var takesNothing: Bool { held?.isFromSettings != true && before.isSubset(of: after) }
 
     /// A name that has lost its address gets one, as when its guest's new network is mapped.
@@ -54,7 +57,7 @@ extension ZoneSet {
         return Set(excused.map(\.key))
     }
 
-    /// The sets that are not wanted as they were published, in no particular order.
+    /// The record sets whose data in the rebuilt zones differs from `before`, in no order.
     private func effects(since before: [DomainName: Zone]) -> [Effect] {
         let former = before.values.flatMap { zone in
             zone.sets.values.map {

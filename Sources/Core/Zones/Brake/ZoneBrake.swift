@@ -2,7 +2,8 @@ package import Inventory
 package import Planning
 package import Records
 
-/// A change of a record set; in `ZoneBrake.held`, one that the brake keeps from being made.
+/// A pending change of a record set, from `current` to `wanted`. Those in `ZoneBrake.held` are held
+/// back by the mass-change limit (`Brake`).
 package struct HeldSet: Hashable, Sendable {
     package let key: RecordSetKey
     /// The set that is published; `nil` if there is none. A new set is held only if another held
@@ -10,15 +11,16 @@ package struct HeldSet: Hashable, Sendable {
     package let current: RecordSet?
     /// The set that there would be without the brake; `nil` if it would be removed.
     package internal(set) var wanted: RecordSet?
-    /// Data in `wanted` that no longer counts as a sighting: it was seen when the set was held, or
-    /// follows from changed settings. Empty at level 1.
+    /// Record data that cannot exempt this change from the brake as a newly seen address: it was
+    /// already seen when the set was held, or comes from changed settings. Empty at level 1.
     package let known: [[UInt8]]
     /// Changed settings are the cause, not a guest.
     package let isFromSettings: Bool
-    /// The change follows from a guest seen with another address. Never true of a held set.
+    /// Whether the change is exempt from the brake (a "sighting"), typically because a guest was
+    /// seen with another address. Never true of a held set.
     private(set) var isSighting = false
 
-    /// A change that is not a sighting.
+    /// Creates a change that is not exempt from the brake.
     package init(
         key: RecordSetKey, current: RecordSet?, wanted: RecordSet?,
         known: [[UInt8]] = [], isFromSettings: Bool = false
@@ -30,7 +32,7 @@ package struct HeldSet: Hashable, Sendable {
         self.isFromSettings = isFromSettings
     }
 
-    /// The same change as a sighting, which the brake lets through.
+    /// A copy of the change that is marked as exempt from the brake.
     var asSighting: HeldSet {
         var set = HeldSet(key: key, current: current, wanted: wanted)
         set.isSighting = true
@@ -73,15 +75,15 @@ package struct ZoneBrake: Hashable, Sendable {
     package internal(set) var reason: Brake.Reason?
     /// Since when something has been held, in seconds since 1970; 0 when nothing is.
     package internal(set) var sinceSeconds: UInt64 = 0
-    /// Until when what is held stays so, however little it is, in seconds since 1970; `nil` unless
-    /// guests are getting their addresses back.
+    /// The end of the grace period in which held changes stay held, however few they are, in
+    /// seconds since 1970; `nil` unless guests are getting their addresses back.
     package internal(set) var recoveryEndSeconds: UInt64?
 
     // Kept up to date, so that a commit need not go through everything that is held.
 
-    /// Removals and changes among `held`.
+    /// How many of the held changes remove or modify a record set.
     private(set) var counted = 0
-    /// Removals among `held`.
+    /// How many of the held changes remove a record set.
     private(set) var removals = 0
     /// How many of the removals and changes each guest has, by its name.
     private(set) var countedByGuest: [DomainName: Int] = [:]
@@ -113,7 +115,7 @@ package struct ZoneBrake: Hashable, Sendable {
             .compactMap(\.self).min()
     }
 
-    /// How many guests are held or have passed.
+    /// How many distinct guests have a change that is held, or was let through within the hour.
     var guestCount: Int {
         let both =
             countedByGuest.count < passed.changes.count
@@ -163,7 +165,8 @@ package struct ZoneBrake: Hashable, Sendable {
         }
     }
 
-    /// Stops counting the guests that are seen again. While they return, the others have time to.
+    /// Stops counting the guests that were seen again. If one regained an address while changes are
+    /// held, restarts the grace period, so that the others have time to return too.
     mutating func noteReturns(_ changes: GuestChanges, atSeconds now: UInt64) {
         let isBack = changes.regainedNames.contains {
             countedByGuest[$0] != nil || passed.changes[$0] != nil
@@ -172,7 +175,7 @@ package struct ZoneBrake: Hashable, Sendable {
         for name in changes.seenNames { passed.forgive(name) }
     }
 
-    /// Clamps its times to `now`.
+    /// Moves recorded times that lie after `now` back, after the clock was set back.
     mutating func turnClockBack(to now: UInt64) {
         window.turnClockBack(to: now)
         passed.turnClockBack(to: now)
@@ -180,7 +183,7 @@ package struct ZoneBrake: Hashable, Sendable {
         recoveryEndSeconds = recoveryEndSeconds.map { min($0, now &+ Self.recoverySeconds) }
     }
 
-    /// A held set of one of the types excludes this one.
+    /// Whether a published set that the brake keeps, of one of `types`, cannot coexist with `key`.
     func obstructs(_ key: RecordSetKey, among types: [RecordType]) -> Bool {
         guard !held.isEmpty else { return false }
         return types.contains { type in

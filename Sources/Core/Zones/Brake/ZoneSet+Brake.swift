@@ -35,14 +35,14 @@ extension ZoneSet {
         }
     }
 
-    /// One set as the claims would have it, whatever the brake holds.
+    /// The record set as it would be if the brake held back no change.
     func intendedSet(_ key: RecordSetKey) -> RecordSet? {
         guard let apex = apex(of: key.owner) else { return nil }
         if let held = brakes[apex]?.held[key] { return held.wanted }
         return zones[apex]?.set(key)
     }
 
-    /// A claim that holds and is not published yet, because the brake holds its record set.
+    /// Whether a guest's claim was granted but is not published yet, because the brake holds it.
     func isBraked(_ claim: Publication.Claim) -> Bool {
         let type = claim.address?.address.recordType ?? .cname
         let key = RecordSetKey(owner: claim.name, type: type)
@@ -67,7 +67,7 @@ extension ZoneSet {
         }
     }
 
-    /// Works out how one zone follows its claims, as far as the brake lets it.
+    /// Passes one zone's pending changes through the brake, which holds them if they are too many.
     ///
     /// - `touched`: every set that may have changed since the last time.
     /// - `isOperators`: the operator caused the changes, which the brake lets through uncounted.
@@ -105,12 +105,13 @@ extension ZoneSet {
         return steps
     }
 
-    /// The types of the sets that may be held. Those of keys include those of guests.
+    /// The record types that the brake may hold: those of guests, or the superset that dynamic
+    /// updates may write, if the rules allow updates.
     private var heldTypes: [RecordType] {
         rules.acceptsUpdates ? KeyedRecords.types : RecordType.published
     }
 
-    /// Decides whether what is held stays held.
+    /// Returns `true` if the zone's held changes must stay held. Otherwise counts them as passed.
     ///
     /// - `count`: how many guests' sets the zone would have if nothing were held.
     private func judge(
@@ -134,6 +135,7 @@ extension ZoneSet {
         return false
     }
 
+    /// Why the zone's held changes may not pass; `nil` if they may. `count` is as for `judge`.
     private func objection(
         to brake: ZoneBrake, of apex: DomainName, resultingIn count: Int, atSeconds seconds: UInt64
     ) -> Brake.Reason? {
@@ -257,8 +259,8 @@ extension ZoneSet {
         }
     }
 
-    /// How a set of a rebuilt zone changes. Unless it was held for the same change before, the
-    /// settings are the cause: then the new data does not count as a sighting.
+    /// Describes for the brake how a set changes in a rebuilt zone. Unless the same change was held
+    /// before, it is attributed to the settings, and its new data cannot exempt it later.
     private func loss(of set: RecordSet, in apex: DomainName, heldAs former: HeldSet?) -> HeldSet {
         let wanted = zones[apex]?.set(set.key)
         guard rules.believesSightings else {

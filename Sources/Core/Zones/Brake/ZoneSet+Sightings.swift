@@ -5,8 +5,8 @@ package import Records
 // counts what follows: the guest's names change, and the former address loses its PTR record.
 
 extension ZoneSet {
-    /// Marks the sightings among sets that may change, and adds held PTR sets that follow from
-    /// them.
+    /// Exempts from the brake the pending changes caused by guests seen with other addresses, and
+    /// adds the held PTR changes that follow. `open` has the pending changes, keyed by zone.
     mutating func markSightings(in open: inout [DomainName: [HeldSet]]) {
         guard rules.believesSightings else { return }
         var pointers: Set<RecordSetKey> = []
@@ -35,12 +35,13 @@ extension ZoneSet {
         }
     }
 
+    /// Returns the change as exempt from the brake, and records that for the providers' brakes.
     private mutating func believed(_ set: HeldSet) -> HeldSet {
         origins.sightings.insert(set.key)
         return set.asSighting
     }
 
-    /// Sets that the brake holds, together with the PTR records that follow them.
+    /// Adds to `keys` the PTR sets of the addresses that their held changes would remove.
     func withPointers(_ keys: Set<RecordSetKey>) -> Set<RecordSetKey> {
         keys.reduce(into: keys) { all, key in
             guard let apex = apex(of: key.owner), let held = brakes[apex]?.held[key] else { return }
@@ -65,7 +66,8 @@ extension ZoneSet {
 // MARK: - One set
 
 extension ZoneSet {
-    /// The set as a sighting if it is one, else with what the brake has to remember of it.
+    /// Marks a change as exempt from the brake if, for example, a guest's observed address explains
+    /// it. Otherwise remembers the data seen so far, so that it cannot exempt the change later.
     private func judged(_ set: HeldSet, in apex: DomainName) -> HeldSet {
         if followsEnding(set) { return set.asSighting }
         // A router often names a new guest before pipam does.
@@ -89,8 +91,8 @@ extension ZoneSet {
                 .suffix(Self.recordLimit), isFromSettings: isFromSettings)
     }
 
-    /// A name has a new address that its guest is seen to have, or has lost one that was followed
-    /// by a later one.
+    /// Whether an A or AAAA change is explained by observation: the guest is seen using a new
+    /// address, or gave up one after it was seen with a later one.
     ///
     /// - `seen`: addresses that are wanted and that a running guest has under the name.
     private func isAddressSighting(_ set: HeldSet, seen: Set<[UInt8]>) -> Bool {
@@ -135,6 +137,7 @@ extension ZoneSet {
         }
     }
 
+    /// Whether a guest was newly seen with this address, or gave it up, since the last commit.
     private func isFresh(_ octets: [UInt8]) -> Bool {
         IPAddress(octets: octets).map(guestChanges.fresh.contains) ?? false
     }
@@ -166,14 +169,14 @@ extension ZoneSet {
 
 /// Why record sets changed, as far as the brake at a provider has to know.
 package struct ChangeOrigins: Sendable {
-    /// Sets that changed because guests were seen to have other addresses, because addresses
-    /// ended, or with approval, and those of keys.
+    /// The changed sets that are exempt from a provider's brake: guests were seen with other
+    /// addresses, addresses ended, the operator approved, or a dynamic update made them.
     var sightings: Set<RecordSetKey> = []
     /// Sets that did not exist before.
     var additions: Set<RecordSetKey> = []
 
-    /// Whether a set changed because of a sighting. `nil` for a set that did not exist before: if a
-    /// provider still has it, the change that removed it here decides.
+    /// Whether a set's change is exempt from a provider's brake. `nil` for a set that did not exist
+    /// before: if a provider still has it, the change that removed it here decides.
     package func isSighting(_ key: RecordSetKey) -> Bool? {
         if sightings.contains(key) { return true }
         return additions.contains(key) ? nil : false

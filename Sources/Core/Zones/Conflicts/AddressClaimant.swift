@@ -9,7 +9,7 @@ package struct AddressClaimant {
     /// Whether the guest runs, is stopped or was destroyed.
     let presence: Presence
 
-    /// `nil` for a claim to anything but an address of the guest's own.
+    /// Makes a claimant from a guest's host claim; `nil` for an alias or service claim.
     init?(_ claim: StampedClaim, of guest: GuestID) {
         guard let evidence = claim.evidence else { return nil }
         self.guest = guest
@@ -57,33 +57,39 @@ package struct AddressClaimant {
         return onlyOne(of: together)
     }
 
-    /// The guest does not run, and the other one does, or got the address later.
+    /// Whether this guest loses the address to one with a DHCP lease for it: this one is not
+    /// running, and the lessee is running or got the address later.
     private func yields(to lessee: AddressClaimant) -> Bool {
         !evidence.isRunning && (lessee.evidence.isRunning || lessee.order > order)
     }
 
-    /// An address with weak evidence gives way even to a stopped guest.
+    /// The sort key in an address conflict; the lowest wins. A claim with weak evidence loses even
+    /// to a stopped guest's.
     private var strength: (Int, Presence, Int) {
         let isWeak = evidence.isWeak || presence == .gone
         return (isWeak ? 1 : 0, presence, evidence.isPluggedIn ? 0 : 1)
     }
 
-    /// The same by the rules of level 1: clones come first, and unplugged interfaces do not matter.
+    /// The guest that gets a disputed address under the rules of cluster level 1: clones are
+    /// checked first, and unplugged interfaces do not matter. `nil` if none may have it.
     static func ownerAtLevelOne(among rivals: [AddressClaimant]) -> GuestID? {
         if isClone(rivals) { return first(of: rivals) }
         let running = rivals.filter(\.evidence.isRunning)
         return onlyOne(of: running.isEmpty ? rivals : running)
     }
 
+    /// Whether all rivals have the same known MAC address.
     private static func isClone(_ rivals: [AddressClaimant]) -> Bool {
         let macs = Set(rivals.map(\.evidence.mac))
         return macs.count == 1 && macs.first != .some(nil)
     }
 
+    /// The guest that claimed the address earliest; the lowest ID breaks a tie.
     private static func first(of rivals: [AddressClaimant]) -> GuestID? {
         rivals.min { ($0.order, $0.guest) < ($1.order, $1.guest) }?.guest
     }
 
+    /// The earliest claimant; in a tie, the only one configured with the address, or else `nil`.
     private static func onlyOne(of rivals: [AddressClaimant]) -> GuestID? {
         let first = rivals.map(\.order).min()
         let together = rivals.filter { $0.order == first }

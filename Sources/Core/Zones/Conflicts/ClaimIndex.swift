@@ -103,6 +103,7 @@ struct ClaimIndex: Sendable {
         }
     }
 
+    /// Adds a routing domain to `routingDomains`, unless it is there already.
     private mutating func note(_ domain: RoutingDomain) {
         guard !routingDomains.contains(domain) else { return }
         routingDomains = [.global] + (routingDomains.dropFirst() + [domain]).sorted()
@@ -125,7 +126,7 @@ extension ClaimIndex {
         return owner == guest ? nil : .addressHeld(by: owner)
     }
 
-    /// Decides again who has a name.
+    /// Decides which of the guests that claim a name gets it, and stores the result.
     mutating func award(_ name: DomainName, by rules: DerivationRules) {
         guard let rivals = claimants[name], rivals.count > 1 else {
             if !holders.isEmpty { holders[name] = nil }
@@ -144,8 +145,8 @@ extension ClaimIndex {
         NameClaimant.holder(among: claimants(of: name)) { holdsTargets($0) }
     }
 
-    /// The rivals that have the names that their aliases point at. Aliases of others are ignored,
-    /// or two names could depend on each other.
+    /// The rivals whose alias points at a name that the same guest holds. Alias claims on that
+    /// target are ignored, or two names could depend on each other.
     private func holdsTargets(_ rivals: [NameClaimant]) -> [NameClaimant] {
         var holders: [DomainName: NameClaimant?] = [:]
         return rivals.filter { rival in

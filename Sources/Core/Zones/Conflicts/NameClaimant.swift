@@ -18,9 +18,10 @@ struct NameClaimant: Hashable, Sendable {
     private(set) var target: DomainName?
     /// At least one of the interfaces behind the claims is plugged in.
     private(set) var isPluggedIn = false
-    /// How the guest came by it, if it claims it as its own.
+    /// Where the name came from, such as Proxmox or the notes, if it is the guest's own name.
     private(set) var origin = Publication.NameOrigin.given
-    /// The name is derived, or has only addresses with weak evidence.
+    /// Whether the claim is too weak to displace an earlier one: the name is derived or reported by
+    /// the guest, or has only addresses with weak evidence.
     private var isModest = true
     /// The lowest address under the name, by which a copy of the guest is recognised.
     private var address: IPAddress?
@@ -29,10 +30,10 @@ struct NameClaimant: Hashable, Sendable {
     /// The addresses for its service, if the service has the guest's own name.
     private(set) var sharedAddresses: Set<ScopedAddress> = []
 
-    /// It has no other claim than one to an alias.
+    /// Whether the guest claims the name only as an alias (CNAME).
     var isAliasOnly: Bool { !isHost && !isService }
 
-    /// A guest's own name comes first, then a service, then an alias.
+    /// The claim's priority in a tie: 0 for a guest's own name, 1 for a service, 2 for an alias.
     private var rank: Int { isHost ? 0 : isService ? 1 : 2 }
 
     private init(_ claim: StampedClaim, of guest: GuestID) {
@@ -43,7 +44,7 @@ struct NameClaimant: Hashable, Sendable {
         order = claim.nameOrder
     }
 
-    /// One for each name that a guest claims.
+    /// Groups a guest's claims into one claimant for each name.
     static func all(of guest: GuestID, with claims: [StampedClaim]) -> [NameClaimant] {
         var all: [DomainName: NameClaimant] = [:]
         for claim in claims {
@@ -82,6 +83,7 @@ struct NameClaimant: Hashable, Sendable {
         }
     }
 
+    /// Collects the addresses of the guest's service claims on this name in `sharedAddresses`.
     private mutating func share(_ claims: [StampedClaim]) {
         for case .service(name, let address) in claims.lazy.map(\.claim) {
             sharedAddresses.insert(address)
@@ -126,8 +128,8 @@ extension NameClaimant {
         return counted.filter { $0.rank == first.rank }.min { $0.strength < $1.strength }
     }
 
-    /// Leaves out guests without an uplink, if one with an uplink and the same address has claimed
-    /// the name for as long.
+    /// Drops isolated clones: guests without an uplink, if a guest with an uplink and the same
+    /// address has claimed the name for at least as long.
     private static func withoutCopies(_ rivals: [NameClaimant]) -> [NameClaimant] {
         guard rivals.contains(where: { $0.hasUplink == false }) else { return rivals }
         let since = Dictionary(
@@ -138,6 +140,7 @@ extension NameClaimant {
         }
     }
 
+    /// The sort key in a name conflict; the lowest wins.
     private var strength: (Presence, Int, UInt64, Int, GuestID) {
         (presence, isPluggedIn ? 0 : 1, order, origin == .inside ? 1 : 0, guest)
     }

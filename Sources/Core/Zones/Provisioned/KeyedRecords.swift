@@ -44,6 +44,7 @@ package struct KeyedRecords: Sendable {
 
     /// The sets at each name, in the order in which they came; no list is empty.
     package private(set) var byName: [DomainName: [KeyedSet]] = [:]
+    /// How many sets and bytes each TSIG key owns, keyed by its name.
     package private(set) var usage: [String: Usage] = [:]
     /// The A and AAAA sets that have each address.
     package private(set) var addresses = AddressIndex<RecordSetKey>()

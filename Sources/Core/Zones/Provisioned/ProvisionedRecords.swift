@@ -23,7 +23,7 @@ package struct ProvisionedRecords: Sendable {
     /// How many sets Foreman has.
     package var count: Int { data.count }
 
-    /// The names with sets of Foreman or of keys; one may come twice.
+    /// The names that have records from Foreman or from dynamic updates; one may appear twice.
     package var owners: [DomainName] { Array(types.keys) + keyed.byName.keys }
 
     /// The data of one set; `nil` if there is none.

@@ -18,7 +18,8 @@ extension ZoneSet {
         }
     }
 
-    /// Whether a key's set is published in one set with others' sets of its name and type.
+    /// Whether a dynamic update's TXT set is merged with other owners' TXT records at its name.
+    /// That is allowed for ACME challenges, up to `sharedLimitOctets`.
     ///
     /// - `earlier`: the published sets of keys at that name.
     func joins(_ set: KeyedSet, _ earlier: [KeyedSet]) -> Bool {
@@ -33,6 +34,7 @@ extension ZoneSet {
             && (isChallenge(set) || own == nil && others.allSatisfy(isChallenge))
     }
 
+    /// Whether the set is an ACME challenge, judging by its name or by the TSIG key that wrote it.
     private func isChallenge(_ set: KeyedSet) -> Bool {
         set.records.key.owner.isOfChallenge || acmeKeys.contains(set.keyName)
     }

@@ -22,8 +22,8 @@ package enum Cover: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension ZoneSet {
-    /// Adds or replaces a key's set; `nil` removes it. Takes effect at `commit`, where the brake
-    /// lets it through.
+    /// Adds or replaces a set that a TSIG key wrote by dynamic update; `nil` removes it. Takes
+    /// effect at `commit`, where the brake lets it through.
     package mutating func setKeyed(_ set: KeyedSet?, at key: RecordSetKey, of keyName: String) {
         noteOwn(key)
         if rules.brakesNoKeys, self.set(key).map(isKeyed) ?? true { touched.keyedSets.insert(key) }
@@ -66,7 +66,7 @@ extension ZoneSet {
         settings.reverse.map { ($0.apex, $0.network) }
     }
 
-    /// How many sets of keys are published in a zone.
+    /// How many record sets from dynamic updates are published in a zone.
     func keyedCount(in apex: DomainName) -> Int {
         guard let zone = zones[apex] else { return 0 }
         let sets = provisioned.keyed.byName.values.joined().map(\.records)
@@ -74,11 +74,13 @@ extension ZoneSet {
         return Set(sets.map(\.key)).count { zone.sets[$0].map(isKeyed) == true && !isOwn($0) }
     }
 
-    /// A published set is a key's, or a TXT set in which a key may have records.
+    /// Whether a published set comes from a dynamic update, or is a TXT set that may include one's.
     package func isKeyed(_ set: RecordSet) -> Bool {
         provisioned.keyed[set.key].contains { $0.records == set || set.key.type == .txt }
     }
 
+    /// Whose records override a dynamic update's set: the operator's, a host's, a guest's or
+    /// Foreman's; `nil` if nobody's. `clashes` says which record types conflict with the set.
     private func cover(above key: RecordSetKey, _ clashes: (RecordType) -> Bool) -> Cover? {
         let name = key.owner
         // A name's addresses have one owner, whatever their family.

@@ -18,7 +18,7 @@ extension ZoneSet {
         if let address = address(ofPointer: key.owner) { touched.addresses.insert(address) }
     }
 
-    /// Records that a key's client has written a set, if the key has it. No zone changes.
+    /// Updates the last-write time of a TSIG key's record set, if it has one. No zone changes.
     package mutating func renew(_ key: RecordSetKey, of keyName: String, atSeconds now: UInt64) {
         guard var set = provisioned.keyed[key].first(where: { $0.keyName == keyName }) else {
             return
@@ -28,7 +28,7 @@ extension ZoneSet {
         provisioned.keyed.replace(key, of: keyName, with: set)
     }
 
-    /// Makes `now` the last write of the keys' sets that have none, or a later one.
+    /// Sets the last-write time of dynamic updates' sets to `now` where it is missing or later.
     package mutating func dateKeyedSets(atSeconds now: UInt64) {
         for var set in provisioned.keyed.all where set.writtenSeconds ?? .max > now {
             set.writtenSeconds = now

@@ -5,6 +5,7 @@ import Records
 struct SignatureCalendar: Hashable, Sendable {
     private static let widthSeconds: UInt32 = 3_600
 
+    /// The number of signatures that expire in each hour, keyed by hours since 1970.
     private var counts: [UInt32: Int] = [:]
     /// How many signatures there are.
     private(set) var count = 0

@@ -81,6 +81,7 @@ extension ZoneSet {
         return begin(publication)
     }
 
+    /// Writes the leader's signed changes into the signed zone, and returns them for the journal.
     private mutating func carryOut(_ publication: ZonePublication) -> [ZoneJournal.Change] {
         let apex = publication.apex
         var changes: [ZoneJournal.Change] = []
@@ -97,7 +98,8 @@ extension ZoneSet {
         return changes
     }
 
-    /// The next version of a zone that is served signed.
+    /// Journals the signed changes of a zone that is already served signed, and returns them as an
+    /// incremental `ZoneChange`.
     private mutating func follow(
         _ publication: ZonePublication, _ changes: [ZoneJournal.Change]
     ) -> [ZoneChange] {
@@ -112,7 +114,7 @@ extension ZoneSet {
         ]
     }
 
-    /// The first version of it, if nothing is left to be signed.
+    /// Starts serving a zone's signed version, unless some sets are still unsigned.
     private mutating func begin(_ publication: ZonePublication) -> [ZoneChange] {
         let apex = publication.apex
         let former = serials[apex]
@@ -138,7 +140,7 @@ extension ZonePublication {
         }
     }
 
-    /// The SOA record is there, with the serial.
+    /// Whether the changes include the zone's SOA record, with this publication's serial.
     fileprivate var holdsAuthority: Bool {
         let key = RecordSetKey(owner: apex, type: .soa)
         guard let set = changed.first(where: { $0.key == key }), let data = set.data.first else {
@@ -165,7 +167,7 @@ extension ZoneSet {
         }
     }
 
-    /// The same for a zone that was rebuilt.
+    /// Updates which sets still need signing after a zone was rebuilt.
     ///
     /// - `former`: what it was before.
     mutating func review(_ apex: DomainName, since former: Zone?) {
@@ -174,7 +176,8 @@ extension ZoneSet {
         review([RecordSetKey(owner: apex, type: .soa)], in: apex)
     }
 
-    /// The same for all of a zone.
+    /// Recomputes which sets still need signing, by comparing the whole zone with its signed
+    /// version.
     mutating func openAll(of apex: DomainName) {
         guard let zone = zones[apex], let present = signed[apex] else { return }
         signed[apex]?.open = []

@@ -12,7 +12,9 @@ struct ServiceNames: Sendable {
 
     private static let transports = ["_tcp", "_udp"].map { Array($0.utf8) }
     private static let meta = Array("_dns-sd".utf8)
+    /// The first labels of the names at which clients ask which domains to browse.
     private static let browsing = ["b", "lb"].map { Array($0.utf8) }
+    /// The first label of the name that lists a domain's service types.
     private static let listing = Array("_services".utf8)
 
     /// Notes whether a name has static PTR records.
@@ -53,6 +55,7 @@ struct ServiceNames: Sendable {
         return owner.parent?.parent
     }
 
+    /// A domain's three DNS-SD enumeration names: `b`, `lb` and `_services` below `_dns-sd._udp`.
     private static func names(in domain: DomainName) -> [DomainName] {
         let base = DomainName(label: "_udp".utf8, in: domain)
             .flatMap { DomainName(label: meta, in: $0) }

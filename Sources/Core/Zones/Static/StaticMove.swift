@@ -77,7 +77,8 @@ extension ZoneSet {
         return apexes.zone(around: home).map { StaticKey(key, outer: $0) }
     }
 
-    /// The moves for a delegated name that becomes a zone here.
+    /// The moves that keep a delegation's DS, NS and glue in the outer zone when the delegated name
+    /// becomes a zone here. `isRising` means that the cluster is leaving level 1.
     private func delegation(
         of inner: DomainName, to outer: DomainName, isRising: Bool
     ) -> [StaticMove] {

@@ -1,8 +1,8 @@
 package import Inventory
 package import Records
 
-/// Static records, in whatever zone they lie, and static zones: what the operator gives and no
-/// guest.
+/// The records and zones that the operator has added by hand, rather than those derived from
+/// guests.
 package struct StaticRecords: Sendable {
     /// Every set in the innermost zone that holds its name, by owner and type. None is an SOA set.
     package private(set) var sets: [RecordSetKey: RecordSet] = [:]

@@ -8,24 +8,25 @@ struct TouchedNames: Sendable {
     var addresses: Set<IPAddress> = []
     /// Names that a guest began or ceased to claim; what follows from that is found at the commit.
     var claimedNames: Set<DomainName> = []
-    /// The same of addresses that a guest claims as its own.
+    /// Addresses that a guest began or ceased to claim as its own.
     var claimedAddresses: Set<ScopedAddress> = []
     /// Names at which a delegation or redirection came or went.
     var divisions: Set<DomainName> = []
     /// Names at which static or provisioned sets changed; `true` if one was static or fixed before.
     private(set) var wasOwn: [DomainName: Bool] = [:]
-    /// The types of the sets that changed there.
+    /// The types of the changed sets at each name in `wasOwn`.
     private(set) var ownTypes: [DomainName: [RecordType]] = [:]
     /// The types of the static and fixed sets that these names had before. Empty at level 1.
     private(set) var formerTypes: [DomainName: Set<RecordType>] = [:]
     /// Zones whose delegations of inner zones changed.
     var outerZones: Set<DomainName> = []
-    /// Sets of keys that changed, unless somebody else's set is published in their place.
+    /// Changed sets of dynamic updates, unless somebody else's set is published in their place.
     var keyedSets: Set<RecordSetKey> = []
 
-    /// The operator changed something; nobody else did, since one command has one author.
+    /// Whether the operator made the pending changes. They come from one command, so from one
+    /// author.
     var isOperators: Bool { !wasOwn.isEmpty || isAboutGuest }
-    /// The operator decided about a guest.
+    /// Whether the changes come from an operator's command about a guest.
     var isAboutGuest = false
 
     /// Notes that a static or provisioned set changes.

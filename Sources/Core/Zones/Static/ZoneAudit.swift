@@ -9,12 +9,13 @@ package struct ZoneAudit: Sendable {
 
     /// The most octets of one set's records with their headers: what a TCP answer holds.
     package static let setOctetsLimit = 65_000
-    /// No resolver follows longer chains of aliases.
+    /// The longest CNAME chain that is followed; no resolver follows longer ones.
     static let aliasLimit = 16
 
     private let zones: ZoneSet
     private let changes: Changes
     private let scope: Scope
+    /// The record types in `changes`, keyed by owner name.
     private let typesByName: [DomainName: [RecordType]]
 
     /// The zones that the changes affect.
@@ -91,6 +92,8 @@ package struct ZoneAudit: Sendable {
 // MARK: - Errors
 
 extension ZoneAudit {
+    /// The errors in one record set, regardless of the other sets at its name.
+    ///
     /// - `holder`: the zone that the set is changed in.
     /// - `home`: the innermost zone that holds the name.
     private func objections(
@@ -185,7 +188,7 @@ extension ZoneAudit {
 // MARK: - Warnings
 
 extension ZoneAudit {
-    /// A host or name server has an address here, and would have another one or none.
+    /// Whether the set would replace a record that pipam generates for a host or name server.
     private func drivesOutHost(_ set: RecordSet) -> Bool {
         FixedRecords.types.contains { type in
             let key = RecordSetKey(owner: set.key.owner, type: type)
@@ -194,8 +197,9 @@ extension ZoneAudit {
         }
     }
 
-    /// "#www" or "http://www": no host has such a name, so it is probably a mistake. Underscores
-    /// are allowed for services, and letters outside ASCII are reported where the text is read.
+    /// Whether an A, AAAA, CNAME or MX owner is an invalid host name, such as "#www" or
+    /// "http://www". Underscores are allowed for services; non-ASCII letters are reported where the
+    /// text is read.
     private func isNoHostName(_ key: RecordSetKey) -> Bool {
         [.a, .aaaa, .cname, .mx].contains(key.type)
             && !key.owner.labels.allSatisfy { label in
@@ -220,6 +224,8 @@ extension ZoneAudit {
         return name == alias
     }
 
+    /// A warning about the target of an NS, CNAME, MX or SRV record, such as that it does not
+    /// exist.
     private func remark(on data: [UInt8], of key: RecordSetKey) -> RecordFinding.Kind? {
         guard let target = key.type.target(of: data), target != .root else { return nil }
         guard let apex = apex(of: target) else {
@@ -256,6 +262,7 @@ extension ZoneAudit {
         set(RecordSetKey(owner: answering(for: name), type: type)) != nil
     }
 
+    /// Whether the name, or a wildcard that covers it, would have records after the changes.
     func exists(_ name: DomainName) -> Bool {
         let name = answering(for: name)
         return !types(at: name).isEmpty
@@ -282,17 +289,19 @@ extension ZoneAudit {
 // MARK: - The zones with the changes
 
 extension ZoneAudit {
+    /// The record set as it would be after the changes.
     private func set(_ key: RecordSetKey) -> RecordSet? {
         if let changed = changes[key] { return changed }
         return zones.set(key)
     }
 
+    /// The operator's record set as it would be after the changes.
     private func staticSet(_ key: RecordSetKey) -> RecordSet? {
         if let changed = changes[key], !isAtCut(key) { return changed }
         return zones.statics.sets[key]
     }
 
-    /// The operator's types at a name, sorted.
+    /// The types of the operator's records at a name after the changes, sorted.
     private func types(at name: DomainName) -> [RecordType] {
         let kept = zones.statics.types(at: name)
         guard let changed = typesByName[name] else { return kept }
@@ -300,7 +309,8 @@ extension ZoneAudit {
             .sorted()
     }
 
-    /// The same for the delegations that an outer zone has at a name.
+    /// The types of the operator's delegation records (NS, DS and glue) that an outer zone would
+    /// have at a name after the changes.
     private func cutTypes(at name: DomainName, in outer: DomainName?) -> [RecordType] {
         guard let outer else { return [] }
         return [RecordType.a, .ns, .aaaa, .ds].filter { type in
