@@ -2,7 +2,8 @@ import ClusterState
 import Control
 import Inventory
 
-/// What a request needs of the cluster's level, and what its user is told while that is too low.
+/// A capability that needs a minimum cluster feature level, with the error to show below that
+/// level.
 ///
 /// A new operation needs nothing here: `Editor` and `ControlStore` refuse its command by
 /// `Command.Body.level`. The named features have words of their own, or are refused before there
@@ -25,6 +26,7 @@ struct Feature {
         try task("do this", level: command.level).require(at: present)
     }
 
+    /// The features that a command uses and that have error messages of their own.
     private static func named(in command: Command.Body) -> [Feature] {
         switch command {
         case .claim(let claim):
@@ -38,6 +40,7 @@ struct Feature {
         }
     }
 
+    /// The features that this kind of claim key needs.
     private static func named(in key: ClaimKey) -> [Feature] {
         switch key {
         case .mac, .token: []
@@ -93,6 +96,7 @@ extension Feature {
             remedy: "\(olderHosts), or declare the network in \(settingsPath)")
     }
 
+    /// A feature of claims that needs level 3. `name` describes it in the error message.
     private static func addressTable(_ name: String) -> Feature {
         Feature(
             level: Level.v030,
@@ -100,10 +104,12 @@ extension Feature {
                 + "earlier version", remedy: allHosts)
     }
 
+    /// A feature of version 0.5.0. `words` begins the error message, as in "links need".
     private static func version5(_ words: String) -> Feature {
         Feature(level: Level.v050, "\(words) version 0.5.0 on every host", remedy: olderHosts)
     }
 
+    /// A feature whose error message begins "this cluster cannot `task` yet".
     private static func task(_ task: String, level: UInt32) -> Feature {
         Feature(
             level: level, "this cluster cannot \(task) yet, since a member runs an older version",

@@ -13,6 +13,7 @@ struct Peers: ControlHost {
     private static let timeout = Duration.seconds(50)
     /// The leader's timeout for long requests: a little less than the forwarding agent's.
     private static let longTimeout = Duration.seconds(590)
+    /// For this long after the leader changes or is lost, a write waits for an election to end.
     private static let electionTime = Duration.seconds(10)
 
     let store: ControlStore

@@ -11,25 +11,28 @@ package struct HostList: Sendable {
     package internal(set) var report = ListReport()
     /// The first ranges of addresses in lines without a host.
     package private(set) var ranges: [AddressRange] = []
-    /// Rows that say nothing but a second name, and so count only for a zone.
+    /// Rows that have only an address and a `secondName`. Only `zone import` uses them.
     private(set) var unnamed: [ListedHost] = []
     /// The rows that have a record type.
     var records: [ListedRecord] = []
     /// The CNAME records that `address import` leaves out, since their targets are not in the list.
     package internal(set) var looseAliases: [(name: String, target: String)] = []
-    /// What refuses every import.
+    /// Errors, such as a mistyped address, that make both `address import` and `zone import` fail.
     private(set) var mistakes: [(line: Int, problem: String, remedy: String)] = []
-    /// Lines that could have been records. They refuse the import of a zone, which would lose them.
+    /// Unreadable lines that may have been meant as records. They make `zone import` fail, since
+    /// the zone would otherwise lose them.
     private(set) var doubts: [ZoneText.Remark] = []
-    /// Some table has titles, and a column of addresses or data.
+    /// Whether some table has a header row, and a column of addresses or record data.
     private(set) var hasHeader = false
-    /// Some table has records whose columns are not known.
+    /// Whether some table seems to hold DNS records, but no title identifies its type column.
     private(set) var hasUnreadRecords = false
-    /// The file is Markdown or a workbook, where much is no host or record.
+    /// Whether the file is Markdown or a workbook, in which unrelated content is expected.
     private var isDocument = false
 
     init() {}
 
+    /// Parses a hosts file, CSV, Markdown or workbook.
+    ///
     /// - `columns`: the user's roles for columns, see `ColumnChoices`.
     init(_ octets: [UInt8], columns: String?) throws(ControlError) {
         guard !FirewallSettings.matches(octets) else {
@@ -48,7 +51,8 @@ package struct HostList: Sendable {
         try checkSize()
     }
 
-    /// "nas (cellar)" answers as "nas" too, unless another name of the list begins so.
+    /// Gives a host such as "nas (cellar)" the extra name "nas", unless another name in the list
+    /// begins with that word.
     private mutating func addShortNames() {
         let start = { (name: String) in name.prefix { !" .".contains($0) }.lowercased() }
         let rivals = Dictionary(grouping: hosts.flatMap(\.names) + records.map(\.name), by: start)
@@ -68,7 +72,7 @@ package struct HostList: Sendable {
             "the file has more than \(ZoneText.recordLimit) records", remedy: "split it")
     }
 
-    /// Lists those of these lines that are not accounted for yet.
+    /// Reports each of these lines as left out if it has an address and is not accounted for yet.
     private mutating func leaveOut(_ lines: [(line: Int, address: String?)], since reason: String) {
         let known = Set(
             hosts.map(\.line) + records.map(\.line) + mistakes.map(\.line) + report.lines)
@@ -151,7 +155,8 @@ package struct HostList: Sendable {
         }
     }
 
-    /// A document may quote a hosts file. A sentence may begin with an address too.
+    /// Reads a Markdown line outside tables, but only if it clearly is a line of a hosts file,
+    /// since a sentence may begin with an address too.
     private mutating func readProse(_ text: String, number: Int) {
         guard HostsLine.beginsWithAddress(text), let line = HostsLine(text, number: number),
             line.isRegular, AddressCell.isBare(line.address),
@@ -235,14 +240,15 @@ package struct HostList: Sendable {
         }
     }
 
-    /// The cell, with the dots that a spreadsheet has taken out of its address.
+    /// Returns the cell's text, restoring the dots if a spreadsheet turned its address into a
+    /// number.
     private mutating func address(in cell: String, line: Int) -> String {
         guard let address = NumberedAddress(cell)?.address else { return cell }
         report.add("the number \(cell) is read as \(address)", line: line)
         return "\(address)"
     }
 
-    /// Adds a host with the addresses in these cells, and accounts for all that it does not get.
+    /// Adds a host with the addresses in these cells, and reports those that it cannot use.
     private mutating func add(_ host: ListedHost, at cells: [String]) {
         var host = host
         let line = host.line

@@ -5,7 +5,7 @@ struct HostsLine {
     /// The address as it is written.
     let address: String
     private(set) var host: ListedHost
-    /// It has an address, names and perhaps a comment, in this order, and nothing else.
+    /// Whether the line has only an address, names and an optional comment, in this order.
     private(set) var isRegular = false
 
     /// Parses a line; `nil` for a comment, a sentence, a range, or a line without an address.

@@ -2,7 +2,7 @@ package import Control
 
 /// How a list was read: the roles of its columns, and what was left out or changed.
 package struct ListReport: Sendable {
-    /// What remarks have in common that are counted together in `summary`.
+    /// A category of remarks. `summary` collapses many remarks of one category into one line.
     package enum Kind: Hashable, Sendable {
         case leftOut(reason: String)
         case keptInNote(reason: String)
@@ -29,7 +29,7 @@ package struct ListReport: Sendable {
     static let remarkLimit = 1_000
     /// From this many lines in a row that are left out for one reason, they share a remark.
     private static let runLength = 6
-    /// How much of a user's text is repeated.
+    /// The most characters of the user's text that a remark quotes.
     private static let quoteLimit = 255
 
     /// Adds a remark about a line.
@@ -59,7 +59,7 @@ package struct ListReport: Sendable {
             line: first)
     }
 
-    /// A user's text for a remark.
+    /// Text from the imported file as a remark shows it: quoted, truncated and on one line.
     package static func quoted(_ text: String) -> String {
         "\"\(CellText.oneLine(String(text.unicodeScalars.prefix(quoteLimit))))\""
     }
@@ -67,7 +67,7 @@ package struct ListReport: Sendable {
     /// The remarks in the order of the file, each with its place.
     package var warnings: [String] { listed.map { "\(place(of: $0.line)): \($0.text)" } }
 
-    /// The warnings, where the first of a frequent kind stands for all; `nil` if no shorter.
+    /// The warnings with each frequent kind collapsed into one line; `nil` if that is no shorter.
     package var summary: [String]? {
         let counts = Dictionary(remarks.compactMap(\.kind).map { ($0, 1) }, uniquingKeysWith: +)
         var seen: Set<Kind> = []
@@ -82,7 +82,7 @@ package struct ListReport: Sendable {
         return short.listed.count < listed.count ? short.warnings : nil
     }
 
-    /// "line 3", or "sheet LAN, line 3".
+    /// A line's position for a message: "line 3", or "sheet LAN, line 3".
     package func place(of line: Int) -> String {
         (sheet(of: line).map { "sheet \($0.name), " } ?? "") + "line \(row(of: line))"
     }
@@ -96,6 +96,8 @@ package struct ListReport: Sendable {
 
     var lines: [Int] { remarks.map(\.line) }
 
+    /// The remarks in file order, up to `remarkLimit`. A long run of lines that are left out for
+    /// one reason becomes a single remark.
     var listed: [(line: Int, text: String)] {
         var listed: [(line: Int, text: String)] = []
         var rest = remarks.sorted { $0.line < $1.line }[...]

@@ -12,6 +12,7 @@ package struct ListSample {
     private static let rowCount = 1_000
     /// Smaller files are read quickly enough.
     private static let leastOctets = 100 << 10
+    /// The smallest `oneIn` for which sampling is worthwhile.
     private static let leastOneIn = 10
 
     /// `nil` for a short list, and for one whose sample cannot be read. Throws for a workbook that
@@ -41,7 +42,8 @@ package struct ListSample {
         }
     }
 
-    /// A row without an address may be a header, so it is taken too.
+    /// Whether a row is in the sample, decided by a hash of its addresses. A row without an address
+    /// always is, since it may be a header.
     private func takes(_ cells: [String]) -> Bool {
         let addresses = cells.compactMap(AddressCell.firstAddress)
         // Multiplying by the golden ratio keeps consecutive addresses from falling into a pattern.

@@ -5,7 +5,8 @@ package import Inventory
 package struct ListedHost: Sendable {
     package let line: Int
     package var addresses: [IPAddress] = []
-    /// As they are written, the main one first. That may be a phrase, such as "Living room TV".
+    /// The host's names as written, the main one first. That may be free text, like "Living room
+    /// TV".
     package var names: [String] = []
     package var mac = ""
     package var note = ""
@@ -13,21 +14,22 @@ package struct ListedHost: Sendable {
     package var spareNote = ""
     package var link: String?
     package var routingDomain: String?
-    /// Its name is that of a CNAME record, which leads to the addresses.
+    /// Whether the name comes from a CNAME record whose target has these addresses.
     package var isCNAME = false
-    /// A name that only a zone gets, see `TableColumns.secondNames`.
+    /// The name in the table's second name column, which only `zone import` uses. See
+    /// `TableColumns.secondNames`.
     var secondName: (text: String, isShared: Bool)?
-    /// That column is empty, so the row may not be meant for a zone.
+    /// Whether the second name column is empty in this row, which may then not be meant for a zone.
     var lacksSecondName = false
     var ttl = ""
-    /// Texts in columns of further names that are none. They are in the note.
+    /// Texts in alias or further name columns that are not host names. They are kept in the note.
     var phrases: [String] = []
     /// Its status says that the address is in use.
     var isMarkedUsed = false
-    /// A zone gets no record for it.
+    /// Whether the row is marked as disabled, so that `zone import` makes no record for it.
     var isDisabled = false
 
-    /// `mac`, if an interface can have it.
+    /// `mac` parsed; `nil` unless it is a unicast MAC address other than all zeros.
     package var interfaceMAC: MACAddress? {
         MACAddress(mac).flatMap { $0.isMulticast || $0.bits == 0 ? nil : $0 }
     }
@@ -71,7 +73,7 @@ extension ListedHost {
             .filter { seen.insert($0).inserted }.joined(separator: "; ")
     }
 
-    /// Reads the columns that count only where the others say nothing.
+    /// Reads the fallback columns, which give a name or note only to a row that has none.
     mutating func readFallbacks(_ row: Table.Row, _ columns: TableColumns) {
         let texts = columns.fallbacks.mapValues { CellText.oneLine(row[$0]) }.filter {
             !CellText.isBlank($0.value)
@@ -94,8 +96,8 @@ extension ListedHost {
         secondName = (whole, isShared || CellText.isBlank(text))
     }
 
-    /// A dot does not make one label absolute. People also write a host's whole name
-    /// under "Domain".
+    /// Completes a host name with the row's "Domain" cell, which may also hold the host's full
+    /// name. A trailing dot does not make a single label absolute.
     private static func name(_ name: String, in domain: String) -> String {
         let name = name.firstIndex(of: ".") == name.indices.last ? String(name.dropLast()) : name
         guard CellText.isName(domain) else { return name }

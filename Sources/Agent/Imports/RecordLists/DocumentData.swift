@@ -20,7 +20,8 @@ enum DocumentData {
         "MX": [["priority", "prio", "preference", "mxpriority"]],
         "SRV": [["priority", "prio"], ["weight"], ["port"]],
     ]
-    /// The parts that octoDNS writes by themselves, in the order of a zone file.
+    /// The RDATA fields that octoDNS writes under separate keys, by record type, in zone file
+    /// order.
     private static let parts: [String: [String]] = [
         "DS": ["keytag", "algorithm", "digesttype", "digest"],
         "HTTPS": ["svcpriority", "targetname", "svcparams"],
@@ -40,8 +41,8 @@ enum DocumentData {
     /// The most parts that the data of a record have.
     static let partLimit = 12
 
-    /// The numbers of a record; empty if the program writes all of them into the data. Linode has
-    /// no flags: a missing number is 0.
+    /// The leading RDATA fields that are listed separately, such as an MX priority; empty if there
+    /// are none. A missing one is 0, since Linode omits the CAA flags.
     static func numbers(of type: String, in fields: DocumentFields) -> [String] {
         let numbers = (numberKeys[type.uppercased()] ?? []).map { fields.number($0) }
         return numbers.allSatisfy { $0 == nil } ? [] : numbers.map { $0 ?? "0" }
@@ -72,7 +73,7 @@ enum DocumentData {
         fields.text([part]).map { quotedParts.contains(part) ? RecordText.quoted($0.utf8) : $0 }
     }
 
-    /// The parameters of a service: "alpn: [h2, h3]" is `alpn=h2,h3`.
+    /// Formats the SvcParams of an SVCB or HTTPS record: "alpn: [h2, h3]" becomes `alpn=h2,h3`.
     private static func parameters(_ node: DocumentNode?) -> String {
         guard case .table(let entries)? = node?.value else { return node?.text ?? "" }
         return entries.map { entry in

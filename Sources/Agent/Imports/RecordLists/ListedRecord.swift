@@ -21,9 +21,10 @@ struct ListedRecord: Equatable {
     var data: String
     /// Why the data cannot be read, as a phrase to follow a colon.
     var problem: String?
-    /// What an entry keeps beside the address; a zone has no place for them.
+    /// The device's MAC address. Like the notes, it is used only by `address import`.
     var mac = ""
     var note = ""
+    /// A description that becomes the note only of a device that has none.
     var spareNote = ""
 
     /// Parses the name, type, TTL and data into a record of the zone.
@@ -56,7 +57,8 @@ struct ListedRecord: Equatable {
             key: key, ttlSeconds: ttlSeconds, data: try words.data(in: apex), line: line)
     }
 
-    /// A remark if only a hoster can serve the record, which is left out then.
+    /// A warning that the record is skipped because its type is specific to a DNS hosting service;
+    /// `nil` for other types.
     func hosterRemark(in apex: DomainName, areNamesWhole: Bool) -> ZoneText.Remark? {
         let type = type.uppercased()
         guard HosterRecord.types.contains(type),
@@ -77,6 +79,8 @@ struct ListedRecord: Equatable {
         return .invalid("\(owner): \(word) is not a record type", remedy: "")
     }
 
+    /// The RDATA as zone file text, with the separately listed `numbers` in front where it lacks
+    /// them.
     private func wholeData(of type: String) -> String {
         let words = data.split(separator: " ")
         let missing =
@@ -131,7 +135,8 @@ struct ListedRecord: Equatable {
 // MARK: - TTL
 
 extension ListedRecord {
-    /// Words for units, each also in short: "h", "min".
+    /// Each TTL unit of a zone file, with its English and German words. Prefixes like "min" match
+    /// too.
     private static let units = [
         ("s", ["seconds", "secs", "sekunden"]), ("m", ["minutes", "mins", "minuten"]),
         ("h", ["hours", "hrs", "stunden"]), ("d", ["days", "tage"]), ("w", ["weeks", "wochen"]),

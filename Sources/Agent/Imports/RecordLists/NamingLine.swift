@@ -10,9 +10,10 @@ struct NamingLine {
     /// How many names are left out since other computers cannot use their address: names for the
     /// computer itself, and blocked ones.
     private(set) var localNames = 0
-    /// A zone of Unbound in which all names have the data of the zone's name.
+    /// The name of an Unbound `local-zone` of type `redirect`, whose data answer all names below
+    /// it.
     private(set) var redirectedZone: DomainName?
-    /// The line is a comment, or a setting of the server with addresses that are no host's.
+    /// Whether the line is a comment or a server option, whose addresses are not hosts to import.
     private(set) var isAboutServer = false
     /// The line number, counted from 1.
     let number: Int
@@ -73,8 +74,9 @@ struct NamingLine {
         for name in names { add(name, "", "\(address)") }
     }
 
-    /// Other computers have no use for the address. Those that begin with 64 zero bits are ::1 and
-    /// the ends of addresses that dnsmasq completes, such as ::20.
+    /// Whether the address is useless to other computers, like a loopback or link-local one. That
+    /// includes those with 64 leading zero bits: ::1, and suffixes like ::20 that dnsmasq
+    /// completes.
     static func isLocal(_ address: IPAddress) -> Bool {
         let octets = address.octets
         return address.isLinkLocal || octets.prefix(8).allSatisfy { $0 == 0 }
@@ -87,8 +89,8 @@ struct NamingLine {
 // MARK: - Unbound
 
 extension NamingLine {
-    /// `local-data: "nas.home.lan. 300 IN A 192.168.1.10"`. The data stay as they are written,
-    /// since texts may have several spaces.
+    /// Parses `local-data: "nas.home.lan. 300 IN A 192.168.1.10"`. The RDATA is kept as written,
+    /// since TXT strings may have several spaces in a row.
     private mutating func addLocalData(_ value: String) {
         let text = Self.unquoted(value)
         let words = text.split(whereSeparator: \.isWhitespace)
@@ -165,8 +167,8 @@ extension NamingLine {
         }
     }
 
-    /// `dhcp-host=00:00:5e:00:53:01,set:media,nas,192.168.1.10,24h`: dnsmasq knows the parts by
-    /// their form, and answers for the name.
+    /// Parses `dhcp-host=00:00:5e:00:53:01,set:media,nas,192.168.1.10,24h`, whose name dnsmasq also
+    /// serves in DNS. The fields are recognised by their form, as dnsmasq does.
     private mutating func addReservation(_ words: [String]) {
         let name = words.first { word in
             !word.contains(":") && !["*", "infinite"].contains(word) && IPAddress(word) == nil
@@ -178,7 +180,7 @@ extension NamingLine {
         for index in records.indices { records[index].mac = mac ?? "" }
     }
 
-    /// What a backslash and a letter mean between quotes; any other backslash is one.
+    /// The backslash escapes in quoted text. Any other backslash is literal.
     private static let escapes: [Character: Character] = [
         "\"": "\"", "\\": "\\", "n": "\n", "r": "\r", "t": "\t",
     ]
@@ -212,7 +214,7 @@ extension NamingLine {
         return parts
     }
 
-    /// "/home.lan/192.168.1.30" stands for the name and all names below it.
+    /// Parses dnsmasq's `address=/home.lan/192.168.1.30` into a record for the name and a wildcard.
     private mutating func addDomain(_ value: String) {
         let words = value.filter { $0 != "\"" }.split(separator: "/").map(String.init)
         guard words.count > 1, let address = words.last.flatMap({ IPAddress($0) }) else { return }

@@ -25,7 +25,7 @@ struct OpenWrtSettings {
 
     private static let hostTypes = ["host", "domain", "hostrecord"]
 
-    /// `nil` for the file of another program.
+    /// Parses the lines of OpenWrt's settings; `nil` for the file of another program.
     init?(_ lines: [String]) {
         let sections = Self.sections(in: lines)
         guard sections.contains(where: { (Self.hostTypes + ["dnsmasq"]).contains($0.type) }) else {

@@ -9,9 +9,9 @@ struct PiHoleSettings {
     let lines: [NamingLine]
     /// The records of static leases and of dnsmasq's own lines, which only `address import` reads.
     let furtherRecords: [ListedRecord]
-    /// For `zone import`, a warning for each of those lines that names a host.
+    /// For `zone import`, a warning for each host in the settings that only `address import` reads.
     let warnings: [ZoneText.Remark]
-    /// For `address import`, a warning for each host of the owner's that gives no record.
+    /// For `address import`, a warning for each host that lacks a name or a usable address.
     let omissions: [ZoneText.Remark]
 
     /// Parses the lines of pihole.toml; `nil` for any other file.

@@ -22,7 +22,8 @@ struct ProgramSettings {
     /// Whether an address on a line that was not read may be one of the owner's hosts.
     private var mayBeHost: (_ line: Int, _ address: String) -> Bool = { _, _ in false }
 
-    /// `nil` for other formats. Throws for JSON or YAML with a syntax error.
+    /// Parses a configuration, JSON or YAML file; `nil` for other formats. Throws for JSON or YAML
+    /// with a syntax error.
     init?(_ octets: [UInt8], _ format: OtherFileFormat) throws(ControlError) {
         guard [.configuration, .json, .yaml].contains(format) else { return nil }
         lines = RecordList.lines(of: octets)

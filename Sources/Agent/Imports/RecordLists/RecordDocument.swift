@@ -13,7 +13,7 @@ struct RecordDocument {
     private(set) var omissions: [ZoneText.Remark] = []
     /// The kinds of the remarks that a file may have many of, by line.
     private(set) var kinds: [Int: ListReport.Kind] = [:]
-    /// The lines with the owner's clients, if the file has all of AdGuard Home's settings.
+    /// The lines of the `clients` section; `nil` unless the file is AdGuard Home's whole settings.
     private(set) var clientLines: Range<Int>?
 
     /// The most values that are read, each table and list among them: enough for the A and AAAA
@@ -27,6 +27,7 @@ struct RecordDocument {
     private static let types = ["type", "recordtype"]
     /// Keys that show that a table is a record although it has no type.
     private static let addresses = ["answer", "ip", "ipaddress"]
+    /// The keys that hold the TTL.
     private static let times = [
         "ttl", "recordttl", "timetolive", "ttlsec", "ttlseconds", "expire",
     ]
@@ -86,7 +87,8 @@ struct RecordDocument {
         }
     }
 
-    /// AdGuard Home's filtering rules may give addresses too, in two forms. `nil` for other rules.
+    /// A warning that an AdGuard Home filtering rule is not imported, if it defines a name (with
+    /// `dnsrewrite` or in hosts syntax); `nil` for other rules.
     static func remark(onRule rule: String) -> String? {
         let isRewrite = rule.contains("dnsrewrite=") && !["!", "#", "@"].contains(rule.first)
         guard isRewrite || !NamingLine(rule, number: 0).records.isEmpty else { return nil }
@@ -105,8 +107,8 @@ struct RecordDocument {
         return word.uppercased().hasSuffix(ending) ? String(word.dropLast(ending.count)) : word
     }
 
-    /// The list has records with types of their own: its table is a zone, whose type may be
-    /// "NATIVE", or an answer.
+    /// Whether the list's items have types of their own. The object around it is then not a record
+    /// but an API response or a zone, whose type may be "NATIVE".
     private static func hasRecords(_ list: DocumentNode) -> Bool {
         guard case .list(let items) = list.value, case .table(let entries)? = items.first?.value
         else { return false }

@@ -13,13 +13,13 @@ struct RecordList {
     private var secondRecords: [Bool: [ListedRecord]] = [:]
     /// How a hosts file or table was read.
     private(set) var report = ListReport()
-    /// The file names some hosts, and is no export of a whole zone.
+    /// Whether the file is a list of some hosts rather than an export of a whole zone.
     private(set) var isOfHosts: Bool
     /// Lines that cannot be read.
     private var problems: [ZoneText.Remark] = []
     /// What is left out of settings and documents, or changed.
     private var warnings: [ZoneText.Remark] = []
-    /// A name that has a dot is absolute.
+    /// Whether names with a dot are fully qualified, even without a trailing dot.
     private let hasWholeNames: Bool
 
     /// How many warnings are listed.
@@ -47,7 +47,7 @@ struct RecordList {
         }
     }
 
-    /// Each name of a host gets its addresses.
+    /// Converts a host list to records, one for each name and address of a host.
     private mutating func adopt(_ list: HostList) {
         records = list.records
         report = list.report
@@ -186,7 +186,8 @@ struct RecordList {
         }
     }
 
-    /// The lowest domain with all absolute names; `nil` if that is a top-level domain.
+    /// A guess at the file's zone: the longest domain that contains all its absolute names; `nil`
+    /// if that is a top-level domain.
     var likelyZone: DomainName? {
         let names = records.compactMap(\.domainName).filter { name in
             name.labelCount > 1 && !name.isReverse

@@ -7,7 +7,8 @@ import Records
 /// "/ip dhcp-server lease": `add address=192.168.1.10 name=nas.home.lan ttl=1d type=A`.
 struct RouterExport {
     private(set) var records: [ListedRecord] = []
-    /// Entries that are no records, and records for more than one name.
+    /// Warnings about entries that are not records, and about wildcards added for
+    /// `match-subdomain`.
     private(set) var warnings: [ZoneText.Remark] = []
     /// The static leases, which only `address import` reads.
     private(set) var leases: [ListedRecord] = []
@@ -70,7 +71,7 @@ struct RouterExport {
                 note: CellText.oneLine(settings["comment"] ?? "")))
     }
 
-    /// A lease has no name, so people write that into its comment.
+    /// Uses a lease's comment as its name if it looks like one, since RouterOS leases have no name.
     private mutating func nameLeases() {
         let named = Set(records.map(\.data))
         for (place, lease) in leases.enumerated()

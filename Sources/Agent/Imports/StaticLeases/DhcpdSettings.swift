@@ -3,7 +3,7 @@ import Control
 /// Reads the `host` blocks in the settings of ISC's DHCP server, dhcpd.conf(5).
 struct DhcpdSettings {
     private var list = LeaseList()
-    /// The statement that has begun.
+    /// The words read so far of the current statement.
     private var words: [String] = []
     private var firstLine = 0
     private var host: StaticLease?
@@ -12,7 +12,7 @@ struct DhcpdSettings {
     private var hasDDNSName = false
     private var isRecognised = false
 
-    /// `nil` for the file of another program.
+    /// Parses the static leases of a dhcpd.conf; `nil` for the file of another program.
     static func read(_ lines: [String]) throws(ControlError) -> LeaseList? {
         var settings = Self()
         for (number, line) in zip(1..., lines) { settings.read(line, number: number) }

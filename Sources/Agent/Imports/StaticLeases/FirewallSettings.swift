@@ -11,7 +11,8 @@ enum FirewallSettings {
     /// The hosts of one DHCP or DNS server.
     private typealias Server = (leases: [StaticLease], isOn: Bool)
 
-    /// pfSense also saves each of its sections as a file of its own.
+    /// The XML elements with DHCP or DNS hosts. Each may also be the root, since pfSense can save a
+    /// section as a file of its own.
     private static let sections: Set = [
         "dhcpd", "dhcpdv6", "Kea", "dnsmasq", "unbound", "unboundplus",
     ]
@@ -125,7 +126,7 @@ enum FirewallSettings {
 }
 
 extension StaticLease {
-    /// What shows that two leases are for one device.
+    /// The lease's MAC addresses and main name. Two leases that share one are for the same device.
     fileprivate var identities: [String] {
         (macs + names.prefix(1)).filter { !$0.isEmpty }.map { $0.lowercased() }
     }
@@ -148,7 +149,7 @@ extension XMLTree {
             separator: ".")
     }
 
-    /// Older sections have an empty `<enable/>` while they are on.
+    /// Whether this section's service is enabled. Older sections show that by an empty `<enable/>`.
     fileprivate var isOn: Bool {
         (self["enable"] + self["general", "enabled"]).contains { $0.text != "0" }
     }

@@ -1,5 +1,5 @@
-/// pfSense writes descriptions with PHP's `htmlentities` and then as CDATA, so the XML parser
-/// leaves the entities in them.
+/// Decodes HTML entities in pfSense's descriptions. pfSense writes them with PHP's `htmlentities`
+/// and then as CDATA, so the XML parser leaves the entities in them.
 enum HTMLEntities {
     /// The names of U+00C0 to U+00FF.
     private static let latinNames = """
@@ -13,7 +13,8 @@ enum HTMLEntities {
         "amp": "&", "lt": "<", "gt": ">", "quot": "\"", "#039": "'", "rsquo": "’",
     ]
 
-    /// Rarer entities stay as they are.
+    /// Replaces the entities of Latin 1 letters and common punctuation. Rarer ones stay as they
+    /// are.
     static func decoded(_ text: String) -> String {
         let parts = text.split(separator: "&", omittingEmptySubsequences: false)
         return parts.dropFirst().reduce(into: String(parts[0])) { whole, part in

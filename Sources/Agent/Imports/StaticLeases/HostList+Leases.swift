@@ -49,7 +49,8 @@ extension HostList {
         if !host.addresses.isEmpty { hosts.append(host) }
     }
 
-    /// DHCP servers also take "0:0:5e:0:53:1", and Kea takes blanks for the colons.
+    /// Normalises a MAC address. DHCP servers also accept "0:0:5e:0:53:1", and Kea accepts spaces
+    /// for the colons.
     private static func withLeadingZeros(_ mac: String) -> String {
         let groups = mac.split { $0 == ":" || $0 == " " }.map { $0.count == 1 ? "0\($0)" : "\($0)" }
         return MACAddress(groups.joined(separator: ":"))?.description ?? CellText.oneLine(mac)

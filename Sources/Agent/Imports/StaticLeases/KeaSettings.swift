@@ -3,7 +3,7 @@ import Documents
 
 /// Reads the host reservations in Kea's settings, or in a part of them that they include.
 enum KeaSettings {
-    /// `nil` for the file of another program.
+    /// Parses the host reservations; `nil` for the file of another program.
     static func read(_ lines: [String]) throws(ControlError) -> LeaseList? {
         let json = KeaJSON(lines)
         let has = { (key: String) in json.octets.contains("\"\(key)\"".utf8) }
@@ -31,7 +31,8 @@ enum KeaSettings {
         }
     }
 
-    /// Relays and other servers have an "ip-address" too.
+    /// Collects the reservations at and below a node. An "ip-address" alone does not make one,
+    /// since relays and other servers have that key too.
     private static func leases(in node: DocumentNode, isReservation: Bool) -> [StaticLease] {
         switch node.value {
         case .list(let items): items.flatMap { leases(in: $0, isReservation: isReservation) }
@@ -68,8 +69,9 @@ enum KeaSettings {
 /// Kea's JSON without its three kinds of comments and `<?include "file"?>`. Line numbers stay.
 private struct KeaJSON {
     private(set) var octets: [UInt8] = []
+    /// The numbers of the lines that include another file.
     private(set) var inclusions: [Int] = []
-    /// What ends the comment or inclusion that has begun.
+    /// The delimiter that ends the open comment or include directive; `nil` outside of one.
     private var closing: String?
     private var isAfterInclusion = false
 

@@ -1,7 +1,7 @@
 /// A fixed address in the settings of a DHCP server or firewall, with its texts as written.
 struct StaticLease {
     let line: Int
-    /// The main one first.
+    /// The host's names, the main one first.
     var names: [String] = []
     var addresses: [String] = []
     var macs: [String] = []

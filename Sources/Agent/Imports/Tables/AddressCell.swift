@@ -2,11 +2,11 @@ import Inventory
 
 /// The addresses of hosts in a cell, however people write them.
 struct AddressCell {
-    /// Empty for a heading, a network or a range.
+    /// The host addresses in the cell; empty for a heading, a network or a range.
     private(set) var hosts: [IPAddress] = []
     /// The cell is nothing but a mistyped address.
     private(set) var isMistyped = false
-    /// Words beside the hosts that are addresses too, or nearly so, and are not read.
+    /// Other words in the cell that look like addresses, but are not taken as the host's.
     private(set) var skipped: [String] = []
 
     init(_ cell: String) {
@@ -46,7 +46,7 @@ struct AddressCell {
         hasSeparator(cell) && !AddressCell(cell).hosts.isEmpty
     }
 
-    /// Most texts have no dot and no colon, and so no address.
+    /// Whether the text has a dot or colon: a quick test that rules out most texts as addresses.
     private static func hasSeparator(_ text: String) -> Bool {
         text.utf8.contains { $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: ":") }
     }
@@ -92,7 +92,8 @@ struct AddressCell {
         return word.contains(":") ? plain(word.prefix { $0 != ":" }) : nil
     }
 
-    /// Ignores leading zeros: people write 192.168.001.010 so that a spreadsheet sorts it.
+    /// Parses an IP address, ignoring leading zeros: people write 192.168.001.010 so that a
+    /// spreadsheet sorts it.
     private static func plain(_ text: some StringProtocol) -> IPAddress? {
         if let address = IPAddress(text) { return address }
         let numbers = text.split(separator: ".", omittingEmptySubsequences: false).map { UInt8($0) }

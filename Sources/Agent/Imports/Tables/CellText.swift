@@ -1,7 +1,7 @@
 import Documents
 import Inventory
 
-/// What the texts in people's lists mean.
+/// Heuristics that classify and clean up the text of cells in imported lists.
 enum CellText {
     private static let blanks: Set = ["", "-", "--", "---", "–", "—", "/", "n/a", "null", "..."]
     private static let freeWords: Set = [
@@ -11,14 +11,15 @@ enum CellText {
         "used", "active", "reserved", "offline", "online", "deprecated", "static", "in use",
         "assigned", "allocated", "belegt", "reserviert", "aktiv",
     ]
+    /// Values such as "yes" and "no", which are never taken for a device's name.
     private static let answers: Set = ["yes", "no", "ja", "nein", "true", "false", "x", "dhcp"]
     private static let errorWords: Set = [
         "NULL", "NUM", "REF", "VALUE", "SPILL", "CALC", "ERROR", "ZAHL", "BEZUG", "WERT",
     ]
-    /// More words than these are a sentence, and no name.
+    /// The most words in a device's name. Longer texts count as sentences.
     private static let nameWordLimit = 4
 
-    /// What spreadsheets in English and German show for a formula that has failed.
+    /// Whether the cell is a formula error of an English or German spreadsheet, such as "#REF!".
     static func isError(_ cell: String) -> Bool {
         guard cell.hasPrefix("#") else { return false }
         let word = cell.dropFirst().dropLast()
@@ -33,7 +34,7 @@ enum CellText {
             && groups.count(where: { $0.count == 2 }) >= groups.count - 1 && !word.hasPrefix("id:")
     }
 
-    /// The cell says nothing, or that the address is free.
+    /// Whether the cell is empty, a filler such as "n/a", or says that the address is free.
     ///
     /// - `isUsed`: the row's status says otherwise.
     static func isBlank(_ cell: String, isUsed: Bool = false) -> Bool {
@@ -43,7 +44,7 @@ enum CellText {
             || !isUsed && (isStruckOut || freeWords.contains(text.filter { !"()".contains($0) }))
     }
 
-    /// A cell of states says that the address is in use. A symbol may stand in front.
+    /// Whether a status cell says that the address is in use. A leading symbol is ignored.
     static func isUsed(_ cell: String) -> Bool {
         usedStates.contains(cell.lowercased().drop { !$0.isASCII || $0 == " " }.description)
     }
@@ -58,6 +59,7 @@ enum CellText {
         return isGuarded(text) ? String(text.dropFirst()) : text
     }
 
+    /// Whether the text begins with an apostrophe that escapes a spreadsheet formula, as in "'=1".
     static func isGuarded(_ text: String) -> Bool {
         text.hasPrefix("'") && text.first { $0 != "'" }.map("=+-@".contains) ?? false
     }
@@ -69,7 +71,7 @@ enum CellText {
             && word.contains(where: isPlain) && !AddressCell.looksLikeAddress(word)
     }
 
-    /// Whether people would call a device so.
+    /// Whether the text is plausible as a device's name, unlike an address or a password.
     ///
     /// - `isLikely`: the column's title suggests names, so they may have punctuation.
     static func mayBeName(_ text: String, isLikely: Bool) -> Bool {
@@ -115,8 +117,8 @@ enum CellText {
         }
     }
 
-    /// OPNsense, among others, lists the domain of a host beside its name. A domain without a dot
-    /// may be one of Windows.
+    /// Joins a name and a separately listed domain, as OPNsense and others have them. A domain
+    /// without a dot is ignored, since it may be a Windows domain.
     static func wholeName(_ name: String, in domain: String) -> String {
         let domain = domain.hasSuffix(".") ? String(domain.dropLast()) : domain
         guard domain.contains("."), !name.hasSuffix("."), IPAddress(name) == nil,

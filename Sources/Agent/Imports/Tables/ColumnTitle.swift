@@ -29,12 +29,12 @@ struct ColumnTitle {
         isAddress || plainRole != nil || (Self.recordNames + Self.types).contains(letters)
     }
 
-    /// "LAN IP" and "Client IP address".
+    /// Whether the title is one word followed by "IP" or "IP address", as in "LAN IP".
     private var endsWithIP: Bool {
         [["ip"], ["ip", "address"]].contains(Array(words.dropFirst()))
     }
 
-    /// The role that the title has whatever stands beside it.
+    /// The role that this title implies regardless of the other columns; `nil` if there is none.
     var plainRole: ColumnRole? { Self.plain.first { $0.titles.contains(letters) }?.role }
 
     /// Whether a word of the title is one of `hints`. Long hints also count within a word.
@@ -49,7 +49,7 @@ struct ColumnTitle {
 // MARK: - Known titles, the most specific first
 
 extension ColumnTitle {
-    /// Infoblox writes a table for each record type, whose header begins so.
+    /// The prefix of a header row in Infoblox's CSV, which has one table for each record type.
     static let infobloxHeader = "header-"
 
     static let addresses = list(
@@ -57,9 +57,10 @@ extension ColumnTitle {
         ip ipaddress ipadresse ipaddr ipv ipvaddress ipvadresse address adresse addresses
         ipaddresses ipvaddresses staticip adresseip ips
         """)
-    /// Each of these columns has names for DNS.
+    /// Titles of columns with DNS names. Every column with such a title is read.
     static let dnsNames = list("dnsname hostname fqdn dnsnames hostnames")
-    /// The first of these has the names if none of `dnsNames` is there; the others are notes.
+    /// Titles of name columns. If no title of `dnsNames` is present, the first match gives the
+    /// names; the others become notes.
     static let names = list(
         "name host computername rechnername rechner servername server devicename gerätename nom")
     static let devices = list("device gerät clientname machinename vmname containername nodename")
@@ -79,6 +80,7 @@ extension ColumnTitle {
         (.priority, list("priority prio preference mxlevel mxpref mxpriority priorität")),
         (.weight, ["weight"]), (.port, ["port"]),
     ]
+    /// The titles that imply a role regardless of the other columns.
     static let plain: [(role: ColumnRole, titles: [String])] = [
         (.alias, list("alias aliases aliase cname cnames")), (.mac, macs), (.note, notes),
         (.status, list("status state ipstate tag")), (.routingDomain, ["routingdomain"]),
@@ -105,26 +107,26 @@ extension ColumnTitle {
 
     static let nameHints = list(
         "name host device gerät machine service dienst container vm lxc server node system app")
-    /// Such a column has no names, however its values look.
+    /// Words in titles of columns that may hold credentials, which are never guessed to be names.
     static let secretHints = list(
         """
         pass pw pwd kennwort wachtwoord contraseña senha secret token key apikey psk pin cred
         community user login benutzer account serial licen zugang auth code root admin
         """)
-    /// Such a column has properties of a host, and not its name.
+    /// Words in titles of columns that hold a host's properties rather than its name.
     static let propertyHints = list(
         """
         vlan vrf os operating type typ ports port gateway interface version cpu ram memory disk
         vendor manufacturer tenant ssid id setting parameter property variable
         """)
     static let addressHints = list("ip ipv addr adres target answer pointsto")
-    /// Such a column has addresses of something else than the row's host.
+    /// Words in titles of columns whose addresses are not those of the row's host.
     static let foreignHints = list(
         """
         gateway gw router dns pool broadcast start first last end hop source destination value
         wert valeur valor default example
         """)
-    /// Such a column has networks, unless its title is like "IP / Range".
+    /// Words in titles of columns that hold networks, unless the title is like "IP / Range".
     static let networkHints = list("mask cidr prefix subnet network range")
 
     private static func list(_ text: String) -> [String] {

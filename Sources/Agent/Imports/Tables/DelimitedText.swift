@@ -10,6 +10,7 @@ struct DelimitedText {
 
     /// How many lines decide what the separator is.
     private static let sampleLimit = 200
+    /// The characters that may separate cells.
     private static let marks = "\t;,|"
 
     /// Splits lines into cells; `nil` if they are no table, as those of a hosts file.
@@ -34,7 +35,7 @@ struct DelimitedText {
         openQuoteLine = row?.line
     }
 
-    /// Reads cells that blanks align below their titles; `nil` without such a header.
+    /// Parses a table whose columns are aligned with spaces; `nil` if it has no such header row.
     init?(aligned lines: [String]) {
         let header = lines.prefix(Self.sampleLimit).lazy.filter { !HostsLine.isComment($0) }.map(
             Self.pieces
@@ -77,6 +78,7 @@ struct DelimitedText {
         return row.cells
     }
 
+    /// The separator of the first header row among these lines; `nil` if there is none.
     private static func markOfHeader(in lines: [String]) -> Character? {
         for (index, line) in lines.enumerated() {
             guard let (mark, titles) = header(line) else { continue }
@@ -92,7 +94,8 @@ struct DelimitedText {
         return nil
     }
 
-    /// The separator that makes a cell of the addresses in most lines that have some.
+    /// Guesses the separator without a header: the one that puts the address into a cell of its own
+    /// in most lines that have one.
     private static func markOfRows(in lines: [String]) -> Character? {
         let rows = lines.filter {
             !HostsLine.isComment($0) && AddressCell.firstAddress(in: $0) != nil

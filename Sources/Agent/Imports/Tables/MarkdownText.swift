@@ -7,7 +7,7 @@ struct MarkdownText {
     /// The lines that are in no table and no comment.
     private(set) var prose: [(line: Int, text: String)] = []
 
-    /// The longest tag or target of a link that is looked through for its end.
+    /// How many characters are searched for the end of an HTML tag, link target or code span.
     private static let markupLimit = 300
 
     /// Finds the tables; `nil` if there is none.

@@ -3,7 +3,7 @@ import Inventory
 /// An IPv4 address that a spreadsheet has stored as a number. In German, and wherever else dots
 /// group digits, 192.168.178.120 becomes 192168178120.
 struct NumberedAddress {
-    /// `nil` unless exactly one address can have become the number.
+    /// The recovered address; `nil` unless exactly one address can have become the number.
     private(set) var address: IPAddress?
 
     /// Why such a cell cannot be read, to follow "since".
@@ -11,7 +11,8 @@ struct NumberedAddress {
         "the spreadsheet has made a number of the address; "
         + "format the column as text, and type it again"
     private static let digitCounts = 7...12
-    /// Shorter numbers may also be an address's 32 bits.
+    /// The fewest digits from which an ungrouped number is read as an address without its dots. A
+    /// shorter one may also be an address as a 32-bit integer.
     private static let clearDigits = 11
 
     /// `nil` for a cell that is no such number.

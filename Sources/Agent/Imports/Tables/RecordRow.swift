@@ -9,6 +9,7 @@ struct RecordRow {
     /// What was changed or left out.
     private(set) var warning: String?
 
+    /// The record types whose data is free text.
     private static let texts: Set = ["TXT", "SPF", "DKIM", "DMARC"]
     private static let commonTypes: Set = [
         "A", "AAAA", "CNAME", "MX", "TXT", "PTR", "SRV", "NS", "SOA", "CAA",
@@ -52,12 +53,13 @@ struct RecordRow {
         commonTypes.contains(type(cell).uppercased())
     }
 
-    /// Windows calls the zone itself "(same as parent folder)", in the user's language.
+    /// The owner name in a cell. Windows's "(same as parent folder)", in any language, becomes "@".
     private static func name(_ cell: String) -> String {
         cell.hasPrefix("(") && cell.hasSuffix(")") ? "@" : cell
     }
 
-    /// "Host (A)", "A Record" and "arecord" are A; with "hostrecord", the data decide the type.
+    /// Extracts the record type: "Host (A)", "A Record" and "arecord" are A. Empty for
+    /// "hostrecord", where the data decide the type.
     private static func type(_ cell: String) -> String {
         if let start = cell.lastIndex(of: "("), cell.last == ")" {
             return String(cell[cell.index(after: start)...].dropLast())

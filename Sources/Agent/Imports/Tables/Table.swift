@@ -6,7 +6,7 @@ struct Table {
     struct Row {
         /// The line where it begins; the first is 1.
         let line: Int
-        /// Without blanks around them, and without empty ones at the end.
+        /// The row's cells, trimmed of whitespace, and without empty ones at the end.
         let cells: [String]
         /// The first IP address anywhere in the row.
         let address: String?
@@ -23,7 +23,7 @@ struct Table {
     }
 
     let line: Int
-    /// Empty for a table without a header.
+    /// The column titles; empty for a table without a header.
     let titles: [String]
     var rows: [Row] = []
 
@@ -49,7 +49,8 @@ struct Table {
         return tables
     }
 
-    /// Where no title is known, the header is the last full row above the first address.
+    /// Starts a table when no title is recognised. Its header, if any, is the last row of several
+    /// cells above the first address that looks like one.
     private static func firstTable(in rows: [Row]) -> Table? {
         guard let start = rows.firstIndex(where: { $0.cells.contains(where: AddressCell.isHost) }),
             let column = rows[start].cells.firstIndex(where: AddressCell.isHost)

@@ -4,12 +4,12 @@ import Inventory
 /// The role of each column of a table: as the user chose it, else by its title, else by its values.
 struct TableColumns {
     let titles: [ColumnTitle]
-    /// Keyed by position; a column that is missing is unused.
+    /// The role of each column, keyed by position; a column that is missing is unused.
     private(set) var roles: [Int: ColumnRole] = [:]
-    /// Columns of notes that name a row which has no name.
+    /// Further name columns, which are read as notes but give the name of a row that has no other.
     private(set) var spareNames: [Int] = []
-    /// A second column of names for a zone, such as "Name" beside "Hostname". If it `isShared`, it
-    /// rather says where the hosts run.
+    /// A second name column that `zone import` reads, such as "Name" beside "Hostname". `isShared`
+    /// means that its values repeat, so it more likely names the server that the hosts run on.
     private(set) var secondNames: (column: Int, isShared: Bool)?
     /// The columns that give a name or note only to a row without one.
     private(set) var fallbacks: [ColumnRole: Int] = [:]
@@ -23,6 +23,8 @@ struct TableColumns {
     /// The most columns of a table.
     static let limit = 256
 
+    /// Assigns a role to each column of the table.
+    ///
     /// - `chosen`: the user's roles, keyed by position.
     /// - `isDocument`: the table is one of many on any subject, so "Name | Value" are no records.
     init(_ table: Table, chosen: [Int: ColumnRole], isDocument: Bool) {
@@ -53,7 +55,7 @@ struct TableColumns {
     /// Whether the table has hosts or records.
     var hasContent: Bool { !self[.address].isEmpty || !self[.data].isEmpty }
 
-    /// A column has record types, and no title says so.
+    /// Whether a column holds DNS record types although no title identifies it as the type column.
     var hasUnreadTypes: Bool {
         self[.type].isEmpty && !titles.contains(where: \.isAddress)
             && titles.indices.contains {
@@ -137,7 +139,7 @@ struct TableColumns {
         }
     }
 
-    /// The column that would name records gives names also where another one names the hosts.
+    /// Sets `secondNames` if the best title for record names is not that of the chosen name column.
     private mutating func findSecondNames(besides chosen: [Int: ColumnRole]) {
         let first = ColumnTitle.recordNames.lazy.compactMap { [titles] word in
             titles.firstIndex { $0.letters == word }
@@ -148,7 +150,8 @@ struct TableColumns {
         )
     }
 
-    /// The same "Host" in many rows, or in some behind a "Service", is the one that they run on.
+    /// Whether a "Host" or "Server" column names the server that each row runs on rather than the
+    /// row itself: its values repeat in many rows, or in some after a name column like "Service".
     private func isWhereTheyRun(_ column: Int) -> Bool {
         let count = distinctCount(column)
         let rows = values[column].count
@@ -200,11 +203,13 @@ struct TableColumns {
     /// The columns that have no role yet.
     private var open: [Int] { titles.indices.filter { roles[$0] == nil } }
 
+    /// The columns without a role whose title is one of `words`, in the order of `words`.
     private func titled(_ words: [String]) -> [Int] {
         let open = open
         return words.flatMap { word in open.filter { titles[$0].letters == word } }
     }
 
+    /// Whether more than half of the column's non-blank cells satisfy `fits`.
     private func mostly(_ column: Int, _ fits: (String) -> Bool) -> Bool {
         2 * values[column].count { fits($0.text) } > values[column].count
     }

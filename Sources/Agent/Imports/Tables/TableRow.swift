@@ -5,12 +5,14 @@ import Inventory
 struct TableRow {
     /// The line where it begins; the first is 1.
     let line: Int
+    /// The character that separates cells.
     private let mark: Character
     /// The cells as they are written, with their quotes.
     private var texts = [""]
     /// A quoted cell goes on in the next line.
     private(set) var isOpen = false
-    /// The cell begins with a quote. In any other, a quote is a letter: `a 3" disk`.
+    /// Whether the current cell begins with a quote. In other cells a quote is literal:
+    /// `a 3" disk`.
     private var isQuoted = false
 
     /// Starts an empty row whose cells are separated by `mark`.

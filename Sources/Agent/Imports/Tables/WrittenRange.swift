@@ -4,9 +4,10 @@ package import Inventory
 package enum WrittenRange {
     /// How much of a text is searched.
     private static let searchLimit = 500
+    /// The words and signs that may stand between a range's first and last address.
     static let joiners = ["-", "–", "—", "~", "to", "bis", "...", "..", "…"]
 
-    /// The range that a text is, with nothing else in it.
+    /// Parses a text that consists of exactly one range; `nil` for any other.
     package static func whole(_ text: String) -> AddressRange? {
         read(text[...]).flatMap { $0.rest.isEmpty ? $0.range : nil }
     }

@@ -54,7 +54,7 @@ enum OtherFileFormat: String {
         ("distinguishedname : ", .powerShell), ("dnsserverresourcerecord", .powerShell),
         ("dn: dc=", .directory), ("dn:: ", .directory),
     ]
-    /// One of these stands in the first entry of an archive that is an office document.
+    /// Names that mark a ZIP archive as an office document if its first entry contains one.
     private static let officeFolders = [
         "[Content_Types]", "_rels/", "docProps/", "xl/", "opendocument", "mimetype", "META-INF/",
     ]
@@ -111,7 +111,7 @@ enum OtherFileFormat: String {
         self = format
     }
 
-    /// The format of a list of hosts that its first line does not show.
+    /// Detects a table or hosts file from all these lines, for when the first line is inconclusive.
     private static func list(_ lines: [String]) -> Self? {
         let plain = lines.filter { line in
             !line.split(whereSeparator: \.isWhitespace).contains {
@@ -132,7 +132,8 @@ enum OtherFileFormat: String {
             && (HostsLine.isComment(line) || ["/*", " *", "--"].contains { line.hasPrefix($0) })
     }
 
-    /// `ls -d` of Windows's nslookup: "[dc1.example.com]", then " www  A  192.0.2.1".
+    /// Whether these first two lines are from `ls -d` of Windows's nslookup: "[dc1.example.com]",
+    /// then a record such as "www A 192.0.2.1".
     private static func isListing(_ first: String, _ second: String?) -> Bool {
         let words = second?.split(whereSeparator: \.isWhitespace) ?? []
         return first.hasPrefix("[") && first.contains("]") && words.count > 2
@@ -183,7 +184,8 @@ enum OtherFileFormat: String {
             || RecordType.isMnemonic(word)
     }
 
-    /// "Type,Host,Value,TTL" and the like, or PowerShell's "HostName RecordType RecordData".
+    /// Whether the line is the header of a table of records, such as "Type,Host,Value,TTL" or
+    /// PowerShell's "HostName RecordType RecordData".
     private static func isTableHead(_ line: String) -> Bool {
         let hasMarks = line.contains { ",;\t".contains($0) }
         let cells = line.lowercased().split { (hasMarks ? ",;\t" : " ").contains($0) }

@@ -5,9 +5,10 @@ package import Records
 /// The record sets from a table's second column of names, such as "Name" beside "Hostname". A zone
 /// may have its names from either column, so an import has to keep both.
 package struct SecondNames: Sendable {
-    /// From a column with a name for each host.
+    /// The record sets from a column that has a name for each host.
     package private(set) var own: [RecordSet] = []
-    /// From a column whose values repeat, which rather says where the hosts run.
+    /// The record sets from a column whose values repeat, and so more likely name the server that
+    /// the hosts run on.
     package private(set) var shared: [RecordSet] = []
     /// The line where each record set begins.
     package private(set) var lines: [RecordSetKey: Int] = [:]

@@ -25,12 +25,13 @@ package struct ZoneFileContent: Sendable {
     package private(set) var lines: [RecordSetKey: Int] = [:]
     /// How a hosts file or table was read.
     package private(set) var report = ListReport()
-    /// The file names some hosts, and is no export of a whole zone.
+    /// Whether the file is a list of some hosts rather than an export of a whole zone.
     private var isOfHosts = false
 
     /// The file has errors and cannot be imported.
     package var isBroken: Bool { remarks.contains { $0.severity == .error } }
 
+    /// The obsolete SPF record type.
     private static let policy = RecordType(rawValue: 99)
     /// A file without records and with more mistakes than this is no zone file.
     private static let maximumReported = 3

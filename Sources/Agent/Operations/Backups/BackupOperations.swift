@@ -100,7 +100,8 @@ struct BackupOperations: Sendable {
             isDryRun: request.dryRun)
     }
 
-    /// The backup's state with all its keys sealed with this cluster's secret.
+    /// The backup's state, moved to this cluster: its DNSSEC and TSIG keys are re-encrypted with
+    /// this cluster's secret.
     private func handedOver(_ content: BackupContent, to cluster: ClusterID) throws(ControlError)
         -> ReplicatedState
     {

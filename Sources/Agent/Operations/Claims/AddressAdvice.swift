@@ -6,7 +6,8 @@ import Problems
 /// Host-local advice for claims in one network: addresses to avoid that the replicated state does
 /// not know of, warnings for the operator, and the network settings for a new guest.
 package struct AddressAdvice: Sendable {
-    /// Addresses to avoid: this host's routers, and gateways and name servers of its own file.
+    /// Addresses to avoid unless a guest has them: this host's routers, and the gateways and name
+    /// servers in its Smart Proxy settings.
     package let spared: [AddressRange]
     /// The range to allocate from, if only this host's file declares the network.
     package let range: AddressRange?
@@ -16,8 +17,10 @@ package struct AddressAdvice: Sendable {
 
     private let known: KnownNetwork
     private let naming: NamingPolicy
+    /// Whether `pipamctl network set` can change this network even if no command has added it.
     private let canAmend: Bool
     private let gateway: IPAddress?
+    /// The bridge and VLAN tag that a new guest's NIC needs to be in this network.
     private let place: (bridge: String?, tag: VLANID?)
 
     /// How many host bits a network needs to have room for a router.
@@ -57,7 +60,7 @@ package struct AddressAdvice: Sendable {
             excluded: spared + (request.range == nil ? likelyGateways : []))
     }
 
-    /// What a person should check before using an address that was chosen here; `nil` if nothing.
+    /// What the user should check before using an address that pipam chose; `nil` if nothing.
     ///
     /// - `hasRange`: the request named a range.
     package func warning(of claim: Claim, hasRange: Bool) -> String? {
@@ -91,7 +94,8 @@ package struct AddressAdvice: Sendable {
         return parts.isEmpty ? nil : parts.joined(separator: "; ")
     }
 
-    /// Without a range, Proxmox's IPAM gives new guests the lowest address that it knows as free.
+    /// The warning for a network without ranges, where a DHCP server or Proxmox's IPAM may give out
+    /// the same address. Proxmox then gives new guests the lowest address that it knows as free.
     private func rangeAdvice(for pool: ClaimPool) -> String {
         if let zone = known.network.zone {
             return "\(pool) has no DHCP range, so Proxmox may give the same address to a new "

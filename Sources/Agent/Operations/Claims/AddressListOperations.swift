@@ -41,8 +41,8 @@ struct AddressListOperations: Sendable {
             in: state)
     }
 
-    /// The part of a list of addresses that a filter selects. A list of claims alone is for a
-    /// caller who may not see guests, and so selects none by its guest.
+    /// Applies a filter to a list of addresses. If the list has only claims, the caller may not see
+    /// guests, so no address is matched by its guest.
     private func select(
         from list: AddressListAnswer, by filter: ListFilter, pool: ClaimPool?,
         in state: ReplicatedState

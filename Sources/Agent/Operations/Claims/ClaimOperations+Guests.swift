@@ -84,8 +84,8 @@ extension ClaimOperations {
             remedy: remedy, conflict)
     }
 
-    /// The network that a token means by a prefix: the declared one that has its key's claim, if
-    /// the prefix has changed since.
+    /// The network to use for an API token's request. If the prefix has changed since the key's
+    /// claim was made, this is the declared network that now has the claim; otherwise `pool`.
     func present(_ pool: ClaimPool, for key: ClaimKey) async -> ClaimPool {
         guard RemoteCaller.current?.user.hasToken ?? false else { return pool }
         return await store.read { state in
@@ -124,7 +124,8 @@ extension ReplicatedState {
         return warnings
     }
 
-    /// The guest with the request's VMID would get another guest's address, or lose its own.
+    /// A warning if the claim would give the requested VMID another guest's address, or an address
+    /// other than its current one.
     private func guestWarning(about claim: Claim, _ request: ClaimRequest) -> String? {
         let table = addressTable
         let there = table.guests(at: claim.scopedAddress)

@@ -4,8 +4,8 @@ import Inventory
 
 /// Claims for a name that a guest has already.
 extension ClaimOperations {
-    /// Throws if a guest uses the address of a name that stands in for a key, unless the request
-    /// names that guest. Whoever types a name a second time may mean a second guest.
+    /// Checks a request that uses a guest name as its claim key. Throws if a guest already uses
+    /// that name's address, unless the request names that guest: the user may mean a second guest.
     func requireUnusedName(_ request: ClaimRequest) async throws(ControlError) {
         let name = request.key.text
         let user = await store.read { state -> Resident? in
@@ -31,7 +31,8 @@ extension ClaimOperations {
                 + (mayRead ? " \(guest.id.vmid)" : ""), conflict)
     }
 
-    /// The answer, with the guest of that name that its address would renumber.
+    /// Adds a warning to the answer if a running guest has the requested name, since using the
+    /// granted address would renumber that guest.
     func tellingOfNamesake(_ granted: AddressAnswer, to request: ClaimRequest) async
         -> AddressAnswer
     {
@@ -44,7 +45,8 @@ extension ClaimOperations {
         return answer
     }
 
-    /// A guest of that name that runs in the network; `nil` once the key's address has its guest.
+    /// A running guest in the network that has the requested name; `nil` if there is none, or if a
+    /// guest already uses the address of the request's key.
     private func namesake(of request: ClaimRequest) async -> Namesake? {
         guard let name = request.guestName, request.takesOver == nil else { return nil }
         let resident = await store.read { state -> Resident? in
@@ -65,6 +67,7 @@ extension ClaimOperations {
 }
 
 extension AddressTable {
+    /// Whether the address was seen behind a guest of this name, as that of a nested container is.
     fileprivate func isAddress(_ address: ScopedAddress?, behindGuestCalled name: String) -> Bool {
         address.map { guests(inFrontOf: $0).contains { $0.isCalled(name) } } ?? false
     }

@@ -5,7 +5,7 @@ import Inventory
 
 /// What holders of Proxmox's API tokens may claim.
 extension ClaimOperations {
-    /// The caller may know of guests, devices and others' claims.
+    /// Whether the caller may see guests, devices and other users' claims.
     var mayRead: Bool { RemoteCaller.current?.user.right != .nothing }
 
     /// The user whose claim a request is about; `nil` for one of those that are made on hosts. A

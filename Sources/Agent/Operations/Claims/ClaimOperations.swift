@@ -51,7 +51,7 @@ struct ClaimOperations: Sendable {
             try await grant(claim, isDryRun: request.dryRun == true), to: claim)
     }
 
-    /// Claims an address that the caller may ask for. A dry run sends no probe.
+    /// Claims an address once the caller's rights have been checked. A dry run sends no probe.
     func grant(_ wanted: ClaimRequest, isDryRun: Bool = false) async throws(ControlError)
         -> AddressAnswer
     {
@@ -140,6 +140,7 @@ struct ClaimOperations: Sendable {
         }
     }
 
+    /// Checks a request to confirm or release a claim, and builds the command for it.
     private func settlement(
         _ action: ClaimSettlement.Action, _ request: AddressSettleRequest
     ) async throws(ControlError) -> ClaimSettlement {

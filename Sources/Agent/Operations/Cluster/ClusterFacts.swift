@@ -6,6 +6,7 @@ import Inventory
 struct ClusterFacts: Sendable {
     /// The index of the last entry that this node has applied.
     let index: UInt64
+    /// The cluster's feature level, which decides the commands that members may use.
     let level: UInt32
     /// The members, sorted by name.
     let list: [Member]
@@ -14,6 +15,7 @@ struct ClusterFacts: Sendable {
     /// The names of Proxmox's hosts.
     let hosts: Set<String>
     let pendingJoins: [PendingJoin]
+    /// A change of settings that waits for the operator's approval.
     let heldSettings: PendingSettings?
 
     /// Copies these values, since the state is only borrowed.

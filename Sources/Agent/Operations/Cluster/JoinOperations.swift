@@ -91,7 +91,8 @@ struct JoinOperations: Sendable {
         }
     }
 
-    /// Waits until the node is a member or needs a person, or until the time is over.
+    /// Waits until the node is a member, awaits approval to replace one, or `joinTimeout` has
+    /// passed. Returns which of these happened; throws if the cluster refuses the node.
     private func membership(
         of node: NodeID, _ cluster: ClusterRuntime
     ) async throws -> ClusterStatusAnswer.Membership {
@@ -116,6 +117,7 @@ struct JoinOperations: Sendable {
     /// The enrolment timeout: longer than a member waits for root to sign the certificate.
     private static let answerTimeout = Duration.seconds(25)
 
+    /// Presents the join token to a member, and stores the certificate that it returns.
     private func enrol(
         _ cluster: ClusterRuntime, _ token: JoinToken, at address: String?
     ) async throws -> ClusterStart {

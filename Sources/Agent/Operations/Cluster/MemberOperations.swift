@@ -207,7 +207,8 @@ struct MemberOperations: Sendable {
             remedy: "run this on a host that is; pipamctl status says why this one is not")
     }
 
-    /// The error with recovery as its remedy, if no majority is possible without the lost member.
+    /// Replaces the error's remedy with `pipamctl cluster recover` if the cluster cannot have a
+    /// majority without the member called `lost`.
     private func withRecoveryRemedy(_ error: ControlError, lost: String) async -> ControlError {
         let facts = await store.read { ClusterFacts($0) }
         guard let member = facts.members(called: lost).first, member.isVoter,

@@ -3,7 +3,7 @@ import Records
 import Zones
 
 extension ZoneSet {
-    /// How many broken records an edit names.
+    /// The most records with a lost target that an edit's warnings list one by one.
     private static let namedLinks = 100
 
     /// A warning for each CNAME, MX and SRV record that led to a name which an edit has removed.

@@ -51,11 +51,11 @@ extension IPAddress {
 }
 
 extension RoutingDomain {
-    /// The option that names it in a command; none for the global one.
+    /// The pipamctl arguments that select this routing domain; empty for the global one.
     var option: [String] { self == .global ? [] : ["--routing-domain", name] }
 }
 
 extension ScopedAddress {
-    /// The words that name it in a command.
+    /// The address and its routing domain as pipamctl arguments.
     var arguments: [String] { ["\(address)"] + routingDomain.option }
 }

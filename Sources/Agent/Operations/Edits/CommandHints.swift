@@ -8,15 +8,15 @@ import Problems
 /// Whether the present request comes from a browser. Scripts have an API token, or use the socket.
 private var isForPage: Bool { RemoteCaller.current?.user.hasToken == false }
 
-/// Words that name a command or an option of pipamctl; empty for the page.
+/// Returns `text`, a hint about pipamctl, or an empty string if the request is from the web page.
 func commandHint(_ text: String) -> String { isForPage ? "" : text }
 
-/// Advice that is worded in one way for the page, and in another for everybody else.
+/// Returns `text` if the request is from the web page, and `usual` for every other caller.
 func commandAdvice(onPage text: String, _ usual: Phrase) -> String {
     isForPage ? text : usual.description
 }
 
 extension Withholding {
-    /// The reason, for the page without the command that ends it.
+    /// Why something is not published. For the web page, the pipamctl hint is left out.
     var textForCaller: String { isForPage ? plainText : description }
 }

@@ -7,7 +7,8 @@ import StateStorage
 /// Runs every edit: plans it, previews or submits its command, plans again after a concurrent
 /// change, and reports the step that was applied.
 struct Editor: Sendable {
-    /// How often an edit is planned at most. Of edits that collide, one wins each round.
+    /// The most attempts at one edit. Of concurrent edits that conflict, one succeeds in each
+    /// round.
     private static let attempts = 32
     /// How often a multi-part import is planned at most, since it sends its whole file each time.
     private static let importAttempts = 3
@@ -18,6 +19,8 @@ struct Editor: Sendable {
 
     let store: ControlStore
 
+    /// Plans a request and submits its command, or only previews it in a dry run.
+    ///
     /// - `feature`: refuses the edit before it is planned.
     func run<Request: EditRequest, Answer>(
         _ request: Request, needs feature: Feature? = nil, plan: Plan<Request, Answer>
@@ -63,8 +66,8 @@ struct Editor: Sendable {
         }
     }
 
-    /// Returns the plan if the cluster's level allows it, and if its subject, or else its dry run,
-    /// is the one that the user has seen.
+    /// Returns the plan after two checks: the cluster's feature level allows it, and the
+    /// fingerprint `seen`, if given, still matches the edited object or the result of a dry run.
     private func check<Answer>(
         _ planned: PlannedEdit<Answer>, seen: UInt32?, on state: ReplicatedState
     ) throws(ControlError) -> PlannedEdit<Answer> {

@@ -5,7 +5,7 @@ import Inventory
 // A request names what its user saw by a checksum, which is the same on every host.
 
 extension UInt32 {
-    /// The fingerprint of no lines is 0.
+    /// A CRC-32 of rows of text, used to detect changes since the user saw them; 0 for no rows.
     init(fingerprintOf lines: [[String]]) {
         self = Checksum.crc32(lines.flatMap { "\($0.joined(separator: "\t"))\n".utf8 }[...])
     }
@@ -16,7 +16,8 @@ extension OwnEntry {
 }
 
 extension GuestEntry {
-    /// Covers which guest has the VMID, and what the operator has set for it.
+    /// A checksum of the guest's identity and of what the operator has set for it, used to detect
+    /// changes since the user saw the guest.
     var fingerprint: UInt32 {
         let macs = guest.interfaces.filter { !$0.isOtherNIC }.compactMap { $0.mac?.description }
         let hidden = hiding.map { ["hidden", $0.comment] } ?? []
@@ -41,8 +42,8 @@ extension AddedNetwork {
 }
 
 extension PlanAnswer {
-    /// The answer with a fingerprint of what an approval lets through. New records do not count,
-    /// since they take nothing away, and keep coming in a busy cluster.
+    /// The answer with a checksum of the changes that an approval would apply. New records are left
+    /// out, since they remove nothing and keep coming in a busy cluster.
     func fingerprinted() throws(ControlError) -> Self {
         let lines = plans.flatMap { plan -> [[String]] in
             let waiting = plan.isApproved ? [] : plan.groups.flatMap(\.steps)

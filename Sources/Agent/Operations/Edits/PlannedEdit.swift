@@ -11,13 +11,14 @@ struct PlannedEdit<Answer: EditResponse>: Sendable {
     var otherwise = EditReport.Outcome.unchanged
     /// Commands that go first, such as the parts of a large import.
     var preparations: [Command.Body] = []
-    /// The thing that is edited, as it is before the edit.
+    /// The name of the edited object and its checksum before the edit, to detect stale requests.
     var subject: (name: String, fingerprint: UInt32)?
     /// Makes the answer from what happened, and from the state after it.
     let answer: @Sendable (EditResult, ReplicatedState) -> Answer
-    /// What the operator should know of the state after it.
+    /// Makes the warnings for the operator from the state after the edit.
     var warnings: @Sendable (ReplicatedState) -> [String] = { _ in [] }
 
+    /// Returns the edit with its `subject` set: the edited object's name and current checksum.
     func about(_ name: String, fingerprint: UInt32) -> Self {
         var planned = self
         planned.subject = (name, fingerprint)

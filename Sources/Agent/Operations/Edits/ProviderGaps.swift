@@ -2,8 +2,8 @@ import ClusterState
 import Inventory
 
 extension ClusterSettings {
-    /// A warning for each DNS provider whose settings leave out the domain that an added network
-    /// has got since `former`. Both settings are as they were given, not joined.
+    /// A warning for each DNS provider whose settings exclude a domain that an added network has
+    /// got since `former`. Both settings must be as given, before added networks are merged in.
     func providerGaps(since former: ClusterSettings) -> [String] {
         guard addedNetworks != former.addedNetworks else { return [] }
         return addedNetworks.flatMap { network -> [String] in

@@ -9,7 +9,7 @@ import Zones
 /// the others as aliases. Nothing is removed: a name or MAC address that cannot be used goes into
 /// the note.
 struct EntryImport {
-    /// All that the list says about one address.
+    /// The entry being built for one address, with everything that the imported list says about it.
     private struct Draft {
         var entry: OwnEntry
         /// The entry that is changed; `nil` for a new one.
@@ -17,7 +17,7 @@ struct EntryImport {
         /// Who else has the address, such as a guest.
         let holder: AddressUse?
         var names: [ImportedName] = []
-        /// Texts of names, which begin the note.
+        /// Names that could not be used as written. They are put at the start of the entry's note.
         var keptNames: [(line: Int, text: String)] = []
         var notes: [(line: Int, text: String)] = []
         var spareNotes: [(line: Int, text: String)] = []
@@ -25,7 +25,8 @@ struct EntryImport {
         /// The lines that give the address a name, other than by a CNAME.
         var namingLines: Set<Int> = []
 
-        /// An address that is somebody else's only gets a note.
+        /// Whether the entry can have a name and a MAC address. At an address that a guest or
+        /// another holder has, a new entry only gets a note.
         var isDevice: Bool { holder == nil || former?.isNote == false }
     }
 
@@ -35,10 +36,10 @@ struct EntryImport {
     private let state: ReplicatedState
     /// Where the entries that move come from, keyed by their new address.
     private var origins: [ScopedAddress: ScopedAddress] = [:]
-    /// Of the placeholders at the addresses that entries move to.
+    /// The changes that remove placeholder entries from the addresses that entries move to.
     private let removals: [EntryEdit.Change]
     private var drafts: [Draft] = []
-    /// Of several texts that come to one name, the one that gets it.
+    /// The imported text that gets each DNS name, since several texts may yield the same name.
     private var spellings: [RecordSetKey: ImportedName] = [:]
     /// The address whose entry has each name.
     private var named: [RecordSetKey: ScopedAddress] = [:]
@@ -98,6 +99,7 @@ struct EntryImport {
         ]
     }
 
+    /// The edit that applies the import: entries that are new, changed or moved, and extra records.
     var edit: EntryEdit {
         let changed = drafts.filter { draft in
             origins[draft.entry.address] != nil
@@ -120,6 +122,7 @@ struct EntryImport {
 
     // MARK: Rows
 
+    /// Adds a row's names, notes, link and MAC address to the draft at index `place`.
     private mutating func add(_ host: ListedHost, at place: Int) {
         let address = drafts[place].entry.address
         if !host.names.isEmpty, !host.isCNAME { drafts[place].namingLines.insert(host.line) }
@@ -165,6 +168,7 @@ struct EntryImport {
             line: host.line)
     }
 
+    /// Creates the draft for an address from its existing entry, if any. Returns the draft's index.
     private mutating func start(_ address: ScopedAddress) -> Int {
         let editable = state.editableEntry(at: address)
         let holder = state.objection(
@@ -242,7 +246,8 @@ extension EntryImport {
         }
     }
 
-    /// An entry whose record leads elsewhere for now still knows its name, and needs no note.
+    /// Reports that a name cannot be used, and keeps it in the entry's note. No note is needed if
+    /// the entry still has that name and only its record points elsewhere for now.
     private mutating func keepInNote(_ name: ImportedName, at place: Int, since reason: String) {
         let text = ListReport.quoted(name.text)
         if let given = state.givenName(ofEntryAt: name.address), given == name.name {
@@ -264,7 +269,8 @@ extension EntryImport {
         return !isElsewhere && state.guests[id]?.guest.isCalled(name.text) == true
     }
 
-    /// A whole name may lead to several addresses, but only one entry has it.
+    /// Whether the name can be an entry's main name. A fully qualified name may resolve to several
+    /// addresses, but is the main name of only one entry.
     private func canBeMain(_ name: ImportedName) -> Bool {
         guard let key = name.key else { return true }
         return HostLabel.isHostName("\(key.owner)") && state.zones.zones[key.owner] == nil
@@ -289,7 +295,8 @@ extension EntryImport {
             ? nil : "further names need this version on every host; import again after the upgrade"
     }
 
-    /// Lists a name that got another domain, and keeps a phrase in the note.
+    /// Handles a name that was altered on import: reports a change of domain, and keeps the
+    /// original text in the note if it was free text or became the main name.
     private mutating func keepSpelling(of name: ImportedName, at place: Int) {
         guard !name.isExact, let new = name.name else { return }
         if name.written != nil {
@@ -303,7 +310,8 @@ extension EntryImport {
         }
     }
 
-    /// A further name of one device becomes its alias if it can be a CNAME, and any other a record.
+    /// Turns each additional name into an alias if it belongs to one device and can be a CNAME, and
+    /// otherwise into A or AAAA records.
     private mutating func placeFurtherNames() {
         guard !further.isEmpty else { return }
         // MX, NS and SRV records must not lead to a CNAME (RFC 2181 section 10.3).

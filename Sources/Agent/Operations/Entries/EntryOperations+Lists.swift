@@ -4,9 +4,11 @@ import Imports
 import StateStorage
 
 extension EntryOperations {
-    /// With this many changes in a sample, its estimate is off by about 7 percent.
+    /// The fewest changes in a sample from which the import's size is estimated. With this many,
+    /// the estimate is off by about 7 percent.
     private static let reliableChanges = 200
-    /// How far an estimate has to exceed the limit, so that no list that fits is refused.
+    /// A list is refused early only if its estimated size exceeds this percentage of the limit, so
+    /// that no list that fits is refused.
     private static let marginPercent = 140
 
     func importFile(_ request: EntryImportRequest) async throws(ControlError) -> EditAnswer {

@@ -7,8 +7,8 @@ import Inventory
 
 /// Edits, imports and exports entries: the addresses that the operator keeps for non-guests.
 struct EntryOperations: Sendable {
-    /// How long the address of a new entry is claimed, in case this agent ends before the entry is
-    /// made.
+    /// The lifetime of the temporary claim on a new entry's address. Its expiry frees the address
+    /// if this agent stops before the entry is made.
     private static let findingSeconds: UInt64 = 60
 
     let store: ControlStore
@@ -41,7 +41,7 @@ struct EntryOperations: Sendable {
         return await withGuestSettings(await askingServers(about: answer, request), request)
     }
 
-    /// Adds the network settings with which a new guest fits the entry.
+    /// Adds to the answer the network settings that a new guest would need at the entry's address.
     private func withGuestSettings(_ answer: EditAnswer, _ request: EntryRequest) async
         -> EditAnswer
     {

@@ -7,13 +7,13 @@ import Problems
 /// Decides which rows of a list count for each address, and which entries they move. Rows are left
 /// out where they would put one device's name, MAC address or note on another.
 struct ImportPlacement {
-    /// An entry that the list has only at another address.
+    /// A possible move of an existing entry, whose name the list has only at another address.
     private struct Move {
         let entry: OwnEntry
         let target: ScopedAddress
-        /// The rows that say so; at least one.
+        /// The list's rows at the target address; at least one.
         let rows: [ListedHost]
-        /// What an earlier import has left for it at the target.
+        /// The placeholder entry that an earlier import has left for this device at the target.
         let placeholder: Placeholder?
 
         var moved: OwnEntry {
@@ -38,14 +38,15 @@ struct ImportPlacement {
 
     private(set) var report: ListReport
     private let state: ReplicatedState
-    /// In the order of the list.
+    /// The addresses that the list has rows for, in its order.
     private var addresses: [ScopedAddress] = []
     private var rows: [ScopedAddress: [ListedHost]] = [:]
     /// The entries that have no row at their own address, by the first label of their names.
     private var unlisted: [[UInt8]: [OwnEntry]] = [:]
-    /// Keyed by target.
+    /// The moves to make, keyed by target address.
     private var moves: [ScopedAddress: Move] = [:]
-    /// Moves that only a name speaks for. The device may just as well have both addresses.
+    /// Moves that are only suggested to the user, usually because the name matches but no MAC
+    /// address confirms it. The device may just as well have both addresses.
     private var doubtfulMoves: [Move] = []
     /// Entries that were meant to move, and do not.
     private var staying: [OwnEntry] = []
@@ -72,7 +73,7 @@ struct ImportPlacement {
         addresses.compactMap { address in rows[address].map { (address, $0) } }
     }
 
-    /// The moves alone, in the order of the list.
+    /// The changes that move entries to their new addresses, in the order of the list.
     var changes: [EntryEdit.Change] {
         addresses.compactMap { moves[$0] }.map { .init(from: $0.entry.address, to: $0.moved) }
     }
@@ -106,7 +107,8 @@ struct ImportPlacement {
 
     // MARK: Two devices at one address
 
-    /// Keeps the rows of the device that has the address already, or else of the first one.
+    /// Resolves rows that give one address to different MAC addresses. Keeps those of the device
+    /// that already has the address, or else of the first one, and reports the others.
     private mutating func settleRivals(at address: ScopedAddress) {
         guard let all = rows[address], all.count > 1 else { return }
         let devices = all.filter { $0.interfaceMAC != nil }
@@ -131,7 +133,7 @@ struct ImportPlacement {
         }
     }
 
-    /// Lists the new entries whose MAC address has an entry that the list does not mention.
+    /// Warns of each new entry whose MAC address also has an entry that the list does not mention.
     private mutating func reportTwins() {
         let leaving = Set(moves.values.map(\.entry.address))
         let rest = state.ownEntries.filter {
@@ -161,13 +163,15 @@ struct ImportPlacement {
         hosts.flatMap(\.names).compactMap { ImportedName($0, line: 0, at: address, in: state).name }
     }
 
+    /// Whether a row at the entry's current address has the entry's MAC address or name.
     private func isListedInPlace(_ entry: OwnEntry) -> Bool {
         let own = rows[entry.address] ?? []
         return entry.mac != nil && own.contains { $0.interfaceMAC == entry.mac }
             || names(in: own, at: entry.address).contains { $0 == entry.name }
     }
 
-    /// Finds the entry elsewhere whose name these rows have. Each is found once.
+    /// Finds an entry at another address that has one of these rows' names, and returns its move to
+    /// `target`. Removes the entry from `unlisted`, so that it is matched only once.
     private mutating func takeMove(by hosts: [ListedHost], to target: ScopedAddress) -> Move? {
         guard !unlisted.isEmpty else { return nil }
         let mac = hosts.lazy.compactMap(\.interfaceMAC).first
@@ -192,6 +196,7 @@ struct ImportPlacement {
         return nil
     }
 
+    /// Accepts a move that the MAC address confirms. Any other is at most suggested to the user.
     private mutating func consider(_ move: Move) {
         let entry = move.entry
         let mac = move.rows.lazy.compactMap(\.interfaceMAC).first
@@ -215,6 +220,8 @@ struct ImportPlacement {
         }
     }
 
+    /// The use of the target address that blocks the move; `nil` if there is none.
+    ///
     /// - `leaving`: the addresses whose entries move away.
     private func objection(to move: Move, leaving: Set<ScopedAddress>) -> AddressUse? {
         leaving.contains(move.target) || move.placeholder != nil
@@ -222,7 +229,8 @@ struct ImportPlacement {
             : state.objection(to: move.moved, after: move.entry)
     }
 
-    /// Their rows become placeholders, unless something else keeps the address from claims.
+    /// Tells the user how to make each unconfirmed move. Its rows become a placeholder entry that
+    /// reserves the target address, or are left out if that address is already in use.
     private mutating func settleDoubtfulMoves() {
         let leaving = Set(moves.values.map(\.entry.address))
         for move in doubtfulMoves {
@@ -236,7 +244,8 @@ struct ImportPlacement {
         }
     }
 
-    /// An entry that stays keeps others from its address, which may then have to stay too.
+    /// Cancels the moves whose target is in use, or is a network or broadcast address. An entry
+    /// that stays then blocks moves to its own address, so cancellations cascade.
     private mutating func dropBlockedMoves() {
         let leaving = Set(moves.values.map(\.entry.address))
         for move in addresses.compactMap({ moves[$0] }) {
@@ -251,6 +260,7 @@ struct ImportPlacement {
         }
     }
 
+    /// Leaves out the rows at an address, and cancels the move to it, if any.
     private mutating func drop(_ address: ScopedAddress, since reason: String) {
         guard let entry = moves.removeValue(forKey: address)?.entry else {
             return leaveOut(address, since: reason)

@@ -9,7 +9,7 @@ struct ImportedName {
     let line: Int
     let text: String
     let address: ScopedAddress
-    /// `nil` if none can be made of the text.
+    /// The DNS name to use; `nil` if none can be made of the text.
     let name: DomainName?
     /// The text as a fully qualified name; `nil` for a label or a phrase.
     let written: DomainName?
@@ -71,7 +71,8 @@ struct ImportedName {
         return isFreeApex ? nil : state.objection(toName: key.owner, of: address)?.description
     }
 
-    /// Whether an own record leads to the address already, directly or as a CNAME.
+    /// Whether one of the operator's records already resolves the name to the address, directly or
+    /// through a CNAME.
     func answers(in state: ReplicatedState) -> Bool {
         guard let key else { return false }
         return state.zones.staticSets(at: key.owner).contains { set in

@@ -56,7 +56,7 @@ struct ListAnswers {
         return wanted.isEmpty || !leads(name, to: wanted)
     }
 
-    /// Addresses of a family that the list does not have are no difference.
+    /// Whether the name resolves to exactly these addresses, ignoring IP versions not among them.
     private func leads(_ name: DomainName, to listed: Set<IPAddress>) -> Bool {
         let families = Set(listed.map(\.family))
         let found = zones.addresses(behind: name) ?? []
@@ -80,8 +80,8 @@ struct ListAnswers {
             answered: answered, records: isOurs(name) ? records : [])
     }
 
-    /// The name of the machine that has these addresses, if a CNAME record can lead there. Unlike
-    /// an A record, that leaves no AAAA record of a guest beside it.
+    /// The name in the first address's PTR record, if it resolves to these addresses and `name` can
+    /// be a CNAME to it. Unlike an A record, a CNAME leaves no AAAA record of a guest beside it.
     private func machine(at listed: [IPAddress], for name: DomainName) -> DomainName? {
         guard zones.staticSets(at: name).isEmpty, zones.zones[name] == nil,
             let pointer = listed.first.flatMap(zones.pointerOwner),

@@ -3,8 +3,9 @@ import Inventory
 import Records
 import Zones
 
-/// What an import leaves of a row whose name has its entry at another address: an entry that keeps
-/// the row's address, and has the name only in its note. It gives way if that entry moves there.
+/// A nameless entry that reserves an address for a device that may have moved there. An import
+/// makes one if a row's name already has an entry at another address, and puts the name in its
+/// note. It is merged into that entry if the entry moves there.
 struct Placeholder {
     private let entry: OwnEntry
     /// The parts of its note that are no names of the device.
@@ -24,8 +25,9 @@ struct Placeholder {
         remarks = entry.noteParts.filter { !([name] + device.aliases).contains(meaning($0)) }
     }
 
-    /// The move that an edit stands for if it only points an entry's record at its placeholder;
-    /// `nil` for any other edit. An entry does not follow its record to another entry's address.
+    /// Converts an edit that only points an entry's record at its placeholder into a move of the
+    /// entry; `nil` for any other edit. Otherwise the entry would not follow its record, since the
+    /// placeholder occupies the address.
     static func move(by edit: RecordEdit, in state: ReplicatedState) -> EntryEdit? {
         guard edit.changes.count == 1, let set = edit.changes[0].set,
             set.ttlSeconds == state.zones.statics.sets[set.key]?.ttlSeconds,
@@ -40,10 +42,10 @@ struct Placeholder {
         return EntryEdit(changes, replaces: edit.takesNames).expecting(state)
     }
 
-    /// Goes into the same edit as the move.
+    /// The change that removes the placeholder. It belongs in the same edit as the move.
     var removal: EntryEdit.Change { .init(from: entry.address, to: nil) }
 
-    /// The device's entry, with all that only the placeholder says.
+    /// The device's entry, completed with the placeholder's MAC address, link and remarks.
     func merged(into device: OwnEntry) -> OwnEntry {
         var merged = device
         merged.mac = device.mac ?? entry.mac

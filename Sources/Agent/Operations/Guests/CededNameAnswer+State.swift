@@ -4,10 +4,12 @@ import Inventory
 import Zones
 
 extension CededNameAnswer {
-    /// Leaves room in a label for the ending.
+    /// The most characters of the old name kept in a proposed one, so that a suffix like "-vm"
+    /// fits.
     private static let stemCharacters = 50
 
-    /// `nil` unless the guest has no name because the operator gave it away.
+    /// Describes the name that the operator gave away, and proposes another for the guest; `nil`
+    /// unless that is why the guest has no name.
     init?(_ nameless: Namelessness?, of id: GuestID, in state: ReplicatedState) {
         guard let ceded = nameless?.ceded, let domain = ceded.name.parent else { return nil }
         let stem = "\(ceded.name)".prefix { $0 != "." }.prefix(Self.stemCharacters)

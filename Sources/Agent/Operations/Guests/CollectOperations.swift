@@ -12,6 +12,7 @@ struct CollectOperations: Sendable {
     let peers: Peers
     let cluster: ClusterRuntime?
     let parts: PartStatus
+    /// Polls Proxmox at once. Returns why that failed, or `nil` on success.
     let collectNow: @Sendable () async -> String?
 
     var routes: [Route] { [Route(GuestAPI.collect, collect)] }

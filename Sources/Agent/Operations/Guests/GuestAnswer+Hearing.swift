@@ -29,6 +29,7 @@ extension GuestAnswer.Heard {
 }
 
 extension GuestAnswer.Question {
+    /// The outcome of asking a guest by ARP which address it uses, as the API shows it.
     init(_ question: AddressQuestion) {
         let old = question.old.map(\.description)
         let answer =

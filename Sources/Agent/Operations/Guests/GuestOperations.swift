@@ -97,6 +97,7 @@ struct GuestOperations: Sendable {
         return AddressTagsAnswer(tags: nil, reason: "pipam on \(guest.node) has not reported them")
     }
 
+    /// The chosen guests as a dynamic inventory for Ansible.
     func inventory(_ choice: GuestChoice) async -> AnsibleInventory {
         AnsibleInventory(await namedGuests(choice))
     }
@@ -185,7 +186,7 @@ extension GuestListAnswer.GuestSummary {
 }
 
 extension ReplicatedState {
-    /// The names in Proxmox that one guest alone has, and that mean nothing else to Ansible.
+    /// The guest names usable as Ansible host names: unique, and neither `localhost` nor a group.
     fileprivate var singleLabels: Set<HostLabel> {
         let living = guests.values.filter { $0.goneAtSeconds == nil }
         let labels = living.compactMap { $0.guest.name.flatMap { HostLabel($0) } }

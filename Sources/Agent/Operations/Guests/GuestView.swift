@@ -104,7 +104,8 @@ struct GuestView {
             claims: claims)
     }
 
-    /// Names that the brake keeps as they were.
+    /// The guest's former names whose records the brake (the guard against mass changes) still
+    /// holds.
     private func heldNames(without published: Set<DomainName>) -> [GuestAnswer.Item] {
         entry.nameStamps.keys.filter { !published.contains($0) }.sorted().compactMap { name in
             let keys = [RecordType.a, .aaaa, .cname].map { RecordSetKey(owner: name, type: $0) }
@@ -138,6 +139,7 @@ struct GuestView {
         }
     }
 
+    /// Where the guest's host name comes from, as a phrase for the user.
     private func hostOrigin(_ name: DomainName) -> String {
         if case .success(let given)? = guest.settings.name.map(GivenName.read), given.gives(name) {
             return "the name in the notes"
@@ -198,7 +200,8 @@ struct GuestView {
         } + endedAddresses
     }
 
-    /// Without those that were only heard and have a successor, of which each night may bring one.
+    /// The addresses that the guest no longer has. Those that were only seen in traffic and have a
+    /// successor are left out, since each night may bring a new one.
     private var endedAddresses: [GuestAnswer.Item] {
         guest.interfaces.flatMap { interface in
             interface.ended.filter { ended in

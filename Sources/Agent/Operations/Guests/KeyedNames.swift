@@ -4,8 +4,9 @@ import Records
 import Zones
 
 extension GuestEntry {
-    /// A warning for each record of a key that answers for the guest after pipam has ceased to: at
-    /// its former names, with its addresses, or at their reverse names.
+    /// A warning for each record, written with an update key, that still resolves a guest that
+    /// pipam no longer publishes: at its former names, with its addresses, or at their reverse
+    /// names.
     func keyWarnings(formerNames: [DomainName], in zones: ZoneSet) -> [String] {
         let names =
             formerNames

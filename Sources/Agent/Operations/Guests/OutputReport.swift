@@ -19,7 +19,7 @@ package struct OutputReport: Encodable, Sendable {
         let isTemplate: Bool
         let pool: String?
         let tags: [String]
-        /// Spelled so that its key is not `virtual_cp_us`.
+        /// The number of virtual CPUs. Spelled so that its JSON key is not `virtual_cp_us`.
         let virtualCpus: Int
         let memoryBytes: UInt64
         let diskBytes: UInt64
@@ -135,7 +135,8 @@ extension OutputReport.GuestLine {
         }
     }
 
-    /// The records that follow from one guest's claims, without others in the same sets.
+    /// The DNS records for one guest's published names, without other guests' data in the same
+    /// sets.
     static func records(
         _ claims: [Publication.Claim], in zones: ZoneSet
     ) -> [OutputReport.RecordLine] {

@@ -59,7 +59,8 @@ struct UndoOperations: Sendable {
 }
 
 extension [DomainName] {
-    /// Says that an undo leaves these names to their key; empty if there are none.
+    /// A warning that an undo skipped these names, since their update key or its records changed
+    /// later; empty if there are none.
     var keptWarnings: [String] {
         isEmpty ? [] : ["not undone, since the key or its records changed later: \(sample())"]
     }

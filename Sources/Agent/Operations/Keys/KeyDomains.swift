@@ -1,9 +1,9 @@
 import ClusterState
 import Inventory
 
-/// The domains in which the client of a key should make its names.
+/// The domains in which the client of an update key, such as a DHCP server, should register names.
 struct KeyDomains: Sendable {
-    /// The one for a client that takes only one; `nil` if the key has no forward zone.
+    /// The domain for a client that accepts only one; `nil` if the key has no forward zone.
     let main: DomainName?
     /// The key's IPv4 networks that have another domain.
     let others: [(prefix: CIDR, domain: DomainName)]

@@ -72,8 +72,9 @@ struct KeyOperations: Sendable {
         return answer
     }
 
-    /// Waits for what a new cluster or member gets in its first seconds: a secret that no former
-    /// member knows. If there is still none afterwards, the plan says so.
+    /// Waits until this host has a cluster secret that no former member knows, which takes a new
+    /// cluster or member a few seconds. After a timeout, planning the edit reports a missing
+    /// secret.
     private func awaitSecret() async throws(ControlError) {
         guard peers.cluster != nil, !peers.isWitness else { return }
         try await store.catchUp()

@@ -6,7 +6,7 @@ import StateStorage
 import Threads
 
 extension Peers {
-    /// How long a host that does not answer holds up a change of a key.
+    /// How long a change of an update key waits for each host's confirmation.
     private static let keyTimeout = Duration.seconds(3)
     /// How long `key add` waits for the cluster's secret, and for a new member's copy of it.
     static let secretTimeout = Duration.seconds(20)
@@ -18,6 +18,8 @@ extension Peers {
         return await others.concurrentMap { await hasKeys($0) ? [] : [$0.name] }.joined().sorted()
     }
 
+    /// Waits until the member has applied the current update keys and can decrypt them. Returns
+    /// `false` on a timeout.
     private func hasKeys(_ member: Member) async -> Bool {
         let hasSecrets: @Sendable (borrowing ReplicatedState) -> Bool = { state in
             let used = state.usedSecrets
@@ -33,7 +35,8 @@ extension Peers {
         return await catchesUp(member)
     }
 
-    /// A member of any version answers a linearizable read only after it has applied the log.
+    /// Whether the member applies the log within `keyTimeout`. Tested with a linearizable read,
+    /// which a member of any version answers only once it is up to date.
     private func catchesUp(_ member: Member) async -> Bool {
         let end = ContinuousClock.now + Self.keyTimeout
         while case let rest = end - .now, rest > .zero, !Task.isCancelled {

@@ -52,6 +52,7 @@ extension UpdateKey {
         return key
     }
 
+    /// Gives the key the default rights for this kind of client.
     private mutating func adapt(to client: UpdateClient, in zones: ZoneSet) {
         switch client {
         case .kea: types = [.a, .ptr, .txt, .aaaa, .dhcid]

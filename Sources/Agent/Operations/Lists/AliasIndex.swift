@@ -5,6 +5,7 @@ import Zones
 
 /// An index of the operator's and Foreman's CNAME records, to find the aliases of a guest.
 struct AliasIndex {
+    /// The owner names of the CNAME records, keyed by target.
     private var owners: [DomainName: [DomainName]] = [:]
     /// The target of each CNAME record, keyed by owner name.
     private(set) var targets: [DomainName: DomainName] = [:]

@@ -231,7 +231,7 @@ extension MetricFamily {
         Self(name, help: help, kind: .gauge, samples: [.init(Double(value))])
     }
 
-    /// The same with a value for each text of one label.
+    /// A gauge with one sample for each value of `label`.
     static func gauge(
         _ name: String, _ help: String, by label: String, _ values: [(String, some BinaryInteger)]
     ) -> Self {
@@ -244,7 +244,7 @@ extension MetricFamily {
         Self(name, help: help, kind: .counter, samples: [.init(Double(value))])
     }
 
-    /// The same with a value for each text of one label.
+    /// A counter with one sample for each value of `label`.
     static func counter(
         _ name: String, _ help: String, by label: String, _ values: [(String, some BinaryInteger)]
     ) -> Self {

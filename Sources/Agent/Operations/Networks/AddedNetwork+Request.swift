@@ -142,6 +142,6 @@ extension NetworkRequest {
         return isGiven.filter(\.value).map(\.key)
     }
 
-    /// Whether it says which names the guests get.
+    /// Whether the request sets the guests' domain, or turns their names on or off.
     var decidesNames: Bool { domain != nil || noNames != nil }
 }

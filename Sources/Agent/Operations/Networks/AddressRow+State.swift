@@ -132,6 +132,7 @@ extension Claim {
         return user ?? caller.user.name == caller.user.name ? key.text : nil
     }
 
+    /// How long the claim lasts and who made it, as a phrase for the user.
     fileprivate var evidence: String {
         let state =
             switch (expiresAtSeconds, followsGuest) {
@@ -192,6 +193,7 @@ extension NetworkSummary {
 }
 
 extension UInt64 {
+    /// An address count for the API, capped at `NetworkSummary.largestCount`.
     fileprivate init(shown count: UInt128) {
         self = Swift.min(UInt64(clamping: count), NetworkSummary.largestCount)
     }

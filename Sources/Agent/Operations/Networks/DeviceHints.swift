@@ -1,8 +1,8 @@
 import Control
 package import Inventory
 
-/// What helps the owner to tell devices apart: the maker, and the router's name. Hints are only
-/// shown. They are not replicated, and never published.
+/// Details that help the user identify a device: the vendor of its MAC address, and the name that
+/// the router has for it. They are only shown, never replicated or published.
 package struct DeviceHints: Sendable {
     private let registry: (@Sendable (MACAddress) -> String?)?
     let names = ReportedNames()
@@ -18,7 +18,7 @@ package struct DeviceHints: Sendable {
         return registry(mac) ?? (mac.bits & Self.locallyAdministered == 0 ? nil : "private address")
     }
 
-    /// Those of the two hints that are known.
+    /// The device's vendor and the router's name for it, as far as they are known.
     func all(of mac: MACAddress, at address: IPAddress) -> [String] {
         [vendor(of: mac), names.name(of: mac, at: address)].compactMap(\.self)
     }
@@ -31,7 +31,8 @@ package struct DeviceHints: Sendable {
         return hinted
     }
 
-    /// An address behind a guest has the guest's MAC address, which tells nothing about it.
+    /// Adds the vendor and the router's name to a device or entry. Skips an address behind a guest,
+    /// since the MAC address seen for it is the guest's.
     private func adding(to use: AddressHolder, at text: String) -> AddressHolder {
         guard use.kind == .device || use.kind == .entry, use.vmid == nil,
             let mac = use.mac.flatMap({ MACAddress($0) }), let address = IPAddress(text)

@@ -1,12 +1,13 @@
 import ClusterState
 import Inventory
 
-/// Where pipam cannot hear the devices of one network, and why.
+/// Explains on which hosts pipam cannot see the ARP traffic of one network's devices, and why.
 struct HearingGaps {
     private let known: KnownNetwork
     private let state: ReplicatedState
     private let down: Set<String>
-    /// Another routing domain has the addresses too, so that only a frame's VLAN tells its network.
+    /// Whether another routing domain has the same addresses, so that only a frame's VLAN tag
+    /// identifies its network.
     private let isShared: Bool
 
     /// - `down`: the hosts whose agents are down.

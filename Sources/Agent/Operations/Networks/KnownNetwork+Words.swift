@@ -7,13 +7,13 @@ extension KnownNetwork {
     /// Its name, or else its prefix.
     var handle: String { network.name ?? "\(network.prefix)" }
 
-    /// The command that changes it, without options for values.
+    /// The `pipamctl network set` command for this network, to which the caller appends options.
     var setCommand: ShellCommand {
         let scope = network.name == nil ? network.routingDomain.option : []
         return "pipamctl network set \(handle) \(words: scope)"
     }
 
-    /// Where to look for the values of an origin.
+    /// Tells the user where values of this origin are set, such as a section of the settings file.
     ///
     /// - `path`: the settings file.
     func place(of origin: Origin, path: String) -> String {
@@ -50,7 +50,7 @@ extension NetworkResolver {
 }
 
 extension NetworkField {
-    /// In commands and the API, the domain is that of the guests' names.
+    /// The field's name in commands and the API, where plain "domain" means that of guests' names.
     var apiName: String { self == .searchDomain ? "search_domain" : rawValue }
 }
 

@@ -6,8 +6,9 @@ import Zones
 // Who decides the names of a network's guests: the command, or the settings file.
 
 extension NetworkEdit {
-    /// Lets the network take the place of a plain mapping's, if the request needs that. Throws if
-    /// the file does not allow the names that it asks for.
+    /// Reconciles the network's domain with the settings file's `[mapping]` sections, overriding
+    /// one without special rules if necessary. Throws if the file does not allow the requested
+    /// names.
     ///
     /// - `old`: its prefix so far; `nil` for `network add`, which takes nothing from a mapping.
     func settleNames(of new: inout AddedNetwork, formerly old: ClaimPool?) throws(ControlError) {
@@ -36,8 +37,9 @@ extension NetworkEdit {
         if case .inDomain(let domain) = new.names { try check(domain, for: known) }
     }
 
-    /// A network with a new prefix keeps the domain of its plain mapping. A declared one does so
-    /// only if it grows, since the mapping may be meant for the addresses that it leaves.
+    /// Carries the domain of a `[mapping]` without special rules over to the network's new prefix.
+    /// A declared network keeps it only if it grows, since the mapping may be meant for the
+    /// addresses that it leaves.
     private func carryNames(to new: inout AddedNetwork, from old: ClaimPool) throws(ControlError) {
         let mapping = given.mapping(of: old)
         if new.network.isAmendment {

@@ -6,7 +6,8 @@ import TerminalText
 // Warnings about what the change of a network does besides what was asked.
 
 extension NetworkEdit {
-    /// The names that stay and lose an address, and how to let their other IP version follow.
+    /// Warns of names that remain but lose an address through the change, and says how to make the
+    /// same change for the guests' other IP version.
     func warnings(aboutNamesUnder change: NetworkChange) -> [String] {
         let losses = PartialLosses(by: change, in: state)
         let names = losses.addresses.sorted { $0.key < $1.key }
@@ -31,7 +32,7 @@ extension NetworkEdit {
         return warnings
     }
 
-    /// A claim that names no network goes to the only declared one. Says if that changes.
+    /// Warns if the change alters the default network for claims, which is the only declared one.
     func warnings(aboutDefaultUnder change: NetworkChange) -> [String] {
         let added = change.new.flatMap { $0.network.isAmendment ? nil : $0.network.pool }
         let removed = change.former.flatMap { $0.network.isAmendment ? nil : $0.network.pool }

@@ -3,7 +3,7 @@ import Control
 import Inventory
 import Zones
 
-/// Turns a request into the change of what commands have said of a network.
+/// Turns a `network add`, `set` or `remove` request into a change of the network's stored values.
 struct NetworkEdit {
     let request: NetworkRequest
     let state: ReplicatedState
@@ -18,9 +18,10 @@ struct NetworkEdit {
         given = state.givenSettings.placed(by: state.sdn.layout)
     }
 
+    /// The path of the settings file, for messages.
     var path: String { networks.file.path }
 
-    /// Declares a network. It keeps what `network set` has said of it.
+    /// The change that declares a network. Values from an earlier `network set` are kept.
     func addition() throws(ControlError) -> NetworkChange {
         guard CIDR(request.network) == nil else {
             throw .invalid(
@@ -72,7 +73,7 @@ struct NetworkEdit {
         return try checked(NetworkChange(from: former, to: new))
     }
 
-    /// Forgets what commands have said of a network.
+    /// The change that removes everything that `network add` or `set` has stored for a network.
     func removal() throws(ControlError) -> NetworkChange {
         if let former = try declaration() { return NetworkChange(from: former, to: nil) }
         let known = try listedNetwork()
@@ -123,6 +124,7 @@ struct NetworkEdit {
                 "pipamctl network list shows the networks; pipamctl network add declares one"))
     }
 
+    /// The index of the network that the request identifies by name or prefix; `nil` if none fits.
     private func meant(among all: [Network]) throws(ControlError) -> Int? {
         let domain = try request.routingDomain.map(RoutingDomain.checked)
         guard let prefix = CIDR(request.network) else {
@@ -135,6 +137,8 @@ struct NetworkEdit {
 
     // MARK: Amendments
 
+    /// The change for `network set` on a network that `network add` has not declared. Its values
+    /// are stored as an amendment, on top of those from the settings file, the SDN or guests.
     private func amendment(of known: KnownNetwork) throws(ControlError) -> NetworkChange {
         var blank = AddedNetwork(amending: known.network.pool)
         var new = known.command ?? blank
@@ -153,7 +157,7 @@ struct NetworkEdit {
         return try checked(NetworkChange(from: known.command, to: new == blank ? nil : new))
     }
 
-    /// Throws if the request changes a value that only its origin can change.
+    /// Throws if the request changes a value that must be changed in the settings or in the SDN.
     private func checkOwners(of known: KnownNetwork) throws(ControlError) {
         var wanted = AddedNetwork(known.values(from: []))
         try wanted.apply(request)
@@ -182,7 +186,7 @@ struct NetworkEdit {
         }
     }
 
-    /// An amendment cannot take its network to another routing domain.
+    /// Throws if the amendment would move its network to another routing domain.
     private func checkRoutingDomain(of new: Network, _ known: KnownNetwork) throws(ControlError) {
         var moved = known.network
         for field in request.fields where new.text(of: field) != nil {
@@ -217,7 +221,8 @@ struct NetworkEdit {
         }
     }
 
-    /// Throws if a section has the network's name or prefix, other than the one that it amends.
+    /// Throws if a `[network]` section of the settings file has the same name or prefix, unless it
+    /// is the network being amended.
     private func checkSections(against new: AddedNetwork, amending own: ClaimPool? = nil)
         throws(ControlError)
     {

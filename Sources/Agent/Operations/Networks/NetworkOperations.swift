@@ -53,7 +53,8 @@ struct NetworkOperations: Sendable {
         return await query.limit > Self.quickRows ? answer(store.state) : store.read(answer)
     }
 
-    /// Only the leader knows them, and it is asked only if several hosts should hear devices.
+    /// The hosts whose agents are down. Only the leader knows them, so it is asked only if several
+    /// hosts listen for devices; otherwise the set is empty.
     private func hostsThatAreDown() async -> Set<String> {
         let listeners = await store.read { state in
             state.links.values.count { $0.hearing != .off && $0.hearing != .unknown }

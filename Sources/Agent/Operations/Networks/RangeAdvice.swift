@@ -13,7 +13,7 @@ struct RangeAdvice {
         self.file = file
     }
 
-    /// The answer to `address add FIRST-LAST`.
+    /// The error for `address add FIRST-LAST`, with the command that reserves the range instead.
     func refusal(of range: AddressRange, in domain: RoutingDomain?) -> ControlError {
         let remedy = holders(of: [range], in: domain).first.map(remedy)
         return .invalid(
@@ -34,6 +34,7 @@ struct RangeAdvice {
         }
     }
 
+    /// Groups the ranges by the network that contains them. Ranges in no network are left out.
     private func holders(of ranges: [AddressRange], in domain: RoutingDomain?) -> [(
         KnownNetwork, [AddressRange]
     )] {
@@ -50,7 +51,8 @@ struct RangeAdvice {
         return listed.compactMap { known in groups[known.network.pool].map { (known, $0) } }
     }
 
-    /// `--reserved` replaces the list, so the command repeats what is reserved already.
+    /// How to reserve the ranges. The command repeats those that are already reserved, since
+    /// `--reserved` replaces the list.
     private func remedy(_ known: KnownNetwork, _ ranges: [AddressRange]) -> String {
         guard known.origins[.reserved] != .section else {
             return "add that to reserved in \(known.place(of: .section, path: file.path))"

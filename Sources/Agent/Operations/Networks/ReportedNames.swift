@@ -1,7 +1,7 @@
 import Inventory
 import Synchronization
 
-/// What routers called devices when the owner last scanned. It is only in this host's memory.
+/// The names that routers reported for devices in the last scans. Kept only in this host's memory.
 final class ReportedNames: Sendable {
     private struct Report {
         let address: IPAddress
@@ -9,7 +9,8 @@ final class ReportedNames: Sendable {
     }
 
     private struct Table {
-        /// The latest last. A Wi-Fi repeater has one MAC address for several devices.
+        /// The names reported for each MAC address, the latest last. There may be several, since a
+        /// Wi-Fi repeater has one MAC address for several devices.
         var reports: [MACAddress: [Report]] = [:]
         /// The keys of `reports`, the oldest first.
         var order: [MACAddress] = []
@@ -17,19 +18,22 @@ final class ReportedNames: Sendable {
 
     /// The most MAC addresses that are kept.
     static let limit = 8_192
-    /// As many addresses as a device is recorded at.
+    /// The most IP addresses kept for one MAC address, as in the table of devices.
     private static let addressLimit = 16
     /// The length of a label in DNS.
     private static let lengthLimit = 63
 
     private let table = Mutex(Table())
 
-    /// A device that has moved since keeps its name.
+    /// The name reported for the device at this address, or else at its latest one, so that a
+    /// device keeps its name when it moves.
     func name(of mac: MACAddress, at address: IPAddress) -> String? {
         let reports = table.withLock { $0.reports[mac] } ?? []
         return (reports.first { $0.address == address } ?? reports.last)?.name
     }
 
+    /// Stores the name that a router reported for a device. When full, evicts the oldest device.
+    ///
     /// - `name`: `nil` if the router says that there is none.
     func record(_ name: String?, of mac: MACAddress, at address: IPAddress) {
         table.withLock { table in
@@ -41,8 +45,8 @@ final class ReportedNames: Sendable {
         }
     }
 
-    /// The first label of a name with a zone file's escapes; `nil` for the root. Anybody may have
-    /// chosen it, so blanks and whatever is invisible become hyphens: it stays one word.
+    /// Decodes the first label of a name in zone file syntax; `nil` for the root. The name is
+    /// untrusted, so spaces and invisible characters become hyphens and it stays one word.
     static func label(of name: String) -> String? {
         var octets: [UInt8] = []
         var rest = Array(name.utf8)[...]

@@ -2,7 +2,7 @@ import Inventory
 import ResolverSetup
 import Synchronization
 
-/// Asks the owner's own DNS servers what they call the devices that a scan has found.
+/// Looks up the PTR names of the devices that a scan has found, at the local DNS servers.
 final class RouterInquiry: Sendable {
     typealias Lookup = @Sendable ([NameServerEndpoint], [IPAddress]) async -> ReverseLookup
 
@@ -12,14 +12,16 @@ final class RouterInquiry: Sendable {
 
     init(lookup: @escaping Lookup = ReverseLookup.ask) { self.lookup = lookup }
 
-    /// The watched resolvers, or else the gateway. A public server learns nothing of the network.
+    /// The DNS servers to query: the watched resolvers, or else the gateway. Public addresses are
+    /// left out, so that no outside server learns about the network.
     static func servers(watched: [Endpoint], gateways: [IPAddress]) -> [NameServerEndpoint] {
         let own = watched.filter { AddressClass.isPrivate($0.address) || $0.address.isLoopback }
         guard own.isEmpty else { return own.map { .init(address: "\($0.address)", port: $0.port) } }
         return gateways.filter(AddressClass.isPrivate).prefix(1).map { .init(address: "\($0)") }
     }
 
-    /// Asks about the addresses of one step. A silent server delays only one step of a scan.
+    /// Looks up the PTR names for one batch of a scan. A server that does not reply is skipped for
+    /// the rest of the scan, so it delays only one batch.
     func ask(_ servers: [NameServerEndpoint], about addresses: [IPAddress], isFirstStep: Bool) async
         -> [IPAddress: ReverseLookup.Answer]
     {

@@ -44,6 +44,7 @@ struct ScanOperations: Sendable {
         }
     }
 
+    /// The next batch of addresses to scan, from `text` or else from the network's first address.
     private static func step(from text: String?, in pool: ClaimPool) throws(ControlError)
         -> AddressRange
     {
@@ -176,7 +177,7 @@ struct ScanOperations: Sendable {
 }
 
 extension NetworkScanAnswer.Device {
-    /// `nil` behind a guest, whose MAC address tells nothing about it.
+    /// The device's MAC and IP address; `nil` if it is behind a guest, whose MAC address it shows.
     fileprivate var place: (mac: MACAddress, address: IPAddress)? {
         guard behind == nil, let mac = MACAddress(mac), let address = IPAddress(address) else {
             return nil

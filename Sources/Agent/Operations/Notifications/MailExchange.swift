@@ -8,8 +8,8 @@ import Problems
 import StateStorage
 import Threads
 
-/// Keeps this host's `MailLedger` in `mail.json`, and exchanges it with the other members. That
-/// needs no leader, unlike the log (decision 38).
+/// Keeps the record of which problems were mailed (`MailLedger`) in `mail.json`, and exchanges it
+/// with the other members. That needs no leader, unlike the replicated log (decision 38).
 package actor MailExchange {
     /// What two members send each other.
     struct Report: Codable {
@@ -31,6 +31,7 @@ package actor MailExchange {
         var objection: String? { nil }
     }
 
+    /// Returns the URL of this host's web page; `nil` if it serves none.
     let page: @Sendable () -> String?
     private let cluster: ClusterRuntime
     private let logger: Logger
@@ -38,7 +39,7 @@ package actor MailExchange {
     private var isSaved = true
     private var isSending = false
 
-    /// Reads the file. If it is damaged, standing problems may be sent once more.
+    /// Reads `mail.json`. If it is damaged, current problems may be mailed once more.
     package init(cluster: ClusterRuntime, logger: Logger, page: @escaping @Sendable () -> String?) {
         self.cluster = cluster
         self.logger = logger
@@ -51,7 +52,7 @@ package actor MailExchange {
         }
     }
 
-    /// What was sent in a former cluster of this host does not count.
+    /// Which problems were mailed; empty if the file is from a former cluster of this host.
     var ledger: MailLedger { file.cluster == clusterID ? file.ledger : MailLedger() }
 
     private var clusterID: String? { cluster.start.view.map { "\($0.cluster)" } }

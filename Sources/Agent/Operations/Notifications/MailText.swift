@@ -4,13 +4,13 @@ import Inventory
 import Problems
 import TerminalText
 
-/// The words of a mail about problems. The subject has only pipam's own titles, and in the body no
-/// text of a guest begins a line.
+/// The subject and body of a mail about problems. Against injection, the subject has only pipam's
+/// own titles, and no line of the body begins with text from a guest.
 struct MailText {
     /// How many problems a message lists, of the new ones and of the ended ones.
     private static let listed = 50
     private static let lineCharacters = 2_000
-    /// A step of more characters, such as a chain of firewall rules, goes on in further lines.
+    /// The column at which a long step of a remedy, such as a chain of firewall rules, is wrapped.
     private static let stepWidth = 200
 
     let subject: String
@@ -45,7 +45,7 @@ struct MailText {
         self.lines = lines.map { String($0.printable.unicodeScalars.prefix(Self.lineCharacters)) }
     }
 
-    /// Where to read on.
+    /// The closing lines of a mail, which point to `pipamctl status` and the web page.
     static func footer(host: String, page: String?) -> [String] {
         ["pipamctl status on \(host) lists all problems."] + (page.map { ["Page: \($0)"] } ?? [])
     }
@@ -82,6 +82,8 @@ struct MailText {
             + sentences.flatMap { Prose.lines(of: $0.pieces, width: stepWidth) }.map { "    \($0)" }
     }
 
+    /// The lines that report a group of problems as ended.
+    ///
     /// - `group`: the code, and the guest, host or zone that all `keys` begin with.
     private static func paragraph(
         ended group: ProblemKey, keys: [ProblemKey], _ explainer: ProblemExplainer

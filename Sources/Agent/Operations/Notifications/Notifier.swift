@@ -12,7 +12,8 @@ import Threads
 /// Sends problems by mail as `MailPolicy` decides, while `notify.enabled` is on.
 package struct Notifier: Sendable {
     private static let interval = Duration.seconds(10)
-    /// A leader needs this long to find a silent member, however the wall clock moves meanwhile.
+    /// How long after a change of leader a missing problem does not count as ended. A leader needs
+    /// this long to find a silent member. Measured on the monotonic clock.
     private static let settling = Duration.seconds(45)
     /// The pause after a failure doubles within these bounds.
     private static let retrySeconds: ClosedRange<UInt64> = 30...300
@@ -21,7 +22,7 @@ package struct Notifier: Sendable {
     private let members: MailExchange
     private let logger: Logger
     private var policy = MailPolicy()
-    /// The seconds in which nothing is sent, since the last attempt failed.
+    /// The backoff after a failed attempt, in seconds since 1970. Nothing is sent during it.
     private var pause: Range<UInt64>?
 
     package init(survey: ProblemSurvey, members: MailExchange, logger: Logger) {
@@ -56,7 +57,7 @@ package struct Notifier: Sendable {
         }
     }
 
-    /// Decides again, with what the other members have sent, and carries that out.
+    /// Sends the mail that is still due given what other members have sent, and records it.
     private mutating func act(page: String?) async {
         await survey.reviewProblems()
         if await members.ledger[.host].contains(where: { $0.code == "\(ProblemCode.statesDiffer)" })
@@ -106,7 +107,8 @@ package struct Notifier: Sendable {
 }
 
 extension PartStatus.Values {
-    /// False if the problem may be out of sight, since Proxmox or its provider was not read.
+    /// Whether this problem could be detected now; `false` if Proxmox or the provider that it is
+    /// about could not be read.
     fileprivate func checks(_ key: ProblemKey) -> Bool {
         switch ProblemCode(named: key.code)?.part {
         case .proxmox: source.isOff || source.lastSuccessSeconds != nil && source.failure == nil

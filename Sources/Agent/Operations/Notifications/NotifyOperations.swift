@@ -4,7 +4,7 @@ import Control
 import ControlServing
 import HTTPClient
 
-/// Tests the way that notifications take.
+/// Sends a test mail, to check that notifications are delivered.
 struct NotifyOperations: Sendable {
     let host: String
     let files: SettingsProposer?

@@ -16,6 +16,7 @@ package final class WebLinks: Sendable {
     /// How many links are kept; one more evicts the oldest.
     private static let limit = 32
 
+    /// Returns the URL of this host's web page.
     let page: @Sendable () -> String
     private let links = Mutex<[Link]>([])
 

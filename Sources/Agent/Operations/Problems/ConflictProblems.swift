@@ -64,7 +64,7 @@ extension ReplicatedState {
         return guest.map { [Remedy($0.renumbering)] } ?? []
     }
 
-    /// The guest's bridge and tag, as a key of `proxmox.routing_domains`.
+    /// The bridge and VLAN tag of the guest's NIC, as a key of `proxmox.routing_domains`.
     private func link(of use: AddressUse) -> String {
         guard let id = use.guest, let key = use.interface?.key,
             let nic = guests[id]?.guest.interfaces.first(where: { $0.key == key })
@@ -72,7 +72,8 @@ extension ReplicatedState {
         return (nic.attachment?.bridge ?? nic.bridge ?? "") + (nic.vlan.map { ".\($0)" } ?? "")
     }
 
-    /// The notice about a guest that has another's address where no frame passes between them.
+    /// The notice about a guest that duplicates another's address on a bridge without an uplink,
+    /// where the two cannot collide; `nil` if the conflict has no such guest.
     private func copyNotice(about conflict: UseConflict) -> Problem? {
         let holder = addressTable.entry(of: conflict.address).holder
         guard let copy = conflict.isolated.last(where: { $0 != holder }) ?? conflict.isolated.last,

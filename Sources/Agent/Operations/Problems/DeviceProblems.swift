@@ -2,7 +2,7 @@ import ClusterState
 import Inventory
 import Problems
 
-/// Notices about devices that are no guests.
+/// Notices about non-guest devices: address conflicts, and networks with too many to record.
 struct DeviceProblems {
     let state: ReplicatedState
     /// Whether `listening.devices` is on.
@@ -19,6 +19,7 @@ struct DeviceProblems {
             + state.mutes.bounded(overflows, .tooManyDevices, notice) { "\($0.pool)" }
     }
 
+    /// The text that identifies a conflict among the problems of its code, as for muting.
     private func item(_ conflict: DeviceConflict) -> String {
         switch conflict.holder {
         case .guest(let id, _, _, _): "\(id) \(conflict.address) \(conflict.deviceMAC)"
@@ -56,7 +57,8 @@ struct DeviceProblems {
             device: device, scannable: scannable(conflict.pool))
     }
 
-    /// "30:05:5c:12:34:56 (Brother industries, BRN30055C123456)"
+    /// A MAC address with its vendor and reported name, as far as they are known:
+    /// "30:05:5c:12:34:56 (Brother industries, BRN30055C123456)".
     private func described(_ mac: MACAddress, in conflict: DeviceConflict) -> String {
         let known = hints.all(of: mac, at: conflict.address.address)
         return known.isEmpty ? "\(mac)" : "\(mac) (\(known.joined(separator: ", ")))"

@@ -2,7 +2,8 @@ import ClusterState
 import Inventory
 import Problems
 
-/// Notices about published addresses that seem to have ended, and that pipam may not remove.
+/// Notices about published addresses that seem stale, but that pipam may not remove: fixed ones in
+/// a withdrawn IPv6 prefix, and those of stopped guests that another device now uses.
 struct EndingProblems {
     let state: ReplicatedState
 
@@ -56,7 +57,7 @@ struct EndingProblems {
 }
 
 extension LinkPrefix.Status {
-    /// Its router has replaced or withdrawn it. One that is merely no longer advertised may still
-    /// work for fixed addresses.
+    /// Whether the router has replaced or withdrawn the prefix. One that is merely no longer
+    /// advertised may still work for fixed addresses.
     fileprivate var isGivenUp: Bool { self == .ended || self == .withdrawn }
 }

@@ -4,7 +4,8 @@ import Problems
 import Records
 import Zones
 
-/// Notices about entries and own records that have come apart from what they belong to.
+/// Notices about outdated entries and records of the operator's: the device has moved, the name
+/// points elsewhere, or the zone or target is gone.
 struct EntryProblems {
     let state: ReplicatedState
 
@@ -28,7 +29,7 @@ struct EntryProblems {
         return state.objection(to: moved, after: entry)
     }
 
-    /// One notice for each address, sorted.
+    /// A notice for each address whose device or whole network seems to have moved, sorted.
     private var moves: [(key: ScopedAddress, value: Problem)] {
         var notices: [ScopedAddress: Problem] = [:]
         for left in StrandedAddress.all(in: state) { notices[left.address] = notice(left) }
@@ -52,7 +53,8 @@ struct EntryProblems {
 
     // MARK: Entries and PTR records without their names
 
-    /// One notice for each address, sorted.
+    /// A notice for each address whose entry or PTR record has a name that does not resolve to it,
+    /// sorted.
     private var splits: [(key: ScopedAddress, value: Problem)] {
         var notices: [ScopedAddress: Problem] = [:]
         for (key, set) in zones.statics.sets where key.type == .ptr && zones.holds(key.owner) {
@@ -68,7 +70,8 @@ struct EntryProblems {
         return notices.sorted { $0.key < $1.key }
     }
 
-    /// `nil` unless the entry's former name has one address, to which the entry could move.
+    /// The notice about an entry whose record now points elsewhere; `nil` unless that record has
+    /// one address, to which the entry could move.
     private func notice(leftBehind entry: OwnEntry) -> Problem? {
         let type = entry.address.address.recordType
         guard let name = entry.name,

@@ -17,7 +17,7 @@ struct GuestDiagnosis: Sendable {
             ?? .undecided
     }
 
-    /// Whether hosts may ask VMs for their address; `nil` if nobody has decided.
+    /// Whether hosts may probe VMs for their address; `nil` if the setting is not set.
     var asksGuests: Bool? { files?.loaded.configuration.asksGuests }
 
     /// What is wrong with a guest's name or address; `nil` if nothing is, or somebody chose it.

@@ -7,7 +7,7 @@ import Zones
 
 /// How many running guests have a name, and one notice for each reason why others have none.
 struct NamelessGuests: Sendable {
-    /// As many as a notice names guests.
+    /// The most commands in one remedy, which equals the number of guests that a notice names.
     private static let shownCommands = 3
 
     private(set) var count = StatusAnswer.GuestCount()
@@ -55,6 +55,8 @@ struct NamelessGuests: Sendable {
         addNotices(about: groups, displaced: displaced, untrusted: untrusted, state, listening)
     }
 
+    /// Adds the notices that list guests without a name, grouped by cause.
+    ///
     /// - `displaced`: the guests whose address another guest has.
     /// - `untrusted`: for each guest with a full name, the command that allows it.
     private mutating func addNotices(
@@ -110,7 +112,8 @@ extension Problem {
         }
     }
 
-    /// The notice about a NIC that is configured for IPv4, or asks for a lease.
+    /// The notice that a NIC has no IPv4 address, though it is configured for one or asks for a
+    /// lease.
     private init(_ guest: Guest, withoutIPv4On nic: GuestInterface, in state: ReplicatedState) {
         let isSeen = guest.hasBeenObserved && guest.addressProblem == nil
         let start: Phrase = "\(state.label(of: [guest.id])) has no A record: its \(nic.placedKey) "
@@ -131,8 +134,8 @@ extension Problem {
         }
     }
 
-    /// The notice about a guest whose name is another's for some of its addresses, as when a record
-    /// takes IPv4 and leaves it IPv6; `nil` if that is not so.
+    /// The notice that a guest's name does not resolve to one of its addresses because a record or
+    /// another guest has the name, as when an A record leaves it only IPv6; otherwise `nil`.
     private init?(covered id: GuestID, in state: ReplicatedState) {
         let zones = state.zones
         let covered = zones.hostClaims(of: id).first { claim in

@@ -3,16 +3,16 @@ import Inventory
 import Problems
 import TerminalText
 
-/// Notices about VMs whose traffic, or lack of it, speaks against what is published.
+/// Notices about VMs whose observed traffic, or lack of it, contradicts their DNS records.
 struct HearingProblems {
     let state: ReplicatedState
-    /// Hosts may ask VMs; `nil` if nobody has decided.
+    /// Whether hosts may probe VMs for their address; `nil` if the setting is not set.
     let asks: Bool?
-    /// The present time in seconds since 1970, if advice to set an address should wait until
-    /// listening has had its time; `nil` for advice at once.
+    /// The current time in seconds since 1970, used to delay the advice to set an address by
+    /// `listeningSeconds`; `nil` to give that advice at once.
     var nowSeconds: UInt64?
 
-    /// How long a VM that has only replied may take to send something itself.
+    /// How long to wait for a VM's own traffic after an address was seen only in its ARP replies.
     private static let listeningSeconds: UInt64 = 120
 
     /// Whether time alone may change a notice.
@@ -170,8 +170,8 @@ struct HearingProblems {
             remedies: remedies(for: refused, of: guest, setting: setting))
     }
 
-    /// The command that gives a guest a refused address for good; `nil` if that would pin a lease,
-    /// or if listening may still show that it is one.
+    /// The command that permanently sets an address that pipam saw but did not accept; `nil` if the
+    /// address is a DHCP lease, or if further traffic may still show that it is one.
     private func commandToSet(_ refused: RefusedAddress, of guest: Guest) -> ShellCommand? {
         var addresses = [(refused.heard.address, refused.interface)]
         if refused.objection == .onlyReply {
@@ -187,7 +187,7 @@ struct HearingProblems {
         return "pipamctl guest set \(guest.id.vmid) \(words: options)"
     }
 
-    /// The VM has only just replied for the address.
+    /// Whether the address is known only from ARP replies, for less than `listeningSeconds`.
     private func isFresh(_ heard: HeardAddress) -> Bool {
         heard.evidence == .reply && nowSeconds ?? .max < heard.sinceSeconds &+ Self.listeningSeconds
     }

@@ -25,7 +25,8 @@ struct LeaseProblems {
         }
     }
 
-    /// The operator's alias or addresses at the name, the same family first. Either covers both.
+    /// The operator's A, AAAA or CNAME records that hide a dynamic update's addresses, preferably
+    /// of the same type. Any of them hides both IP versions.
     private func cover(of key: RecordSetKey) -> RecordSet? {
         [key.type, .a, .aaaa, .cname].compactMap {
             state.zones.statics.sets[RecordSetKey(owner: key.owner, type: $0)]

@@ -26,8 +26,8 @@ struct MutePlan: Sendable {
         }
     }
 
-    /// Looks for each subject among the mutes that could end, then among the problems that stand,
-    /// then among the things that may get the problem.
+    /// Resolves the subjects that the user typed to problem keys. Searches existing mutes (when
+    /// unmuting), then current problems, then whatever could get the problem later.
     private func keys(for subjects: [String], in state: ReplicatedState) throws(ControlError)
         -> Set<ProblemKey>
     {
@@ -57,7 +57,7 @@ struct MutePlan: Sendable {
         throw error(unknown, choices: [muted, present, possible].first { !$0.isEmpty } ?? [])
     }
 
-    /// The subjects that can be muted while the problem does not stand.
+    /// The hosts, guests, zones or other subjects for which the problem can be muted in advance.
     private func heads(in state: ReplicatedState) -> [String] {
         switch code.keyHead {
         case .cluster: [""]

@@ -27,7 +27,7 @@ struct NamelessGuest {
     /// Whether `NamelessGuests` lists the guest by its cause. Other causes have better notices.
     var isListed: Bool { ![.unmapped, .refused, .noDHCPAnswer].contains(nameless.cause) }
 
-    /// `nil` if somebody chose that the guest has no name.
+    /// The notice that says why the guest has no name; `nil` if that is intended or it is booting.
     var notice: Problem? {
         guard let code = nameless.cause.code else { return nil }
         guard !state.isNamedAfterUpgrade(guest.id) else {
@@ -41,6 +41,8 @@ struct NamelessGuest {
             message: "\(nameless.reason)", remedies: remedies())
     }
 
+    /// The ways to give the guest a name, followed by the option to hide it.
+    ///
     /// - `count`: for a list that begins with this guest, how many guests it has.
     func remedies(forListOf count: Int? = nil) -> [Remedy] {
         var all = remediesOfCause
@@ -59,6 +61,7 @@ struct NamelessGuest {
         [.noAgent, .agentNotRunning, .agentForbidden].contains(nameless.cause)
     }
 
+    /// Whether only a change in Proxmox helps: the guest is locked, or another has its address.
     private var needsProxmox: Bool {
         if case .inTransition = nameless.reason { true } else { nameless.isDisplaced }
     }
@@ -123,7 +126,7 @@ struct NamelessGuest {
         }
     }
 
-    /// Never empty.
+    /// The remedies specific to the reason why the guest has no name; never empty.
     private var remediesOfCause: [Remedy] {
         switch nameless.cause {
         case .noAddress where guest.runState != .running: ["start it"]

@@ -41,6 +41,7 @@ extension ReplicatedState {
         }
     }
 
+    /// Notices about hosts on which network changes made in Proxmox are not applied yet.
     private var pendingProblems: [Problem] {
         let names = links.values.filter(\.hasPendingChanges).map(\.node).sorted()
         return mutes.split(names, .networkNotApplied).map(Problem.networkNotApplied)
@@ -56,6 +57,7 @@ extension ReplicatedState {
             others: drifts.count - 1, guests: Set(drifts.map(\.0)).sorted())
     }
 
+    /// Notices about guests of a restored backup that Proxmox does not have yet.
     private var missingProblems: [Problem] {
         let missing = guests.values.filter(\.isMissing)
         guard let end = missing.compactMap(\.awaitedUntilSeconds).min() else { return [] }

@@ -38,8 +38,8 @@ extension ReplicatedState {
             source: other.origin.sentence)
     }
 
-    /// A notice for each running guest that lacks an alias which the operator has set. An edit
-    /// cannot refuse that while one of the two has no address, and so no domain.
+    /// A notice for each running guest whose alias is taken by another guest or a record. An edit
+    /// cannot refuse such a clash while one of two guests has no address, and so no domain.
     var takenAliases: [Problem] {
         guests.values.filter {
             !$0.guest.overrides.aliases.isEmpty && $0.guest.runState == .running
@@ -89,7 +89,8 @@ extension ReplicatedState {
         return displaced + orphanedAliases.compactMap(offer)
     }
 
-    /// The notice for the successor of a guest that is gone; `nil` if there is none.
+    /// The notice that offers a destroyed guest's aliases to the guest that now has its name; `nil`
+    /// if there is no such guest, or no alias is missing.
     private func offer(_ orphans: OrphanedAliases) -> Problem? {
         let missing = orphans.aliases.filter { zones.holds($0) && !zones.hasRecords(at: $0) }
         guard !missing.isEmpty, let heir = orphans.successor(in: self) else { return nil }

@@ -23,6 +23,8 @@ struct ProblemExplainer {
         return reported
     }
 
+    /// Explains a problem. A short list of guests without a name gets one explanation per guest.
+    ///
     /// - `items`: those of a list that matter, if not all do.
     func explanations(of problem: Problem, items: [String]? = nil) -> [Explanation] {
         let items = items ?? problem.allItems
@@ -66,7 +68,8 @@ struct ProblemExplainer {
         return notice
     }
 
-    /// What to type for a guest: its name, unless that is odd or another guest has it too.
+    /// How to refer to a guest in a command: its name if that is a unique host label, else its
+    /// VMID.
     private func handle(of guest: Guest) -> String {
         guard let name = guest.name, HostLabel(name) != nil, UInt32(name) == nil,
             state.guestsByLabel[name.asciiLowercased]?.count == 1

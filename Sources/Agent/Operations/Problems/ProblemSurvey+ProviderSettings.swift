@@ -9,7 +9,7 @@ import Threads
 
 /// Finds hosts that would write to providers in another way than the leader.
 extension ProblemSurvey {
-    /// Within this time all hosts have read a change of the shared file.
+    /// How long all hosts may take to read a change of the shared settings file.
     private static let settingsLag = Duration.seconds(8)
     /// A host that has been silent for so long is not asked.
     private static let doubt = Duration.seconds(3)

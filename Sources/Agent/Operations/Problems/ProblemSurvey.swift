@@ -40,17 +40,18 @@ struct Overview: Sendable {
 /// Finds the problems that follow from the state and the time: for each status request, and
 /// periodically for the event feed. Running services report their own problems.
 package struct ProblemSurvey: Sendable {
-    /// Other hosts hand over a secret within seconds; until then, a missing one is no problem.
+    /// For this long after the agent's start, a missing cluster secret is not reported, since other
+    /// hosts hand it over within seconds.
     private static let secretTimeoutSeconds: UInt64 = 60
-    /// While Proxmox starts or changes a guest, its host differs from the configuration for some
-    /// seconds.
+    /// How long a guest's NIC may differ from its configuration before that is reported. It does so
+    /// for some seconds while Proxmox starts or changes the guest.
     private static let driftTimeoutSeconds: UInt64 = 8
     /// How long the leader may take to report its problems.
     private static let leaderTimeout = Duration.seconds(2)
     /// A provider that takes longer is failing. The caller of `health` has a time-out too.
     private static let providerTimeoutSeconds = 10
 
-    /// Within this time after a change of the leader, every voter has reported its time.
+    /// How long after a change of leader every voter may take to report its clock.
     private static let reportTimeout = Duration.seconds(30)
 
     let store: ControlStore
@@ -173,6 +174,8 @@ package struct ProblemSurvey: Sendable {
     /// Fewer guests than this are surveyed again after every change.
     private static let cheapGuests = 500
 
+    /// Checks all guests for problems, unless the last check still holds. A large cluster also
+    /// reuses the last check for `thrift` times its duration.
     private func surveyGuests(at index: UInt64, thrift: Int) async {
         let start = ContinuousClock.now
         if let last = parts.current.guests {

@@ -33,7 +33,8 @@ struct SplitNetworks {
         return claims.contains { !withIPv4.contains($0.name) }
     }
 
-    /// Whoever writes two mappings into the settings file sees both, and means it.
+    /// Whether a command set this prefix's domain. Different domains in the settings file count as
+    /// intended, since whoever writes the two mappings sees both.
     private func isFromCommand(_ side: DualStack.Side) -> Bool {
         state.networks.stated(overlapping: side.pool).contains {
             $0.command?.names == .inDomain(side.domain)

@@ -62,6 +62,8 @@ struct UnmappedNetworks {
 struct NamingAdvice {
     let remedies: [Remedy]
 
+    /// Builds the remedies for a network without a domain: commands, or an edit of the settings.
+    ///
     /// - `found`: the network as a guest shows it.
     /// - `name`: what to call it, if nobody has said anything of it.
     init(for found: Network, as name: String, in state: ReplicatedState, file: NetworkFile) {

@@ -49,7 +49,7 @@ struct Cleaning {
         return answer
     }
 
-    /// What has left some of our entries in place.
+    /// The failures and conflicts that kept some of pipam's entries from being removed.
     private func problems(in report: PublishingReport) -> [ReportedProblem] {
         let provider = report.provider
         let failures = report.failure.map {

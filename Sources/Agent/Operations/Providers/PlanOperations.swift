@@ -7,7 +7,8 @@ import Planning
 import ZonePublishing
 import Zones
 
-/// Shows and approves what is due at providers, and what waits in our own zones and settings.
+/// Shows and approves pending changes: those at providers, and those held back in pipam's own zones
+/// and settings.
 struct PlanOperations: Sendable {
     let store: ControlStore
     let parts: PartStatus

@@ -38,7 +38,8 @@ extension ProviderOperations {
         return answer
     }
 
-    /// Makes a reconciler for an abandoned provider. Webhooks only, since the state keeps no key.
+    /// Makes a reconciler for a provider that is no longer configured. Throws unless it is a
+    /// webhook, since the state keeps no credentials.
     private func reconciler(
         for name: String, _ ledger: ProviderLedger, _ cluster: ClusterID, interim: ClusterID?
     ) throws(ControlError) -> any Reconciler {

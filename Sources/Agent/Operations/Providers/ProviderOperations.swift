@@ -24,6 +24,7 @@ package struct ProviderOperations: Sendable {
         ]
     }
 
+    /// Takes ownership of matching entries that providers already have in a zone, or undoes that.
     func adopt(_ request: AdoptRequest) async throws(ControlError) -> AdoptAnswer {
         if !request.dryRun, await store.read(\.isPublishingPaused) {
             throw .conflict("publishing is paused", remedy: "run pipamctl publish resume")

@@ -28,7 +28,7 @@ extension PlannedEdit<RecordChangeAnswer> {
             removal.steps(in: state).isEmpty ? [] : [removal], of: keyName)
     }
 
-    /// This edit of static records, extended to records of keys.
+    /// This edit of static records, extended to also remove records written with update keys.
     ///
     /// - `keyName`: the key that the request names, if any.
     func removing(_ removals: [KeyedRemoval], of keyName: String? = nil) -> Self {
@@ -49,7 +49,7 @@ extension PlannedEdit<RecordChangeAnswer> {
 }
 
 extension RecordChangeAnswer {
-    /// Counts and lists changes of keys' records.
+    /// Adds changes of records written with update keys to the answer's counts and differences.
     mutating func add(_ steps: [KeyedStep]) {
         added += steps.count { $0.former == nil }
         changed += steps.count { $0.former != nil && $0.new != nil }
@@ -81,7 +81,8 @@ extension KeyedRemoval {
                 "pipamctl record list --name \(place.name.shellWord) shows what there is"))
     }
 
-    /// Warns if nothing but its mark is left of a lease.
+    /// Warns if only a DHCP lease's ownership record (such as DHCID) remains, which still keeps
+    /// other devices from the name.
     fileprivate func leftMark(in state: ReplicatedState) -> RecordRemark? {
         guard let name = records.first?.key.owner, !name.isReverse else { return nil }
         let left = state.zones.provisioned.keyed.sets(at: name, of: keyName).map(\.records)
@@ -93,7 +94,8 @@ extension KeyedRemoval {
                     "; pipamctl record remove \(name.shellWord) --key \(keyName) removes it"))
     }
 
-    /// The removals for a request's `keyRecords`. Throws if one of them is missing.
+    /// Parses items of the form "KEY NAME TYPE DATA" into one removal for each update key. Throws
+    /// if a record does not exist.
     static func listed(_ items: [String], in state: ReplicatedState) throws(ControlError) -> [Self]
     {
         var removals: [String: Self] = [:]

@@ -93,7 +93,7 @@ extension PlannedEdit<RecordChangeAnswer> {
 }
 
 extension EntryMove {
-    /// `nil` if the entry goes with its record.
+    /// A warning that the entry cannot follow its record to the new address; `nil` if it can.
     fileprivate func warning(in state: ReplicatedState) -> String? {
         obstacle(in: state).map {
             "\(target) \($0), so the entry stays at \(entry.address), and has its name again "

@@ -10,7 +10,8 @@ struct RecordName {
     let name: DomainName
     /// The innermost zone that contains the name.
     let apex: DomainName
-    /// The zone in the request, if it contains `apex`: the delegation there is meant.
+    /// The zone that the request names, if it is a parent of `apex`. The request is then about the
+    /// delegation in that parent zone.
     let outer: DomainName?
 
     /// Resolves the record name of a request. Throws if it is invalid or in none of the zones.

@@ -4,11 +4,12 @@ import ResolverSetup
 struct CheckWindow: Sendable {
     /// How many checks are kept.
     private static let size = 12
-    /// So many failures among them are more than a restart of the resolver.
+    /// The number of failures among the kept checks that raises the alarm. Fewer may just be a
+    /// restart of the resolver.
     private static let failureLimit = 3
 
     private(set) var steps: [ResolverCheck.Step] = []
-    /// The latest failure, while failures are repeated.
+    /// The latest failed check once `failureLimit` was reached; `nil` again after recovery.
     private(set) var alarm: ResolverCheck.Step?
 
     var hasPassed: Bool { steps.last?.state == .answers && alarm == nil }

@@ -9,7 +9,7 @@ import Zones
 /// Asks this host's resolvers whether a domain that an edit adds is in use already.
 struct NewDomainCheck: Sendable {
     let store: ControlStore
-    /// Off where there is no agent.
+    /// Whether to query the resolvers; `false` in commands that run without an agent.
     let isOn: Bool
 
     /// Runs an edit, and adds a warning to its answer if the domain was in use before.

@@ -7,14 +7,14 @@ import ResolverSetup
 /// What the leader remembers of its checks of one resolver. Times are seconds since 1970.
 struct ResolverCourse: Sendable {
     private static let intervalSeconds: UInt64 = 300
-    /// The interval after a failure, which soon confirms it or sees its end.
+    /// The shorter interval after a failed check, to confirm the failure or its end soon.
     private static let retrySeconds: UInt64 = 60
-    /// A zone that has never passed gets so many quick checks, while its owner sets things up.
+    /// How many quick retries a zone gets that has never passed, while the user sets up forwarding.
     private static let firstRetries = 5
 
     private var windows: [DomainName: CheckWindow] = [:]
     private var checkedSeconds: UInt64?
-    /// The forward zones that there were then.
+    /// The forward zones that existed at the last check.
     private var zones: Set<DomainName> = []
 
     /// The zones that passed the last check.

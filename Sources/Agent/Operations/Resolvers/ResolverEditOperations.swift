@@ -43,6 +43,7 @@ struct ResolverEditOperations: Sendable {
         }
     }
 
+    /// Dismisses the setup step that asks the user to configure a resolver.
     func dismiss(_ request: DismissRequest) async throws(ControlError) -> EditAnswer {
         try await run(request, .dismissStep(true)) { _, _ in }
     }

@@ -42,6 +42,7 @@ struct ResolverOperations: Sendable {
         return answer
     }
 
+    /// The configuration that forwards pipam's zones, for each supported kind of resolver.
     func recipes() async throws(ControlError) -> RecipeListAnswer {
         let forwarding = await forwarding()
         let plan = try ForwardingPlan(forwarding, guestsOnly: [])
@@ -52,6 +53,7 @@ struct ResolverOperations: Sendable {
             })
     }
 
+    /// The commands that let the resolver at this address through Proxmox's firewall.
     func firewall(_ address: String) async throws(ControlError) -> ResolverFirewallAnswer {
         let resolver = try Endpoint(resolver: address).address
         return ResolverFirewallAnswer(

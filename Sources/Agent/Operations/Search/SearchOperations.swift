@@ -270,7 +270,8 @@ private struct Search {
         }
     }
 
-    /// A device chooses its own name, so a hint never ranks as a whole match.
+    /// Matches a device's vendor and reported name. That never ranks as a whole match, since a
+    /// device chooses its own name.
     private func matchHints(of mac: MACAddress, at address: ScopedAddress) -> SearchPattern.Match? {
         guard pattern.address == nil, pattern.network == nil else { return nil }
         return hints.all(of: mac, at: address.address).contains { pattern.match($0) != nil }

@@ -62,6 +62,7 @@ struct SettingsOperations: Sendable {
         }
     }
 
+    /// A remark that these settings take effect only once all members are upgraded; `nil` if none.
     private static func waiting(_ keys: [String]) -> String? {
         keys.isEmpty
             ? nil

@@ -126,6 +126,7 @@ struct SigningOperations: Sendable {
             "\(refusal)", remedy: "pipamctl zone dnssec status shows what the zone is waiting for")
     }
 
+    /// Records that the parent zone has published a key's DS record.
     func confirmParent(
         _ request: SigningKeyRequest
     ) async throws(ControlError) -> SigningListAnswer {
@@ -185,7 +186,7 @@ struct SigningOperations: Sendable {
 // MARK: - Changes
 
 extension SigningOperations {
-    /// What a change of a zone's keys is based on.
+    /// A snapshot of a zone's DNSSEC policy and keys, on which a change is based.
     private struct Signed: Sendable {
         let policy: SigningPolicy
         let keys: [ZoneKey]
@@ -307,6 +308,6 @@ extension SigningOperations {
 }
 
 extension ZoneKey {
-    /// The zone has the key, so the parent may have its DS record.
+    /// Whether the key is published or active, so that the parent zone may have its DS record.
     fileprivate var isForParent: Bool { stage == .published || stage == .active }
 }

@@ -44,7 +44,8 @@ package struct StatusOperations: Sendable {
         return answer
     }
 
-    /// Whether no way is known by which the names reach other computers.
+    /// Whether the user still has to set up a resolver: none is watched, and neither a provider nor
+    /// a zone transfer takes the names to other computers.
     private var needsResolver: Bool {
         get async {
             if let transfer = survey.files?.loaded.configuration.nameserver.transfer,

@@ -54,7 +54,8 @@ struct ImportSelection {
         }
     }
 
-    /// Finds the DHCP leases, and says what becomes of them. Returns `nil` without a key for them.
+    /// Finds the DHCP leases among the records, and plans handing them to the update key `key`.
+    /// Without a key, skips those that a key already has, warns of the rest, and returns `nil`.
     mutating func settleLeases(_ file: ZoneFileContent, key: String?, _ state: ReplicatedState)
         throws(ControlError) -> ImportedLeases.Handover?
     {
@@ -78,7 +79,8 @@ struct ImportSelection {
         return handover
     }
 
-    /// Leaves out the leases that a key has already, which own records would freeze.
+    /// Skips the leases that an update key already maintains. Imported as static records, they
+    /// could no longer be updated by the DHCP server.
     private mutating func leaveOutLeasesOfKeys(
         _ leases: ImportedLeases, _ file: ZoneFileContent, _ state: ReplicatedState
     ) {
@@ -98,7 +100,8 @@ struct ImportSelection {
                 + "import with --key KEY")
     }
 
-    /// Warns of new own records that a key has too, as in an export: its client cannot end those.
+    /// Warns of new static records that duplicate those of an update key, as after an export. The
+    /// key's client cannot remove the copies.
     mutating func warnOfCopies(among own: [RecordSet], _ zones: ZoneSet) {
         let copies = own.filter { set in
             zones.provisioned.keyed[set.key].flatMap(\.records.data).contains {
@@ -121,8 +124,8 @@ struct ImportSelection {
             RecordRemark(.warning, "DHCP leases at \(count) (\(leases.sample())) \(fate)"))
     }
 
-    /// Adds the names of a table's second column. A row that gets one of its two names is no reason
-    /// to refuse the file, or to take the other from a guest.
+    /// Adds the names of a table's second name column. If only one of a row's two names is free,
+    /// the other is skipped rather than failing the import or being taken from a guest.
     private mutating func addSecondNames(
         _ file: ZoneFileContent, _ request: ZoneImportRequest, _ state: ReplicatedState
     ) {

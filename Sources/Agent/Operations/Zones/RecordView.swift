@@ -17,7 +17,8 @@ struct RecordView {
 
     let providers: [Provider]
     let isPaused: Bool
-    /// Record sets of the hosts, which are kept from providers although their type is not.
+    /// The Proxmox hosts' record sets that are not sent to providers, though others of their type
+    /// are.
     let hostsOwn: Set<RecordSetKey>
 
     init(_ state: ReplicatedState, _ statuses: [String: ProviderStatus]) {

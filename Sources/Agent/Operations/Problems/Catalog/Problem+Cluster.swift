@@ -115,8 +115,8 @@ extension Problem {
             remedies: [issuer.remedy(hasEnded: hasEnded)])
     }
 
-    /// Recovery is named only if it can be needed: against hosts that run, it would split the
-    /// cluster.
+    /// The error that no majority of voters answers. It suggests `cluster recover` only if Proxmox
+    /// sees no other voter online, since recovering while they run would split the cluster.
     ///
     /// - `voters`: those beside this host.
     /// - `networkRemedy`: for the voters that Proxmox sees online; `nil` if it sees none.
@@ -164,6 +164,8 @@ extension Problem {
         )
     }
 
+    /// The problem of a member that does not answer the leader.
+    ///
     /// - `isDeleted`: Proxmox's cluster no longer has the host.
     /// - `networkRemedy`: `nil` unless Proxmox sees the host online.
     static func memberSilent(_ name: String, isVoter: Bool, isDeleted: Bool, networkRemedy: Remedy?)

@@ -5,7 +5,7 @@ import TerminalText
 
 /// The problems of guests. `labels` names the first guests of a list.
 extension Problem {
-    /// These guests get their names when the last host is upgraded.
+    /// The notice about guests that get their names only when the last host is upgraded.
     static func awaitingUpgrade(_ ids: [GuestID]) -> Problem {
         var problem = Problem(
             .guestNameWithheld, .guests,
@@ -39,6 +39,8 @@ extension Problem {
             namesAllItems: ids.count <= ReplicatedState.labelledGuests)
     }
 
+    /// The notice that a guest's fixed IPv6 address is in a prefix that its router has given up.
+    ///
     /// - `key`: the option in Proxmox that has the address; `nil` if it is set in pipam.
     static func guestPrefixEnded(_ guest: Guest, address: IPAddress, key: String?) -> Problem {
         let remedy: Remedy =
@@ -87,6 +89,8 @@ extension Problem {
             ])
     }
 
+    /// The notice that another guest or a record has the name of a guest's alias.
+    ///
     /// - `alias`: as it was set; `name` is its whole name.
     static func guestAliasTaken(_ guest: Guest, alias: String, name: DomainName, holder: String)
         -> Problem

@@ -4,6 +4,8 @@ import TerminalText
 
 /// The problems of networks and devices. `scannable` is the network, if a host can scan it.
 extension Problem {
+    /// The notice that Proxmox has network changes that are not yet applied on these hosts.
+    ///
     /// - `hosts`: not empty.
     static func networkNotApplied(on hosts: [String]) -> Problem {
         Problem(
@@ -12,6 +14,8 @@ extension Problem {
             items: hosts, namesAllItems: true)
     }
 
+    /// The notice that a guest's NIC is attached differently from its configuration in Proxmox.
+    ///
     /// - `guests`: all that have such a NIC; the first is that of `nic`.
     static func networkDrift(of nic: String, _ drift: String, others: Int, guests: [GuestID])
         -> Problem
@@ -23,6 +27,7 @@ extension Problem {
             items: guests.map(\.description))
     }
 
+    /// The notice that guests have their A records in one domain and their AAAA records in another.
     static func networkSplit(
         count: Int, labels: String, networks: String, domains: (ipv4: DomainName, ipv6: DomainName),
         remedies: [Remedy]
@@ -49,6 +54,8 @@ extension Problem {
             ])
     }
 
+    /// The notice that not all devices of a network are recorded, due to an ARP flood or proxy ARP.
+    ///
     /// - `proxies`: the MAC addresses that answer for too many addresses.
     static func tooManyDevices(
         in network: String, isFlooded: Bool, proxies: [String], scannable: CIDR?
@@ -74,7 +81,8 @@ extension Problem {
 }
 
 extension Remedy {
-    /// Gives one prefix of a network the domain of the other. `edit` is its `network set`.
+    /// Advises giving a dual-stack network's prefix the domain of its other prefix. `edit` is the
+    /// `pipamctl network set` command for the prefix to change.
     static func moveNames(to domain: DomainName, by edit: ShellCommand) -> Remedy {
         "to have both in \(domain.undotted), run `\(edit) --domain \(domain.undotted)`"
     }

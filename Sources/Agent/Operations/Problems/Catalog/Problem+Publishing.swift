@@ -11,6 +11,8 @@ extension Problem {
         .publishingPaused, .agent, "publishing is paused: nothing is written to providers",
         message: "paused: nothing is written to providers")
 
+    /// The problem that the brake (the guard against mass changes) holds back changes in a zone.
+    ///
     /// - `cause`: a problem that may have made the brake hold, and so has to be solved first.
     static func zoneBrake(_ zone: String, sets: Int, reason: String, cause: Problem?) -> Problem {
         var remedy = Remedy.reviewBrake
@@ -40,7 +42,7 @@ extension Problem {
             .providerFailing, .provider(name), "provider \(name) \(fault)", message: fault)
     }
 
-    /// All that a leader before 0.3.0 tells of a provider's problems.
+    /// A provider's problem without details, which a leader before version 0.3.0 does not report.
     static func providerNeedsAttention(_ name: String, leader: String) -> Problem {
         Problem(
             .leaderProblem, .provider(name), "provider \(name) needs attention",
@@ -54,6 +56,7 @@ extension Problem {
         return Problem(.providersDiffer, .host(host), "host \(message)", message: message)
     }
 
+    /// The problem that a provider still has pipam's records in a zone that has left `dns.zones`.
     static func providerZoneLeft(_ zone: String, at provider: String) -> Problem {
         let subject = Subject.provider(provider, zone: zone)
         let state = "no longer in dns.zones, but pipam's records are still there"
@@ -80,7 +83,8 @@ extension Problem {
             message: state.description, remedies: [remedy])
     }
 
-    /// Whatever the cause, one of the remedies offers the resolver's configuration.
+    /// The notice that a watched resolver fails to resolve these zones. Whatever the cause, one of
+    /// the remedies offers the resolver's configuration.
     static func resolverFailing(
         _ address: String, zones: [String], cause: String, remedies: [Remedy]
     ) -> Problem {

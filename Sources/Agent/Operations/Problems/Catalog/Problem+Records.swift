@@ -4,7 +4,8 @@ import Records
 
 /// The problems of entries, and of the operator's own records.
 extension Problem {
-    /// A name and so many others lead into a network whose devices have left it.
+    /// The notice that `name` and `others` more names point into a network that its devices have
+    /// left.
     static func networkMoved(
         _ name: DomainName, others: Int, at old: ScopedAddress, to network: String
     ) -> Problem {
@@ -20,6 +21,8 @@ extension Problem {
             remedies: remedies)
     }
 
+    /// The notice that an entry's device was seen at another address than its name resolves to.
+    ///
     /// - `successor`: who uses the old address now.
     /// - `obstacle`: why the entry cannot have the new address, such as "is claimed".
     static func deviceMoved(
@@ -45,6 +48,7 @@ extension Problem {
             remedies: remedies)
     }
 
+    /// The notice that an entry's name resolves to an address other than the entry's.
     static func entrySplit(_ name: DomainName, at old: ScopedAddress, leadsTo new: IPAddress)
         -> Problem
     {
@@ -56,6 +60,7 @@ extension Problem {
             ])
     }
 
+    /// The notice that the name in a PTR record does not resolve back to its address.
     static func pointerSplit(_ owner: DomainName, at address: IPAddress, to name: DomainName)
         -> Problem
     {
@@ -67,6 +72,8 @@ extension Problem {
             ])
     }
 
+    /// The notice that a record of the operator's is in no zone, and so is not served.
+    ///
     /// - `entry`: the entry that the record belongs to, and a name that it could have instead.
     static func recordOutsideZones(
         _ name: DomainName, types: String, entry: (address: ScopedAddress, label: String)?
@@ -83,6 +90,8 @@ extension Problem {
             remedies: ["\(keep), or run `pipamctl record remove \(name)`"])
     }
 
+    /// The notice that the target of one of the operator's records has no address.
+    ///
     /// - `data`: the record's data, as in a zone file.
     static func recordTargetMissing(
         _ key: RecordSetKey, data: String, target: DomainName, in zone: DomainName
@@ -106,6 +115,8 @@ extension Problem {
             ])
     }
 
+    /// The notice that a record of the operator's hides an address written by a dynamic update.
+    ///
     /// - `ownTypes`: the types of the operator's records that hide what the update key wrote.
     static func updateCovered(
         _ key: RecordSetKey, in zone: DomainName, updateKey: String,

@@ -20,14 +20,14 @@ extension Remedy {
         "to give it that name, run \(chain: commands)"
     }
 
-    /// For a problem that only counts what is not listed.
+    /// The remedy of a summary problem, which only counts further problems that are not listed.
     static func fixListedFirst(action: Problem.Action? = nil) -> Remedy {
         Remedy("fix the listed ones first", "`pipamctl status` then lists the next", action: action)
     }
 }
 
 extension Guest {
-    /// How to give it another address. One that is set in pipam would change only DNS.
+    /// Tells the user where to change the guest's address. Setting one in pipam changes only DNS.
     var renumbering: Phrase {
         let hasCloudInit = interfaces.flatMap(\.addresses).contains {
             $0.origin == .cloudInit || $0.isAlsoConfigured
