@@ -38,7 +38,7 @@ package struct Command: Hashable, Sendable {
         /// Let a zone of a provider be written to, since a person has seen and approved the first
         /// plan.
         case approve(provider: String, zone: String)
-        /// Let pass what the brake holds, since a person wants it.
+        /// Publish the changes that the mass-change brake holds back, on the operator's request.
         case releaseBrake(ReleaseScope)
         /// Pauses writing to providers. `false` resumes it, and marks every record set as pending.
         case pausePublishing(Bool)
@@ -50,9 +50,9 @@ package struct Command: Hashable, Sendable {
         case allowReplacement(name: String)
         /// Derive the zones by the rules of this level from now on.
         case raiseLevel(UInt32)
-        /// Give an address to a key.
+        /// Claim an IP address for a claim key.
         case claim(ClaimRequest)
-        /// Confirm or release what a key holds.
+        /// Confirm or release an address claim.
         case settleClaim(ClaimSettlement)
         /// Put or remove static record sets.
         case editRecords(RecordEdit)
@@ -94,8 +94,8 @@ package struct Command: Hashable, Sendable {
         case restoreBackup(UInt64, parts: UInt32)
         /// Set the state's time back to the leader's, if most voters agree with it.
         case turnClockBack
-        /// Store marks that a provider has no room for. Proposed before the records that they mark
-        /// are written.
+        /// Store the ownership marks of records for a provider that cannot store them itself.
+        /// Proposed before the records that they mark are written.
         case keepMarks(provider: String, [KeptMark])
         /// Forget a provider that the settings no longer name and that has nothing of ours left.
         case forgetProvider(String)

@@ -33,6 +33,7 @@ extension ReplicatedState {
         return result
     }
 
+    /// Checks that the proposer may issue the command, then dispatches it to its handler.
     private mutating func perform(_ command: Command, by node: NodeID?) -> CommandResult {
         if let refusal = objection(to: command, by: node) { return (.refused(refusal), []) }
         leaderTerm = max(leaderTerm, command.term ?? 0)
@@ -143,6 +144,7 @@ extension ReplicatedState {
         return changes
     }
 
+    /// Starts a new cluster: sets its clock and feature level, and admits the founder, if any.
     private mutating func found(_ founder: Member?, atSeconds seconds: UInt64) {
         believe(seconds)
         guard let founder else {
@@ -189,8 +191,8 @@ extension ReplicatedState {
 }
 
 extension Command.Body {
-    /// Only the leader may propose it, since only the leader writes to providers, and only its
-    /// clock decides what expires.
+    /// Whether only the leader may propose the command. Only the leader writes to providers, and
+    /// only its clock decides what expires.
     fileprivate var isLeaders: Bool {
         switch self {
         case .advance, .recordWrites, .markPending, .raiseLevel, .publishZone, .keepSecret,

@@ -13,10 +13,12 @@ package struct ReplicatedState: Sendable {
     package internal(set) var clockSeconds: UInt64 = 0
     /// The latest time by the leader's clock, in seconds since 1970. It decides what expires.
     package internal(set) var advancedSeconds: UInt64 = 0
-    /// That time before its last leap forward, as after a night without any host; 0 before any.
+    /// The value of `advancedSeconds` before its last large jump forward, as after a night with all
+    /// hosts off; 0 if it has never jumped.
     var beforeLeapSeconds: UInt64 = 0
-    /// What is added to `index` to tell who had a name or address first. After a restore, guests
-    /// have stamps from the lost cluster's log, and later stamps have to be greater.
+    /// The offset from the log `index` to `order`, which decides who had a name or address first.
+    /// After a restore, guests keep orders from the lost cluster's log, and new ones must be
+    /// greater.
     var orderOffset: UInt64 = 0
     /// The highest term that a leader's command carried.
     package internal(set) var leaderTerm: UInt64 = 0
@@ -132,7 +134,7 @@ package struct ReplicatedState: Sendable {
     /// What the last command did if it was an `edit`, and how entries followed it.
     package internal(set) var lastSteps: [EditStep] = []
 
-    /// The names of guests at which the present command has edited a record or an alias.
+    /// The guests' DNS names at which the current command has edited a record or an alias.
     var editedGuestNames: Set<DomainName> = []
 
     /// The networks of `settings`, indexed by prefix.
@@ -140,23 +142,25 @@ package struct ReplicatedState: Sendable {
     var guestAddresses = GuestAddresses()
     /// The name of the host that has an address.
     var hostAddresses: [ScopedAddress: String] = [:]
+    /// The current or last guest with each VMID.
     var idsByNumber: [UInt32: GuestID] = [:]
     var guestsByMAC: [MACAddress: Set<GuestID>] = [:]
-    /// By `Guest.label(of:)` their names in Proxmox.
+    /// The guests, keyed by the `Guest.label(of:)` of their names in Proxmox.
     package internal(set) var guestsByLabel: [String: Set<GuestID>] = [:]
-    /// The guests whose past contains an address.
+    /// For each address, the guests whose `GuestPast` mentions it.
     var guestsByPast: [ScopedAddress: Set<GuestID>] = [:]
     /// When a guest has to be checked again though nothing is reported, in seconds since 1970.
     var dueSeconds: [GuestID: UInt64] = [:]
 
-    /// The cluster that marks at providers name.
+    /// The cluster id that pipam writes into its ownership marks at providers.
     package var markingCluster: ClusterID? { formerCluster ?? cluster }
 
-    /// This cluster, if its marks count beside those of `markingCluster`: it may have written to
-    /// providers before the restore.
+    /// After a restore, this cluster's own id; otherwise `nil`. Ownership marks with this id count
+    /// as ours too, since the cluster may have written to providers before the restore.
     package var interimCluster: ClusterID? { formerCluster == nil ? nil : cluster }
 
-    /// The order of names and addresses that guests get by the present command.
+    /// The current command's sequence number, which keeps rising across restores. It is stamped on
+    /// the names and addresses that guests get, to decide who had them first.
     var order: UInt64 { index + orderOffset }
 
     /// An empty state of a program that knows these levels.
@@ -193,7 +197,7 @@ package struct ReplicatedState: Sendable {
         return changes
     }
 
-    /// What a command would do now, and the state after it.
+    /// Dry-runs a command on a copy of the state. Returns its result and the changed copy.
     package func trying(_ command: Command) -> (step: Applied.Step, state: ReplicatedState) {
         var state = self
         state.index += 1

@@ -46,7 +46,9 @@ extension ReplicatedState {
         return macs.compactMap(duplicate) + addresses
     }
 
-    /// Templates never run, and other NICs may be on inner networks: neither counts.
+    /// The duplicate for a MAC address; `nil` unless at least two of these guests have it. Ignores
+    /// templates, which never run, and NICs missing from the Proxmox configuration, which may be on
+    /// a guest's internal network.
     private func duplicate(of mac: MACAddress, among ids: Set<GuestID>) -> DuplicateAddress? {
         let living = ids.compactMap { guests[$0] }.filter { $0.goneAtSeconds == nil }
         let holders = living.map(\.guest).filter { !$0.isTemplate }.flatMap { guest in

@@ -3,18 +3,19 @@ import Inventory
 /// The guests' part of the address table: their addresses, and the networks and gateways that
 /// their interfaces show.
 struct GuestAddresses: Sendable {
+    /// The addresses of the guests that currently exist.
     private(set) var living = AddressIndex<GuestID>()
     /// Destroyed guests, until their grace time is over.
     private(set) var destroyed = AddressIndex<GuestID>()
     /// Guests of a restored backup that are not back yet.
     private(set) var missing = AddressIndex<GuestID>()
-    /// What was heard on the ports of living guests, whether it counts or not.
+    /// The addresses seen in the traffic of existing guests, whether accepted as theirs or not.
     private(set) var heard = AddressIndex<GuestID>()
-    /// The same, with the addresses that they only replied for.
+    /// The addresses in `heard`, plus those that a guest has only sent replies for.
     private(set) var heardOrAnswered = AddressIndex<GuestID>()
-    /// How many interfaces of living guests show each.
+    /// For each observed network, the number of existing guests' NICs that show it.
     private(set) var sightings: [NetworkSighting: Int] = [:]
-    /// How many of them have each gateway.
+    /// For each gateway address, the number of existing guests' NICs that use it.
     private(set) var gateways: [ScopedAddress: Int] = [:]
     /// The addresses of the guests that changed since the address table was last settled.
     var touched: Set<ScopedAddress> = []
@@ -53,6 +54,7 @@ struct GuestAddresses: Sendable {
         if let entry, !isGone { count(entry.guest, by: 1) }
     }
 
+    /// Adds `change` to the reference counts of the guest's gateways and networks.
     private mutating func count(_ guest: Guest, by change: Int) {
         // Other NICs may be inner networks, which are nobody else's.
         for interface in guest.interfaces where !interface.isOtherNIC {
@@ -65,7 +67,7 @@ struct GuestAddresses: Sendable {
 }
 
 extension GuestEntry {
-    /// The addresses that were heard with this evidence, or better.
+    /// The addresses seen in the guest's own traffic with at least this strength of evidence.
     fileprivate func heard(_ least: HeardAddress.Evidence) -> Set<ScopedAddress> {
         guard goneAtSeconds == nil else { return [] }
         return guest.interfaces.reduce(into: []) { addresses, interface in

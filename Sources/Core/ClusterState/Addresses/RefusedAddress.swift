@@ -52,9 +52,9 @@ extension HeardAddressValidator {
         }
     }
 
-    /// The one address that an interface without any answers for, and that nobody has. Linux sends
-    /// by the first of two NICs in one network, so the second is heard only in replies, as a quiet
-    /// VM is.
+    /// For a NIC without an IPv4 address, the single unused address that it sends ARP replies for,
+    /// if any. A quiet VM is seen only in replies, and so is the second of two NICs in one network,
+    /// since Linux sends through the first.
     private func answeredOnly(on interface: GuestInterface, of guest: Guest) -> RefusedAddress? {
         guard !interface.addresses.contains(where: { $0.address.address.isIPv4 }) else {
             return nil
@@ -69,6 +69,8 @@ extension HeardAddressValidator {
         return RefusedAddress(interface: interface, heard: heard, objection: .onlyReply)
     }
 
+    /// Why an address seen in a NIC's traffic is not accepted; `nil` if it is accepted, or if its
+    /// refusal is not worth reporting.
     private mutating func refusal(
         of heard: HeardAddress, on interface: GuestInterface, of guest: Guest
     ) -> HearingObjection? {

@@ -33,7 +33,8 @@ extension ReplicatedState {
         statedNetworks.index.overlapping(pool) + sdn.networkIndex.overlapping(pool)
     }
 
-    /// The declared networks strictly inside a pool, in which no address is chosen for it.
+    /// The numeric ranges of the declared networks nested inside a pool. Address selection for the
+    /// pool skips them.
     ///
     /// - `ranges`: where to choose. One that lies wholly in an inner network means that network.
     package func innerNumbers(
@@ -52,7 +53,8 @@ extension ReplicatedState {
 // MARK: - Keeping the indexes up
 
 extension ReplicatedState {
-    /// So many guests with one address are an inner network, or a mistake that they all know of.
+    /// The most guests sharing one address that are all rewritten at IPAM servers when its holder
+    /// may have changed. More than that suggests an internal network, or a known mistake.
     private static let rivalLimit = 64
 
     /// Brings up to date what follows from the addresses that a command has touched: claims that
@@ -82,14 +84,14 @@ extension ReplicatedState {
         endedClaims.touched = []
     }
 
-    /// Completes the table after a snapshot was read, which has nothing left to settle.
+    /// Rebuilds the derived address indexes after a snapshot was read, and clears change tracking.
     mutating func restoreAddressTable() {
         forgetTouchedAddresses()
         indexHostAddresses()
         keepAllPointers()
     }
 
-    /// Keeps the PTR records of all claims for their MAC addresses.
+    /// Reserves the PTR record of every claimed address for the MAC addresses it is claimed for.
     mutating func keepAllPointers() {
         guard rules.sharesAddressTable else { return }
         for claim in claimTable.claims.values {
@@ -98,7 +100,7 @@ extension ReplicatedState {
         }
     }
 
-    /// Called when the hosts or their links have changed.
+    /// Rebuilds `hostAddresses`. Called when the hosts or their links have changed.
     mutating func indexHostAddresses() {
         let linked = links.values.map { ($0.node, $0.links.flatMap(\.addresses).map(\.address)) }
         hostAddresses = [:]

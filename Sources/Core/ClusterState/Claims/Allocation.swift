@@ -8,7 +8,7 @@ package import Planning
 ///     begin ──> (open) ──keep──> (made) ──claim ends──end──> (ending) ──forget──> gone
 ///                  └──────too old───────────────────────────────^
 package struct Allocation: Hashable, Sendable {
-    /// A random number, which the mark at the server contains.
+    /// The allocation's random id, which is also in the ownership mark at the server.
     package let number: UInt64
     /// The server's name in the settings.
     package let server: String
@@ -21,7 +21,7 @@ package struct Allocation: Hashable, Sendable {
     /// Whether the address is being removed at the server, and can no longer be claimed.
     package internal(set) var isEnding = false
 
-    /// Longer names of objects are refused.
+    /// The longest accepted identifier of the server's object, in bytes.
     static let objectLimitOctets = 64
 
     package init(
@@ -50,7 +50,7 @@ package enum AllocationStep: Hashable, Sendable {
 // MARK: - Queries
 
 extension ReplicatedState {
-    /// A request to a server that has no answer after this time never gets one.
+    /// How long an allocation waits for the IPAM server's answer before it counts as abandoned.
     private static let openSeconds: UInt64 = 600
 
     /// The allocations for a key whose outcome is not known yet, sorted by number.
@@ -67,7 +67,8 @@ extension ReplicatedState {
     /// The allocation with this number in its mark.
     package func allocation(_ number: UInt64) -> Allocation? { allocationTable[number] }
 
-    /// What the server was asked to make. The address may have passed to another claim since.
+    /// Describes the address object that the IPAM server was asked to create for an allocation. The
+    /// address may have passed to another claim since.
     package func claimed(by allocation: Allocation) -> ClaimedAddress {
         let last = allocation.scopedAddress.flatMap { claim(on: $0) ?? endedClaims.claim(on: $0) }
         // A claim with an id can lose its guest.
@@ -83,7 +84,7 @@ extension ReplicatedState {
         !allocations(of: address).isEmpty
     }
 
-    /// What servers have made for a claim on the address, and are not about to remove.
+    /// The IPAM servers' allocations of an address, except those that are being removed.
     package func allocations(of address: ScopedAddress) -> [Allocation] {
         allocationTable.numbers(of: address).compactMap { allocationTable[$0] }
             .filter { !$0.isEnding }
@@ -103,7 +104,8 @@ extension ReplicatedState {
         return Array(idle.sorted { $0.number < $1.number }.prefix(limit))
     }
 
-    /// Whether the request would get its own guest's address, whatever IPAM servers say of it.
+    /// Whether the request would get the address that its guest already has, regardless of what
+    /// IPAM servers say about that address.
     package func isGuests(_ request: ClaimRequest) -> Bool {
         let isForGuest = { (address: IPAddress) in
             addressTable.isForGuest(

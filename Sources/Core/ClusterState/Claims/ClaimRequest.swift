@@ -34,7 +34,7 @@ package enum ClaimKey: Hashable, Sendable {
         }
     }
 
-    /// Whom a claim of this key is for, as everybody may know it.
+    /// Describes a claim's holder in a form that anybody may see: its guest, or else the key.
     fileprivate func holder(_ guest: ClaimedGuest?, user: String?) -> String {
         guard let guest else { return "\(self)" }
         return "\(guest)" + (user.map { " of \($0)" } ?? "")
@@ -105,7 +105,7 @@ package struct ClaimRequest: Hashable, Sendable {
     /// The VMID of a guest whose address the claim may have: its caller may change that guest's
     /// network.
     package var takesOver: UInt32?
-    /// The user of Proxmox who asks with an id.
+    /// The Proxmox user who makes the request, if its key is a `ClaimKey.id`.
     package var maker: String?
     /// Other ranges are still to be tried, so no address is given as a last resort.
     package var hasAlternatives = false

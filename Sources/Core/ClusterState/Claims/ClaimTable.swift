@@ -13,7 +13,7 @@ struct ClaimTable: Sendable {
         }
     }
 
-    /// More claims are refused: they must fit into memory on every node.
+    /// The most claims in the cluster; they must fit into memory on every node.
     static let limit = 1_000_000
 
     private(set) var claims: [Slot: Claim] = [:]
@@ -75,6 +75,7 @@ extension ClaimTable {
         return expired
     }
 
+    /// Adjusts the claim counts per pool and per user, and marks the address as changed.
     private mutating func count(_ claim: Claim, by change: Int) {
         touched.insert(claim.scopedAddress)
         poolCounts.add(change, to: claim.pool)

@@ -88,7 +88,7 @@ extension ReplicatedState {
             ?? addressTable.refusal(of: scoped, for: applicant)
     }
 
-    /// Why the request itself rules an address out.
+    /// Why the request's subnet, range or exclusions rule an address out; `nil` if they do not.
     private func objection(toPlaceOf address: IPAddress, for request: ClaimRequest) -> Refusal? {
         guard request.pool.subnet.contains(address) else {
             return .outsideRange(address)
@@ -161,6 +161,7 @@ extension ReplicatedState {
             ?? .failure(.subnetFull(.pool(request.pool, range: request.range)))
     }
 
+    /// The available address whose last claim ended longest ago, released ones before expired.
     private func longestUnused(for request: ClaimRequest) -> IPAddress? {
         let table = addressTable
         let ranges = ranges(for: request)
@@ -180,6 +181,8 @@ extension ReplicatedState {
             }?.address
     }
 
+    /// Finds a free address: the lowest, or a random one if there is a seed. As a last resort,
+    /// addresses of ended claims and those only seen on the wire count as free.
     private func free(for request: ClaimRequest, seed: UInt64?, isLastResort: Bool) -> IPAddress? {
         let hosts = request.pool.subnet.hostNumbers
         let inner = innerNumbers(of: request.pool, choosingIn: ranges(for: request))
@@ -229,7 +232,7 @@ struct SplitMix {
         return mixed ^ (mixed >> 31)
     }
 
-    /// Slightly uneven where the size is no power of two, which does not matter here.
+    /// A random number in the range. It has a slight modulo bias, which does not matter here.
     mutating func number(in range: ClosedRange<UInt128>) -> UInt128 {
         let wide = UInt128(next()) << 64 | UInt128(next())
         let size = range.upperBound - range.lowerBound

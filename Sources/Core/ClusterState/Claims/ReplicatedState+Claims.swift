@@ -11,8 +11,8 @@ extension ReplicatedState {
         claim(of: key, in: pool, among: claimTable)
     }
 
-    /// A claim outlasts a change of its network's prefix: it is found by its address, unless both
-    /// prefixes are declared as networks.
+    /// Looks up a key's claim in a pool. Overlapping pools are searched too, so that a claim
+    /// survives a change of its network's prefix, unless both prefixes are declared as networks.
     func claim(of key: ClaimKey, in pool: ClaimPool, among table: ClaimTable) -> Claim? {
         if let claim = table.claims[ClaimTable.Slot(pool: pool, key: key)] { return claim }
         guard rules.tiesClaimsToGuests else { return nil }
@@ -53,7 +53,7 @@ extension ReplicatedState {
         }
     }
 
-    /// Why there can be no further claim; `nil` if there can.
+    /// A refusal if the cluster or the user has reached its limit of claims; otherwise `nil`.
     private func objection(toAnother request: ClaimRequest) -> Refusal? {
         guard claimTable.claims.count < ClaimTable.limit else {
             return .claimsFull(limit: ClaimTable.limit)
@@ -100,7 +100,7 @@ extension ReplicatedState {
         return .claimed(kept)
     }
 
-    /// The guest that the claim is for from now on. One that was found under an earlier name stays.
+    /// The guest that a renewed claim is for. A VMID matched under an earlier name is kept.
     private func guest(of request: ClaimRequest, after former: Claim) -> ClaimedGuest? {
         guard var new = request.guest else {
             if case .id = request.key, !request.followsGuest, rules.untiesClaims { return nil }
@@ -110,8 +110,8 @@ extension ReplicatedState {
         return new
     }
 
-    /// The claim, confirmed if it follows a guest that shows its address, and with an end if the
-    /// last such guest is gone.
+    /// Returns the claim updated for the guests at its address. A claim that follows a guest has no
+    /// expiry while that guest has the address, and gets one when the guest no longer does.
     func following(_ claim: Claim) -> Claim {
         var claim = claim
         claim.guest = refound(claim.guest, at: claim.scopedAddress)
@@ -122,7 +122,7 @@ extension ReplicatedState {
         return claim
     }
 
-    /// A claim's guest, with the VMID that it has now.
+    /// Returns a claim's guest with `matchedVMID` looked up again, unless that guest still exists.
     func refound(_ wanted: ClaimedGuest?, at address: ScopedAddress) -> ClaimedGuest? {
         guard var wanted else { return nil }
         let known = wanted.matchedVMID.flatMap { guest(numbered: $0) }
@@ -164,7 +164,7 @@ extension ReplicatedState {
 }
 
 extension ClaimRequest {
-    /// The address, which the key holds already, fits the request.
+    /// Whether the address that the key already holds satisfies the request.
     fileprivate func accepts(_ address: IPAddress) -> Bool {
         if let range, !range.contains(address) { return false }
         guard case .exactly(let wanted) = strategy else { return true }

@@ -23,7 +23,8 @@ extension ReplicatedState {
         endedClaims.poolCounts.keys.contains(where: pool.overlaps)
     }
 
-    /// Offers are not remembered: nobody has used their addresses.
+    /// Records ended claims, so that their keys can get the same addresses back. Skips offers,
+    /// since nobody has used their addresses.
     mutating func remember(ended claims: [Claim]) {
         guard rules.tiesClaimsToGuests else { return }
         for var claim in claims where !claim.isOffer {
@@ -48,8 +49,8 @@ extension ReplicatedState {
         return true
     }
 
-    /// A running guest takes the address of one that is not back after a restore, and so the claim
-    /// that follows that one ends.
+    /// Ends a claim that follows a guest still awaited after a restore, once another running guest
+    /// has taken its address.
     mutating func endIfTakenFromMissingGuest(_ claim: Claim) {
         let missing = guestAddresses.missing[claim.scopedAddress]
         guard claim.followsGuest, !missing.isEmpty,
@@ -64,7 +65,8 @@ extension ReplicatedState {
         if let ended = endedClaims.claim(on: address) { endedClaims.remove(ended.slot) }
     }
 
-    /// A new claim takes the place of an ended one, and a guest at its address makes it younger.
+    /// Drops the ended claim on an address that is claimed again. If a guest at the address has
+    /// changed instead, moves the claim's end time to now, so that the address is reused later.
     mutating func settleEndedClaim(on address: ScopedAddress) {
         guard var ended = endedClaims.claim(on: address) else { return }
         guard claimTable.claim(on: address) == nil else { return endedClaims.remove(ended.slot) }

@@ -3,14 +3,15 @@ package import Inventory
 /// A device seen at one address; it may be behind a guest, and use that guest's MAC address.
 /// Anybody on the wire can forge one, so its only effect is that claims avoid the address.
 package struct Device: Hashable, Sendable {
-    /// The device has used the address while its holder or another device did.
+    /// An IP address conflict: the device used the address while its holder or another device did.
     package struct Conflict: Hashable, Sendable {
         package let holderMAC: MACAddress
         /// When the device last used it, or when the conflict was ended, in seconds since 1970.
         package internal(set) var seconds: UInt64
-        /// One of the two was asked, and did not answer. In a report, this is no sighting.
+        /// Whether the conflict has ended because one of the two did not answer a probe. In a
+        /// report, such a conflict does not count as a sighting of the device.
         var isOver = false
-        /// A round of questions has found it, so that it lasts until another one ends it.
+        /// Whether ARP probes confirmed the conflict. It then lasts until later probes end it.
         package internal(set) var isConfirmed = false
 
         /// Two uses of an address conflict if they are no further apart than this.

@@ -1,6 +1,6 @@
 package import Inventory
 
-/// A host's link and its own address there, from which it can ask devices by ARP.
+/// A host's network interface and its address there, from which it can probe devices by ARP.
 package struct DeviceAsker: Hashable, Sendable {
     package let link: String
     package let own: InterfaceAddress
@@ -16,8 +16,9 @@ package struct DeviceAsker: Hashable, Sendable {
             && address.address != own.address && own.network.contains(address.address)
     }
 
-    /// Who may ask for a duplicate of an address, keyed by host. A guest's address is left to its
-    /// host. Nobody asks for a host's: a device's answer would divert the cluster's traffic.
+    /// The interfaces that may probe for a duplicate of an address, keyed by host name. A guest's
+    /// address is probed by its own host. A host's address is never probed, since a device's reply
+    /// would divert the cluster's traffic.
     package static func all(for address: ScopedAddress, in state: ReplicatedState)
         -> [String: DeviceAsker]
     {

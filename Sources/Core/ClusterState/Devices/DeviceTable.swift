@@ -2,8 +2,9 @@ package import Inventory
 
 /// The devices' part of the address table: those that hosts have heard, or that answered them.
 package struct DeviceTable: Sendable {
-    /// Whose MAC addresses a table has. Guests have one of their own: their further addresses come
-    /// in dozens and move between them, which among devices would be a flood or a duplicate.
+    /// Whether a table holds the MAC addresses of devices or of guests. Guests have a separate
+    /// table: their extra addresses come in dozens and move between them, which among devices would
+    /// look like a flood or a duplicate.
     enum Senders: Sendable {
         case devices, guests
     }
@@ -36,7 +37,7 @@ package struct DeviceTable: Sendable {
         }
     }
 
-    /// With so many devices in all networks, no more are recorded.
+    /// The number of devices, over all networks, at which no more are recorded.
     static let limit = 100_000
     /// The most networks with devices.
     static let networkLimit = 4_096
@@ -86,7 +87,7 @@ package struct DeviceTable: Sendable {
 
     func numbers(in space: AddressSpace) -> NumberRuns { index.numbers(in: space) }
 
-    /// The MAC address is at another address too, so that its answer may be a proxy's.
+    /// Whether the MAC address was also seen at another IP address, which may indicate proxy ARP.
     func isElsewhere(_ mac: MACAddress, than address: ScopedAddress) -> Bool {
         addressesByMAC[mac]?.contains { $0 != address } ?? false
     }
@@ -133,6 +134,7 @@ package struct DeviceTable: Sendable {
 
     // MARK: Changes
 
+    /// The devices that the report's network would have after the report. Changes nothing.
     private func recording(_ report: DeviceReport, _ rules: DerivationRules, atSeconds now: UInt64)
         -> NetworkDevices
     {
@@ -152,6 +154,8 @@ package struct DeviceTable: Sendable {
         changes = replace(report.pool, with: recording(report, rules, atSeconds: now))
     }
 
+    /// Forgets the devices that have not been seen for too long; sooner inside DHCP ranges.
+    ///
     /// - `pools`: the DHCP ranges in a routing domain.
     mutating func expire(atSeconds now: UInt64, pools: (RoutingDomain) -> [AddressRange]) {
         changes = []
@@ -192,7 +196,7 @@ package struct DeviceTable: Sendable {
         for pool in networks.keys { networks[pool]?.turnClockBack(to: now) }
     }
 
-    /// Adds what another cluster has seen since.
+    /// Merges in a newer table when a backup is restored. The newer sightings win.
     mutating func merge(_ later: DeviceTable) {
         for (pool, seen) in later.networks {
             var network = seen

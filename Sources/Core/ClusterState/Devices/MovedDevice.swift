@@ -9,7 +9,8 @@ package struct MovedDevice: Sendable {
     /// Another device that was seen at the entry's address since.
     package let successor: MACAddress?
 
-    /// A device is recorded once a day, so a shorter silence at one address says nothing.
+    /// How long a device must be unseen at an address to count as gone from it. Sightings are
+    /// recorded only once a day, so a shorter gap proves nothing.
     private static let silenceSeconds: UInt64 = 2 * 86_400
 
     /// All such devices, sorted by their entries' addresses.
@@ -58,7 +59,7 @@ package struct MovedDevice: Sendable {
         self.successor = successor?.mac
     }
 
-    /// Whether a sighting has replaced another, unlike those of two addresses in daily use.
+    /// Whether a device's new address has replaced its former one, rather than both being in use.
     private static func isLater(_ device: Device, than former: Device?) -> Bool {
         guard let last = former?.lastSeconds else { return true }
         return device.firstSeconds > last || device.lastSeconds > last.adding(silenceSeconds)

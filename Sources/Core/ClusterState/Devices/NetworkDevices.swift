@@ -5,23 +5,24 @@ import Inventory
 struct NetworkDevices: Equatable, Sendable {
     /// The most devices in one network.
     static let limit = 4_096
-    /// The most at one address; a new one replaces the one that was seen longest ago.
+    /// The most devices at one address; a new one replaces the one that was seen longest ago.
     static let addressLimit = 4
-    /// A MAC address that replies for more addresses than this in a day answers for others.
+    /// The most addresses that a MAC address may reply for in a day before it counts as proxy ARP.
     static let macLimit = 16
-    /// The same for a guest, which may be a load balancer; fewer in small networks.
+    /// The proxy ARP threshold for a guest, which may be a load balancer; lower in small networks.
     static let guestMACLimit = 96
     /// More new devices than this within `floodWindowSeconds` are a flood; fewer in small networks.
     static let arrivalLimit = 1_024
-    /// So many are still recorded in that time during a flood, unless they come in bulk.
+    /// How many new devices are still recorded per window during a flood, unless they come in bulk.
     private static let arrivalLimitInFlood = 32
     private static let floodWindowSeconds: UInt64 = 600
     /// How long a MAC address counts as a proxy's after it last answered for others.
     private static let proxySeconds: UInt64 = 86_400
     private static let proxyLimit = 16
-    /// A conflict that goes on is written again after this time.
+    /// The interval at which the timestamp of an ongoing conflict is refreshed.
     private static let conflictStepSeconds: UInt64 = 120
-    /// What was heard up to this long after a scan may have been sent before it.
+    /// How long new sightings of a conflict are ignored after a scan or probe ended it, since their
+    /// frames may have been sent earlier.
     private static let hearingDelaySeconds: UInt64 = 3
 
     var devices: [Device.Key: Device] = [:]
@@ -30,7 +31,7 @@ struct NetworkDevices: Equatable, Sendable {
     /// How many new devices were heard since `arrivalsSinceSeconds`.
     var arrivals = 0
     var arrivalsSinceSeconds: UInt64 = 0
-    /// When too many were last heard; `nil` if that is over.
+    /// When a flood of new devices was last detected; `nil` if it is over.
     var floodSeconds: UInt64?
 
     var isEmpty: Bool { devices.isEmpty && proxies.isEmpty && floodSeconds == nil }
@@ -39,6 +40,8 @@ struct NetworkDevices: Equatable, Sendable {
         floodSeconds.map { now < $0.adding(Self.floodWindowSeconds) } ?? false
     }
 
+    /// Updates known devices from a report and adds new ones, except from proxy ARP or a flood.
+    ///
     /// - `hasRoom`: the cluster's table is not full.
     mutating func record(
         _ report: DeviceReport, of senders: DeviceTable.Senders, _ rules: DerivationRules,
@@ -113,7 +116,9 @@ struct NetworkDevices: Equatable, Sendable {
         return device
     }
 
-    /// A scan finds out anew what was only suspected.
+    /// Applies a scan's result: drops silent devices that arrived in bulk, and ends the conflicts
+    /// of other silent ones. A scan from the start of the network also resets flood and proxy ARP
+    /// detection.
     private mutating func review(
         _ range: AddressRange, answering report: DeviceReport, atSeconds now: UInt64
     ) {
@@ -163,7 +168,7 @@ struct NetworkDevices: Equatable, Sendable {
         return kept
     }
 
-    /// Counts devices that were heard; `false` if they are too many.
+    /// Counts new devices against the rate limit. Returns `false` if they would exceed it.
     private mutating func admit(
         _ count: Int, to pool: ClaimPool, _ isBulk: Bool, atSeconds now: UInt64
     ) -> Bool {
@@ -179,7 +184,8 @@ struct NetworkDevices: Equatable, Sendable {
         return true
     }
 
-    /// What came in bulk just before a flood was its beginning.
+    /// Starts or extends a flood. At its start, drops the devices that recently arrived in bulk,
+    /// since they were part of it.
     private mutating func noteFlood(atSeconds now: UInt64) {
         guard let last = floodSeconds, isFlooded(atSeconds: now) else {
             floodSeconds = now
@@ -193,6 +199,7 @@ struct NetworkDevices: Equatable, Sendable {
         if now >= last.adding(Self.floodWindowSeconds / 2) { floodSeconds = now }
     }
 
+    /// Keeps at most `addressLimit` devices per address, dropping bulk arrivals, then the oldest.
     private mutating func trimAddresses() {
         for rivals in Dictionary(grouping: devices.values, by: \.address).values
         where rivals.count > Self.addressLimit {
@@ -216,7 +223,7 @@ struct NetworkDevices: Equatable, Sendable {
         if !isFlooded(atSeconds: now) { floodSeconds = nil }
     }
 
-    /// Whatever happened later than `now` has happened now.
+    /// Clamps all timestamps to `now`, and drops conflicts that are dated later.
     mutating func turnClockBack(to now: UInt64) {
         devices = devices.mapValues { device in
             var device = device

@@ -21,7 +21,7 @@ package enum SoleUser: Hashable, Sendable {
 package struct DeviceConflict: Hashable, Sendable {
     package let address: ScopedAddress
     package let pool: ClaimPool
-    /// `nil` for another device.
+    /// The address's rightful user; `nil` if the conflict is between two devices.
     package let holder: SoleUser?
     package let holderMAC: MACAddress
     package let deviceMAC: MACAddress
@@ -38,10 +38,12 @@ extension ReplicatedState {
             || behindGuests.isChange(guestsPart(of: report, atSeconds: now), rules, atSeconds: now)
     }
 
+    /// The sightings for the `devices` table: non-guests, and quiet guests that answered a scan.
     private func devicesPart(of report: DeviceReport) -> DeviceReport {
         report.filter { !isOnGuest($0.mac) || report.scanned != nil && isQuietGuests($0.mac) }
     }
 
+    /// The sightings for the `behindGuests` table: guests' NICs at addresses that are not theirs.
     private func guestsPart(of report: DeviceReport, atSeconds now: UInt64) -> DeviceReport {
         report.filter { addressTable.isBehindGuest($0, in: report.pool, atSeconds: now) }
     }
@@ -68,7 +70,8 @@ extension ReplicatedState {
             }
     }
 
-    /// A destroyed guest does not count: it may have moved to a host without pipam.
+    /// Whether the MAC address belongs to a guest's NIC. A destroyed guest does not count, since it
+    /// may have moved to a host without pipam.
     func isOnGuest(_ mac: MACAddress) -> Bool {
         guestsByMAC[mac] != nil && (!rules.probesDevices || destroyedSeconds(of: mac) == nil)
     }
@@ -214,7 +217,7 @@ extension ReplicatedState {
 }
 
 extension Guest {
-    /// The address may be one that moves between machines, as those of keepalived do.
+    /// Whether the address may be a floating one that moves between machines, as with keepalived.
     fileprivate func shares(_ found: GuestAddress, on interface: GuestInterface) -> Bool {
         let address = found.address.address
         let isConfigured = interface.isConfigured(address)

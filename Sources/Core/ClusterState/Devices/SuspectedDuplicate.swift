@@ -1,7 +1,7 @@
 package import Inventory
 
 /// An IPv4 address at which a device and another MAC address are known. One of them may have left
-/// long ago, so a host asks each by ARP. This type chooses the questions, and judges the answers.
+/// long ago, so a host probes each by ARP. This type chooses the probes and evaluates the replies.
 package struct SuspectedDuplicate: Sendable {
     /// A MAC address that may have the address.
     package struct Party: Hashable, Sendable {
@@ -17,15 +17,15 @@ package struct SuspectedDuplicate: Sendable {
         }
     }
 
-    /// At so many of its other addresses, a device is checked for being another's second NIC.
+    /// How many of a device's other addresses are probed to see if it is another's second NIC.
     private static let elsewhereLimit = 4
 
     package let address: ScopedAddress
-    /// Two or more, the one with the best right first.
+    /// The MAC addresses that may have the address: two or more, the most entitled first.
     package let parties: [Party]
     /// The hosts that may ask, each with its link and its own address there.
     package let askers: [String: DeviceAsker]
-    /// What the table has of the parties that are devices.
+    /// The device table's records of those parties that are devices.
     private let listings: [DeviceTable.Listing]
 
     /// `nil` without two parties, for a floating address, and for the address of a host.
@@ -89,8 +89,8 @@ package struct SuspectedDuplicate: Sendable {
         }
     }
 
-    /// What to ask, given the answers so far. Devices come first: a guest that is still checking
-    /// its address may drop it at any question.
+    /// The ARP probes to send, given the replies so far. Devices come first, since a guest that is
+    /// still checking its address for conflicts may drop it on any request.
     package func questions(after answers: Set<Device.Key>) -> [Device.Key] {
         let devices = listings.map(\.device.key)
         guard devices.contains(where: answers.contains) else { return devices }
@@ -125,7 +125,8 @@ package struct SuspectedDuplicate: Sendable {
         }
     }
 
-    /// Pairs of questions. If both of a pair are answered, the parties are NICs of one machine.
+    /// Pairs of ARP probes that ask both parties for one of their other addresses. If both probes
+    /// of a pair are answered, the parties are NICs of one machine.
     private func controls(_ first: Party, _ second: Party) -> [[Device.Key]] {
         if case .guest = first.user { return [] }
         return (first.elsewhere + second.elsewhere).map { other in

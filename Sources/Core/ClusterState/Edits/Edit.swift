@@ -33,7 +33,7 @@ package struct GuestEdit: Hashable, Sendable {
     /// The guest's overrides as the caller saw them before the edit.
     package let former: GuestOverrides
     package let new: GuestOverrides
-    /// Others that have the names or addresses lose them; otherwise the edit is refused.
+    /// Whether to take names and addresses from their current holders, instead of refusing.
     package let replaces: Bool
 
     package init(
@@ -64,7 +64,7 @@ package struct EntryEdit: Hashable, Sendable {
 
     /// The changes to make. At most one leaves each address, and at most one gets it.
     package let changes: [Change]
-    /// Guests and other addresses that have the names lose them; otherwise the edit is refused.
+    /// Whether to take names from guests and other addresses, instead of refusing the edit.
     package let replaces: Bool
     /// The key of a claim that found the address of a new entry, and ends with this edit.
     package let claim: ClaimKey?
@@ -184,11 +184,11 @@ package struct Revision: Hashable, Sendable {
     /// The change cannot be undone. It is kept so that `undo` does not reach past it.
     package var isFinal: Bool { steps.isEmpty }
 
-    /// The most that are kept.
+    /// The most revisions that are kept for undo.
     static let countLimit = 200
-    /// The most steps in all of them together; the latest one is kept in any case.
+    /// The most steps in all kept revisions together; the latest revision is always kept.
     static let stepLimit = 100_000
-    /// The most octets in the `zoneChange` of all of them together.
+    /// The most bytes in the `zoneChange` of all kept revisions together.
     static let zoneChangeLimitOctets = 4 << 20
 }
 

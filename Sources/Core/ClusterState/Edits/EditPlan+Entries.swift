@@ -36,7 +36,8 @@ extension EditPlan {
         }
     }
 
-    /// Takes all moving entries away, so that others can follow them. Returns where they were.
+    /// Removes the entries that leave their addresses first, so that other entries of the same edit
+    /// can take those. Returns the vacated addresses.
     private mutating func removeMovingEntries(of edit: EntryEdit) -> Set<ScopedAddress> {
         guard state.rules.guardsEntryMoves, edit.changes.count > 1 else { return [] }
         let moving = edit.changes.filter { $0.former != $0.new?.address }
@@ -62,6 +63,9 @@ extension EditPlan {
         }
     }
 
+    /// Throws unless the entry can have its address and name. If the edit `replaces`, clears the
+    /// record that holds the name.
+    ///
     /// - `left`: the addresses whose entries move in the same edit.
     private mutating func check(
         _ new: OwnEntry, after former: OwnEntry?, _ edit: EntryEdit, left: Set<ScopedAddress>
@@ -89,7 +93,8 @@ extension EditPlan {
         }
     }
 
-    /// Makes room for the new aliases of an entry whose former records are removed already.
+    /// Validates an entry's new aliases, and clears the records in their way if `replaces` is set.
+    /// The entry's former records must already be removed from the plan.
     private mutating func checkAliases(of new: OwnEntry, after former: OwnEntry?, replaces: Bool)
         throws(Refusal)
     {
@@ -160,6 +165,7 @@ extension ReplicatedState {
         return obstacle(at: name, to: address.address.recordType)
     }
 
+    /// A refusal if the name is that of a host or zone, or is delegated; otherwise `nil`.
     private func obstacle(at name: DomainName, to type: RecordType) -> Refusal? {
         switch zones.obstacle(at: name, to: type) {
         case .reserved?: return .nameTaken(.hostOrZone(name))

@@ -28,6 +28,8 @@ extension EditPlan {
         }
     }
 
+    /// Throws if the address is someone else's. With `replaces`, instead removes it from entries
+    /// and other guests' overrides; a host, network or broadcast address is always refused.
     private mutating func assign(
         _ address: ScopedAddress, for guest: Guest, replaces: Bool
     ) throws(Refusal) {
@@ -63,6 +65,7 @@ extension EditPlan {
         }
     }
 
+    /// Frees a name for a guest. Throws if a record or another guest holds it, unless `replaces`.
     private mutating func assign(
         _ name: DomainName, for id: GuestID, isAlias: Bool, replaces: Bool
     ) throws(Refusal) {
@@ -114,8 +117,9 @@ extension GuestEntry {
 }
 
 extension ReplicatedState {
-    /// The full names that the texts set for a guest stand for. While the guest has no address, a
-    /// label may come to lie in any domain.
+    /// The fully qualified names for the name and aliases that the operator set for a guest, each
+    /// with the text as typed. While the guest has no address, a bare label expands to every
+    /// domain.
     package func assignedNames(of entry: GuestEntry) -> [(name: DomainName, text: String)] {
         let overrides = entry.guest.overrides
         guard !overrides.isEmpty else { return [] }

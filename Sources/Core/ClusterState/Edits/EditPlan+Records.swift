@@ -29,12 +29,13 @@ package struct EntryMove: Sendable {
         }.sorted { $0.entry.address < $1.entry.address }
     }
 
-    /// Why the entry cannot go with its record, as words to follow the target; `nil` if it can.
+    /// Why the entry cannot move with its record, as a phrase that follows the target address in a
+    /// message; `nil` if it can.
     package func obstacle(in state: ReplicatedState) -> String? {
         objections(in: state).first?.phrase ?? sighting(in: state)
     }
 
-    /// What hosts have seen that speaks against the target.
+    /// Why the hosts' observations rule out the target address, as a phrase; `nil` if they do not.
     fileprivate func sighting(in state: ReplicatedState) -> String? {
         guard state.rules.guardsEntryMoves else { return nil }
         if let prefix = state.networks.shownNetwork(withEdge: target) {
@@ -63,7 +64,8 @@ extension RecordEdit {
 }
 
 extension EditPlan {
-    /// What goes with changes of own records, without these changes themselves.
+    /// Plans how entries, aliases and PTR records follow changes to static records. The plan does
+    /// not include the given changes themselves.
     ///
     /// - `isImport`: they are undone by making them backwards, so entries keep their stamps.
     init(
@@ -91,7 +93,8 @@ extension EditPlan {
         for key in changes.keys { records[key] = nil }
     }
 
-    /// The names that addresses get and that are no entry's, keyed by the address's octets.
+    /// The names whose A or AAAA records gain an address, except entries' names; keyed by the
+    /// address's bytes.
     private func newNames(in changes: ZoneAudit.Changes) -> [[UInt8]: [DomainName]] {
         var names: [[UInt8]: [DomainName]] = [:]
         for (key, set) in changes where [.a, .aaaa].contains(key.type) && !key.owner.isWildcard {
@@ -104,6 +107,8 @@ extension EditPlan {
         return names
     }
 
+    /// Reacts to an entry's A or AAAA record gaining or losing its address: adds the PTR record,
+    /// renames the entry to `newName`, or removes the PTR record.
     private mutating func followRecord(of entry: OwnEntry, newName: DomainName?) {
         let hadName = state.ownEntry(at: entry.address)?.name != nil
         let data = entry.recordKey.flatMap(set)?.data ?? []
@@ -117,8 +122,9 @@ extension EditPlan {
         }
     }
 
-    /// An unused name in our zones that an entry's PTR record gets becomes its second name; at
-    /// level 5 it renames the entry. Any other is only a reverse name that the operator chose.
+    /// Reacts to an edit of an entry's PTR record. If the new target is an unused name in our
+    /// zones, it becomes the entry's second name; at level 5 it renames the entry. Any other target
+    /// leaves the entry unchanged.
     private mutating func followPointer(_ key: RecordSetKey) {
         guard let address = IPAddress(reverseName: key.owner).map({ ScopedAddress($0) }),
             entries[address] == nil, let entry = state.ownEntry(at: address),
@@ -151,6 +157,7 @@ extension EditPlan {
         return moves.filter { byTarget[$0.target] != nil }
     }
 
+    /// Adds the moves to the plan. With `restamping`, the entries hold their addresses as of now.
     private mutating func carryOut(_ moves: [EntryMove], restamping: Bool) {
         for move in moves { entries[move.entry.address] = .some(nil) }
         for move in moves {

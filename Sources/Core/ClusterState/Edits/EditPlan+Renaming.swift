@@ -139,7 +139,8 @@ private struct DomainChange {
         naming = settings.naming
     }
 
-    /// `nil` for a name in another domain, and for one that would be too long or a domain itself.
+    /// The name moved from the former domain to the new one. `nil` if it is in another domain, or
+    /// if the result would be too long or a zone's apex.
     func successor(of name: DomainName) -> DomainName? {
         let innermost = naming.mapping(holding: name)?.domain ?? former
         guard name != former, name.isAtOrBelow(former), former.isAtOrBelow(innermost),

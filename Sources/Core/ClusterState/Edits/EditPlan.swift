@@ -9,9 +9,9 @@ struct EditPlan {
     var records: ZoneAudit.Changes = [:]
     /// The entries that change, keyed by address; a value of `nil` removes one.
     var entries: [ScopedAddress: OwnEntry?] = [:]
-    /// The record sets whose comment another one takes over, keyed by that one.
+    /// For each renamed record set, its former key, from which it inherits its comment.
     var predecessors: [RecordSetKey: RecordSetKey] = [:]
-    /// What is set for guests.
+    /// The new overrides of the guests that the edit changes.
     var overrides: [GuestID: GuestOverrides] = [:]
 
     init(_ state: ReplicatedState) {
@@ -36,10 +36,10 @@ struct EditPlan {
         return (entrySteps + guestSteps + recordSteps).filter { !$0.changesNothing }
     }
 
-    /// An own record set as it will be.
+    /// A static record set as it will be once the plan is applied.
     func set(_ key: RecordSetKey) -> RecordSet? { records[key] ?? state.zones.statics.sets[key] }
 
-    /// Gives an own record set other data; none removes it.
+    /// Plans to replace a static record set's data. Empty data removes the set.
     mutating func setData(_ data: [[UInt8]], at key: RecordSetKey) {
         let ttl = state.zones.statics.sets[key]?.ttlSeconds ?? state.settings.zones.times.fixed
         let new =
@@ -104,6 +104,8 @@ struct EditPlan {
         addPointer(of: entry, to: key.owner)
     }
 
+    /// Adds a PTR record for the entry's address, unless it has one or is in no reverse zone.
+    ///
     /// - `target`: `nil` for the entry's name.
     mutating func addPointer(of entry: OwnEntry, to target: DomainName? = nil) {
         guard let name = target ?? entry.name, let pointer = pointerKey(of: entry),
@@ -135,7 +137,7 @@ struct EditPlan {
         setData([], at: key)
     }
 
-    /// `nil` if the address lies in no reverse zone of ours.
+    /// The key of the entry's PTR record; `nil` if the address lies in no reverse zone of ours.
     private func pointerKey(of entry: OwnEntry) -> RecordSetKey? {
         guard entry.address.routingDomain == .global else { return nil }
         let address = entry.address.address

@@ -20,8 +20,8 @@ extension Muting {
 
     var reversed: Muting { Muting(key: key, guest: guest, isMuted: !isMuted) }
 
-    /// The steps of those that change something. Throws if there is no room, or a mute would go to
-    /// another guest than was meant.
+    /// The edit steps for the mutings that change something. Throws if there would be too many
+    /// mutes, or if the guest that one was meant for is gone.
     static func steps(_ all: [Muting], in state: ReplicatedState) throws(Refusal) -> [EditStep] {
         guard state.rules.mutesProblems else { throw .levelUnsupported(.someMember) }
         let changes = all.filter { state.mutes[$0.key] != $0.isMuted }

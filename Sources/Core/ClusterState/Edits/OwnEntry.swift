@@ -6,8 +6,8 @@ import Zones
 /// removed.
 package struct OwnEntry: Hashable, Sendable {
     package var address: ScopedAddress
-    /// The owner of the record set that was made for it. That set is an own record like any other;
-    /// when it no longer has the address, the entry has no name.
+    /// The entry's DNS name. Its A or AAAA record is an ordinary static record; when that no longer
+    /// has the address, the entry has no name.
     package var name: DomainName?
     /// Its further names, each an own CNAME record that leads to `name`; stored sorted. One whose
     /// record is gone or leads elsewhere does not count. From level 5 on.
@@ -17,7 +17,7 @@ package struct OwnEntry: Hashable, Sendable {
     package internal(set) var reverseName: DomainName?
     package var mac: MACAddress?
     package var note: String
-    /// See `WebLink`. From level 5 on.
+    /// A link to the device's web interface, see `WebLink`. From level 5 on.
     package var link: String?
     /// Since when it has had the address, in seconds since 1970.
     package internal(set) var sinceSeconds: UInt64 = 0

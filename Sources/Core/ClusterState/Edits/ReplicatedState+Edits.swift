@@ -28,12 +28,13 @@ extension ReplicatedState {
         return (.done, carryOut(lastSteps, by: node))
     }
 
+    /// Removes the temporary claim that found the address for the edit's new entry.
     private mutating func endClaim(of edit: EntryEdit) {
         let claim = edit.changes.first?.new.flatMap { self.claim(on: $0.address) }
         if let claim, claim.key == edit.claim { claimTable.remove(claim.slot) }
     }
 
-    /// Makes steps that are known to be possible. The brake lets them through.
+    /// Applies validated edit steps and updates the zones, bypassing the mass-change brake.
     mutating func carryOut(_ steps: [EditStep], by node: NodeID?) -> [ZoneChange] {
         make(steps, by: node)
         let changes = commitZones()
@@ -41,7 +42,7 @@ extension ReplicatedState {
         return changes
     }
 
-    /// Makes the steps by which entries follow a command, before that updates the zones.
+    /// Applies and records the entry changes that a command causes, before it updates the zones.
     mutating func follow(_ steps: [EditStep], by node: NodeID?) {
         make(steps, by: node)
         lastSteps += steps
@@ -58,6 +59,7 @@ extension ReplicatedState {
         remember(ended: VacatedAddress.all(after: steps).compactMap { $0.endedClaim(in: self) })
     }
 
+    /// Applies edit steps to the state, without committing the zones.
     private mutating func make(_ steps: [EditStep], by node: NodeID?) {
         if rules.guardsEntryMoves { rememberVacatedAddresses(after: steps) }
         for step in steps {
@@ -94,7 +96,8 @@ extension ReplicatedState {
         }
     }
 
-    /// The operator has seen these changes, so providers' brakes count them no more than sightings.
+    /// Flags the pending writes of these changes as sightings, which the providers' mass-change
+    /// brakes let through: the operator has asked for them.
     private mutating func passBrakeAtProviders(_ changes: [ZoneChange]) {
         let keys = changes.flatMap { change -> [RecordSetKey] in
             switch change {

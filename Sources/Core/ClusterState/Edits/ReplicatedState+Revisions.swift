@@ -6,7 +6,7 @@ import Zones
 extension ReplicatedState {
     func revision(order: UInt64) -> Revision? { revisions.last { $0.order == order } }
 
-    /// The steps that another command of the operator's is about to make.
+    /// The steps that a command other than `edit` is about to make, to be recorded for undo.
     func steps(of body: Command.Body) -> [EditStep] {
         guard rules.acceptsEdits else { return [] }
         switch body {
@@ -32,7 +32,8 @@ extension ReplicatedState {
         }
     }
 
-    /// Called after the command has made its steps.
+    /// Records a command's steps as a revision for undo, after they were applied. Drops the oldest
+    /// revisions beyond the limits.
     mutating func keepRevision(of steps: [EditStep], _ command: Command) {
         if case .reverseZone(let reversal) = command.body { followReversal(of: reversal.apex) }
         if endsUndo(command) { noteLaterRequest(of: command.author) }
@@ -83,6 +84,7 @@ extension ReplicatedState {
         }
     }
 
+    /// Notes on a person's latest revision that they have since made a request that has no undo.
     mutating func noteLaterRequest(of author: CommandAuthor?) {
         guard rules.notesLaterChanges, let author,
             let place = revisions.lastIndex(where: { $0.person == author.person })
@@ -90,7 +92,7 @@ extension ReplicatedState {
         revisions[place].laterRequest = author.request
     }
 
-    /// Gives the latest revision the change of its zone, and drops those that have no room.
+    /// Attaches a zone's undo data to the latest revision, and drops undo data over the size limit.
     private mutating func keepZoneChange(of apex: DomainName) {
         revisions[revisions.count - 1].zoneChange = staticIndex.zoneChanges[apex]
         var room = Revision.zoneChangeLimitOctets
@@ -118,7 +120,7 @@ extension ReplicatedState {
 // MARK: - Undoing
 
 extension ReplicatedState {
-    /// The names of a key that undoing a revision would leave as they are, sorted.
+    /// The names written with an update key that undoing a revision would leave alone, sorted.
     package func namesKept(undoing revision: Revision) -> [DomainName] {
         switch revision.isUndone ? nil : try? UndoPlan(revision, in: self) {
         case .steps(let undo)?: undo.kept.sorted()
@@ -147,7 +149,7 @@ extension ReplicatedState {
         return (.done, result.changes)
     }
 
-    /// Hosts that had to leave their domain with the change of a network return to it.
+    /// Undoes a change of a network. Hosts that the change moved out of their domain return to it.
     private mutating func undo(_ revision: Revision, by change: NetworkChange) -> CommandResult {
         let present = hostDomain
         if let former = revision.hostDomain, change.new?.names == .inDomain(former) {

@@ -36,8 +36,8 @@ struct UndoCheck {
         changedLater = Set(later.filter { !$0.isUndone }.flatMap(\.steps).map(\.subject))
     }
 
-    /// Whether what a command of this order gave to a holder is new since the revision. What the
-    /// undo of a later revision has put back is not.
+    /// Whether a name or address that `holder` got by the command of this order is newer than the
+    /// revision. One that was only put back by undoing a later revision is not.
     func isNew(_ order: UInt64?, for holder: Refusal.Subject) -> Bool {
         guard let order, order > revision.order else { return false }
         return !undoOrders.contains(order) || changedLater.contains(holder)
@@ -82,7 +82,7 @@ struct UndoCheck {
         return .withdrawal(change)
     }
 
-    /// `nil` if anything that the revision did to the zone has changed since.
+    /// The plan that undoes the revision's zone change; `nil` if anything it did has changed since.
     private func reversal(of apex: DomainName) -> ZoneReversalPlan? {
         let isLast = state.revisions.last { $0.steps == revision.steps }?.order == revision.order
         if isLast, !state.isUndone(apex), let plan = state.reversal(of: apex, takesNames: false),
@@ -97,7 +97,7 @@ struct UndoCheck {
         return plan.kept.isEmpty ? plan : nil
     }
 
-    /// What a step begins with is how the thing is now.
+    /// Whether the object of an undo step is still as the revision left it.
     private func isAsLeft(_ step: EditStep) -> Bool {
         switch step {
         case .record(let place, let present, _): state.record(at: place) == present
@@ -156,7 +156,7 @@ struct UndoCheck {
         }
     }
 
-    /// The names and addresses that somebody gets by a step.
+    /// The names and addresses that an undo step would give back to their former holder.
     private func regained(by step: EditStep) -> (Set<DomainName>, Set<ScopedAddress>) {
         switch step {
         case .record(let place, nil, let new?):
@@ -191,7 +191,7 @@ struct UndoCheck {
         )
     }
 
-    /// Who has got a name since the revision.
+    /// The guest or record that has taken a name since the revision, if any.
     private func newcomer(at name: DomainName, besides step: EditStep)
         -> Refusal.Subject?
     {

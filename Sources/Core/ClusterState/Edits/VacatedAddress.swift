@@ -25,9 +25,10 @@ package struct VacatedAddress {
         }.map { VacatedAddress(address: $0.address) }
     }
 
+    /// The synthetic claim key under which the address is remembered.
     var key: ClaimKey { .token("entry moved from \(address.address)") }
 
-    /// `nil` if a claim holds the address.
+    /// The ended claim that remembers the address; `nil` if an active claim holds it.
     func endedClaim(in state: ReplicatedState) -> Claim? {
         // Claims look for ended ones by address, so any prefix around it will do.
         let length = address.address.family.usualPrefixLength

@@ -75,7 +75,7 @@ extension ReplicatedState {
         allocations.map { .allocation($0.message) }
     }
 
-    /// Takes over an allocation from a snapshot.
+    /// Loads an allocation from a snapshot.
     mutating func restore(_ message: MessageAllocation) throws(ClusterStateError) {
         let allocation = try Allocation(message)
         guard allocationTable[allocation.number] == nil else {

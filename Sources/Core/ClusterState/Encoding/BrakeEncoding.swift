@@ -59,7 +59,7 @@ extension PassedGuests {
 }
 
 extension HeldSet {
-    /// The message does not say what the set would be without the brake: that is derived.
+    /// Decodes a record set held by the brake. Its `wanted` value is not stored, but derived later.
     fileprivate init(_ message: MessageHeldSet) throws(ClusterStateError) {
         let key = try FieldReading.key(message.key, "held_set.key")
         guard !key.type.isAuthority else { throw .meaningless(field: "held_set.key") }

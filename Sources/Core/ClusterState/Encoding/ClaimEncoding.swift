@@ -82,7 +82,7 @@ extension ClaimedGuest {
 }
 
 extension ClaimStrategy {
-    /// A strategy that is missing is one that only a later version knows.
+    /// Decodes a strategy. A missing one comes from a later version, and throws `unknownCommand`.
     fileprivate init(
         _ message: MessageClaimAddress.OneOf_Strategy?
     ) throws(ClusterStateError) {

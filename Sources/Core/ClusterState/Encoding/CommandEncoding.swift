@@ -104,7 +104,7 @@ extension Command.Body {
         }
     }
 
-    /// Reads the other commands from level 2 on.
+    /// Decodes the commands that the main initializer delegates, all added at level 2 or later.
     private init(
         later message: MessageCommand.OneOf_Body, cluster: ClusterID?
     ) throws(ClusterStateError) {
@@ -141,6 +141,7 @@ extension Command.Body {
         }
     }
 
+    /// Returns the cluster's id, which decoding guests needs. Throws if it is not founded yet.
     private static func founded(_ cluster: ClusterID?) throws(ClusterStateError) -> ClusterID {
         try FieldReading.valid(cluster, "guests before the cluster's id")
     }
@@ -242,7 +243,7 @@ extension Command.Body {
         }
     }
 
-    /// The messages of the other commands from level 2 on.
+    /// Encodes the commands that `message` delegates here, all added at level 2 or later.
     private var laterMessage: MessageCommand.OneOf_Body {
         switch self {
         case .markGuestsPending(let server, let ids):

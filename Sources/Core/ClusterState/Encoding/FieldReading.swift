@@ -4,7 +4,7 @@ import Records
 
 /// Reads typed values from text fields. An error names the field whose value is not valid.
 enum FieldReading {
-    /// Throws for `nil`, which is what an invalid field was read as.
+    /// Unwraps a parsed value. Throws an error that names the field if it is `nil`.
     static func valid<Value>(_ value: Value?, _ field: String) throws(ClusterStateError) -> Value {
         guard let value else { throw .meaningless(field: field) }
         return value
@@ -76,15 +76,15 @@ enum FieldReading {
         try each(messages, field, key)
     }
 
-    /// Octets in the type that generated code has for them, which is not named here: Core does not
-    /// import Foundation.
+    /// Converts bytes to the type of protobuf `bytes` fields. It is generic because Core does not
+    /// import Foundation, and so cannot name `Data`.
     static func bytes<Bytes: RangeReplaceableCollection<UInt8>>(
         _ octets: some Sequence<UInt8>
     ) -> Bytes {
         Bytes(octets)
     }
 
-    /// An empty text is the global domain.
+    /// Parses a routing domain. An empty text is the global one.
     static func routingDomain(
         _ text: String, _ field: String
     ) throws(ClusterStateError) -> RoutingDomain {

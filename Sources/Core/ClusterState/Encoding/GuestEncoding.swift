@@ -6,7 +6,7 @@ extension GuestID {
         self.init(cluster: cluster, vmid: message.vmid, incarnation: message.incarnation)
     }
 
-    /// Without the cluster's id: a state has the guests of one cluster.
+    /// The protobuf form. It omits the cluster's id, since a state has the guests of one cluster.
     var message: MessageGuestKey {
         var message = MessageGuestKey()
         message.vmid = vmid

@@ -52,6 +52,8 @@ extension GuestEntry {
 }
 
 extension GuestEntry.Stamp {
+    /// Encodes the stamp together with the name that it is for.
+    ///
     /// - `until`: when it is forgotten; 0 for what the guest has now.
     fileprivate func message(
         of name: DomainName, until: UInt64 = 0

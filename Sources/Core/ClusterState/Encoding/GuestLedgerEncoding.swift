@@ -48,7 +48,7 @@ extension ReplicatedState {
         }
     }
 
-    /// Takes over one record of `guestLedgerRecords`.
+    /// Loads a part of an IPAM server's ledger from a snapshot.
     mutating func restore(_ message: MessageGuestLedger) throws(ClusterStateError) {
         guard let cluster, message.isFormer == (settings.ipamServers[message.name] == nil) else {
             throw .meaningless(field: "guest_ledger.name")

@@ -22,10 +22,12 @@ struct MessageSize: Visitor {
         (70 - (number | 1).leadingZeroBitCount) / 7
     }
 
+    /// Adds the size of a field's tag and of `count` bytes of payload.
     private mutating func add(_ count: Int, under field: Int) {
         octets += Self.octets(ofNumber: UInt64(field) << 3) + count
     }
 
+    /// Adds the size of a length-delimited field: tag, length prefix and `count` bytes.
     private mutating func add(counted count: Int, under field: Int) {
         add(Self.octets(ofNumber: UInt64(count)) + count, under: field)
     }
@@ -78,7 +80,7 @@ extension MessageSize {
         add(counted: value.utf8.count, under: fieldNumber)
     }
 
-    /// Generic, since Core does not name the type of octets in generated code.
+    /// Adds a `bytes` field. It is generic because Core cannot name Foundation's `Data`.
     mutating func visitSingularBytesField(value: some Collection<UInt8>, fieldNumber: Int) {
         add(counted: value.count, under: fieldNumber)
     }

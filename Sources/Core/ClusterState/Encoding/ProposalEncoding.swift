@@ -109,8 +109,9 @@ extension Refusal {
         }
     }
 
-    /// The present level decides the form, also for earlier refusals. So a value can be stored only
-    /// if a member that has read the refusal from a snapshot of an earlier level has it too.
+    /// Encodes the refusal in the form of the current level, even if it dates from an earlier one.
+    /// So it may store only values that a member also has after reading an earlier level's
+    /// snapshot.
     fileprivate func message(by rules: DerivationRules) -> MessageOutcome.Refusal {
         var message = MessageOutcome.Refusal()
         message.reason = reason.rawValue

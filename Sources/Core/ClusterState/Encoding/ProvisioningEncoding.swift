@@ -91,7 +91,7 @@ extension ReplicatedState {
         reservationTable.reservations.sorted { $0.key < $1.key }.map { .reservation($1.message) }
     }
 
-    /// Takes over records that were made for a host. The zones get them later, from `records`.
+    /// Loads a provisioned record set from a snapshot into `records`, which the zones get later.
     mutating func restore(
         _ message: MessageProvisionedRecords, into records: inout ProvisionedRecords
     ) throws(ClusterStateError) {
@@ -108,7 +108,7 @@ extension ReplicatedState {
         records.replace(key, with: data)
     }
 
-    /// Takes over a reservation from a snapshot.
+    /// Loads a reservation from a snapshot.
     mutating func restore(_ message: MessageReservation) throws(ClusterStateError) {
         let reservation = try Reservation(message)
         guard reservationTable.reservations[reservation.slot] == nil else {

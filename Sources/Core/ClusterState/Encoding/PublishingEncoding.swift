@@ -24,7 +24,7 @@ extension WriteReport {
 }
 
 extension ReleaseScope {
-    /// A scope that is missing is one that only a later version knows.
+    /// Decodes a scope. A missing one comes from a later version, and throws `unknownCommand`.
     init(_ message: MessageReleaseBrake) throws(ClusterStateError) {
         switch message.scope {
         case .zones: self = .zones
@@ -56,6 +56,7 @@ extension ProviderLedger {
             try FieldReading.names(message.leavingZones, "provider_ledger.leaving_zones"))
     }
 
+    /// Encodes one pending record set of the ledger.
     func message(of key: RecordSetKey) -> MessageProviderLedger.Owed {
         var message = MessageProviderLedger.Owed()
         message.key = key.message

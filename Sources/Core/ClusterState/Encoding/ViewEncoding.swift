@@ -52,7 +52,7 @@ extension ReplicatedState {
         }
     }
 
-    /// Takes over one record of `markRecords`.
+    /// Loads a batch of a provider's ownership marks from a snapshot.
     mutating func restore(_ message: MessageProviderMarks) throws(ClusterStateError) {
         let known = message.isFormer ? formerProviders : providers
         guard known[message.provider] != nil else {

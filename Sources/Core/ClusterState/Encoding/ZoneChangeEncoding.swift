@@ -4,6 +4,8 @@ import Records
 import Zones
 
 extension ZoneChangeRecord {
+    /// Decodes one piece of a zone's undo data, which a snapshot may split over several records.
+    ///
     /// - `earlier`: what the pieces before said; `nil` for the first.
     init(
         _ message: MessageZoneChangeRecord, after earlier: ZoneChangeRecord?

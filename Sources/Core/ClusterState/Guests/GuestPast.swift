@@ -3,13 +3,13 @@ import Inventory
 /// What a guest had and was recently. It is remembered so that the guest loses nothing to a
 /// restart, a change of its name or an incomplete report. Empty at level 1.
 struct GuestPast: Hashable, Sendable {
-    /// Something that the guest had, and until when it gets it back as if it had never lost it.
+    /// A lost name's or address's stamp, which the guest regains if it gets that back in time.
     struct Held: Hashable, Sendable {
         var stamp: GuestEntry.Stamp
         var untilSeconds: UInt64
     }
 
-    /// A name, and until when it counts.
+    /// The guest's former name in Proxmox, and until when it stays in effect.
     struct Name: Hashable, Sendable {
         var text: String
         var untilSeconds: UInt64
@@ -24,7 +24,7 @@ struct GuestPast: Hashable, Sendable {
     static let holdSeconds: UInt64 = 3_600
     /// How long an address that moved is taken for a floating one, in seconds: 30 days.
     static let moveSeconds: UInt64 = 30 * 86_400
-    /// The most that is remembered of each kind.
+    /// The most names or addresses that each of the collections here remembers.
     static let countLimit = 64
     /// The locks that Proxmox sets while it works on a guest that then runs on as before.
     private static let passingLocks: Set<String> = [
@@ -35,9 +35,9 @@ struct GuestPast: Hashable, Sendable {
     var returnsBySeconds: UInt64?
     /// The name that it had in Proxmox before it was reported without one.
     var name: Name?
-    /// Names that it claimed.
+    /// The DNS names that the guest recently lost.
     var names: [DomainName: Held] = [:]
-    /// Addresses that it had on its interfaces.
+    /// The addresses that the guest recently lost from its NICs.
     var addresses: [ScopedAddress: Held] = [:]
     /// Addresses that this guest got from another one, which still runs without them, and until
     /// when they count as floating ones. The guest may still have them.
@@ -46,7 +46,7 @@ struct GuestPast: Hashable, Sendable {
     var missing: [ScopedAddress: UInt64] = [:]
     var ipv4Losses = IPv4Losses()
 
-    /// When something ends that changes what the guest claims, what IPAM servers show, or a notice.
+    /// The next expiry that affects the guest's records, what IPAM servers show, or a notice.
     var nextSeconds: UInt64? {
         [returnsBySeconds, name?.untilSeconds, missing.values.min(), ipv4Losses.last?.untilSeconds]
             .compactMap(\.self).min()
@@ -54,8 +54,8 @@ struct GuestPast: Hashable, Sendable {
 
     var rememberedAddresses: Set<ScopedAddress> { Set(addresses.keys).union(moved.keys) }
 
-    /// The guest lost no other IPv6 address recently. If it did, a new address is a new lease and
-    /// not a floating one.
+    /// Whether the guest has recently lost no IPv6 address other than this one. If it has, a new
+    /// address is a new DHCPv6 lease and not a floating address.
     func isSteady(but address: ScopedAddress) -> Bool {
         !addresses.keys.contains { $0 != address && $0.address.isIPv6 }
     }
@@ -104,7 +104,7 @@ extension GuestPast {
         }
     }
 
-    /// Lets nothing last longer than if it had begun now.
+    /// Shortens every expiry to at most its full duration from `now`, after the clock is set back.
     mutating func turnClockBack(to now: UInt64, graceSeconds: UInt64) {
         returnsBySeconds = returnsBySeconds.map { min($0, now.adding(Self.restartSeconds)) }
         if let until = name?.untilSeconds {
@@ -122,7 +122,7 @@ extension GuestPast {
         ipv4Losses.turnClockBack(to: now)
     }
 
-    /// An address came from another guest that runs on.
+    /// Marks an address as floating, since it came from another guest that is still running.
     mutating func noteMove(of address: ScopedAddress, atSeconds now: UInt64) {
         moved[address] = now.adding(Self.moveSeconds)
         guard moved.count > Self.countLimit else { return }

@@ -18,7 +18,7 @@ struct IPv4Losses: Hashable, Sendable {
     /// The addresses that it has just lost, and until when a frame from them proves nothing.
     var recent: [ScopedAddress: UInt64] = [:]
     var last: Last?
-    /// IPv4 was taken out of its configuration, and it has got no new address since.
+    /// Whether IPv4 was removed from the guest's configuration, with no new address since.
     var isIntended = false
 
     /// Records how a guest has changed.
@@ -50,7 +50,7 @@ struct IPv4Losses: Hashable, Sendable {
         if let until = last?.untilSeconds, until <= now { last = nil }
     }
 
-    /// Lets nothing last longer than if it had begun now.
+    /// Shortens every expiry to at most its full duration from `now`, after the clock is set back.
     mutating func turnClockBack(to now: UInt64) {
         recent = recent.mapValues { min($0, now.adding(Self.hearingDelaySeconds)) }
         if let until = last?.untilSeconds {

@@ -2,9 +2,9 @@ import Inventory
 import Records
 import Zones
 
-/// Decides which of a guest's names the operator has given away. A record or an alias at a name
-/// that a guest has needs `--replace`, so somebody chose that. A guest that comes later was not
-/// asked for.
+/// Decides which of a guest's names the operator has deliberately given to something else. Putting
+/// a record or an alias at a guest's existing name needs `--replace`, so it is deliberate. A clash
+/// with a guest that appears later is not.
 struct NameCessions {
     /// Beyond this many labels, a guest forgets those of its former names.
     private static let labelLimit = 64
@@ -61,6 +61,7 @@ struct NameCessions {
         return (records + aliases).contains { ($0.seconds, $0.order) > (own.seconds, own.order) }
     }
 
+    /// The guest's `cededLabels` after the operator has edited records or aliases at these names.
     private func labels(of entry: GuestEntry, afterEditing names: Set<DomainName>) -> Set<String> {
         let taken = takenNames(of: entry)
         let edited = Set(entry.nameStamps.keys.filter(names.contains))

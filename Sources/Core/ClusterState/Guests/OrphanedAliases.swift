@@ -12,7 +12,7 @@ package struct OrphanedAliases: Hashable, Sendable {
     package let vmid: UInt32
     /// The guest's own names, sorted.
     let names: [DomainName]
-    /// Sorted.
+    /// The destroyed guest's aliases that no other guest has taken over, sorted.
     package fileprivate(set) var aliases: [DomainName]
     let goneAtSeconds: UInt64
 

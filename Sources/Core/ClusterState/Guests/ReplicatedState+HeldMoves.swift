@@ -14,6 +14,8 @@ extension ReplicatedState {
         }
     }
 
+    /// Whether a change held by the brake is a running guest's move to a new address in its
+    /// network.
     private func isMove(_ set: HeldSet) -> Bool {
         guard set.key.type == .a || set.key.type == .aaaa else { return false }
         let current = addresses(in: set.current)
@@ -36,8 +38,8 @@ extension ReplicatedState {
         Set((set?.data ?? []).compactMap { IPAddress(octets: $0) })
     }
 
-    /// The innermost mapped network around the address contains all the others too; or no mapped
-    /// network contains any of them, as with IPv6 addresses that are named in the domain of IPv4.
+    /// Whether `others` all lie in the innermost mapped network around `address`. Also true if none
+    /// of the addresses is in a mapped network, as with IPv6 addresses named in IPv4's domain.
     private func isBeside(_ others: Set<IPAddress>, _ address: IPAddress) -> Bool {
         let networks = settings.naming.mappings.flatMap(\.networks)
         let own = networks.filter { $0.contains(address) }

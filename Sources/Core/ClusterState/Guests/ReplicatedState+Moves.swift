@@ -23,7 +23,7 @@ extension ReplicatedState {
         }
     }
 
-    /// The guest runs, and lost the address recently without getting another one in its place.
+    /// Whether the guest is running, and recently lost the address without getting a replacement.
     private func hasLost(_ id: GuestID, _ address: ScopedAddress) -> Bool {
         guard let entry = guests[id], entry.goneAtSeconds == nil else { return false }
         return entry.guest.runState == .running && entry.past.addresses[address] != nil

@@ -40,8 +40,8 @@ extension ReplicatedState {
         return namelessness(of: id, &validator)
     }
 
-    /// Why one of many guests has no name. They share a validator, which lists the networks only
-    /// once.
+    /// Why a guest has no name in DNS. Use this form for many guests: the shared validator lists
+    /// the networks only once.
     package func namelessness(of id: GuestID, _ validator: inout HeardAddressValidator)
         -> Namelessness?
     {
@@ -112,8 +112,8 @@ extension ReplicatedState {
 }
 
 extension Guest {
-    /// The address is of IPv6, and the guest may well have or get one of IPv4, whose name it would
-    /// share.
+    /// Whether the address is IPv6 and the guest may still get an IPv4 address, whose name the IPv6
+    /// one would share.
     fileprivate func awaitsIPv4(beside found: GuestAddress) -> Bool {
         found.address.address.isIPv6
             && (found.origin == .heard || isBooting

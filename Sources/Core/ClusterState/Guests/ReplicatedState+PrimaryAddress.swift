@@ -23,7 +23,7 @@ extension ReplicatedState {
         return best.map { ($0.1.address, $0.2) }
     }
 
-    /// An address without a name leads to this guest and no other.
+    /// Whether an address without a DNS name is usable, and leads to this guest and no other.
     private func isReachable(_ guest: Guest, by verdict: AddressVerdict) -> Bool {
         switch verdict.outcome {
         case .accepted, .withheld(.unnamedNetwork): break
@@ -37,7 +37,7 @@ extension ReplicatedState {
 }
 
 extension GuestEntry {
-    /// The lower, the better an address is as the primary one.
+    /// The sort key for choosing the primary address; the lexicographically lowest wins.
     fileprivate func rank(of verdict: AddressVerdict, isNamed: Bool) -> [UInt64] {
         let interface = guest.interfaces.first { $0.key == verdict.interface }
         let address = verdict.found.address.address

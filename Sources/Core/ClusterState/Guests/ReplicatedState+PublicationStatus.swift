@@ -60,8 +60,8 @@ extension ReplicatedState {
             ?? sharedEntries(of: id).first { $0.address == address }?.name
     }
 
-    /// The entries that publish for a guest what it claims: they agree with it in name and address,
-    /// and have no other MAC address.
+    /// The operator's entries that publish a guest's record in its place: they have the guest's
+    /// name and address, and no different MAC address.
     func sharedEntries(of id: GuestID) -> [OwnEntry] {
         guard rules.keepsEntriesWhole else { return [] }
         return ownEntries(of: id).filter { entry in

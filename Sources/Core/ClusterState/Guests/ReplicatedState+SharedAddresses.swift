@@ -7,8 +7,8 @@ import Zones
 // already. `ReplicatedState+Moves.swift` has the single addresses of IPv6.
 
 extension ReplicatedState {
-    /// Records the shared addresses that a guest has just got. Called before its claims are
-    /// derived.
+    /// Marks a guest's new addresses as floating if they came from another guest by failover.
+    /// Called before its claims are derived.
     func noteSharedArrivals(at entry: inout GuestEntry) {
         guard rules.detectsFloatingAddresses, entry.guest.runState == .running else { return }
         let seen = entry.seenAddresses(under: settings.naming)
@@ -45,7 +45,7 @@ extension ReplicatedState {
         }
     }
 
-    /// The guest runs, has lost the address recently, and keeps another one in its network.
+    /// Whether the guest is running, recently lost the address, and keeps another in that network.
     private func gaveAway(_ address: ScopedAddress, in network: CIDR, _ id: GuestID) -> Bool {
         guard let entry = guests[id], entry.goneAtSeconds == nil, entry.guest.runState == .running,
             entry.past.addresses[address] != nil
@@ -57,8 +57,9 @@ extension ReplicatedState {
 }
 
 extension GuestEntry {
-    /// A shared address stays one while the guest has it, since a pair may run for months without a
-    /// failover. One that has become the guest's only address in its network is its own.
+    /// Renews the floating status of addresses that the guest still has, since a pair may run for
+    /// months without a failover. Clears it for one that is now the guest's only address in its
+    /// network.
     mutating func reviewMoves(under policy: NamingPolicy, atSeconds now: UInt64) {
         guard !past.moved.isEmpty else { return }
         let seen = seenAddresses(under: policy)
@@ -81,8 +82,8 @@ extension GuestEntry {
         }
     }
 
-    /// The address lies in the network, and the guest had it before this command, or before the
-    /// one of this order.
+    /// Whether the address lies in the network, and the guest had it before the command of this
+    /// order (by default, the current command).
     fileprivate func hasHad(_ address: ScopedAddress, in network: CIDR, before order: UInt64 = .max)
         -> Bool
     {

@@ -35,7 +35,7 @@ extension Command.Body {
 }
 
 extension [RecordSet] {
-    /// An earlier name server would stop at a CAA record without a value.
+    /// The lowest level that supports these sets. Older name servers stop at an empty CAA value.
     fileprivate var level: UInt32 {
         contains { $0.data.contains(where: $0.key.type.isEmptyCAA) } ? Level.v060 : Level.v010
     }

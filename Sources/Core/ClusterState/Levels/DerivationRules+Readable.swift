@@ -6,7 +6,7 @@ package import Zones
 /// settings does so before comparing them with the state, and so proposes the rest once the level
 /// has risen.
 extension DerivationRules {
-    /// A command without the fields that it can do without.
+    /// The command without the optional fields that members at this level cannot decode.
     package func readable(_ body: Command.Body) -> Command.Body {
         switch body {
         case .editRecords(let edit) where !keepsZoneChanges:
@@ -21,7 +21,8 @@ extension DerivationRules {
         }
     }
 
-    /// The author of a command, of a change of members or of a forwarded request.
+    /// The author of a command, membership change or forwarded request; `nil` if this level does
+    /// not store authors.
     package func readable<Author>(author: Author?) -> Author? { keepsHistory ? author : nil }
 
     /// A host's links as this level stores them.

@@ -59,6 +59,7 @@ package struct Member: Hashable, Sendable {
         self.joinedAtSeconds = joinedAtSeconds
     }
 
+    /// Truncates a member's addresses to the limits on their number and length.
     static func bounded(_ addresses: [String]) -> [String] {
         addresses.prefix(addressLimit).map { $0.cut(toOctets: textLimitOctets) }
     }

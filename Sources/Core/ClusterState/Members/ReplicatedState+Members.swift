@@ -91,6 +91,7 @@ extension ReplicatedState {
         countVoters()
     }
 
+    /// Updates each member's `isVoter` from the Raft configuration.
     private mutating func countVoters() {
         let voting = Set(voters)
         for node in members.keys.sorted() {

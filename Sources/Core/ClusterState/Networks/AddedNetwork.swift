@@ -13,11 +13,12 @@ package struct AddedNetwork: Hashable, Sendable {
         case leftOut
     }
 
-    /// It has a name, unless it is an amendment.
+    /// The network's values. It has a name, unless it only amends a network known otherwise.
     package var network: Network
     package var names: Names
-    /// The prefix under which the network was known before it got another domain or prefix. A plain
-    /// mapping gives it up. Without one, the file's mapping goes first.
+    /// The network's prefix before a command gave it another domain or prefix. If set, the command
+    /// overrides a mapping in the file that has no further rules (`isPlain`). If `nil`, the file's
+    /// mapping wins.
     package var replacedPrefix: CIDR?
 
     package init(_ network: Network, names: Names = .unsaid) {
@@ -48,7 +49,8 @@ package struct NetworkChange: Hashable, Sendable {
 
     package var name: String { (new ?? former)?.name ?? "" }
 
-    /// Whether it is about this network. One without a name may get a name or another prefix.
+    /// Whether the change is about this network, under its old or its new name. These differ when
+    /// an unnamed network gets a name or another prefix.
     func concerns(_ added: AddedNetwork) -> Bool { [former?.name, new?.name].contains(added.name) }
 }
 
@@ -81,9 +83,9 @@ extension ClusterSettings {
         naming.mappings.first { $0.has(pool) }
     }
 
-    /// The settings as if the added networks stood in the file. Where the file says something of
-    /// the same network, that goes first, unless a plain mapping has given it up. The values of
-    /// amendments are left to `StatedNetworks`.
+    /// The file's settings merged with the networks that commands added. For a network in both, the
+    /// file wins, except as `AddedNetwork.replacedPrefix` says. `StatedNetworks` merges the values
+    /// of amendments.
     package var joined: ClusterSettings {
         guard !addedNetworks.isEmpty else { return self }
         var joined = self
@@ -121,23 +123,24 @@ extension ClusterSettings {
 }
 
 extension AddedNetwork {
-    /// The network as it was found, which tells an amendment under any name and prefix.
+    /// The network's original prefix, which identifies an amendment after a rename or resize.
     var firstPool: ClaimPool { replacedPools.last ?? network.pool }
 
-    /// An amendment that says nothing.
+    /// Creates an empty amendment: a set of overrides for a network that no command declared.
     package init(amending pool: ClaimPool) {
         self.init(Network(pool.subnet, in: pool.routingDomain))
         network.isAmendment = true
     }
 
-    /// The networks that plain mappings give up for it.
+    /// The current and former prefixes that this network takes out of the file's plain mappings.
     package var replacedPools: [ClaimPool] {
         replacedPrefix.map { [network.pool, ClaimPool($0, in: network.routingDomain)] } ?? []
     }
 }
 
 extension NamingPolicy.Mapping {
-    /// The configuration keys with which it says more than which networks have its domain.
+    /// The configuration keys of the rules, such as trust and filters, that are not at their
+    /// defaults.
     package var ruleKeys: [String] {
         let isUsual: KeyValuePairs = [
             "trust": !trustsAll, "trusted_pools": trustedPools.isEmpty,
@@ -150,7 +153,8 @@ extension NamingPolicy.Mapping {
         return isUsual.filter { !$0.value }.map(\.key)
     }
 
-    /// It has only networks, as `setup` writes it, so no rule is lost if one of them leaves.
+    /// Whether the mapping has only a domain and networks, as `setup` writes it. A network then
+    /// loses no rule by leaving it.
     package var isPlain: Bool { ruleKeys.isEmpty }
 
     fileprivate func has(_ pool: ClaimPool) -> Bool {

@@ -13,7 +13,7 @@ package struct DualStack: Hashable, Sendable {
     package let ipv4: Side
     package let ipv6: Side
 
-    /// Those of a guest. An IPv6 prefix without a domain follows IPv4, and is in none.
+    /// A guest's pairs of networks. Omits IPv6 prefixes without a domain, which use IPv4's.
     package static func all(of entry: GuestEntry, in state: ReplicatedState) -> Set<DualStack> {
         let naming = state.settings.naming
         let accepted = entry.verdicts(under: naming, state.rules).filter(\.isAccepted)

@@ -2,7 +2,7 @@ package import Inventory
 
 /// A network with everything that is known of it, and the origin of each value.
 package struct KnownNetwork: Hashable, Sendable {
-    /// Where a value comes from. An earlier one goes first.
+    /// Where a value comes from, in order of precedence.
     package enum Origin: CaseIterable, Sendable {
         /// A `[network]` section of the settings file.
         case section
@@ -15,11 +15,11 @@ package struct KnownNetwork: Hashable, Sendable {
         case seen
     }
 
-    /// Where a guest is attached.
+    /// A bridge and VLAN that guests attach to.
     package typealias Port = LinkPrefix.Link
 
     package internal(set) var network: Network
-    /// Has an entry for each field with a value.
+    /// The origin of each field of `network` that has a value.
     package internal(set) var origins: [NetworkField: Origin] = [:]
     /// The names that its guests get.
     package internal(set) var names = AddedNetwork.Names.unsaid
@@ -27,7 +27,7 @@ package struct KnownNetwork: Hashable, Sendable {
     package internal(set) var namesOrigin: Origin?
     /// The mapping of the file that it lies in, even if a command has given it other names.
     package internal(set) var mapping: NamingPolicy.Mapping?
-    /// What commands have said of it.
+    /// What `network add` or `network set` has stored for the network, if anything.
     package internal(set) var command: AddedNetwork?
     /// A section, `network add` or `smart_proxy.networks` declares it. `network set` does not.
     package internal(set) var isDeclared = false
@@ -39,11 +39,11 @@ package struct KnownNetwork: Hashable, Sendable {
     package internal(set) var isNamedAsWhole = false
     /// The bridges and VLANs that it was declared or seen on.
     package internal(set) var ports: Set<Port> = []
-    /// Whether `ports` can be taken for complete: it rests on more than heard VMs and trunks.
+    /// Whether `ports` counts as complete: it is based on more than VMs' traffic and trunk ports.
     package internal(set) var isPlaced = false
     /// The addresses that claims skip, since a router that nobody has named may have one.
     package internal(set) var likelyGateways: [IPAddress] = []
-    /// The best model for a new guest.
+    /// The sighting of the network that is the best template for a new guest's NIC settings.
     var neighbour: NetworkSighting?
     /// The ports whose bridge or vnet adds the VLAN itself.
     var untaggedPorts: Set<Port> = []
@@ -61,7 +61,7 @@ package struct KnownNetwork: Hashable, Sendable {
         if case .inDomain(let domain) = names { domain.undotted } else { nil }
     }
 
-    /// Whether the operator has said how long its prefix is. That of a mapping may be any.
+    /// Whether the operator has set the prefix length. A mapping's may differ from the subnet's.
     package var hasStatedPrefix: Bool { isDeclared || source == .command }
 
     /// The network with only the values of some origins.
@@ -80,7 +80,7 @@ package struct KnownNetwork: Hashable, Sendable {
         return "\(port.bridge)v\(vlan.number)"
     }
 
-    /// Takes the values that no earlier origin has given.
+    /// Fills the fields that are still unset from `other`, and records their origin.
     mutating func fill(from other: Network, _ origin: Origin) {
         for field in network.fill(from: other) { origins[field] = origin }
     }

@@ -17,8 +17,8 @@ extension ClusterSettings {
 }
 
 extension NetworkChange {
-    /// The same change for the settings that wait. Another domain or prefix replaces the one that
-    /// waits; any other value comes beside it.
+    /// Rebases the change onto the settings that await approval. A new domain or prefix replaces
+    /// the network's waiting change; other values are merged into it.
     func rebased(onto waiting: ClusterSettings, from given: ClusterSettings) -> NetworkChange {
         guard let subject = former ?? new, let held = waiting.successor(of: subject, in: given)
         else { return self }

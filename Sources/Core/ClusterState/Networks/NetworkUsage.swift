@@ -15,8 +15,10 @@ package struct NetworkUsage: Sendable {
     private let used: [ClosedRange<UInt128>]
     /// The addresses of destroyed guests, which are listed but can be claimed.
     private let left: [ClosedRange<UInt128>]
+    /// The DHCP and reserved ranges, and the network and broadcast addresses, that claims avoid.
     private let kept: [(range: AddressRange, use: AddressUse)]
-    /// What no claim is given, and the addresses of devices, also of those behind guests.
+    /// The addresses that are not available: those never given to a claim, and those where a device
+    /// or something behind a guest was seen.
     private let taken: [ClosedRange<UInt128>]
     /// How many addresses guests have.
     package let guestCount: UInt128
@@ -51,7 +53,7 @@ package struct NetworkUsage: Sendable {
         kept = state.declaredNetworks(overlapping: pool).flatMap(table.rangeUses)
     }
 
-    /// How many addresses hosts may have.
+    /// The number of usable host addresses in the network.
     package var size: UInt128 { Self.count([network.prefix.hostNumbers]) }
 
     /// How many addresses have a use other than a range.
@@ -66,7 +68,7 @@ package struct NetworkUsage: Sendable {
         }
     }
 
-    /// The whole of IPv6 counts one less than it has.
+    /// The number of addresses in the ranges. All of IPv6 counts one short, to avoid an overflow.
     private static func count(_ runs: [ClosedRange<UInt128>]) -> UInt128 {
         runs.reduce(0) { $0 + min($1.upperBound - $1.lowerBound, .max - 1) + 1 }
     }
@@ -112,7 +114,7 @@ package struct NetworkUsage: Sendable {
 }
 
 extension Network {
-    /// How many host bits a network needs before its ends are left to a router.
+    /// The fewest host bits at which a network's first and last addresses are spared for a router.
     private static let leastHostBits = 4
 
     /// The first and the last address, where most networks have their router, if nothing is known

@@ -1,7 +1,8 @@
 package import Inventory
 import Zones
 
-/// What the change of a network takes from guests' names that stay. No approval is asked for that.
+/// The addresses that a network change removes from guests' names while the names remain. Unlike
+/// the loss of a whole name, this needs no approval.
 package struct PartialLosses: Sendable {
     /// The addresses that each such name loses.
     package private(set) var addresses: [DomainName: Set<IPAddress>] = [:]
@@ -9,6 +10,8 @@ package struct PartialLosses: Sendable {
     /// lost addresses get; `nil` if they get none.
     package private(set) var leftBehind: [ClaimPool: DomainName?] = [:]
 
+    /// Computes the losses by comparing each guest's records before and after the change.
+    ///
     /// - `state`: before the change.
     package init(by change: NetworkChange, in state: ReplicatedState) {
         let naming = state.givenSettings.applying(change).joined.naming
@@ -30,6 +33,8 @@ package struct PartialLosses: Sendable {
         }
     }
 
+    /// Adds one network of a dual-stack pair to `leftBehind` if the other one's address is lost.
+    ///
     /// - `claims`: those of the guest after the change.
     private mutating func note(
         _ pair: DualStack, losing lost: [IPAddress], under naming: NamingPolicy,

@@ -16,6 +16,8 @@ struct StatedNetworks: Sendable {
 
     init() {}
 
+    /// Indexes the networks and mappings of the settings.
+    ///
     /// - `settings`: those in force, which follow from the `given` ones.
     init(_ settings: ClusterSettings, given: ClusterSettings) {
         let filed = Set(given.networks.map(\.name))
@@ -45,7 +47,8 @@ struct StatedNetworks: Sendable {
 
     subscript(pool: ClaimPool) -> Network? { index.overlapping(pool).first { $0.pool == pool } }
 
-    /// Also a declaration that does not count, since a section has its name or prefix.
+    /// What commands have stored for a network. Includes a declaration that is ignored because a
+    /// `[network]` section has its name or prefix.
     func command(for pool: ClaimPool) -> AddedNetwork? { commands[pool] }
 
     /// The file's mapping with the narrowest prefix around a network.

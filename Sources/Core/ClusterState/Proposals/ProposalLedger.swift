@@ -14,6 +14,7 @@ struct ProposalLedger: Hashable, Sendable {
     static let windowSize: UInt64 = 1_024
 
     var incarnation: UInt64
+    /// The lowest sequence number that the proposer still awaits; lower ones are refused.
     var lowestOpen: UInt64 = 1
     var entries: [UInt64: Entry] = [:]
 
@@ -37,6 +38,7 @@ struct ProposalLedger: Hashable, Sendable {
         return .apply
     }
 
+    /// Raises `lowestOpen` to `sequence`, and forgets the outcomes of earlier proposals.
     private mutating func close(before sequence: UInt64) {
         guard sequence > lowestOpen else { return }
         // Goes through the closed numbers or through the entries, whichever are fewer.

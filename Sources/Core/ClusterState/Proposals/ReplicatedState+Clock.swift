@@ -9,7 +9,7 @@ extension ReplicatedState {
     package static let advanceIntervalSeconds: UInt64 = 120
     /// Clocks that differ by no more than this count as equal.
     static let clockToleranceSeconds: UInt64 = 60
-    /// A longer step of the leader's time is a leap.
+    /// The largest forward step of the leader's time that does not count as a clock jump.
     static let leapSeconds = clockLeadSeconds + advanceIntervalSeconds
     /// The end of the year 9999; later times are cut to it.
     private static let latestSeconds: UInt64 = 253_402_300_799
@@ -50,7 +50,7 @@ extension ReplicatedState {
         believe(min(seconds, limit))
     }
 
-    /// Moves both clocks without a check.
+    /// Advances `advancedSeconds` and `clockSeconds` without checking against the voters' clocks.
     mutating func believe(_ seconds: UInt64) {
         advancedSeconds = max(advancedSeconds, min(seconds, Self.latestSeconds))
         clockSeconds = max(clockSeconds, advancedSeconds)

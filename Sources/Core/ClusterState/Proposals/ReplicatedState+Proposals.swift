@@ -52,7 +52,8 @@ extension ReplicatedState {
         self.index = index
     }
 
-    /// Once there are members, only they may propose.
+    /// Decides whether a proposal is new, a duplicate or refused. Once there are members, only they
+    /// may propose.
     private mutating func admit(_ proposal: Proposal) -> ProposalLedger.Verdict {
         if !members.isEmpty {
             guard let member = members[proposal.node], member.successor == nil else {

@@ -18,20 +18,20 @@ extension ReplicatedState {
         return 2 * agreeing > voters.count
     }
 
-    /// Whether the state's time has leapt over this time. Otherwise the clocks may just as well be
-    /// behind.
+    /// Whether the state's last clock jump began around or before this time. Without such a jump,
+    /// the voters' clocks may be behind, rather than the state ahead.
     package func hasLeapt(over now: UInt64) -> Bool {
         beforeLeapSeconds > 0 && beforeLeapSeconds <= now.adding(Self.leapSeconds)
     }
 
-    /// Changes nothing unless most voters agree.
+    /// Sets the state's time back and updates the zones, provided that most voters agree on `now`.
     mutating func turnClockBack(to now: UInt64) -> [ZoneChange] {
         guard isAhead(ofAgreed: now) else { return [] }
         setClock(backTo: now)
         return commitZones()
     }
 
-    /// Whatever began later than `now` begins now.
+    /// Sets the state's clocks back to `now`, and clamps later timestamps to it.
     mutating func setClock(backTo now: UInt64) {
         clockSeconds = now
         advancedSeconds = now
@@ -55,6 +55,7 @@ extension ReplicatedState {
         if rules.managesLeases { zones.dateKeyedSets(atSeconds: clockSeconds) }
     }
 
+    /// Clamps the guests' timestamps to the clock after it was set back, and derives them again.
     private mutating func turnGuestsBack() {
         let now = clockSeconds
         for id in guests.keys.sorted() {

@@ -131,8 +131,8 @@ package struct Submissions: Sendable {
         return [.resolve(ticket: entry.ticket, resolution)] + proposeWaiting(nowTicks)
     }
 
-    /// If it was proposed more than once, a copy may have been refused after another one was
-    /// applied.
+    /// The resolution of a refused proposal. It is unknown after several attempts, since one copy
+    /// may have been refused after another was applied.
     private static func resolution(
         _ refusal: ProposalRefusal, attempts: Int
     ) -> Resolution {

@@ -62,20 +62,20 @@ extension ReplicatedState {
         return isFull ? .recordsFull(limit: RecordProvision.setLimit) : nil
     }
 
-    /// The record is there, and not only until a destroyed guest is forgotten.
+    /// Whether the record is already published, and not merely left over from a destroyed guest.
     private func isShown(_ data: [UInt8], at key: RecordSetKey) -> Bool {
         guard zones.set(key)?.data.contains(data) ?? false else { return false }
         return zones.provisioned[key]?.contains(data) ?? false || !isLeft(key)
     }
 
-    /// The set belongs only to guests that were destroyed.
+    /// Whether the record set belongs only to destroyed guests.
     private func isLeft(_ key: RecordSetKey) -> Bool {
         let guests = zones.occupants(of: key.owner, losingTo: key.type)
         return !guests.isEmpty && guests.allSatisfy { self.guests[$0]?.goneAtSeconds != nil }
     }
 
-    /// The set belongs to the guest that the record's address is reserved for: Foreman changes the
-    /// name or the address of a host that runs.
+    /// Whether the existing set belongs to the guest that the new record's address is reserved for,
+    /// as when Foreman changes the name or address of a running host.
     private func isOfSameHost(_ data: [UInt8], at key: RecordSetKey) -> Bool {
         guard rules.sharesAddressTable, let mac = mac(behind: key, data) else { return false }
         let occupants = zones.occupants(of: key.owner, losingTo: key.type)

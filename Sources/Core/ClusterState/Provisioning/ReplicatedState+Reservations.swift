@@ -97,13 +97,14 @@ extension ReplicatedState {
         return nil
     }
 
-    /// The claim is an offer that the reservation may take over. Foreman asks in the name of a
-    /// host's first interface for all of them, before it is known which interface gets the address.
+    /// Whether the claim is an offer that the reservation may take over. Foreman requests all of a
+    /// host's addresses with its first NIC's MAC, before it knows which NIC gets which.
     private func isOpen(_ claim: Claim, to wanted: Reservation) -> Bool {
         claim.isOffer && claim.expiresAtSeconds != nil && wanted.key.mac != nil
             && claim.key != wanted.key
     }
 
+    /// Whether the existing claim on an address belongs to the host that wants to reserve it.
     private func isOfHost(_ claim: Claim, _ wanted: Reservation, acceptsOffer: Bool) -> Bool {
         if claim.key == wanted.key, claim.pool == wanted.pool { return true }
         if let mac = claim.key.mac, wanted.relatedMACs.contains(mac) { return true }
@@ -113,7 +114,7 @@ extension ReplicatedState {
         return isReserved || acceptsOffer && isOffer
     }
 
-    /// Ends reservations; with the last one of an address, its claim.
+    /// Removes reservations. Removing an address's last reservation also removes its claim.
     mutating func apply(_ end: ReservationEnd) -> Outcome {
         let ended: [Reservation]
         switch end.subject {

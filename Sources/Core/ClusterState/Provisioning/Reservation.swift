@@ -59,7 +59,7 @@ package struct Reservation: Hashable, Sendable {
     var slot: ClaimTable.Slot { ClaimTable.Slot(pool: pool, key: key) }
     var scopedAddress: ScopedAddress { ScopedAddress(address, in: pool.routingDomain) }
 
-    /// The other reservation asks for the same; the requester may differ.
+    /// Whether another reservation has the same address, options and related MAC addresses.
     func isRepeated(by other: Self) -> Bool {
         address == other.address && options == other.options && relatedMACs == other.relatedMACs
     }
@@ -102,7 +102,7 @@ struct ReservationTable: Sendable {
     private(set) var reservations: [ClaimTable.Slot: Reservation] = [:]
     private var slotsByAddress: [ScopedAddress: [ClaimTable.Slot]] = [:]
 
-    /// Sorted by key.
+    /// The reservations of an address, sorted by pool and key.
     func reservations(of address: ScopedAddress) -> [Reservation] {
         (slotsByAddress[address] ?? []).compactMap { reservations[$0] }
     }

@@ -8,13 +8,13 @@ package struct GuestLedger: Hashable, Sendable {
     package private(set) var pending: [GuestID: UInt64] = [:]
     /// The server's address that the ledger is for.
     package internal(set) var address = ""
-    /// The approval, and what the brake counts.
+    /// Whether writing to the server is approved, and its recent changes for the mass-change brake.
     package internal(set) var zone = ProviderZone()
 
     /// Marks a guest as pending since the command at this index.
     mutating func markPending(_ id: GuestID, since index: UInt64) { pending[id] = index }
 
-    /// The guest's objects are as they should be, or the server no longer gets the guest.
+    /// Marks a guest as no longer pending: it is up to date, or the server no longer gets it.
     mutating func clear(_ id: GuestID) { pending[id] = nil }
 
     mutating func clearAll() { pending = [:] }

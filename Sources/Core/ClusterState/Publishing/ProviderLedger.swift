@@ -15,8 +15,8 @@ package struct ProviderSettings: Hashable, Sendable {
     /// The part of our zones that it gets; `nil` for everything.
     package var view: ProviderView?
 
-    /// No list limits its zones, so it also gets those of added networks; `nil` in settings from
-    /// before level 5.
+    /// Whether the provider also gets the zones of networks added by command, as it does when no
+    /// list limits its zones; `nil` in settings from before level 5.
     package var getsAddedZones: Bool?
 
     package init(
@@ -45,7 +45,7 @@ package struct ProviderLedger: Hashable, Sendable {
     package internal(set) var zones: [String: ProviderZone] = [:]
     /// The ownership marks that the provider cannot store, in the form they would have there.
     package internal(set) var marks: [RecordSetKey: String] = [:]
-    /// Our zones that went with an added network, as long as a removal in them is pending.
+    /// The zones that a network command removed, while deletions in them are still pending.
     package internal(set) var leavingZones: Set<DomainName> = []
 
     /// Marks a record set as pending since the command at this index. `isSighting` stays as it is
@@ -59,7 +59,8 @@ package struct ProviderLedger: Hashable, Sendable {
         }
     }
 
-    /// The record set is at the provider as it should be, or the provider no longer gets it.
+    /// Marks a record set as no longer pending: it is up to date, or the provider no longer gets
+    /// it.
     mutating func clear(_ key: RecordSetKey) {
         pending[key] = nil
         sightings.remove(key)
@@ -82,9 +83,11 @@ package struct ProviderLedger: Hashable, Sendable {
 package struct ProviderZone: Hashable, Sendable {
     /// When a person approved the first plan, in seconds since 1970; `nil` until then.
     package internal(set) var approvedAtSeconds: UInt64?
-    /// Nobody has approved the names that an upgrade adds: some in an approved zone, else all.
+    /// Whether names added by an upgrade still await approval. In an approved zone only those names
+    /// wait; otherwise the whole zone does.
     package internal(set) var awaitsAddedNames = false
-    /// Our records there were removed with an added network. The approval stays, for an undo.
+    /// Whether our records in the zone were removed along with an added network. The approval is
+    /// kept for an undo.
     var isEmptied = false
     /// The removals and changes that were carried out there, except forced ones.
     package internal(set) var recent = Brake.Window()

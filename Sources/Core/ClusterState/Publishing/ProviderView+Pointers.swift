@@ -5,7 +5,7 @@ import Zones
 // PTR records for addresses that a provider has in place of ours.
 
 extension ProviderView {
-    /// The reverse name may be that of an address that the provider has in place of one of ours.
+    /// Whether a reverse name lies in a network that this view translates addresses into.
     func isOfTranslation(_ name: DomainName) -> Bool {
         guard !selection.translations.isEmpty, let address = IPAddress(reverseName: name) else {
             return false
@@ -13,7 +13,7 @@ extension ProviderView {
         return selection.translations.contains { $0.published.contains(address) }
     }
 
-    /// A reverse zone may hold such names.
+    /// Whether a reverse zone may hold PTR records of this view's translated addresses.
     func hasTranslations(in zone: DomainName) -> Bool {
         let isIPv4 = zone.isAtOrBelow(.inAddrArpa)
         guard isIPv4 || zone.isAtOrBelow(.ip6Arpa) else { return false }
@@ -31,7 +31,7 @@ extension ProviderView {
             }
     }
 
-    /// Our addresses that the provider has as this one, which may itself be one of them.
+    /// The addresses that the provider gets as `address` after translation; may include itself.
     func origins(of address: IPAddress) -> [IPAddress] {
         let seen = selection.translations.compactMap { translation in
             SelectionRules.Translation(seen: translation.published, published: translation.seen)?
@@ -53,7 +53,7 @@ extension ProviderView {
         return holds(owner) ? owner : nil
     }
 
-    /// "64/26.2.0.192.in-addr.arpa." is for 192.0.2.64/26.
+    /// Parses an RFC 2317 zone name: "64/26.2.0.192.in-addr.arpa." is for 192.0.2.64/26.
     private static func classlessNetwork(_ zone: DomainName) -> CIDR? {
         let labels = zone.labels.map { String(decoding: $0, as: UTF8.self) }
         guard labels.count == 6, zone.isAtOrBelow(.inAddrArpa) else { return nil }

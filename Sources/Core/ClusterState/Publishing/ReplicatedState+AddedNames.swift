@@ -6,8 +6,9 @@ import Zones
 // approved other names: there, the added ones wait for `pipamctl plan apply`.
 
 extension ReplicatedState {
-    /// Marks the guests that the new level gives a name, and those that have none yet, since their
-    /// next report may have a NIC that was left out so far. Called after the level rose.
+    /// Makes the names that the upgrade to level 3 adds wait for approval at providers. Flags the
+    /// guests that gain a name, and those without one, since their next report may include a NIC
+    /// that was left out so far. Called after the level rose.
     mutating func awaitAddedNames() {
         var isAwaited = false
         for name in providers.keys.sorted() {
@@ -69,7 +70,7 @@ extension ReplicatedState {
         return Set(left.keys)
     }
 
-    /// Has the zones that only the upgrade to level 5 brings to a provider wait for a person.
+    /// Requires approval for the zones that a provider gets only because of the upgrade to level 5.
     /// Called before `new` is put in force.
     mutating func awaitAddedZones(under new: ClusterSettings) {
         for (name, provider) in settings.providers

@@ -97,7 +97,7 @@ extension IPAMGuest {
 }
 
 extension AddressVerdict {
-    /// The address is this guest's own, even if DNS uses another interface.
+    /// Whether IPAM servers list the address: it is the guest's own, even if DNS uses another NIC.
     fileprivate var isShown: Bool {
         switch outcome {
         case .accepted, .withheld(.notPrimary): true
@@ -107,7 +107,7 @@ extension AddressVerdict {
 }
 
 extension Publication.Finding {
-    /// The guest as a whole is left out.
+    /// Whether the finding excludes the whole guest from IPAM servers.
     fileprivate var leavesGuestOut: Bool {
         switch reason {
         case .template, .ignored, .inTransition, .leftOut(_, nil): subject == "guest"

@@ -9,8 +9,8 @@ import Zones
 //     11.113.0.203.in-addr.arpa  PTR web1.example.com     where 10.0.0.11 is 203.0.113.11
 
 extension ReplicatedState {
-    /// The PTR set that a provider gets for an address: the names of all our addresses that it has
-    /// as this one.
+    /// The PTR set that a provider gets for an address: the names of all our addresses that its
+    /// view translates to this one.
     func pointer(
         at owner: DomainName, to address: IPAddress, in view: ProviderView
     ) -> RecordSet? {
@@ -36,8 +36,8 @@ extension ReplicatedState {
         return pointer(at: key.owner, to: address, in: view)
     }
 
-    /// Where a provider gets the content of a PTR set of our own zones; `nil` if it is the same
-    /// name, or none.
+    /// The key under which a provider gets one of our PTR sets after address translation; `nil` if
+    /// the address is not translated, or the provider does not get it.
     func translatedKey(of key: RecordSetKey, in view: ProviderView?) -> RecordSetKey? {
         guard let view, key.type == .ptr, !view.selection.translations.isEmpty,
             let address = IPAddress(reverseName: key.owner),
@@ -60,7 +60,7 @@ extension ReplicatedState {
             && settings.providers[provider]?.view?.zones.isEmpty ?? true
     }
 
-    /// The PTR sets at providers that follow from views which are about to change, by provider.
+    /// The translated PTR sets of each provider whose view these new settings change, by provider.
     func pointersLeft(by providers: [String: ProviderSettings]) -> [String: [RecordSetKey]] {
         settings.providers.filter { name, provider in
             provider.view?.selection.translations.isEmpty == false

@@ -156,6 +156,7 @@ extension ReplicatedState {
         markAliasesPending(of: keys)
     }
 
+    /// Whether a record set can be pending for a provider, judged by its type and its zone.
     private func isOwable(_ key: RecordSetKey, to provider: String) -> Bool {
         let view = settings.providers[provider]?.view
         guard key.type.isForProviders else { return false }
@@ -210,7 +211,7 @@ extension ReplicatedState {
         }
     }
 
-    /// The brake forgets what was done in a zone of a provider, or at an IPAM server.
+    /// Resets the mass-change brake's count for a provider's zone, or for an IPAM server.
     mutating func clearWindow(of zone: String, at provider: String) {
         guestLedgers[provider]?.zone.recent.clear()
         providers[provider]?.zones[zone]?.recent.clear()

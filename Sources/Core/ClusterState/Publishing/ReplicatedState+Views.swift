@@ -34,7 +34,8 @@ extension ReplicatedState {
         }
     }
 
-    /// The data of a set that come from guests which the view chooses, or from no guest.
+    /// The records of a set that pass the view's guest and mapping filters. The guest filter does
+    /// not apply to records that come from no guest.
     func chosenData(of set: RecordSet, in view: ProviderView) -> [[UInt8]] {
         guard isMapped(set, in: view) else { return [] }
         guard !view.filter.isEmpty, let sources = zones.sources(of: set.key) else {
@@ -50,6 +51,7 @@ extension ReplicatedState {
         return set.data.filter { !others.contains($0) }
     }
 
+    /// Whether the set's name, or a PTR set's target, is in a mapping that the view includes.
     private func isMapped(_ set: RecordSet, in view: ProviderView) -> Bool {
         guard !view.mappings.isEmpty, !zones.isFixed(set.key) else { return true }
         let name = set.key.type == .ptr ? DomainName(wire: set.data[0]) : set.key.owner
@@ -150,6 +152,7 @@ extension ReplicatedState {
         (providers[provider] ?? formerProviders[provider])?.marks ?? [:]
     }
 
+    /// Stores ownership marks for a provider that cannot store them. An empty text removes a mark.
     mutating func keep(_ marks: [KeptMark], for provider: String) {
         for mark in marks where mark.text.utf8.count <= KeptMark.limitOctets {
             let text = mark.text.isEmpty ? nil : mark.text

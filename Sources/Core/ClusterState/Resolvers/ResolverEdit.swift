@@ -14,7 +14,7 @@ package enum ResolverEdit: Hashable, Sendable {
         }
     }
 
-    /// What its subject is afterwards, as the history has it.
+    /// The words in which the history shows the state after the edit, such as "watched".
     package var phrases: [String] {
         switch self {
         case .watch: ["watched"]
@@ -31,7 +31,7 @@ package enum ResolverEdit: Hashable, Sendable {
         }
     }
 
-    /// Its step, if it changes something. Throws if there is no room.
+    /// The edit as an undoable step; empty if it changes nothing. Throws beyond the resolver limit.
     func steps(in resolvers: WatchedResolvers) throws(Refusal) -> [EditStep] {
         var changed = resolvers
         changed.apply(self)

@@ -4,8 +4,8 @@ import Zones
 /// A resolver that the leader checks. From level 6 on.
 package struct WatchedResolver: Hashable, Sendable {
     package let endpoint: Endpoint
-    /// The zones whose failure there is a problem: those that once passed, and those that their
-    /// guests have moved to.
+    /// The zones that the resolver is expected to resolve: those that once passed a check, and
+    /// those that their guests have moved to.
     package fileprivate(set) var zones: Set<DomainName>
 
     package init(_ endpoint: Endpoint, zones: Set<DomainName> = []) {
@@ -21,7 +21,7 @@ package struct WatchedResolvers: Equatable, Sendable {
 
     /// Sorted by address and port.
     package internal(set) var all: [WatchedResolver] = []
-    /// The operator does not want to be told to connect a resolver.
+    /// Whether the operator has dismissed the reminder to connect a resolver.
     package internal(set) var isStepDismissed = false
 
     /// The resolver at an endpoint; `nil` if it is not watched.
@@ -48,7 +48,8 @@ package struct WatchedResolvers: Equatable, Sendable {
         all[place].zones = all[place].zones.union(passed.zones).filter { zones.zones[$0] != nil }
     }
 
-    /// Expects the new domain of a guest at every resolver that had the domain which it has left.
+    /// When a guest moves to another domain, adds the new zone to every resolver that was expected
+    /// to resolve the old one.
     mutating func follow(_ former: GuestEntry?, to entry: GuestEntry, under naming: NamingPolicy) {
         guard !all.isEmpty, let former else { return }
         let before = Set(former.nameStamps.keys.compactMap(\.parent))

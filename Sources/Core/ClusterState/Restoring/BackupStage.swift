@@ -18,6 +18,7 @@ struct BackupStage: Sendable {
     let sinceSeconds: UInt64
     var parts: [BackupPart] = []
 
+    /// Whether exactly `count` parts have arrived, and they belong to the restore with this number.
     func has(_ count: UInt32, of number: UInt64) -> Bool {
         parts.count == count && parts.first?.number == number
     }

@@ -55,9 +55,11 @@ extension GuestReport {
 }
 
 extension GuestInterface {
+    /// The NIC's IP addresses, without their prefixes and origins.
     fileprivate var numbers: Set<IPAddress> { Set(addresses.map(\.address.address)) }
 
-    /// It has or uses an address that it did not, or lacks one that it was configured with.
+    /// Whether the NIC's addresses of a family show that the backup's are out of date: it has or
+    /// uses a new one, or lacks one that it was configured with.
     fileprivate func contradicts(_ former: GuestInterface, family: AddressFamily) -> Bool {
         let used = former.addresses.filter { !$0.isGivenUp }.map(\.address.address)
         return numbers.subtracting(former.numbers)

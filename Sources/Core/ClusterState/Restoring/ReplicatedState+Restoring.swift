@@ -15,7 +15,8 @@ extension ReplicatedState {
         backupStage = nil
     }
 
-    /// Readies a backup's state for `restoringCommands`. It is of no use for anything else then.
+    /// Prepares a backup's state for `restoringCommands`, by giving it the new cluster's id and
+    /// re-encrypted keys. The state is of no use for anything else afterwards.
     ///
     /// - `keys`: the keys of the signed zones, sealed with the new cluster's secret.
     /// - `updateSecrets`: the same of the keys for dynamic updates, by name.
@@ -55,7 +56,8 @@ extension ReplicatedState {
         return Set(rivals).sorted { $0.scopedAddress < $1.scopedAddress }
     }
 
-    /// Becomes the backup's state.
+    /// Replaces the state with a backup's, keeping this cluster's members and what it has learnt or
+    /// given out since it was founded.
     mutating func resume(from backup: consuming ReplicatedState) -> [ZoneChange] {
         let present = self
         self = backup
@@ -86,7 +88,8 @@ extension ReplicatedState {
         return zones.succeed(present.zones, atSeconds: clockSeconds)
     }
 
-    /// What belongs to the members and their log.
+    /// Carries the running cluster's members, Raft position, secrets and hosts over into the
+    /// restored state.
     private mutating func keepMembership(of present: ReplicatedState) {
         index = present.index
         leaderTerm = present.leaderTerm
@@ -119,7 +122,7 @@ extension ReplicatedState {
         }
     }
 
-    /// Replaces the indexes of the former log, where they are compared with those of this one.
+    /// Rewrites the log indexes in a restored backup, so that they compare with this cluster's.
     private mutating func restamp() {
         staticIndex.version = index
         for place in revisions.indices {
@@ -141,7 +144,7 @@ extension ReplicatedState {
         }
     }
 
-    /// The networks that were added to the new cluster stay, unless the backup has them too.
+    /// Carries the running cluster's added networks over, unless they clash with the backup's.
     private mutating func keepNetworks(of present: ReplicatedState) {
         for added in present.givenSettings.addedNetworks {
             let restored = givenSettings.addedNetworks.map(\.network)
@@ -154,8 +157,8 @@ extension ReplicatedState {
         }
     }
 
-    /// What the new cluster has seen counts as reported after the backup. The other guests of the
-    /// backup may still be on their way.
+    /// Merges the running cluster's guests into the restored state as newer reports. Marks the
+    /// backup's other guests as awaited, since they may not have been restored yet.
     private mutating func keepGuests(of present: ReplicatedState) {
         for id in rules.awaitsRestoredGuests ? guests.keys.sorted() : [] {
             guard var entry = guests[id], entry.goneAtSeconds == nil || entry.isMissing else {
@@ -189,7 +192,8 @@ extension ReplicatedState {
         }
     }
 
-    /// What the new cluster has given out stays with its holders.
+    /// Carries the running cluster's claims, entries, reservations and provisioned records over
+    /// into the restored state. They win over conflicting ones of the backup.
     private mutating func keepAddresses(of present: ReplicatedState) {
         for rival in present.claimsDisplaced(in: self) {
             claimTable.remove(rival.slot)
@@ -213,7 +217,8 @@ extension ReplicatedState {
         }
     }
 
-    /// What was approved and marked meanwhile stays so.
+    /// Carries the running cluster's provider approvals and ownership marks into the restored
+    /// state.
     private mutating func keepLedgers(of present: ReplicatedState) {
         let all = present.formerProviders.merging(present.providers) { $1 }
         for (name, ledger) in all where !ledger.zones.isEmpty || !ledger.marks.isEmpty {
@@ -237,7 +242,8 @@ extension ReplicatedState {
         }
     }
 
-    /// Nobody knows what the providers have: from the lost cluster, or from this one.
+    /// Marks all records and guests as pending after a restore, since providers may hold data from
+    /// either the lost cluster or this one.
     private mutating func markEverythingPending(after present: ReplicatedState) {
         let keys = [zones, present.zones].flatMap {
             $0.contents.map(\.key).filter($0.isForProviders)
@@ -252,8 +258,8 @@ extension ReplicatedState {
 }
 
 extension GuestReport {
-    /// Before level 5, what the new cluster has heard of a guest goes before all that the backup
-    /// has. Of a guest that it has not heard yet, what the backup heard stays.
+    /// Takes the addresses learnt from a guest's traffic from the backup, unless the new cluster
+    /// has observed the guest itself. Used before level 5.
     fileprivate mutating func joinHearing(with backup: Guest?) {
         let isHeard = { (found: GuestAddress) in found.origin == .heard || found.isGivenUp }
         isChosen = guest.interfaces.contains { $0.addresses.contains(where: isHeard) }
@@ -269,6 +275,7 @@ extension GuestReport {
 }
 
 extension ProviderLedger {
+    /// Merges in another ledger's zone approvals and ownership marks.
     fileprivate mutating func keep(_ other: ProviderLedger) {
         zones.merge(other.zones) { own, other in own.approvedAtSeconds == nil ? other : own }
         marks.merge(other.marks) { $1 }

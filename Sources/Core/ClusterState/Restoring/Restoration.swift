@@ -2,7 +2,7 @@ package import Inventory
 package import Records
 import Zones
 
-/// What secondaries, providers and holders of addresses know of a zone's former server or of a lost
+/// The serials, ownership marks and claims to take over from a zone's former server or a lost
 /// cluster. This version proposes only serials; logs of version 0.2.0 have the rest too.
 package struct Restoration: Hashable, Sendable {
     /// The cluster whose marks at providers count as ours from now on; `nil` changes nothing.

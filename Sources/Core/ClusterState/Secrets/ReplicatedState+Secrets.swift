@@ -50,8 +50,7 @@ extension ReplicatedState {
         return Set((sealed + updateKeys.values.map(\.sealedSecret)).compactMap(SealedForm.secretID))
     }
 
-    /// The place of the oldest secret that nothing is encrypted with; the latest one does not
-    /// count.
+    /// The index in `secrets` of the oldest one that encrypts nothing, never the latest.
     private var spareSecret: Int? {
         let used = usedSecrets
         return secrets.indices.dropLast().first { !used.contains(secrets[$0].id) }

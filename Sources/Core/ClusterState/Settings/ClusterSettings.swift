@@ -26,7 +26,7 @@ package struct ClusterSettings: Hashable, Sendable {
     package var brake = Brake()
     /// The networks that the operator declared, sorted.
     package var networks: [Network] = []
-    /// Addresses are given in `networks` and nowhere else.
+    /// Whether addresses can be claimed only in the declared `networks`.
     package var restrictsClaims = false
     /// The networks that commands added, sorted by name. No file has any.
     package internal(set) var addedNetworks: [AddedNetwork] = []

@@ -24,8 +24,8 @@ extension ReplicatedState {
         return replaceSettings(by: new, mayWait: !terms.isApproved)
     }
 
-    /// Changes the added networks in the same way. A change that removes no name does not wait for
-    /// other settings that do.
+    /// Adds, changes or removes a network, or keeps the change pending if published names would go.
+    /// A change that removes no name does not wait for other settings that do.
     mutating func apply(_ change: NetworkChange, undoing revision: Revision? = nil) -> CommandResult
     {
         if let refusal = objection(to: change) { return (.refused(refusal), []) }
@@ -64,6 +64,9 @@ extension ReplicatedState {
         return isFull ? .tooMany(.networks) : nil
     }
 
+    /// Puts new settings in force or, with `mayWait`, holds them for approval if they would remove
+    /// published names.
+    ///
     /// - `new`: as `givenSettings`.
     mutating func replaceSettings(
         by new: ClusterSettings, mayWait: Bool = true, as change: SettingsChange = .unreviewed,
@@ -105,6 +108,7 @@ extension ReplicatedState {
         }
     }
 
+    /// Puts settings in force, and updates the entries, claims, zones and pending writes to match.
     private mutating func put(
         _ new: ClusterSettings, _ resolved: ZoneSettings, version: UInt64,
         as change: SettingsChange,
@@ -185,8 +189,8 @@ extension ReplicatedState {
         }
     }
 
-    /// Hosts keep their domain while a zone holds it. Then they go where its networks go, or to the
-    /// file's first zone.
+    /// The domain for hosts outside mapped networks under new settings. It stays the same while a
+    /// zone holds it; otherwise it becomes its networks' new domain, or the file's first zone.
     private func hostDomain(under new: ClusterSettings) -> DomainName? {
         guard rules.keepsHostDomain else { return new.naming.zones.first }
         if let hostDomain, new.naming.zone(of: hostDomain) != nil { return hostDomain }
@@ -196,7 +200,7 @@ extension ReplicatedState {
         return successor?.domain ?? new.firstZone ?? new.naming.zones.first
     }
 
-    /// Called before the settings come into force, and when the level has risen.
+    /// Updates `hostDomain`. Called before new settings take effect, and when the level has risen.
     mutating func settleHostDomain(under new: ClusterSettings) {
         guard rules.keepsHostDomain else { return }
         hostDomain = hostDomain ?? settings.naming.zones.first
@@ -278,8 +282,8 @@ extension ReplicatedState {
         return successors
     }
 
-    /// The guest's name that would stay by the settings that wait for approval, and lose the
-    /// address of this reverse name; `nil` if there is none.
+    /// The guest's name and address behind a reverse name, if the settings that await approval
+    /// would keep the name but remove that address from it; otherwise `nil`.
     package func lostAddress(of pointer: DomainName) -> (name: DomainName, address: IPAddress)? {
         guard let naming = pendingSettings?.settings.joined.naming,
             let address = zones.address(ofPointer: pointer),

@@ -19,6 +19,7 @@ extension ReplicatedState {
         return (.done, zones.unsign(apex, atSeconds: clockSeconds))
     }
 
+    /// A refusal if the zone does not exist, or its signing version is no longer `base`.
     private func objection(to apex: DomainName, base: UInt64) -> Refusal? {
         guard zones.zones[apex] != nil || zones.signed[apex] != nil else {
             return .noSuchZone(apex)

@@ -101,7 +101,7 @@ extension ReplicatedState {
         }
     }
 
-    /// Takes over the values of a header.
+    /// Loads the fields of a snapshot's header into the state.
     mutating func load(_ header: MessageSnapshotHeader) throws(ClusterStateError) {
         guard knownLevels.contains(header.level) else {
             throw .levelTooHigh(header.level, supported: knownLevels.upperBound)

@@ -25,13 +25,14 @@ enum SnapshotFrame {
         return Checksum.crc32(number[...], length, record)
     }
 
+    /// Decodes a little-endian integer.
     static func number(_ octets: ArraySlice<UInt8>) -> UInt32 {
         octets.reversed().reduce(0) { $0 << 8 | UInt32($1) }
     }
 }
 
 extension UInt32 {
-    /// Least significant first.
+    /// The four bytes in little-endian order.
     fileprivate var octets: [UInt8] {
         [0, 8, 16, 24].map { UInt8(truncatingIfNeeded: self >> $0) }
     }

@@ -12,9 +12,11 @@ package struct SnapshotReader {
     private var journals: [DomainName: ZoneJournal] = [:]
     /// The octets of a record that is not complete yet.
     private var buffer: [UInt8] = []
+    /// The number of records read so far.
     private var count: UInt64 = 0
     /// The place of the last record's kind in the order that `order` checks.
     private var kind = 0
+    /// The provider that the next pending record sets belong to.
     private var provider: String?
     private var hasEnded = false
     private var staticZones: [DomainName: StaticZone] = [:]

@@ -41,7 +41,9 @@ package struct SnapshotWriter: Sendable {
     private let state: ReplicatedState
     private var sections: [Section]
     private var part: Part?
+    /// The index of the next record in `part`.
     private var place = 0
+    /// The number of records encoded so far.
     private var written: UInt64 = 0
     private var buffer: [UInt8] = []
 
@@ -143,7 +145,7 @@ package struct SnapshotWriter: Sendable {
         }
     }
 
-    /// Any order will do that is the same each time; the canonical order of names costs more.
+    /// Sorts keys by their wire form: deterministic, and cheaper than canonical DNS order.
     private static func ordered(_ keys: some Collection<RecordSetKey>) -> [RecordSetKey] {
         keys.sorted { left, right in
             left.owner == right.owner

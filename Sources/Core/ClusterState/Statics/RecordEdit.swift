@@ -36,14 +36,14 @@ package struct RecordEdit: Hashable, Sendable {
 
     /// The changes, no key twice.
     package let changes: [Change]
-    /// Guests that have these names lose them; otherwise the edit is refused.
+    /// Whether to take the names from guests that have them, instead of refusing the edit.
     package let takesNames: Bool
     /// The zone that all sets are given in; `nil` for the zone that each name belongs to. From
     /// level 2 on.
     package let zone: DomainName?
     /// The changes are from a zone file, and can be undone together. From level 2 on.
     package let isImport: Bool
-    /// Records of keys that are removed too, no key twice. From level 5 on.
+    /// Records written with update keys that are removed too, one item per key. From level 5 on.
     package var keyed: [KeyedRemoval] = []
 
     /// Creates an edit. `isImport` requires a `zone`.
@@ -72,9 +72,9 @@ package struct ZoneImport: Hashable, Sendable {
     /// The version of the static records that the difference was shown for; `nil` if that does not
     /// matter.
     package let base: UInt64?
-    /// Guests that have these names lose them; otherwise the import is refused.
+    /// Whether to take the names from guests that have them, instead of refusing the import.
     package let takesNames: Bool
-    /// The key that gets the DHCP leases among the sets. From level 5 on.
+    /// The name of the update key that gets the DHCP leases among the sets. From level 5 on.
     package var leaseKey: String?
 
     package init(
@@ -96,7 +96,7 @@ package struct ZoneReversal: Hashable, Sendable {
     package let apex: DomainName
     /// The version of the change that was shown; `nil` if that does not matter.
     package let version: UInt64?
-    /// Guests that have the names by now lose them; otherwise the guests keep them.
+    /// Whether restored records take their names back from guests that have them by now.
     package let takesNames: Bool
 
     package init(_ apex: DomainName, version: UInt64? = nil, takesNames: Bool = false) {

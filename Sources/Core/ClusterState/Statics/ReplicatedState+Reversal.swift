@@ -56,7 +56,8 @@ extension ReplicatedState {
         return plan
     }
 
-    /// Takes leases back from their key. Own records of reverse zones return where there is room.
+    /// Plans to take imported DHCP leases back from their update key. The static reverse records
+    /// that they replaced return, unless something else is in their place by now.
     private func settleLeases(_ record: ZoneChangeRecord, _ plan: inout ZoneReversalPlan) {
         let steps = record.leases.map(\.reversed).filter { step in
             guard case .record(let place, let left, _) = step else { return true }
@@ -70,7 +71,7 @@ extension ReplicatedState {
         plan.leases = KeyedUndo(steps, in: self)
     }
 
-    /// Decides what becomes of the zone itself.
+    /// Decides whether the undo adds, removes, changes or keeps the static zone itself.
     private func settleZone(
         _ record: ZoneChangeRecord, _ plan: inout ZoneReversalPlan, _ isLater: IsLater
     ) {
@@ -100,8 +101,8 @@ extension ReplicatedState {
         plan.changesZone = plan.zone != present
     }
 
-    /// The delegation of a zone that is still to come: what the zone around it has of it by now,
-    /// and keeps a copy of.
+    /// The delegation records that the parent zone has for a zone about to be created, and of which
+    /// the parent keeps a copy.
     private func delegation(of apex: DomainName, as zone: StaticZone?) -> Set<RecordSetKey> {
         var trial = zones
         trial.setStaticZone(zone, at: apex)

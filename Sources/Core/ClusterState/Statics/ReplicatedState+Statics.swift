@@ -342,7 +342,7 @@ extension ReplicatedState {
 // MARK: - Snapshots
 
 extension ReplicatedState {
-    /// Takes over the static records of a snapshot.
+    /// Loads the static records and zones of a snapshot.
     mutating func restore(
         _ entries: [(set: RecordSet, outer: DomainName?, note: StaticNote)],
         zones: [DomainName: StaticZone]

@@ -8,7 +8,7 @@ struct ZoneChangeRecord: Hashable, Sendable {
     /// One set as it was before.
     struct Former: Hashable, Sendable {
         let key: RecordSetKey
-        /// `nil` where there was none.
+        /// The set before the change; `nil` if there was none.
         let set: RecordSet?
         let comment: String
         /// The change removed the set; otherwise it put one in its place.
@@ -74,10 +74,12 @@ package struct ZoneReversalPlan: Sendable {
     package internal(set) var changesZone = false
     /// The zones that the changes are made in.
     package internal(set) var scope = ZoneAudit.Scope()
+    /// The steps that undo the handover of imported DHCP leases to an update key.
     var leases = KeyedUndo()
 
     /// Whether the undo would change nothing.
     package var isEmpty: Bool { changes.isEmpty && !changesZone && leases.steps.isEmpty }
+    /// The undo's changes to records that belong to update keys.
     package var keyedSteps: [KeyedStep] { leases.steps.keyed }
     /// The names of leases that stay as their key has them, sorted.
     package var keptLeases: [DomainName] { leases.kept.sorted() }

@@ -4,8 +4,8 @@ package import Inventory
 // layout is empty, so that nothing here has an effect.
 
 extension ClusterSettings {
-    /// The settings with each network that names no routing domain in that of its bridge, unless
-    /// another network has its addresses there.
+    /// Returns the settings with each network that names no routing domain moved into that of its
+    /// bridge, unless another network already has the same prefix there.
     package func placed(by layout: SDNLayout) -> ClusterSettings {
         guard !layout.routingDomains.isEmpty else { return self }
         var placed = self
@@ -65,7 +65,8 @@ extension ReplicatedState {
         }
     }
 
-    /// Its domain stays in the former routing domain, as that of a mapping does.
+    /// Moves what `network set` stored for a network to its new routing domain. Its DNS domain
+    /// stays in the former routing domain, as that of a mapping does.
     private mutating func moveAmendment(from old: ClaimPool, to new: ClaimPool) {
         guard let former = statedNetworks.command(for: old), former.network.isAmendment,
             statedNetworks.command(for: new) == nil
@@ -79,7 +80,7 @@ extension ReplicatedState {
         givenSettings = givenSettings.applying(NetworkChange(from: nil, to: rest))
     }
 
-    /// Foreman's reservations go with the claims that hold their addresses.
+    /// Moves a pool's active and ended claims to another pool, along with Foreman's reservations.
     private mutating func moveClaims(from old: ClaimPool, to new: ClaimPool) {
         let others = Set((settings.networks + sdn.networks).map(\.pool))
         let isMeant = { (claim: Claim) in
@@ -99,7 +100,8 @@ extension ReplicatedState {
         }
     }
 
-    /// Whether claims that were made by prefix, before a network was known, were meant for it.
+    /// Whether a new network should inherit the claims made for its prefix in the global routing
+    /// domain before it was known.
     private func isHeir(_ network: Network) -> Bool {
         let global = ClaimPool(network.prefix)
         return network.pool != global && claimTable.poolCounts[global] != nil
@@ -112,15 +114,15 @@ extension ReplicatedState {
 }
 
 extension Network {
-    /// The two have one name, or no name and the same bridges.
+    /// Whether both networks have the same name, or no name and the same bridges.
     fileprivate func isSame(as other: Network) -> Bool {
         name == other.name && (name != nil || bridges == other.bridges)
     }
 }
 
 extension ClaimTable {
-    /// The claim stays where it is if its key or address has another one in the new pool.
-    /// Returns whether it has moved.
+    /// Moves a claim to another pool, unless its key or address already has a claim there. Returns
+    /// whether it has moved.
     @discardableResult
     fileprivate mutating func move(_ former: Claim, to pool: ClaimPool) -> Bool {
         var moved = former

@@ -47,7 +47,8 @@ package struct ImportedLeases {
         }
     }
 
-    /// ISC dhcpd marks no PTR records, so they are known by the name that they lead to.
+    /// Whether a PTR set belongs to a DHCP lease. ISC dhcpd does not mark PTR records, so this
+    /// checks the name that they point to.
     private func pointsToLease(_ set: RecordSet) -> Bool {
         guard let name = set.pointee, let address = IPAddress(reverseName: set.key.owner) else {
             return false
@@ -106,8 +107,9 @@ package struct ImportedLeases {
         return result
     }
 
-    /// The file replaces what an earlier import gave, but nothing that the client wrote. A lease
-    /// that the client renewed beneath the operator's records gets the sets that it lacks.
+    /// The steps that give one imported lease to an update key. They replace what an earlier import
+    /// gave, but nothing that the client wrote. A lease that the client renewed while the
+    /// operator's records hid it gets the sets that it lacks.
     private func steps(giving sets: [RecordSet], at name: DomainName, to keyName: String)
         -> [KeyedStep]
     {

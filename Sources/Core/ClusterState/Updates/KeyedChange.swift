@@ -52,6 +52,7 @@ package struct ZoneUpdate: Hashable, Sendable {
             self.data = data
         }
 
+        /// Whether the step changes records, as opposed to being a prerequisite.
         package var isChange: Bool { kind.rawValue >= Kind.add.rawValue }
 
         /// The step's record as a record set.
@@ -70,7 +71,8 @@ package struct ZoneUpdate: Hashable, Sendable {
         self.steps = steps
     }
 
-    /// Whether it requires a lease's mark and adds nothing (RFC 4703 section 5.5).
+    /// Whether the update ends a DHCP lease: it requires the lease's ownership record, such as a
+    /// DHCID, and adds nothing (RFC 4703 section 5.5).
     var endsLease: Bool {
         !steps.contains { $0.kind == .add }
             && steps.contains { [.setHas, .setExists].contains($0.kind) && $0.record.isLeaseMark }
@@ -89,7 +91,7 @@ package struct ZoneUpdate: Hashable, Sendable {
 struct RecentUpdate: Hashable, Sendable {
     let digest: [UInt8]
     let seconds: UInt64
-    /// Sorted.
+    /// The names in the update's prerequisites and changes, sorted.
     let names: [DomainName]
 
     static let keptSeconds: UInt64 = 5

@@ -2,8 +2,8 @@ package import Inventory
 package import Records
 import Zones
 
-/// Selects records of a key for removal. They are chosen when the command is applied, so a lease
-/// that was renewed just before is not old. From level 5 on.
+/// Selects records written with an update key for removal. They are chosen when the command is
+/// applied, so a lease that was renewed just before does not count as old. From level 5 on.
 package struct KeyedRemoval: Hashable, Sendable {
     package let keyName: String
     /// The names that lose all their records.
@@ -50,20 +50,21 @@ package struct KeyedRemoval: Hashable, Sendable {
             .sorted { $0.key < $1.key }
     }
 
-    /// Whether these are old addresses beside young ones of the other family, which has its own
-    /// lease.
+    /// Whether an A or AAAA set is stale while the name's set of the other IP version, which has a
+    /// lease of its own, is fresh.
     private func isOutlived(_ key: RecordSetKey, among sets: [RecordSetKey: KeyedSet]) -> Bool {
         guard key.type == .a || key.type == .aaaa else { return false }
         let other = RecordSetKey(owner: key.owner, type: key.type == .a ? .aaaa : .a)
         return sets[key].map(isYoung) == false && sets[other].map(isYoung) == true
     }
 
+    /// Whether the set was written after `untilSeconds`; an unknown time counts as after.
     private func isYoung(_ set: KeyedSet) -> Bool {
         set.writtenSeconds ?? .max > untilSeconds ?? .max
     }
 
-    /// Clients renew only part of a lease, so a name and the reverse names of its addresses are as
-    /// young as the youngest of their sets.
+    /// The names to spare because they were written after `untilSeconds`. Clients renew only part
+    /// of a lease, so one fresh set keeps both a name and the reverse names of its addresses.
     private func livingNames(among sets: [RecordSetKey: KeyedSet]) -> Set<DomainName> {
         guard untilSeconds != nil else { return [] }
         var names = Set(sets.values.filter(isYoung).map(\.records.key.owner))
@@ -82,7 +83,7 @@ package struct KeyedRemoval: Hashable, Sendable {
 }
 
 extension KeyedSet {
-    /// `nil` if the set has none of these data.
+    /// The step that removes these records from the set; `nil` if it has none of them.
     fileprivate func step(removing data: [[UInt8]]) -> KeyedStep? {
         let rest = Set(records.data).subtracting(data)
         guard rest.count < records.data.count else { return nil }

@@ -37,7 +37,7 @@ extension ReplicatedState {
         return .done
     }
 
-    /// Tells the zones whose TXT records are challenges.
+    /// Tells the zones which update keys belong to ACME clients, whose TXT records are challenges.
     mutating func noteACMEKeys() {
         zones.setACMEKeys(Set(updateKeys.values.filter(\.isOfACMEClient).map(\.name)))
     }
@@ -55,7 +55,8 @@ extension ReplicatedState {
         for set in sets { zones.setKeyed(nil, at: set.records.key, of: set.keyName) }
     }
 
-    /// After a restore, the new cluster's keys stay, with their records: clients may use them.
+    /// Carries the running cluster's update keys and their records over into a restored state,
+    /// since clients may be using them.
     mutating func keepKeys(of present: ReplicatedState) {
         recentUpdates = []
         updateKeys.merge(present.updateKeys) { $1 }

@@ -9,7 +9,7 @@ extension ReplicatedState {
     /// The sets of one key at some names, by type.
     private typealias OwnSets = [DomainName: [RecordType: RecordSet]]
 
-    /// Carries an update out; returns why not.
+    /// Applies a dynamic update. Returns the refusal, or `nil` on success.
     mutating func apply(_ update: ZoneUpdate, with key: UpdateKey) -> Refusal? {
         if let refusal = objection(to: update, with: key) { return refusal }
         let now = clockSeconds
@@ -67,7 +67,7 @@ extension ReplicatedState {
         recentUpdates.removeAll { !changed.isDisjoint(with: $0.names) }
     }
 
-    /// What is outside the zone or the key's rights, or is no record.
+    /// Refuses an update that leaves its zone, exceeds the key's rights or has malformed data.
     package func objection(to update: ZoneUpdate, with key: UpdateKey) -> Refusal? {
         guard zones.apex(of: update.zone) == update.zone else {
             return .noSuchZone(update.zone)
@@ -95,12 +95,14 @@ extension ReplicatedState {
         return nil
     }
 
+    /// Whether no update key may add records at the name: `wpad`, or a reserved name.
     func isBarredToKeys(_ name: DomainName) -> Bool {
         name.labels.first?.elementsEqual("wpad".utf8) == true
             || settings.naming.reservedNames.contains(name)
     }
 
-    /// Prerequisites see what is published, and the key's own sets even if they are covered.
+    /// The refusal for a prerequisite that fails, if any. Prerequisites are checked against the
+    /// published records, and the key's own sets even if another owner of the name hides them.
     private func unmetPrerequisite(of update: ZoneUpdate, _ own: OwnSets) -> Refusal? {
         let seen = { (key: RecordSetKey) in
             [zones.set(key), own[key.owner]?[key.type]].compactMap(\.self)
@@ -134,8 +136,8 @@ extension ReplicatedState {
         return unmet.keys.min().map { .noRecord($0) }
     }
 
-    /// RFC 2136 section 3.4.2: a CNAME beside other records is ignored, and they beside it. The
-    /// latest TTL is that of the whole set.
+    /// Applies one step to the sets at a name. Per RFC 2136 section 3.4.2, an addition that would
+    /// put a CNAME beside other records is ignored. The latest TTL applies to the whole set.
     private static func carryOut(_ step: ZoneUpdate.Step, in sets: inout [RecordType: RecordSet]) {
         let owner = step.key.owner
         let type = step.key.type
@@ -156,7 +158,7 @@ extension ReplicatedState {
         }
     }
 
-    /// The bound that an edit of keys' sets would exceed.
+    /// A refusal if the steps would exceed an update key's size limits or quotas; otherwise `nil`.
     func excess(of steps: [EditStep]) -> Refusal? {
         Dictionary(grouping: steps.keyed, by: \.keyName).sorted { $0.key < $1.key }
             .compactMap { name, steps in
@@ -167,7 +169,7 @@ extension ReplicatedState {
             }.first
     }
 
-    /// The bound that the changes would exceed.
+    /// A refusal if the changes would exceed the key's size limits or quotas; otherwise `nil`.
     private func excess(of changes: [SetChange], for key: UpdateKey) -> Refusal? {
         let before = zones.provisioned.keyed.usage[key.name] ?? KeyedRecords.Usage()
         var usage = before

@@ -26,6 +26,7 @@ package struct UpdateKey: Hashable, Sendable {
     package static let limit = 64
     /// How many zones a key can be given, and how many networks.
     package static let placeLimit = 256
+    /// The most record sets that one key can have.
     package static let setLimit = 10_000
     /// The most data in all sets of a key.
     package static let dataLimitOctets = 4 << 20
@@ -89,8 +90,8 @@ package struct UpdateKey: Hashable, Sendable {
             && apexPrefixes.contains { label.starts(with: $0.utf8) }
     }
 
-    /// A short label such as `db` may be somebody's name, which a record below it would hide from a
-    /// wildcard.
+    /// Whether a label is at least eight hex digits. A shorter one such as `db` may be a real name,
+    /// which a record below it would hide from a wildcard.
     private static func isHash(_ label: ArraySlice<UInt8>) -> Bool {
         label.count >= 8 && label.allSatisfy("0123456789abcdef".utf8.contains)
     }

@@ -23,7 +23,7 @@ extension AddressTable {
         }
     }
 
-    /// The guests with a MAC address, running ones first. Those that are not back yet count.
+    /// The guests with a MAC address, running ones first. Includes those awaited after a restore.
     package func guests(with mac: MACAddress) -> [GuestEntry] {
         let all = (state.guestsByMAC[mac] ?? []).sorted().compactMap { state.guests[$0] }
             .filter { $0.goneAtSeconds == nil || $0.isMissing }
@@ -31,7 +31,8 @@ extension AddressTable {
             + all.filter { $0.guest.runState != .running }
     }
 
-    /// The guests behind which an address was seen, the latest first.
+    /// The guests whose NIC was seen using the address for something else, such as a load balancer
+    /// or an ipvlan container; the latest first.
     package func guests(inFrontOf address: ScopedAddress) -> [Guest] {
         state.behindGuests.at(address).flatMap { guests(with: $0.mac) }.map(\.guest)
     }
@@ -42,14 +43,15 @@ extension AddressTable {
             || guests(with: mac).contains { claim.guest?.matches($0.guest) == true }
     }
 
-    /// What was heard on guests' ports, at the levels at which that is a use.
+    /// The addresses seen on guests' bridge ports that count as used at the cluster's level.
     var heardAddresses: AddressIndex<GuestID> {
         if state.rules.endsAddresses { return state.guestAddresses.heardOrAnswered }
         return state.rules.weighsEvidence ? state.guestAddresses.heard : AddressIndex()
     }
 
-    /// The guest behind which an address was last seen. The table of sightings has neither IPv6 nor
-    /// anything before level 7, so what the ports of running VMs have heard counts too.
+    /// The use of an address by something behind a guest's NIC, such as a load balancer. Falls back
+    /// to the traffic seen on running VMs' ports, since `behindGuests` has no IPv6 addresses and is
+    /// empty before level 7.
     func usesBehindGuests(of address: ScopedAddress) -> [AddressUse] {
         guard let seen = state.behindGuests.at(address).first,
             let guest = guests(with: seen.mac).first?.guest,
@@ -59,6 +61,7 @@ extension AddressTable {
         return [AddressUse(.behindGuest, user, sinceSeconds: seen.firstSeconds)]
     }
 
+    /// A use for each guest whose traffic shows the address although it is not the guest's own.
     private func heardUses(of address: ScopedAddress) -> [AddressUse] {
         let holders = state.guestAddresses.living[address]
         return heardAddresses[address].filter { !holders.contains($0) }.compactMap { id in

@@ -34,7 +34,7 @@ extension AddressTable {
         return conflicts(at: addresses)
     }
 
-    /// The addresses in SDN's IPAM at which another guest is than the one with the entry's VMID.
+    /// The addresses in SDN's IPAM that are used by a guest other than the one their entry names.
     private func doubtfulSDNAddresses(where isWanted: (ScopedAddress) -> Bool) -> [ScopedAddress] {
         state.sdn.addresses.all.map(\.key).filter(isWanted).filter { address in
             state.guests(using: address).contains { id in
@@ -88,7 +88,7 @@ extension AddressTable {
             isolated: onWire.filter { isApart && $0.1 != nil && places[$0.1] == 1 }.map(\.0))
     }
 
-    /// A link that no frame leaves.
+    /// An isolated layer 2 segment on one host: a bridge or VLAN without an uplink.
     private struct Island: Hashable {
         let node: String
         /// `nil` for bridges with other links, which may join them to each other.
@@ -96,7 +96,8 @@ extension AddressTable {
         let vlan: VLANID?
     }
 
-    /// The guest's link, unless it may have an uplink or the host routes the address there.
+    /// The isolated segment that the guest's NIC is on; `nil` if its bridge may have an uplink, or
+    /// the host routes the address there.
     private func island(of user: GuestUse, at address: ScopedAddress) -> Island? {
         let nic = user.interface
         let node = user.entry.guest.node
@@ -113,8 +114,8 @@ extension AddressTable {
             ? nil : Island(node: node, bridge: near.count > 1 ? nil : bridge, vlan: nic.vlan)
     }
 
-    /// A guest that does not run, and only had the address from a DHCP server, will ask for one
-    /// again.
+    /// The guests that compete for an address. If one has it by DHCP lease or from the operator,
+    /// omits those that neither run nor have it configured: they will ask for a new lease anyway.
     private func rivals(among living: [AddressUse], at address: ScopedAddress) -> [GuestUse] {
         let all = living.compactMap { GuestUse($0, at: address, in: state) }.filter(\.isRival)
         guard all.count > 1, all.contains(where: { $0.isLeased || $0.isAssigned }) else {
@@ -123,7 +124,7 @@ extension AddressTable {
         return all.filter { $0.isRunning || $0.isConfigured }
     }
 
-    /// A guest at the address of a claim that is for another one, while that one is not there.
+    /// A guest that uses an address claimed for another guest; `nil` if the intended one uses it.
     func foreignHolder(at claim: Claim) -> GuestID? {
         guard let wanted = claim.guest else { return nil }
         let address = claim.scopedAddress

@@ -9,8 +9,9 @@ package struct Resident: Sendable {
 }
 
 extension AddressTable {
-    /// The guest whose address a request asks for: by its VMID, or by the number together with its
-    /// VMID or name. `nil` if the request names none, or its key has that address anyway.
+    /// The existing guest whose current address a request asks for, either by VMID or by giving the
+    /// address together with the VMID or name. `nil` if the request names no such guest, or its key
+    /// gets that address anyway.
     package func resident(askedForBy request: ClaimRequest) -> Resident? {
         guard state.rules.tiesClaimsToGuests, request.key.mac == nil, !state.isGuests(request)
         else { return nil }
@@ -80,7 +81,7 @@ extension AddressTable {
         }
     }
 
-    /// The guests that have an address, without templates. Those that are not back yet count.
+    /// The guests that have an address, except templates. Includes those awaited after a restore.
     package func guests(at address: ScopedAddress) -> [Guest] {
         (state.guestAddresses.living[address] + state.guestAddresses.missing[address])
             .compactMap { state.guests[$0]?.guest }.filter { !$0.isTemplate }
@@ -121,7 +122,7 @@ extension Resident {
 }
 
 extension ClaimedGuest {
-    /// It has the guest's VMID, and no other name than the guest's.
+    /// Whether the VMID is the guest's, and the name, if given, is too.
     fileprivate func isNumberAndName(of guest: Guest) -> Bool {
         vmid == guest.id.vmid && name.map(guest.isCalled) ?? true
     }

@@ -13,6 +13,8 @@ extension AddressTable {
 
     private static let kinds = UseKind.allCases
 
+    /// The uses of one kind at an address.
+    ///
     /// - `declared`: the declared networks and the subnets of SDN that have the address.
     private func uses(
         _ kind: UseKind, of address: ScopedAddress, _ declared: [Network]
@@ -49,7 +51,8 @@ extension AddressTable {
         claim.map { [AddressUse(kind, .claim($0), sinceSeconds: $0.grantedAtSeconds)] } ?? []
     }
 
-    /// A scan records a guest without a known address as a device too, which is no second use.
+    /// The devices seen at an address. Omits a MAC address already listed as behind a guest, since
+    /// a scan also records a guest without a known address as a device.
     private func deviceUses(of address: ScopedAddress) -> [AddressUse] {
         state.devices.at(address).filter { $0.mac != state.behindGuests.at(address).first?.mac }
             .map { AddressUse(.device, .device($0), sinceSeconds: $0.firstSeconds) }
@@ -74,6 +77,7 @@ extension AddressTable {
         return nil
     }
 
+    /// The static and Foreman-provisioned records for an address, forward records before PTR.
     private func records(naming address: ScopedAddress) -> [AddressUse] {
         let own = state.zones.statics.addresses[address].map { key in
             (key, false, state.staticIndex.notes[StaticKey(key)]?.seconds)
@@ -88,7 +92,8 @@ extension AddressTable {
         }
     }
 
-    /// Covered ones too: a laptop that calls itself like a guest still has its lease.
+    /// The A and AAAA records for an address that dynamic updates wrote. Includes those hidden by
+    /// another owner of the name: a laptop named like a guest still has its lease.
     private func keyRecords(naming address: ScopedAddress) -> [AddressUse] {
         let keyed = state.zones.provisioned.keyed
         return keyed.addresses[address].flatMap { keyed[$0] }
@@ -120,8 +125,8 @@ extension AddressTable {
                 }
     }
 
-    /// The ranges of a network to keep away from. Its own and its broadcast address matter where it
-    /// lies inside another network.
+    /// The ranges of a network that claims avoid: DHCP and reserved ranges, and its network and
+    /// broadcast addresses, which matter when it is nested in another network.
     func rangeUses(of network: Network) -> [(range: AddressRange, use: AddressUse)] {
         let edges = network.isAmendment ? [] : edges(of: network.pool)
         let ranges: [(AddressRange, AddressUse.RangePurpose)] =
@@ -130,7 +135,7 @@ extension AddressTable {
         return ranges.map { ($0, AddressUse(.range, .range($0, $1))) }
     }
 
-    /// The addresses of a network that none of its hosts can have.
+    /// The network and broadcast addresses of a subnet, as far as hosts cannot use them.
     func edges(of pool: ClaimPool) -> [IPAddress] {
         guard state.rules.skipsNestedNetworkAndBroadcast else { return [] }
         let all = pool.subnet.numbers

@@ -30,12 +30,13 @@ package struct AddressTable {
         return AddressEntry(address: address, holder: holder, others: uses, isConflict: isConflict)
     }
 
-    /// Whether at most a range or a sighting speaks against giving an address out.
+    /// Whether nobody holds the address. It may still lie in a DHCP or reserved range, have been
+    /// seen on the wire, or have had a former holder.
     package func isUnreserved(_ address: ScopedAddress) -> Bool {
         uses(of: address).allSatisfy { !$0.useKind.countsAsUsed || $0.useKind.row.chosen == .last }
     }
 
-    /// Whether more is known of an address than that a guest has replied for it.
+    /// Whether an address is in use, ignoring sightings of this guest's own NICs at it.
     func isUsed(_ address: ScopedAddress, besidesRepliesOf guest: Guest) -> Bool {
         uses(of: address).contains { use in
             if case .behind(guest.id, _) = use.usedBy { return false }
@@ -71,6 +72,7 @@ package struct AddressTable {
         return uses.first { $0.guest == owner }
     }
 
+    /// The evidence that ranks a guest against others that use the same address.
     private func claimant(_ use: AddressUse, at address: ScopedAddress) -> AddressClaimant? {
         guard let user = GuestUse(use, at: address, in: state) else { return nil }
         let entry = user.entry
@@ -97,7 +99,7 @@ struct GuestUse {
     let found: [GuestAddress]
     private let address: IPAddress
 
-    /// `nil` for other uses.
+    /// Returns `nil` unless the use is that of a known guest's NIC.
     init?(_ use: AddressUse, at address: ScopedAddress, in state: borrowing ReplicatedState) {
         guard let id = use.guest, let entry = state.guests[id],
             let interface = entry.guest.interfaces.first(where: { $0.key == use.interface?.key })
@@ -114,14 +116,15 @@ struct GuestUse {
     var isConfigured: Bool { interface.isConfigured(address) }
     var isAssigned: Bool { found.contains { $0.origin == .assigned } }
 
-    /// The guest has the address for itself. Templates never run, other NICs may be inner networks,
-    /// and a virtual router's address is there to be shared.
+    /// Whether the guest uses the address exclusively, so that it can conflict with others.
+    /// Templates never run, NICs missing from the Proxmox configuration may be on internal
+    /// networks, and a virtual router's address is meant to be shared.
     var isRival: Bool {
         !entry.guest.isTemplate && !interface.isOtherNIC && !address.isLinkLocal
             && found.contains { $0.deviceMAC == nil && !$0.isGivenUp }
     }
 
-    /// As far as anybody knows, it answers at the address now.
+    /// Whether the guest is believed to answer at the address right now.
     var isOnWire: Bool {
         let guest = entry.guest
         return isRunning && !interface.isLinkDown

@@ -44,7 +44,7 @@ package struct AddressUse: Hashable, Sendable {
         case edge(of: CIDR)
     }
 
-    /// Its row in the matrix. Only the table decides by it.
+    /// The kind of use, which ranks it and decides whom it blocks. Only `AddressTable` acts on it.
     let useKind: UseKind
     /// Who or what uses the address. Only the table decides by this; the control API words it.
     package let usedBy: User
@@ -57,7 +57,7 @@ package struct AddressUse: Hashable, Sendable {
         self.sinceSeconds = sinceSeconds
     }
 
-    /// What a guest was heard with, and is about to get.
+    /// The use by a guest that was seen with an address, and is about to be given it.
     init(heardOn interface: GuestInterface, of guest: GuestID) {
         self.init(
             .guest, .guest(guest, interface: interface.key, mac: interface.mac, origin: .heard))

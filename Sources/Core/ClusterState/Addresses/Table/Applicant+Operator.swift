@@ -2,9 +2,10 @@ import Inventory
 import Records
 import Zones
 
-// What is the operator's own: to an entry, and to a guest whose address is set.
+// Which uses of an address do not block the operator from giving it to an entry or a guest.
 
 extension AddressTable {
+    /// Whether an existing use of the address belongs to the entry or is compatible with it.
     func isOwn(
         _ use: AddressUse, to entry: OwnEntry, from former: ScopedAddress?, claim key: ClaimKey?
     ) -> Bool {
@@ -24,6 +25,7 @@ extension AddressTable {
         }
     }
 
+    /// Whether an existing use is compatible with the operator assigning the address to a guest.
     func isOwn(
         _ use: AddressUse, among uses: [AddressUse], at address: ScopedAddress, to guest: Guest
     ) -> Bool {
@@ -42,7 +44,7 @@ extension AddressTable {
         }
     }
 
-    /// The address is a host's, or a network's own or broadcast one: nobody can take it.
+    /// Whether the operator cannot override the use: a host, or a network or broadcast address.
     func isFixed(_ use: AddressUse) -> Bool { use.useKind == .host || use.useKind == .range }
 
     /// A use of the address that began after the revision that is to be undone.
@@ -68,6 +70,7 @@ extension AddressTable {
 }
 
 extension AddressUse {
+    /// Whether this is a static record of the operator's, as opposed to one that Foreman made.
     var isOwnRecord: Bool {
         if case .record(_, isProvisioned: false) = usedBy { true } else { false }
     }

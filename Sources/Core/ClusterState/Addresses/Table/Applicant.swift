@@ -2,7 +2,7 @@ package import Inventory
 import Records
 import Zones
 
-/// Whoever wants an address: the columns of the matrix in `UseKind`.
+/// Whoever asks for an address. `UseKind.row` says which existing uses block each kind.
 package enum Applicant {
     /// A claim for which pipam or an IPAM server chooses the address.
     case chosen(ClaimRequest)
@@ -38,11 +38,12 @@ extension AddressTable {
         return uses.first.map { .excluded(address.address, use: $0) }
     }
 
-    /// Only the memory of a claim speaks against choosing the address.
+    /// Whether nothing but an ended claim prevents choosing the address for the request.
     func isOnlyRemembered(_ address: ScopedAddress, for request: ClaimRequest) -> Bool {
         objections(to: address, for: .chosen(request)).allSatisfy { $0.useKind == .endedClaim }
     }
 
+    /// All existing uses that prevent giving an address to an applicant.
     func objections(to address: ScopedAddress, for applicant: Applicant) -> [AddressUse] {
         let uses = uses(of: address)
         return uses.filter { use in
@@ -64,7 +65,7 @@ extension AddressTable {
         }
     }
 
-    /// Where claims of earlier levels differ from the matrix.
+    /// The verdict for claims at older cluster levels; `nil` where `UseKind.row` applies.
     func earlierVerdict(on kind: UseKind) -> UseKind.Verdict? {
         guard state.rules.sharesAddressTable else {
             return [.claim, .guest, .destroyedGuest].contains(kind) ? .own : .yes
@@ -76,6 +77,7 @@ extension AddressTable {
 // MARK: - What is an applicant's own
 
 extension AddressTable {
+    /// Whether an existing use of the address is the applicant's own, and so does not block it.
     private func isOwn(
         _ use: AddressUse, at address: ScopedAddress, among uses: [AddressUse],
         to applicant: Applicant
@@ -92,6 +94,7 @@ extension AddressTable {
         }
     }
 
+    /// Whether an existing use of the address is compatible with a claim request.
     private func isOwn(
         _ use: AddressUse, at address: ScopedAddress, among uses: [AddressUse],
         to request: ClaimRequest, _ reservation: Reservation?
@@ -125,7 +128,7 @@ extension AddressTable {
         }
     }
 
-    /// A guest has the MAC address on an interface that carries the address.
+    /// Whether the guest has a NIC with both this MAC address and this IP address.
     private func has(_ guest: GuestID, _ mac: MACAddress?, at address: ScopedAddress) -> Bool {
         guard let mac else { return false }
         return state.guests[guest]?.guest.interfaces.contains { interface in
@@ -134,8 +137,8 @@ extension AddressTable {
         } ?? false
     }
 
-    /// The claim's own guest is at the address: its caller may change that guest's network, or the
-    /// key has had the address for it.
+    /// Whether a guest at the address is the one that the request is for: either `takesOver` names
+    /// it, or the key's ended claim on the address was for it.
     func isForGuest(at address: ScopedAddress, _ request: ClaimRequest) -> Bool {
         let ended = state.endedClaims.claim(on: address).flatMap { claim in
             claim.key == request.key ? claim.guest ?? ClaimedGuest(name: claim.key.text) : nil
@@ -146,13 +149,15 @@ extension AddressTable {
         }
     }
 
-    /// Foreman made the record set, or it is the operator's record of the same host.
+    /// Whether a record set is compatible with a reservation: Foreman made it, or it is the
+    /// operator's record for the same host name.
     private func isRecord(_ key: RecordSetKey, of wanted: Reservation) -> Bool {
         guard let set = state.zones.statics.sets[key] else { return true }
         guard let name = wanted.hostName else { return false }
         return key.owner == name || set.data == [name.wire]
     }
 
+    /// Whether an existing use belongs to the host with these MACs that Foreman is provisioning.
     private func isOwn(
         _ use: AddressUse, at address: ScopedAddress, toHostWith macs: Set<MACAddress>
     ) -> Bool {
@@ -172,6 +177,7 @@ extension AddressTable {
         }
     }
 
+    /// Whether an existing use is compatible with accepting an address seen in a guest's traffic.
     private func isOwn(
         _ use: AddressUse, at address: ScopedAddress, hearing heard: HeardAddress,
         on interface: GuestInterface, of guest: Guest
@@ -191,8 +197,8 @@ extension AddressTable {
         }
     }
 
-    /// A DHCP server granted the guest's address to another one, and it is stopped or has given the
-    /// address up.
+    /// Whether a guest loses an address to another that a DHCP server granted it to. It does if it
+    /// is stopped or has given the address up.
     private func yields(_ id: GuestID, _ address: ScopedAddress, to heard: HeardAddress) -> Bool {
         guard heard.evidence == .grant, state.rules.weighsEvidence,
             let guest = state.guests[id]?.guest

@@ -4,11 +4,13 @@ import Zones
 /// The addresses of one pool that have a use of certain kinds, as numbers.
 struct TakenNumbers {
     private let bounds: ClosedRange<UInt128>
-    /// The parts of the table that may be large.
+    /// The taken addresses of the kinds that may be numerous, shared with the state's indexes.
     private var indexes: [NumberRuns] = []
-    /// The rest, joined and in order.
+    /// The taken addresses that are not in `indexes`, as merged and sorted ranges.
     private var ranges: [ClosedRange<UInt128>] = []
 
+    /// Collects the pool's addresses that have a use of one of these kinds.
+    ///
     /// - `besides`: further numbers.
     private init(
         _ kinds: [UseKind], in pool: ClaimPool, of table: AddressTable,
@@ -93,7 +95,7 @@ struct TakenNumbers {
         }
     }
 
-    /// All of them, joined and in order. Takes time for each run.
+    /// All taken addresses as merged, sorted ranges. The cost grows with the number of ranges.
     var runs: [ClosedRange<UInt128>] {
         (indexes.flatMap { $0.runs(in: bounds) } + ranges).joined(within: bounds)
     }

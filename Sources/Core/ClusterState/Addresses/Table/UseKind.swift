@@ -1,5 +1,5 @@
-/// The kinds of use: the rows of the matrix of use by applicant. Of the uses of one address, that
-/// of the earliest kind holds it.
+/// The ways in which an address can be in use, in order of precedence: among the uses of one
+/// address, the earliest kind holds it. `row` says which applicants each kind blocks.
 ///
 /// A new kind needs a row here, its uses in `AddressTable+Uses.swift`, its numbers in
 /// `TakenNumbers.swift`, and a line in docs/reference/address-rules.md.
@@ -19,15 +19,15 @@ enum UseKind: CaseIterable, Sendable {
     /// What the use means for each applicant.
     struct Row {
         let title: String
-        /// A claim for which pipam or an IPAM server chooses the address.
+        /// The verdict for a claim whose address pipam or an IPAM server chooses.
         let chosen: Verdict
-        /// A claim or reservation that names the address, or has had it.
+        /// The verdict for a claim or reservation that names the address, or has had it.
         let byNumber: Verdict
         /// The verdict when Foreman asks whether the address is free.
         let foreman: Verdict
-        /// A guest that was heard with the address.
+        /// The verdict for a guest whose traffic shows the address.
         let heard: Verdict
-        /// An entry of the operator's, or an address that the operator sets for a guest.
+        /// The verdict for an operator's entry, or an address that the operator sets for a guest.
         let entry: Verdict
 
         fileprivate init(
@@ -43,6 +43,7 @@ enum UseKind: CaseIterable, Sendable {
         }
     }
 
+    /// For each kind of applicant, whether it may have an address that has this use.
     var row: Row {
         switch self {
         case .host: Row("a host", .no, .no, .no, .no, .no)
