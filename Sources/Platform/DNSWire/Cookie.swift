@@ -131,6 +131,7 @@ package struct CookieSecrets: Equatable, Sendable, BitwiseCopyable {
         return fresh(option, address, seconds, isKnown: false)
     }
 
+    /// A reply with a newly made server cookie.
     private func fresh(
         _ option: CookieOption, _ address: ClientAddress, _ seconds: UInt32, isKnown: Bool
     ) -> Reply {

@@ -103,11 +103,12 @@ package enum QueryReader {
         return offset
     }
 
+    /// The OPT and TSIG records found after the question section.
     private struct Records {
         var edns: EDNS?
         var signatureOffset: Int?
-        /// The records break the format, or octets are left over. The fields above hold all the
-        /// same.
+        /// Whether the records are malformed or octets are left over. `edns` and `signatureOffset`
+        /// still hold what was found.
         var isBroken = false
     }
 

@@ -124,8 +124,8 @@ extension WireRecord {
             ttlSeconds: frame.ttl, data: data)
     }
 
-    /// The data of types whose names may be compressed, or were compressed by old servers; `nil`
-    /// for all other types.
+    /// The field layout of a type whose names may be compressed, or were by old servers; `nil` for
+    /// all other types.
     private static func parts(of type: UInt16) -> [Part]? {
         switch type {
         // NS, MD, MF, CNAME, MB, MG, MR, PTR, DNAME
@@ -144,7 +144,8 @@ extension WireRecord {
         }
     }
 
-    /// `nil` if the data does not fit its type, or if a name runs beyond the end of the data.
+    /// Copies a record's data, with its names decompressed. `nil` if the data does not fit its
+    /// type, or if a name runs beyond the end of the data.
     private static func data(of frame: Record, _ message: Span<UInt8>) -> [UInt8]? {
         // Records of an update or of an error answer may have no data.
         guard frame.dataStart < frame.end, let parts = parts(of: frame.type) else {

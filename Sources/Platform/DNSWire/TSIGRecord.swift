@@ -100,7 +100,7 @@ private struct TSIGReader {
         return Array(room.prefix(end - offset))
     }
 
-    /// Octets that follow their number.
+    /// Reads a 16-bit length, and returns that many following octets.
     mutating func counted(_ message: Span<UInt8>) -> [UInt8]? {
         guard let count = number16(message).map(Int.init), offset + count <= message.count else {
             return nil

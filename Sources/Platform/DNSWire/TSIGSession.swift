@@ -10,6 +10,7 @@ package struct TSIGSession: Sendable {
     package let key: TSIGKey
     /// The previous signature of the exchange; empty before the request.
     private(set) var lastCode: [UInt8]
+    /// Whether the next MAC covers all TSIG variables. Later messages cover only the timers.
     private var isFirst: Bool
 
     /// Continues after a message with this signature; `isFirst` is true if that was the request.
@@ -146,6 +147,7 @@ package enum TSIGVerifier {
         return octets
     }
 
+    /// Whether the record's signing time is within its fudge of `seconds`.
     static func isNear(_ record: TSIGRecord, seconds: UInt64) -> Bool {
         let distance =
             seconds > record.timeSeconds

@@ -57,14 +57,15 @@ package struct UpdateMessage: Equatable, Sendable {
 }
 
 extension WireRecord {
+    /// The class NONE.
     private static let noClass: UInt16 = 254
-    /// As a class and as a type.
+    /// ANY, which has the same number as a class and as a type.
     private static let every: UInt16 = 255
 
-    /// A zone can hold its type (RFC 6895 section 3.1).
+    /// Whether a zone can hold this type, unlike a query or meta type (RFC 6895 section 3.1).
     private var isOfDataType: Bool { type != 0 && type != 41 && !(128...255).contains(type) }
 
-    /// RFC 2136 section 3.2.
+    /// The record's meaning as a prerequisite (RFC 2136 section 3.2); `nil` if it is malformed.
     fileprivate var asPrerequisite: UpdateMessage.Meaning? {
         guard ttlSeconds == 0 else { return nil }
         switch recordClass {
@@ -76,7 +77,7 @@ extension WireRecord {
         }
     }
 
-    /// RFC 2136 section 3.4.1.
+    /// The record's meaning in the update section (RFC 2136 section 3.4.1); `nil` if malformed.
     fileprivate var asChange: UpdateMessage.Meaning? {
         switch recordClass {
         case 1 where isOfDataType: return .add

@@ -59,7 +59,7 @@ package struct FileContent {
     /// is none. While Proxmox's file system restarts, for example, it cannot tell.
     package static func exists(_ path: String) -> Bool { presence(of: path) != .missing }
 
-    /// Reads one octet more than allowed, to tell a file that is just as long from a longer one.
+    /// Reads to the end of the file. Throws as soon as more than `maximumOctets` were read.
     private static func read(_ descriptor: Int32, maximumOctets: Int) throws(Failure) -> [UInt8] {
         var octets: [UInt8] = []
         var buffer = [UInt8](repeating: 0, count: min(maximumOctets + 1, 65_536))

@@ -15,7 +15,8 @@ package enum FolderListing {
         return names.sorted()
     }
 
-    /// `nil` after the last one, with an `errno` of 0, or if the folder cannot be read further.
+    /// Reads the next name from a directory stream. Returns `nil` at the end, with an `errno` of 0,
+    /// or after an error.
     static func nextName(in stream: OpaquePointer) -> String? {
         errno = 0
         guard let entry = readdir(stream) else { return nil }

@@ -273,7 +273,8 @@ extension GuardedDirectory {
         }
     }
 
-    /// An error of reading: `failed`, never `unwritable`, since reading needs no quorum.
+    /// Makes the error for a failed read from `errno`. It is `failed`, never `unwritable`, since
+    /// reading needs no quorum.
     private func reading(_ name: String) -> OperationError {
         let code = errno
         return .failed(

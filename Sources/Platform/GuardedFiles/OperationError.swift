@@ -75,6 +75,7 @@ extension OperationError {
         }
     }
 
+    /// Whether the failure was caused by one of these errno values, judging by its text.
     private func isAbout(_ codes: [Int32]) -> Bool {
         guard let systemReason else { return false }
         return codes.contains { code in

@@ -61,6 +61,7 @@ extension VersionedDocument {
     }
 }
 
+/// Decodes only a document's version, which is checked before the rest.
 private struct VersionMark: Decodable {
     let version: Int
 }

@@ -32,6 +32,7 @@ struct MultiHandle: ~Copyable, @unchecked Sendable {
         curl_multi_remove_handle(multi, transfer.easy)
     }
 
+    /// Advances all transfers as far as they can go without blocking.
     func perform() {
         var running: Int32 = 0
         curl_multi_perform(multi, &running)

@@ -27,6 +27,7 @@ struct Submission: Sendable {
 /// The handle is used only on that thread, except for `curl_multi_wakeup`, which any thread may
 /// call.
 final class CurlLoop: Sendable {
+    /// A command for libcurl's thread. The numbers are IDs of submissions.
     private enum Order {
         case start(Submission)
         case cancel(UInt64)
@@ -82,6 +83,7 @@ final class CurlLoop: Sendable {
 
     func resume(_ id: UInt64) { give(.resume(id)) }
 
+    /// Queues a command for libcurl's thread, unless the loop is closed.
     private func give(_ order: Order) {
         inbox.withLock { inbox in
             guard !inbox.isClosed else { return }
@@ -89,7 +91,7 @@ final class CurlLoop: Sendable {
         }
     }
 
-    /// Wakes the thread up for the first order only, since it collects all orders at once.
+    /// Queues a command. Only the first one wakes the thread, which collects them all at once.
     private func add(_ order: Order, to inbox: inout Inbox) {
         inbox.orders.append(order)
         if inbox.orders.count == 1 { multi.wakeUp() }
@@ -107,7 +109,7 @@ final class CurlLoop: Sendable {
         if running.isCurrent { running.detach() } else { running.join() }
     }
 
-    /// The thread keeps this object alive until it ends.
+    /// Starts libcurl's thread, which keeps this object alive until it ends.
     func start() throws(HTTPError) {
         do throws(OwnThreadError) {
             let started = try OwnThread("pipam-curl") { self.run() }
@@ -142,6 +144,7 @@ final class CurlLoop: Sendable {
         }
     }
 
+    /// Starts, cancels or resumes a transfer, on libcurl's thread.
     private func obey(
         _ order: Order, _ transfers: inout [UInt64: CurlTransfer], _ handles: EasyHandles
     ) {
@@ -185,6 +188,7 @@ final class CurlLoop: Sendable {
         release(transfer.submission, result)
     }
 
+    /// Frees a request's slot in the request limit, and resumes its caller with the result.
     private func release(_ submission: Submission, _ result: Result<HTTPResponse, HTTPError>) {
         inbox.withLock { $0.outstanding -= 1 }
         submission.finish(result)
@@ -199,7 +203,7 @@ final class CurlLoop: Sendable {
         return Int32(clamping: min(Int64(idleMilliseconds), (next - now).milliseconds + 1))
     }
 
-    /// A write to a connection that the server closed raises SIGPIPE on the writing thread.
+    /// Blocks all signals on this thread, since a write to a closed connection raises SIGPIPE.
     private func blockSignals() {
         var all = sigset_t()
         sigfillset(&all)

@@ -90,8 +90,9 @@ final class CurlTransfer {
 // MARK: Callbacks from libcurl
 
 extension CurlTransfer {
-    /// Returns what libcurl expects: the number of octets, CURL_WRITEFUNC_PAUSE to get them again
-    /// later, or any other number to end the exchange.
+    /// Buffers or streams a part of the response body. Returns what libcurl expects: the number of
+    /// octets, CURL_WRITEFUNC_PAUSE to get them again later, or any other number to end the
+    /// exchange.
     fileprivate func receive(bodyPart part: UnsafeRawBufferPointer) -> Int {
         if let pipe = submission.pipe, received.isSuccess {
             return pipe.offer(part) ? part.count : Int(CURL_WRITEFUNC_PAUSE)
@@ -104,7 +105,8 @@ extension CurlTransfer {
         return part.count
     }
 
-    /// `false` ends the exchange.
+    /// Parses a header line. Returns `false`, which ends the exchange, if the headers are too
+    /// large.
     fileprivate func receive(headerLine line: UnsafeRawBufferPointer) -> Bool {
         guard received.parse(line: line) else {
             isTooLarge = true
@@ -113,6 +115,7 @@ extension CurlTransfer {
         return true
     }
 
+    /// Recovers the transfer from the user data pointer of a libcurl callback.
     fileprivate static func from(_ pointer: UnsafeMutableRawPointer?) -> CurlTransfer? {
         guard let pointer else { return nil }
         return Unmanaged<CurlTransfer>.fromOpaque(pointer).takeUnretainedValue()
@@ -225,6 +228,7 @@ private func receiveHeaderLine(
     return transfer.receive(headerLine: octets) ? octets.count : 0
 }
 
+/// libcurl's callback before a TLS handshake; installs our certificate check.
 private func receiveTLSContext(
     easy: UnsafeMutableRawPointer?, context: UnsafeMutableRawPointer?,
     owner: UnsafeMutableRawPointer?

@@ -9,7 +9,7 @@ package struct LocalMail: Sendable {
     /// Why the mail server did not accept a message.
     package struct Failure: Error, CustomStringConvertible {
         let reason: String
-        /// The server has refused for good.
+        /// Whether the server refused permanently, with an SMTP status of 500 or above.
         var isRefusal = false
 
         package var description: String {
@@ -20,13 +20,14 @@ package struct LocalMail: Sendable {
     package static let server = "localhost:25"
     package static let recipient = "root@localhost"
     private static let timeoutSeconds = 20
-    /// RFC 5322 section 2.1.1 allows 998.
+    /// The longest line that is sent. RFC 5322 section 2.1.1 allows 998 octets.
     private static let lineOctets = 900
 
     private let domain: String
-    /// All but the first header.
+    /// The message after its From header: the other headers and the body.
     private let rest: String
-    /// Without a domain, the mail server adds the one that all system mail gets (`myorigin`).
+    /// The From address. Without a domain, the mail server adds the one that all system mail gets
+    /// (`myorigin`).
     private var sender = "root"
 
     /// Headers and body, in ASCII with CRLF. libcurl doubles a dot at the start of a line.
@@ -66,7 +67,7 @@ package struct LocalMail: Sendable {
         }
     }
 
-    /// - `origin`: the sender in the envelope.
+    /// Makes one delivery attempt on a thread of its own. `origin` is the envelope sender.
     private func submit(from origin: String) async throws(Failure) {
         let (results, result) = AsyncStream.makeStream(of: Result<Void, Failure>.self)
         do {
@@ -78,7 +79,8 @@ package struct LocalMail: Sendable {
         throw Failure(reason: "cancelled")
     }
 
-    /// Reports the outcome before it closes the connection, which may wait for the server again.
+    /// Sends the message with libcurl, blocking the thread. Reports the outcome before it closes
+    /// the connection, which may wait for the server again.
     private func transfer(from origin: String, _ report: (Result<Void, Failure>) -> Void) {
         guard curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK, let easy = curl_easy_init()
         else { return report(.failure(Failure(reason: "libcurl gives no handle"))) }

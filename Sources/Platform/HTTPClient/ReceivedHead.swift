@@ -6,6 +6,7 @@ struct ReceivedHead {
     private(set) var reason = ""
     /// The headers of the last answer: a final one replaces interim ones (status 1xx).
     private(set) var headers: [HTTPRequest.Header] = []
+    /// The total length of the header lines so far.
     private var octets = 0
 
     var isSuccess: Bool { status.map((200...299).contains) == true }

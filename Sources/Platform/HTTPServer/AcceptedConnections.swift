@@ -10,10 +10,10 @@ import Threads
 ///     admit ──> hold ──> release
 ///        └────> drop  └─> end
 final class AcceptedConnections: Sendable {
-    /// Connections admitted, and neither held nor dropped yet: at most for one step of an event
-    /// loop.
+    /// Counts the connections between `admit` and `hold` or `drop`, which takes at most one step of
+    /// an event loop.
     private let coming = LoopUses()
-    /// Bounded by the accept loop's sequence, in which they wait.
+    /// The connections that wait to be served. The accept loop's back pressure bounds their number.
     private let held = Mutex<[ObjectIdentifier: HTTP1Channel.Value]>([:])
 
     /// Announces a connection; `hold` or `drop` has to follow. `false` after `end`.

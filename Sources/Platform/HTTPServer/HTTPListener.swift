@@ -98,7 +98,8 @@ package struct HTTPListener: Sendable {
         try await serve(server)
     }
 
-    /// A client may close its sending side after the request and still read the answer.
+    /// A server bootstrap that allows half-closure: a client may close its sending side after the
+    /// request and still read the answer.
     private var bootstrap: ServerBootstrap {
         ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
@@ -171,14 +172,15 @@ package struct HTTPListener: Sendable {
         }.map { (known, $0) }
     }
 
-    /// On `::` the kernel writes an IPv4 address as an IPv6 one, which no name belongs to.
+    /// Converts an IPv4-mapped IPv6 address, as a socket on `::` reports it, to plain IPv4. No host
+    /// name resolves to the mapped form.
     private static func unmapped(_ address: String) -> String {
         let mapped = "::ffff:"
         return address.hasPrefix(mapped) && address.contains(".")
             ? String(address.dropFirst(mapped.count)) : address
     }
 
-    /// SwiftNIO does not close a connection whose set-up failed.
+    /// Closes a connection and fails its set-up. SwiftNIO would not close it by itself.
     private func refuse(_ channel: any Channel, _ error: any Error) -> EventLoopFuture<Connection> {
         channel.close(promise: nil)
         return channel.eventLoop.makeFailedFuture(error)
@@ -229,6 +231,6 @@ package struct HTTPListener: Sendable {
         }
     }
 
-    /// How long a client has to read that its body is too long.
+    /// How long a connection stays open after a 413 response, so that the client can read it.
     private static let lingering: TimeAmount = .seconds(1)
 }

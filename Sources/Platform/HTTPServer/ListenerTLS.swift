@@ -49,7 +49,7 @@ package struct ListenerTLS: Sendable {
 
 /// The certificate of a client, known after the handshake and so before the first request.
 final class TLSClient: Sendable {
-    /// What is used of the certificate, read once for all requests of a connection.
+    /// The fields needed from the client's certificate, read once for the whole connection.
     struct Shown {
         let commonName: String?
     }
@@ -58,7 +58,7 @@ final class TLSClient: Sendable {
     /// The client speaks plain HTTP instead.
     let isPlain = Atomic(false)
 
-    /// `nil` if the client showed no certificate.
+    /// The details of the client's certificate; `nil` if it presented none.
     var shown: Shown? { state.withLock { $0 } }
 
     func record(_ certificate: Certificate?) {
@@ -70,7 +70,7 @@ final class TLSClient: Sendable {
 /// Logs that one side refuses the other's certificate, since the client's own messages often say
 /// little about it.
 private final class HandshakeFailures: Sendable {
-    /// The time between two entries: clients can fail as often as they like.
+    /// The minimum time between log entries, so that failing clients cannot flood the log.
     private static let interval = Duration.seconds(10)
     private let reportedAt = Mutex<ContinuousClock.Instant?>(nil)
 

@@ -6,7 +6,7 @@ import Synchronization
 final class PlainHTTPDetector: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
-    /// `nil` once it has decided.
+    /// The handlers to add if the client speaks TLS; `nil` once the first octet was seen.
     private var tls: [any ChannelHandler]?
     private let client: TLSClient
 

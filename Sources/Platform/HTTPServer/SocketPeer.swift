@@ -5,7 +5,7 @@ import Glibc
 package struct SocketPeer: Hashable, Sendable {
     /// The most groups that Linux allows a process.
     private static let maximumGroups = 65_536
-    /// Tried first, since it is enough for nearly every process.
+    /// The number of groups that the first attempt has room for, enough for nearly every process.
     private static let usualGroups = 64
 
     package let process: Int32

@@ -4,7 +4,7 @@ import Synchronization
 /// systemd's hardware database, hwdb(7). The package udev fills it with the IEEE's registry of MAC
 /// addresses.
 package final class HardwareDatabase: Sendable {
-    /// A lookup stores its result in the handle, so there is one at a time.
+    /// The `sd_hwdb` handle. It is locked because a lookup stores its result in it.
     private let handle: Mutex<OpaquePointer?>
 
     /// `nil` if this host has no database that can be read.

@@ -47,6 +47,7 @@ package enum InternationalName {
         }.joined()
     }
 
+    /// Converts one label to its ASCII form with libidn2. ASCII labels are not changed.
     private static func label(_ label: String) throws(Refusal) -> String {
         guard !label.utf8.allSatisfy({ $0 < 0x80 }) else { return label }
         var made: UnsafeMutablePointer<UInt8>?

@@ -50,6 +50,8 @@ struct CertificateStore: ~Copyable, Sendable {
         return String(cString: X509_verify_cert_error_string(Int(code)))
     }
 
+    /// Sets the verification flags, and the host name or IP address that the certificate must have.
+    /// Returns `false` if OpenSSL fails.
     private static func expect(_ host: String, in parameters: OpaquePointer) -> Bool {
         // A server's or intermediate CA's certificate in the file is trusted without its issuer.
         let flags = UInt(X509_V_FLAG_PARTIAL_CHAIN) | UInt(X509_V_FLAG_TRUSTED_FIRST)

@@ -73,8 +73,8 @@ package final class PeerVerification: Sendable {
         return refusal == nil
     }
 
-    /// Where a context keeps its reference to this object; the callback releases it with the
-    /// context.
+    /// The ex_data index at which an `SSL_CTX` retains its `PeerVerification`. The callback
+    /// releases the object when the context is freed.
     private static let slot = CRYPTO_get_ex_new_index(
         CRYPTO_EX_INDEX_SSL_CTX, 0, nil, nil, nil
     ) { _, reference, _, _, _, _ in

@@ -39,6 +39,7 @@ package struct SHA256Hasher: ~Copyable {
         }
     }
 
+    /// Passes the final digest to `read`, and resets the context for the next message.
     private mutating func end<Value>(
         _ read: (Slice<UnsafeMutableBufferPointer<UInt8>>) -> Value
     ) -> Value {

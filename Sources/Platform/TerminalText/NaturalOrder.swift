@@ -18,7 +18,8 @@ package struct NaturalOrder: Comparable, Sendable {
         }
     }
 
-    /// A run of digits begins with its length, so that a longer number comes later.
+    /// The sort key of a text that is not an address. A run of digits begins with its length, so
+    /// that a longer number comes later.
     private static func key(of text: String) -> [UInt32] {
         var key: [UInt32] = []
         var rest = text.unicodeScalars[...]

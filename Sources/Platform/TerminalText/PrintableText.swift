@@ -8,7 +8,7 @@ extension String {
             .joined()
     }
 
-    /// The same with its line ends kept.
+    /// The text with unprintable characters escaped as in `printable`, but with line feeds kept.
     package var printableLines: String {
         split(separator: "\n", omittingEmptySubsequences: false).map { String($0).printable }
             .joined(separator: "\n")

@@ -1,10 +1,10 @@
 /// Wraps text for a terminal.
 package enum Prose {
-    /// Longer lines are hard to read, even if the terminal has room.
+    /// The maximum line width. Longer lines are hard to read, even if the terminal has room.
     private static let widest = 100
 
-    /// A paragraph with its line end. Without a width it is one line. The text must have no
-    /// command, which could not be pasted from two lines.
+    /// Wraps a paragraph to `width`, if given, and ends it with a newline. The text must not
+    /// contain a shell command, which could not be pasted once it is split over two lines.
     ///
     /// - `hanging`: how much further the lines after the first are indented.
     package static func paragraph(

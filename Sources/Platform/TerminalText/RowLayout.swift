@@ -28,7 +28,8 @@ struct RowLayout {
         }
     }
 
-    /// A text that is longer than its column pushes the next one to the right, or into a new line.
+    /// Lays out texts at their column offsets, and returns the lines. A text that is longer than
+    /// its column pushes the next one to the right, or into a new line.
     private func placed(_ texts: [(offset: Int, text: String)]) -> [String] {
         var lines: [String] = []
         var line = ""

@@ -6,7 +6,8 @@ package struct TableLayout: Hashable, Sendable {
     package let width: Int?
     /// Names of columns in the order in which they are shown; `nil` for all that fit.
     package let columns: [String]?
-    /// A person reads the output. Otherwise it keeps the tables and labels that scripts expect.
+    /// Whether the output goes to a terminal. If not, it keeps the tables and labels that scripts
+    /// expect.
     package let isTerminal: Bool
 
     /// The layout of all tables that are made within `withValue`. Answers format their own texts,
@@ -20,7 +21,7 @@ package struct TableLayout: Hashable, Sendable {
         self.columns = columns
     }
 
-    /// A person reads the output, and has not chosen columns.
+    /// Whether the output may be abridged: it goes to a terminal, and the user chose no columns.
     package var isBrief: Bool { isTerminal && columns == nil }
 
     /// Makes a text in the layout that fits standard output.

@@ -3,8 +3,11 @@
 /// escape. The table follows the current `TableLayout`, which by default cuts nothing off.
 package struct TextTable: Sendable {
     private let head: [String]
+    /// The columns that are narrowed and left out first, the least important one first.
     private let minor: [String]
+    /// The columns that are wrapped, and never cut off or left out.
     private let whole: [String]
+    /// A column whose cut-off cells are repeated below the table, and the column that labels them.
     private let message: (column: String, about: String)?
     private var rows: [[String]] = []
     /// Columns that a terminal shows only on request, like those without any value.

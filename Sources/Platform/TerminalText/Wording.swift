@@ -62,6 +62,7 @@ package enum Wording {
         value.rawValue.split(separator: "_").joined(separator: " ")
     }
 
+    /// The second unit of a duration, such as " 5 min"; empty for zero.
     private static func part(_ number: UInt64, _ unit: String) -> String {
         number == 0 ? "" : " \(number) \(unit)"
     }

@@ -6,8 +6,10 @@ package enum Beat {
     /// The base interval of the tick; longer intervals should be multiples of it.
     package static let interval = Duration.seconds(5)
 
+    /// The timer of one upcoming tick, and the signals that it sends.
     private typealias Moment = (timer: Task<Void, Never>, sleepers: [Signal])
 
+    /// The instant from which all ticks are counted.
     private static let first = ContinuousClock.now
     private static let moments = Mutex<[ContinuousClock.Instant: Moment]>([:])
 

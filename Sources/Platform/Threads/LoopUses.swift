@@ -1,7 +1,7 @@
 import Synchronization
 
-/// Counts the tasks that wait for an event loop. A loop that has ended answers nobody, not even
-/// about what happened before its end, so it is ended only after the last of these tasks.
+/// Counts the tasks that use an event loop, so that its shutdown can wait for them. A loop that has
+/// shut down delivers no results, not even of earlier work, so they would hang.
 package final class LoopUses: Sendable {
     private struct State {
         var isOpen = true

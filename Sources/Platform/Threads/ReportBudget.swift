@@ -1,4 +1,4 @@
-/// Allows some reports at once, and after these one in every ten seconds.
+/// A rate limiter for reports: allows an initial burst, then one every ten seconds.
 package struct ReportBudget: Sendable {
     private static let pause = Duration.seconds(10)
 

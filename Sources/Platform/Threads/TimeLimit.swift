@@ -14,8 +14,9 @@ package func firstOf<Value: Sendable>(
     }
 }
 
-/// A cancelled sleep keeps its timer, of about 700 bytes, until it would have ended. With steps
-/// that double, quick work under a long time limit leaves none behind for long.
+/// Sleeps for `duration` in steps that double. A cancelled sleep keeps its timer, of about 700
+/// bytes, until it would have ended, so one long sleep would hold memory long after quick work is
+/// done.
 private func pauseInSteps(for duration: Duration) async {
     let end = ContinuousClock.now + duration
     var step = Duration.seconds(2)

@@ -8,6 +8,7 @@ final class CellReader {
     private var rowsWithoutResult: [Int] = []
     private var strings: [String] = []
     private var rows: [(number: Int, cells: [String])] = []
+    /// The number of the current row.
     private var number = 0
     private var cells: [String] = []
     private var column = -1
@@ -16,10 +17,11 @@ final class CellReader {
     private var hasFormula = false
     private var hasValue = false
     private var text = ""
-    /// The present text only says how another is pronounced.
+    /// Whether the parser is inside a phonetic hint (`rPh`), whose text is skipped.
     private var isPhonetic = false
     private var isDamaged = false
-    /// A short file can refer to a long string, or to the last column, a million times.
+    /// The remaining memory budget for cells. It is needed because a short file can refer to a long
+    /// string, or to the last column, a million times.
     private var octetsLeft = Workbook.limitOctets
 
     private static let cellOctets = MemoryLayout<String>.size

@@ -5,14 +5,17 @@ final class CellStyles {
     private var formats = CellStyles.builtIn.mapValues(NumberFormat.init)
     /// The id of each style's format.
     private var formatIDs: [Int] = []
-    /// Other lists than these two have elements of the same names.
+    /// The XML list being read: "numFmts", "cellXfs", or empty. Other lists have elements of the
+    /// same names, which must be ignored.
     private var list = ""
     private var countsFrom1904 = false
 
-    /// Excel allows no more formats or styles, and no longer code.
+    /// The most formats, and the most styles, that are read. Excel allows no more.
     private static let limit = 65_536
+    /// The longest format code that is read. Excel allows no longer one.
     private static let codeLimit = 255
-    /// ECMA-376 part 1, 18.8.30. The order in dates 14 and 22 is that of the reader's language.
+    /// The predefined format codes by ID (ECMA-376 part 1, 18.8.30). Dates 14 and 22 depend on the
+    /// reader's locale, and have ISO order here.
     private static let builtIn = [
         1: "0", 2: "0.00", 3: "#,##0", 4: "#,##0.00", 9: "0%", 10: "0.00%", 14: "yyyy-mm-dd",
         15: "d-mmm-yy", 16: "d-mmm", 17: "mmm-yy", 18: "h:mm AM/PM", 19: "h:mm:ss AM/PM",

@@ -12,15 +12,16 @@ struct NumberFormat {
         case point, grouping, percent, meridiem, elapsedHours
     }
 
-    /// A spreadsheet keeps 15 digits.
+    /// Numbers from this size on are not formatted, since a spreadsheet keeps only 15 digits.
     static let limit = 1e15
-    /// Smaller numbers, such as TTLs, are not grouped, so that they can be read as numbers.
+    /// The fewest digits that get thousands separators. Smaller numbers, such as TTLs, get none, so
+    /// that they can still be parsed.
     private static let groupedDigits = 10
     private static let daySeconds = 86_400
-    /// The end of the year 9999.
+    /// The spreadsheet day number of 31 December 9999, the last valid date.
     private static let lastDay = 2_958_465.0
 
-    /// Empty for "General", fractions and exponents.
+    /// The parsed format code; empty for "General", fractions and exponents.
     private var tokens: [Token] = []
 
     init(_ code: String) {
@@ -67,7 +68,7 @@ struct NumberFormat {
         return "\(scale.isFinite ? (value * scale).rounded() / scale : value)"
     }
 
-    /// `nil` if the format cannot show the value.
+    /// Formats a value as a number, date or time; `nil` if the format cannot show it.
     func text(of value: Double, countsFrom1904: Bool) -> String? {
         guard value >= 0, !tokens.isEmpty else { return nil }
         guard tokens.contains(where: { Self.letter(of: $0) != nil }) else { return number(value) }
@@ -114,6 +115,7 @@ struct NumberFormat {
         }.joined()
     }
 
+    /// The text of a literal or percent token; empty for any other.
     private static func sign(_ token: Token) -> String {
         if case .literal(let sign) = token { "\(sign)" } else { token == .percent ? "%" : "" }
     }
@@ -151,10 +153,12 @@ struct NumberFormat {
             || tokens[(place + 1)...].lazy.compactMap(Self.letter).first == "s"
     }
 
+    /// The letter (y, m, d, h or s) of a date or time token; `nil` for any other.
     private static func letter(of token: Token) -> Character? {
         if case .time(let letter, _) = token { letter } else { token == .elapsedHours ? "h" : nil }
     }
 
+    /// Formats a date with a strftime(3) pattern.
     private static func part(_ pattern: String, of date: tm) -> String {
         var date = date
         var octets = [UInt8](repeating: 0, count: 32)

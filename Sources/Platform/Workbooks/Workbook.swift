@@ -69,6 +69,7 @@ package struct Workbook: Sendable {
         }
     }
 
+    /// The path in the ZIP archive of a relationship's target.
     private static func path(of target: String) -> String {
         target.hasPrefix("/") ? String(target.dropFirst()) : "xl/\(target)"
     }
@@ -83,7 +84,8 @@ extension ZipArchive {
         }
     }
 
-    /// Makes a value of each element of this name, of which there may be `limit`.
+    /// Maps the attributes of each XML element called `name` in the file `part` to a value. Throws
+    /// if there are more than `limit`.
     fileprivate mutating func elements<Value>(
         _ name: String, in part: String, limit: Int,
         as value: @escaping (XMLReader.Attributes) -> Value

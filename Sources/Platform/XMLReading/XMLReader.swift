@@ -73,6 +73,7 @@ package final class XMLReader {
         self.handle = handle
     }
 
+    /// Recovers the reader from the user data pointer of an expat callback.
     private static func at(_ data: UnsafeMutableRawPointer?) -> XMLReader? {
         data.map { Unmanaged<XMLReader>.fromOpaque($0).takeUnretainedValue() }
     }

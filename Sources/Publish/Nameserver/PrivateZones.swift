@@ -9,19 +9,21 @@ import Zones
 /// A zone of the operator has precedence: one with the same name or above replaces the built-in
 /// zone, one below is delegated to, so that names on the way to it exist (RFC 8020).
 struct PrivateZones: Sendable {
-    /// RFC 6303 section 3 and 4: 10,800 s for all, negative answers included.
+    /// The TTL of all built-in records and negative answers (RFC 6303 sections 3 and 4).
     private static let ttlSeconds: UInt32 = 10_800
 
     private let isOn: Bool
+    /// The apexes of the operator's zones.
     private var others: Set<DomainName> = []
-    /// What is served: each zone with the zones of others directly below it.
+    /// The built-in zones now served, each with the operator's zones that it delegates to.
     private var held: [DomainName: Set<DomainName>] = [:]
 
     init(isOn: Bool) {
         self.isOn = isOn
     }
 
-    /// The changes that follow from changes of the operator's zones.
+    /// Records changes of the operator's zones, and returns the resulting changes of built-in
+    /// zones.
     mutating func follow(_ changes: [ZoneChange]) -> [ZoneChange] {
         var hasChanged = held.isEmpty && isOn
         for change in changes {
@@ -37,6 +39,7 @@ struct PrivateZones: Sendable {
         return hasChanged ? adjust() : []
     }
 
+    /// Recomputes which built-in zones and delegations are served, and returns the changes.
     private mutating func adjust() -> [ZoneChange] {
         var wanted: [DomainName: Set<DomainName>] = [:]
         if isOn {
@@ -68,7 +71,7 @@ struct PrivateZones: Sendable {
         return [soa] + servers
     }
 
-    /// RFC 6303 section 4, and RFC 7793 for shared address space.
+    /// The names of the built-in zones: RFC 6303 section 4, and RFC 7793 for shared address space.
     static let apexes: [DomainName] = {
         let ipv4 =
             ["0", "10", "127", "254.169", "2.0.192", "100.51.198", "113.0.203", "168.192"]

@@ -15,7 +15,7 @@ struct JSONDocument: ~Copyable {
         let remedy: Remedy?
     }
 
-    /// From this number on, neighbouring integers become the same real.
+    /// 2^53, from which on a `Double` cannot tell neighbouring integers apart.
     private static let firstInexactReal = 0x1p53
 
     private let root: UnsafeMutablePointer<json_t>
@@ -95,7 +95,7 @@ struct JSONDocument: ~Copyable {
         return .real(real)
     }
 
-    /// Uses the length, since a string may contain NUL.
+    /// Decodes `count` octets as UTF-8. The length is explicit, since a string may contain NUL.
     private static func text(_ start: UnsafePointer<CChar>?, _ count: Int) -> String {
         String(decoding: UnsafeRawBufferPointer(start: start, count: count), as: UTF8.self)
     }
@@ -112,7 +112,8 @@ extension JSONDocument.Refusal {
             }
     }
 
-    /// Leaves out what jansson quotes of the document, which may be a tenant's text or a secret.
+    /// jansson's error text without its excerpt of the document, which may hold a tenant's text or
+    /// a secret.
     private static func reason(_ failure: json_error_t) -> String {
         let text = withUnsafeBytes(of: failure.text) { buffer in
             String(decoding: buffer.prefix { $0 != 0 }, as: UTF8.self)

@@ -31,12 +31,14 @@ package enum JSONElements {
         octet == 0x20 || octet == 0x09 || octet == 0x0A || octet == 0x0D
     }
 
-    /// Looks only at punctuation and quotes; whoever parses the parts checks them.
+    /// Locates the named array and its elements by punctuation and quotes alone. It does not
+    /// validate them; that happens when they are parsed.
     private struct Scan {
         let name: [UInt8]
         /// What is between the array's brackets.
         var found: Range<Int>?
         var ranges: [Range<Int>] = []
+        /// Whether the result is unreliable, so that the whole document has to be parsed.
         var isDoubtful = false
 
         private var depth = 0

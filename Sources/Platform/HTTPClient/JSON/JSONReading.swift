@@ -29,6 +29,7 @@ extension JSONValue {
         }
     }
 
+    /// Replaces invalid UTF-8 and escapes of unpaired surrogates with U+FFFD.
     private static func repaired(_ octets: [UInt8]) -> [UInt8] {
         var repaired = Array(String(decoding: octets, as: UTF8.self).utf8)
         var position = 0

@@ -148,7 +148,8 @@ enum AlternativeNames {
         try texts(of: GEN_URI, in: names, status: status)
     }
 
-    /// The same for any kind of name that is a text.
+    /// The names of one textual kind, such as `GEN_DNS`, in a stack of `GENERAL_NAME` that is freed
+    /// here. `status` is what OpenSSL set: -1 if there is no such extension.
     static func texts(
         of wanted: Int32, in names: UnsafeMutableRawPointer?, status: Int32
     ) throws(OpenSSLError) -> [String] {
@@ -196,6 +197,7 @@ enum AlternativeNames {
         return names
     }
 
+    /// Converts a name to a string. Throws if it is empty, too long or not visible ASCII.
     private static func plain(_ text: UnsafePointer<ASN1_STRING>) throws(OpenSSLError) -> String {
         let octets = UnsafeBufferPointer(
             start: ASN1_STRING_get0_data(text), count: Int(ASN1_STRING_length(text)))

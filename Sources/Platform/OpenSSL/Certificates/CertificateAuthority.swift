@@ -127,8 +127,8 @@ struct CertificateDraft {
     var uri: String?
     var notBeforeSeconds: Int64
     var notAfterSeconds: Int64
-    /// In the notation of OpenSSL's configuration files. Text from outside has to be checked
-    /// letter by letter, since that notation can name files.
+    /// The X.509 extensions by NID, in the notation of OpenSSL's configuration files. Untrusted
+    /// text must be checked character by character, since that notation can name files.
     var extensions: [(identifier: Int32, value: String)]
 
     /// The signed certificate. Without an issuer it is self-signed.
@@ -171,8 +171,8 @@ struct CertificateDraft {
         return try Certificate(der: der)
     }
 
-    /// 126 random bits, so that nobody can predict a number (RFC 5280 section 4.1.2.2 allows 20
-    /// octets).
+    /// Sets a serial number of 126 random bits, so that nobody can predict it (RFC 5280 section
+    /// 4.1.2.2 allows 20 octets).
     private func setSerial(of draft: OpaquePointer) throws(OpenSSLError) {
         var octets = RandomOctets.make(16)
         // Makes the number positive, and always of the same length.

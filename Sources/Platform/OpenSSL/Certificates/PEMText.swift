@@ -111,8 +111,8 @@ extension PEMText {
         return blocks
     }
 
-    /// The lines between the marks of a block. The headers of an old encrypted key end with an
-    /// empty line.
+    /// Rewraps the content between a block's BEGIN and END lines for OpenSSL. Keeps the headers of
+    /// an old encrypted key, and the empty line that ends them.
     private static func lines(of content: Substring) -> String {
         var lines = ""
         var isHeader = false
@@ -133,6 +133,7 @@ extension PEMText {
         return lines
     }
 
+    /// Replaces the literal escapes `\n` and `\r` with line feeds.
     private static func withLineEnds(_ octets: [UInt8]) -> [UInt8] {
         let backslash = UInt8(ascii: "\\")
         guard octets.contains(backslash) else { return octets }

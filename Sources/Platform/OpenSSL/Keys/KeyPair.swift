@@ -31,7 +31,8 @@ package final class KeyPair: Sendable {
     /// in RFC 8032.
     package let publicKey: [UInt8]
     private let key: SharedObject
-    /// Kept, since looking up the algorithm takes about a tenth of the time of a signature.
+    /// A pool of reusable signing contexts, since looking up the algorithm takes about a tenth of
+    /// the time of a signature.
     private let contexts: [SigningContext]
 
     /// How many threads can sign at the same time; further ones wait.
@@ -154,9 +155,10 @@ package final class KeyPair: Sendable {
 // MARK: - Encodings
 
 extension KeyPair {
-    /// ECPrivateKey (RFC 5915 section 3) without a public key, which OpenSSL then computes.
+    /// The DER prefix that wraps a raw P-256 key as an ECPrivateKey (RFC 5915 section 3). That has
+    /// no public key, which OpenSSL then computes.
     private static let derBeforePrivateKey: [UInt8] = [0x30, 0x31, 0x02, 0x01, 0x01, 0x04, 0x20]
-    /// The curve, prime256v1.
+    /// The DER suffix of an ECPrivateKey, which names the curve prime256v1.
     private static let derBehindPrivateKey: [UInt8] = [
         0xA0, 0x0A, 0x06, 0x08, 0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x03, 0x01, 0x07,
     ]
@@ -213,7 +215,7 @@ extension KeyPair {
         return try .key(read)
     }
 
-    /// The two numbers of an ECDSA signature in DER form, 32 octets each.
+    /// Converts an ECDSA signature from DER to r and s, 32 octets each.
     private static func numbers(ofDER der: [UInt8]) throws(OpenSSLError) -> [UInt8] {
         let signature = try OwnedObject(readDER(der) { d2i_ECDSA_SIG(nil, &$0, $1) }, "signature") {
             ECDSA_SIG_free($0)
@@ -230,6 +232,7 @@ extension KeyPair {
         return octets
     }
 
+    /// Converts an ECDSA signature from r and s, 32 octets each, to DER.
     private static func der(ofNumbers octets: [UInt8]) throws(OpenSSLError) -> [UInt8] {
         let signature = try OwnedObject(ECDSA_SIG_new(), "signature") { ECDSA_SIG_free($0) }
         let half = signatureOctets / 2

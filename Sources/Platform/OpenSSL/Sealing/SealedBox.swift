@@ -34,6 +34,7 @@ package enum SealedBox {
             context: context)
     }
 
+    /// Derives the AES key and nonce from the X25519 secret; `once` is the ephemeral public key.
     /// Both public keys go into the salt, so that a box is valid for its reader only. Each nonce is
     /// used only once, since each key is.
     private static func keys(

@@ -83,6 +83,8 @@ package final class TLSContext: Sendable {
         try OwnedObject(SSL_new(context.pointer), "TLS session") { SSL_free($0) }
     }
 
+    /// Limits TLS versions, ciphers and the size of the peer's chain, and turns off session
+    /// resumption and renegotiation.
     private static func restrict(
         _ context: OpaquePointer, to oldest: OldestVersion
     ) throws(OpenSSLError) {
@@ -183,7 +185,7 @@ package final class TLSContext: Sendable {
     }
 }
 
-/// What OpenSSL's callbacks need for their decisions.
+/// The ALPN protocols and the trust policy, as OpenSSL's handshake callbacks need them.
 private final class ProtocolOffer: Sendable {
     let protocols: [TLSProtocol]
     let trust: TLSContext.Trust

@@ -12,7 +12,9 @@ struct TLSGreeting {
     /// The type of a record that contains handshake messages.
     private static let handshake: UInt8 = 22
 
+    /// Whether the ClientHello is still to be checked.
     private var isExpected: Bool
+    /// The octets that are held back until the headers are complete.
     private var held = ByteBuffer()
 
     /// `isExpected` is true for a server: only a client sends a first message unasked.

@@ -31,6 +31,7 @@ package final class TLSHandler: ChannelDuplexHandler {
     private let allowsHalfClosure: Bool
     private var greeting: TLSGreeting
     private var state = State.shakingHands
+    /// The timer for the handshake timeout.
     private var clock: Scheduled<Void>?
     private var ciphertext = ByteBuffer()
     /// Completed when the octets of `ciphertext` have been sent.
@@ -198,6 +199,7 @@ package final class TLSHandler: ChannelDuplexHandler {
         }
     }
 
+    /// Collects OpenSSL's pending output, such as handshake messages and alerts, and flushes it.
     private func sendDrained(_ context: ChannelHandlerContext) {
         session.drain(into: &ciphertext)
         guard ciphertext.readableBytes > 0 else { return }

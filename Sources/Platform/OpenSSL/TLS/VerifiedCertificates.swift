@@ -6,7 +6,7 @@ import Synchronization
 /// the certificate's key, and the certificate's dates are checked each time.
 final class VerifiedCertificates: Sendable {
     private static let keptSeconds = 60
-    /// When there are more, all are forgotten and verified again.
+    /// The most cached certificates. When the cache is full, it is emptied.
     private static let limit = 1_000
 
     /// When each has to be verified again.

@@ -9,8 +9,10 @@ struct AdditionalSection: ~Copyable {
     private static let maximumTargets = 32
 
     private var target = LookupName()
+    /// The nodes whose addresses are already in the section.
     private var added = InlineArray<32, UnsafeRawPointer?>(repeating: nil)
     private var addedCount = 0
+    /// Whether added record sets include their RRSIG records.
     private var isSecure = false
 
     /// A record set that is already in the answer, with its offsets.
@@ -20,7 +22,7 @@ struct AdditionalSection: ~Copyable {
         let zone: Int
         /// Where its first record begins in the answer.
         let offset: Int
-        /// Where its owner's name stands.
+        /// The offset of the set's owner name in the answer.
         let owner: Int
     }
 
@@ -30,8 +32,8 @@ struct AdditionalSection: ~Copyable {
         self.isSecure = isSecure
     }
 
-    /// Adds what fits; what does not is left out silently. `owner` is the name that the set belongs
-    /// to.
+    /// Adds the addresses of the hosts that an NS, MX, SRV, SVCB or HTTPS set points at. Those that
+    /// do not fit are silently left out. `owner` is the set's owner name.
     mutating func append(
         for written: Written, of owner: borrowing LookupName, finder: borrowing NameFinder,
         table: TableView, to writer: inout AnswerWriter
@@ -74,6 +76,8 @@ struct AdditionalSection: ~Copyable {
         return true
     }
 
+    /// Adds the addresses of the name servers at or below the delegation if `isRequired`, else
+    /// those of the other servers. Returns whether all fit.
     private mutating func appendGlue(
         _ isRequired: Bool, for written: Written, below cut: NodeView,
         finder: borrowing NameFinder, table: TableView, to writer: inout AnswerWriter
@@ -96,8 +100,8 @@ struct AdditionalSection: ~Copyable {
         return fits
     }
 
-    /// Glue proper lies in the delegating zone, under the delegation; a neighbour's address lies in
-    /// whatever zone is closest.
+    /// Finds the node with the addresses of the name server `target`. Required glue is looked up in
+    /// the delegating zone, any other name in its closest zone.
     private mutating func glue(
         _ isRequired: Bool, _ zone: Int, finder: borrowing NameFinder, table: TableView
     ) -> NodeView? {
@@ -106,6 +110,7 @@ struct AdditionalSection: ~Copyable {
         return table.find(target, labels: target.labels, zone: zone)
     }
 
+    /// Whether `target` is at or below the delegated name.
     private func isBelow(_ cut: NodeView, table: TableView) -> Bool {
         let apexOctets = table.zones[cut.zone].apexKeyOctets
         return target.keyOctets >= apexOctets + cut.keyOctets
@@ -113,13 +118,15 @@ struct AdditionalSection: ~Copyable {
             && memcmp(target.key + apexOctets, cut.key, cut.keyOctets) == 0
     }
 
+    /// Sets `target` to the name at offset `place` in the data of the record at offset `record`.
     private mutating func load(_ written: Written, record: Int, place: Int, table: TableView) {
         let data = written.set.wire + record + SetView.recordHeaderOctets + place
         target.load(
             data.assumingMemoryBound(to: UInt8.self), apex: table.zones + written.zone)
     }
 
-    /// A name is in the section once, however many records point at it.
+    /// Marks a node as added, so that a name appears once however many records point at it. Returns
+    /// `false` if it was added before, or `maximumTargets` is reached.
     private mutating func isFirst(_ node: NodeView) -> Bool {
         for index in 0..<addedCount where added[index] == node.base { return false }
         guard addedCount < Self.maximumTargets else { return false }

@@ -45,7 +45,7 @@ package final class AnswerCounters: Sendable {
         .a, .ns, .cname, .soa, .ptr, .mx, .txt, .aaaa, .srv, .ds, .svcb, .https,
         RecordType(rawValue: RecordTypeNumber.any),
     ]
-    /// Zones by number, the last for all that have a higher one.
+    /// The number of per-zone counters. Zones with higher numbers share the last one.
     private static let zonePlaces = 1_024
 
     private let byCode = InlineArray<10, Atomic<UInt64>> { _ in Atomic(0) }
@@ -83,7 +83,7 @@ package final class AnswerCounters: Sendable {
         Self.increment(dropped)
     }
 
-    /// Counts an answer that was held back, or sent without records.
+    /// Counts a rate-limited answer: sent without records if `isSent`, else dropped.
     func countLimited(isSent: Bool) {
         if isSent { Self.increment(slipped) } else { Self.increment(limited) }
     }
@@ -121,12 +121,14 @@ package final class AnswerCounters: Sendable {
         sum.otherZones += all
     }
 
-    /// One writer needs no atomic addition, only that readers never see half a number.
+    /// Adds one with an atomic load and store. A single writer needs no atomic addition, as long as
+    /// readers never see a torn value.
     @inline(__always)
     private static func increment(_ counter: borrowing Atomic<UInt64>) {
         counter.store(counter.load(ordering: .relaxed) &+ 1, ordering: .relaxed)
     }
 
+    /// The index of a response code's counter in `byCode`.
     private static func place(of code: ResponseCode) -> Int {
         switch code {
         case .noError: 0
@@ -142,6 +144,7 @@ package final class AnswerCounters: Sendable {
         }
     }
 
+    /// The index of a query type's counter in `byType`.
     private static func place(of type: UInt16) -> Int {
         switch type {
         case TypeNumber.a: 0

@@ -35,7 +35,7 @@ extension AnswerWriter {
         return true
     }
 
-    /// The name ends in these labels. Both are without the root's zero.
+    /// Whether `name` ends in these whole labels. Both are in wire form without the root label.
     private static func ends(
         _ name: Slice<UnsafeRawBufferPointer>, in labels: UnsafeRawBufferPointer
     ) -> Bool {

@@ -4,7 +4,7 @@ import Glibc
 /// Writes an answer into a caller's buffer: the question as sent, whole record sets, OPT last. Room
 /// for OPT is reserved from the start, so that a set that fits never has to be removed again.
 struct AnswerWriter {
-    /// Names behind this offset cannot be pointed at (RFC 1035 section 4.1.4).
+    /// The highest offset that a compression pointer can reach (RFC 1035 section 4.1.4).
     static let farthestPointer = 0x3FFF
     /// Where the question's name stands.
     static let questionOffset = Header.sizeOctets
@@ -12,6 +12,7 @@ struct AnswerWriter {
     private let buffer: UnsafeMutableRawBufferPointer
     let start: UnsafeMutableRawPointer
     private let questionEnd: Int
+    /// The offset by which records must end, to leave room for the OPT record.
     let limit: Int
     private let edns: EDNS?
     private let options: ReplyOptions
@@ -53,11 +54,11 @@ struct AnswerWriter {
         case additional
     }
 
-    /// Adds a whole set, or nothing and gives `false`. `owner` and `apex` say where in the answer
-    /// the owner's name and the zone's name stand: every owner was written before its records, be
-    /// it in the question, as a suffix of it, or in other records' data. `rotation` counts the
-    /// records to begin behind, in sets whose records are equally long. With `signer`, the set's
-    /// zone, its signatures follow.
+    /// Adds a whole record set, or nothing and returns `false`. `owner` and `apex` are the offsets
+    /// of the owner name and the zone's name in the answer, for compression: the owner is always
+    /// there already, in the question or in another record's data. `rotation` is the index of the
+    /// record to write first (round robin), in sets whose records are equally long. If `signer`,
+    /// the set's zone, is given, the RRSIG records follow.
     @inline(__always)
     mutating func append(
         _ set: SetView, to section: Section, owner: Int, apex: Int, rotation: Int = 0,
@@ -119,8 +120,8 @@ struct AnswerWriter {
                 bigEndian: (start + place).loadUnaligned(fromByteOffset: 10, as: UInt16.self)))
     }
 
-    /// Adds a record that no table holds: its owner is the question's name, its TTL zero. Such
-    /// texts are short enough for every answer.
+    /// Adds a synthesised TXT record for the question's name, with a TTL of zero. Such texts are
+    /// short enough for every answer.
     mutating func appendText(_ text: UnsafeRawBufferPointer, recordClass: UInt16) {
         let octets = SetView.recordHeaderOctets + 1 + text.count
         guard position + octets <= limit, text.count <= UInt8.max else { return truncate() }
@@ -160,8 +161,9 @@ struct AnswerWriter {
 
     func octet(at place: Int) -> UInt8 { buffer[place] }
 
-    /// Where the last `suffix` octets of a name begin, the name given by its place and its length
-    /// without pointers. Pointers on the way are followed: names from compiled data may end in one.
+    /// Returns the offset in the answer of the last `suffix` octets of the name at `place`, whose
+    /// uncompressed length is `octets`. Follows compression pointers, since names from compiled
+    /// data may end in one.
     func offset(ofSuffix suffix: Int, ofNameAt place: Int, octets: Int) -> Int {
         var place = place
         var left = octets
@@ -242,6 +244,7 @@ struct AnswerWriter {
         return position
     }
 
+    /// Points the owner name of each record just copied to `position` at the offset `owner`.
     private func setOwner(_ owner: Int, of set: SetView) {
         var offset = 0
         for _ in 0..<set.count {

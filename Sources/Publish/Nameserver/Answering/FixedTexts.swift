@@ -4,6 +4,7 @@ import DNSWire
 struct FixedTexts: ~Copyable {
     static let chaos: UInt16 = 3
 
+    /// The memory that `identity` and `version` point into.
     private let room: UnsafeMutableRawPointer
     /// Sent as NSID, and as `id.server` and `hostname.bind`; empty: not sent.
     let identity: UnsafeRawBufferPointer

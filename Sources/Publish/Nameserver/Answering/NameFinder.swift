@@ -53,6 +53,8 @@ struct NameFinder: ~Copyable {
         return table.find(name, labels: name.labels, zone: zone)
     }
 
+    /// The slow path of `find`, which handles nested zones, delegations, DNAME records, wildcards
+    /// and missing names.
     private mutating func findWithCare(
         _ name: inout LookupName, type: UInt16, in table: TableView
     ) -> Finding {
@@ -84,7 +86,8 @@ struct NameFinder: ~Copyable {
         return table.closestZone(of: name, labels: name.labels - 1) ?? closest
     }
 
-    /// The highest delegation at or above a name, or redirection above it.
+    /// Finds the highest delegation at or above a name, or DNAME owner above it, with its number of
+    /// labels. A DS query ignores a delegation at the name itself.
     private func turn(
         above name: borrowing LookupName, type: UInt16, zone number: Int, in table: TableView
     ) -> (node: NodeView, labels: Int)? {

@@ -26,8 +26,9 @@ final class QuerySamples: Sendable {
     private static let entryOctets = 288
     private static let nameOffset = 28
 
+    /// The memory of the ring buffer.
     private let room: MemoryBlock
-    /// The block's address as a number: using the object would count references.
+    /// The ring buffer's address as an integer, so that `put` avoids reference counting.
     private let start: UInt
     /// Samples ever written, and ever read.
     private let written = Atomic<Int>(0)

@@ -15,7 +15,9 @@ struct RateLimiter: ~Copyable {
 
     /// The token bucket for one kind of answer to one network.
     private struct Account: BitwiseCopyable {
+        /// Part of the hash of network and answer, which identifies the bucket; 0 if it is unused.
         var tag: UInt32
+        /// When the bucket was last used, in seconds since 1970.
         var second: UInt32
         /// Answers that may still go out; below zero once too many did.
         var credit: Int32
@@ -23,7 +25,7 @@ struct RateLimiter: ~Copyable {
         var heldBack: UInt32
     }
 
-    /// 2^15 accounts of 16 octets.
+    /// The number of token buckets in the table: 2^15, of 16 octets each.
     private static let accounts = 1 << 15
     /// The most seconds of answers that are held against a network: it stays limited for so long
     /// after a flood.
@@ -56,9 +58,9 @@ struct RateLimiter: ~Copyable {
         perSecond > 0 && (limitsPrivateClients || !client.isPrivate)
     }
 
-    /// Counts an answer. `origin` says what it was made from: a name, a wildcard, a delegation or a
-    /// zone, so that made-up names count together. `cost` says as how many answers it counts, 1 or
-    /// more.
+    /// Charges an answer to its token bucket, and decides whether to send it. `origin` identifies
+    /// the name, wildcard, delegation or zone that the answer comes from, so that queries for
+    /// made-up names share a bucket. `cost` is the number of tokens, 1 or more.
     mutating func judge(
         _ client: ClientAddress, origin: UInt, code: ResponseCode, cost: Int32 = 1,
         at seconds: UInt32
@@ -93,7 +95,8 @@ struct RateLimiter: ~Copyable {
         return .slip
     }
 
-    /// The account with a tag, or the one of two that was used longer ago.
+    /// Returns the index of the bucket to use, `home` or its neighbour: the one with this tag, else
+    /// the one that was used less recently.
     private func place(of tag: UInt32, home: Int) -> Int {
         let neighbour = home ^ 1
         if table[home].tag == tag { return home }

@@ -25,7 +25,8 @@ struct Redirection: ~Copyable {
         return append(at: octets, upTo: nil, from: target, in: writer) != nil
     }
 
-    /// Copies labels until so many octets are there, or to the end of the name.
+    /// Copies labels from offset `place` of the answer into `name`, in lower case, until `name` has
+    /// `limit` octets or the source ends. Returns the new length; `nil` if it would be too long.
     private func append(
         at start: Int, upTo limit: Int?, from place: Int, in writer: borrowing AnswerWriter
     ) -> Int? {

@@ -10,10 +10,11 @@ struct ReplyOptions: BitwiseCopyable {
     private var server = ServerCookie(head: 0, hash: 0)
     private var hasCookie = false
     private var identity = UnsafeRawBufferPointer(start: nil, count: 0)
-    /// In units of 100 ms; 0: not sent.
+    /// The TCP idle timeout to announce, in units of 100 ms; 0: not sent.
     private var keepalive: UInt16 = 0
 
-    /// Octets that come behind the answer and count for its padding; `nil`: it is not padded.
+    /// The size in octets of the TSIG record, if any, that will follow the answer and that padding
+    /// must allow for; `nil` if the answer is not padded.
     private(set) var padsBefore: Int?
 
     /// The client showed a valid cookie, so its address is not forged.
@@ -33,7 +34,7 @@ struct ReplyOptions: BitwiseCopyable {
         octets += Self.headOctets + Self.cookieOctets
     }
 
-    /// `identity` must live as long as this.
+    /// Adds the NSID option. The buffer is not copied, so it must outlive this value.
     mutating func set(identity: UnsafeRawBufferPointer) {
         self.identity = identity
         octets += Self.headOctets + identity.count
@@ -44,13 +45,14 @@ struct ReplyOptions: BitwiseCopyable {
         octets += Self.headOctets + 2
     }
 
-    /// Reserves room for the head of the option; the length of its zeros is known last.
+    /// Turns on EDNS padding, allowing for `trailerOctets` after the answer. Reserves only the
+    /// option's header, since the amount of padding is known last.
     mutating func pad(before trailerOctets: Int) {
         padsBefore = trailerOctets
         octets += Self.headOctets
     }
 
-    /// Writes an option of so many zeros.
+    /// Writes an EDNS padding option with `count` zero octets.
     static func writePadding(_ count: Int, to start: UnsafeMutableRawPointer) {
         var place = start
         writeHead(EDNSOptionNumber.padding, octets: count, to: &place)
@@ -60,7 +62,7 @@ struct ReplyOptions: BitwiseCopyable {
     /// Octets of the options except padding, which is last.
     var fixedOctets: Int { octets - (padsBefore == nil ? 0 : Self.headOctets) }
 
-    /// Writes `fixedOctets` octets.
+    /// Writes the cookie, NSID and keepalive options that are set: `fixedOctets` octets in all.
     func write(to start: UnsafeMutableRawPointer) {
         var place = start
         if hasCookie {
@@ -81,10 +83,10 @@ struct ReplyOptions: BitwiseCopyable {
         }
     }
 
-    /// An Extended DNS Error without text.
+    /// The size of an Extended DNS Error option without text.
     static let extendedErrorOctets = headOctets + 2
 
-    /// Writes `extendedErrorOctets` octets.
+    /// Writes an Extended DNS Error option, which takes `extendedErrorOctets` octets.
     static func write(_ error: ExtendedError, to start: UnsafeMutableRawPointer) {
         var place = start
         writeHead(EDNSOptionNumber.extendedError, octets: 2, to: &place)

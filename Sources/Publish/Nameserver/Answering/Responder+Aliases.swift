@@ -66,8 +66,9 @@ extension Responder {
         return goOn(from: former, at: alias + SetView.recordHeaderOctets, &progress, table)
     }
 
-    /// Continues with the name that was loaded; `false` after too many aliases, or if they form a
-    /// circle.
+    /// Advances along a CNAME chain, from the name with the hash `former` to the target now in
+    /// `name`, which is at `offset` in the answer. Returns `false` if the chain is too long or
+    /// loops.
     private mutating func goOn(
         from former: UInt64, at offset: Int, _ progress: inout Progress, _ table: TableView
     ) -> Bool {

@@ -29,8 +29,9 @@ extension Responder {
         }
     }
 
-    /// Signatures make answers many times as long as queries. A long answer counts as several, so
-    /// that a signed zone is of no more use for a flood than an unsigned one.
+    /// How many answers this one counts as in rate limiting, given a query of `octets` octets. Long
+    /// DNSSEC answers count as several, so that a signed zone is of no more use for an
+    /// amplification attack than an unsigned one.
     func cost(
         of writer: borrowing AnswerWriter, to query: Query, _ octets: Int
     ) -> Int32 {

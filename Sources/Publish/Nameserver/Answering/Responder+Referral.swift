@@ -28,7 +28,8 @@ extension Responder {
         if !fits { writer.markTruncated() }
     }
 
-    /// Writes the NS set of the ancestor with so many labels.
+    /// Writes the NS set of the delegation at the current name's last `labels` labels; `false` if
+    /// it does not fit.
     private func append(
         _ servers: SetView, _ labels: Int, _ apexOctets: Int, owner: Int, apex: Int,
         _ writer: inout AnswerWriter

@@ -8,7 +8,8 @@ extension Responder {
         var reason: ExtendedError?
         /// The number of the zone it is from.
         var zone: Int?
-        /// What it was made from: a name, a wildcard, a delegation or a zone.
+        /// Identifies the name, wildcard, delegation or zone that the answer comes from, as a key
+        /// for rate limiting.
         var origin: UInt = 0
 
         static func refuse(_ code: ResponseCode, _ reason: ExtendedError? = nil) -> Verdict {
@@ -18,12 +19,13 @@ extension Responder {
 }
 
 extension Responder.Verdict {
-    /// `origin` is that of the first name found, `zone` that of the last one.
+    /// Records a node as a source of the answer. The first source sets `origin`, the last `zone`.
     mutating func note(_ node: NodeView) {
         if origin == 0 { origin = UInt(bitPattern: node.base) }
         zone = node.zone
     }
 
+    /// Records the zone with this number as a source of the answer, for a name without a node.
     mutating func note(_ number: Int) {
         if origin == 0 { origin = UInt(number) + 1 }
         zone = number

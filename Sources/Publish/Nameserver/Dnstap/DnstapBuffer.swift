@@ -4,13 +4,13 @@ import Synchronization
 
 /// The header of a dnstap buffer entry: times, addresses and lengths of a query and its answer.
 struct DnstapHead: BitwiseCopyable {
-    /// Since 1970.
+    /// When the query arrived, in nanoseconds since 1970.
     var arrivedNanoseconds: UInt64
     var answeredNanoseconds: UInt64
     var peer: DnstapPeer
     var zoneOctets: Int
     var queryOctets: Int
-    /// 0 if there was no answer.
+    /// The length of the answer; 0 if there was none.
     var answerOctets: Int
 }
 
@@ -36,6 +36,7 @@ final class DnstapBuffer: Sendable {
     private static let headOffset = alignment
     private static let bodyOffset = headOffset + MemoryLayout<DnstapHead>.size
 
+    /// The memory of the ring buffer.
     private let room: MemoryBlock
     /// Octets ever written, and ever read, empty ones included.
     private let written = Atomic<Int>(0)

@@ -37,6 +37,7 @@ struct DnstapEncoder {
         return frames
     }
 
+    /// A dnstap message with the fields that the query's and the response's frames share.
     private static func common(_ entry: borrowing DnstapEntry) -> DnstapMessage {
         let peer = entry.head.peer
         var message = DnstapMessage()

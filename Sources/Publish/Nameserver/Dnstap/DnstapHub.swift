@@ -8,6 +8,7 @@ final class DnstapHub: Sendable {
     }
 
     let settings: DnstapSettings
+    /// Whether a dnstap reader is connected.
     private let isRead = Atomic<Bool>(false)
     private let written = Atomic<UInt64>(0)
     private let lost = Atomic<UInt64>(0)

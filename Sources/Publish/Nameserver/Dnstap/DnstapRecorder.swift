@@ -10,6 +10,7 @@ final class DnstapRecorder {
     private let question = QuestionBuffer()
     private let zone = QuestionBuffer()
     private var name = LookupName()
+    /// Counts down the queries until the next one is sampled.
     private var queriesToSample: Int
 
     init(_ service: DnstapService) {

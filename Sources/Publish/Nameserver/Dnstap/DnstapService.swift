@@ -44,11 +44,11 @@ private struct DnstapWriter: Sendable {
 
     /// How often a connection is tried: nothing reports when a socket appears.
     private static let retryInterval = Duration.seconds(1)
-    /// A reader has to agree on the content within so long.
+    /// The time limit for the Frame Streams handshake.
     private static let greetingTimeout = Duration.seconds(5)
     /// A reader that reads nothing for so long loses the connection.
     private static let stallTimeout = Duration.seconds(30)
-    /// What is left at the end is sent, and the end acknowledged, within so long.
+    /// The time limit at shutdown for sending the remaining frames and receiving FINISH.
     private static let farewellTimeout = Duration.seconds(1)
     /// Frames are gathered up to about so many octets for one system call.
     private static let batchOctets = 1 << 16
@@ -77,7 +77,8 @@ private struct DnstapWriter: Sendable {
         while !stopMark.isSet, deadline > .now { _ = wakeup.wait(until: deadline) }
     }
 
-    /// Drops what the former reader did not get: it does not go to the next one.
+    /// Empties the workers' buffers and counts the messages as lost, so that the next reader does
+    /// not get those of a failed connection.
     private func discard() {
         var lost = 0
         let buffers = hub.buffers
@@ -110,6 +111,7 @@ private struct DnstapWriter: Sendable {
         if events != 0 { throw .ended }
     }
 
+    /// Sends the remaining frames and STOP, and waits for the reader's FINISH.
     private func end(_ socket: borrowing DnstapSocket) throws(DnstapProblem) {
         let deadline = ContinuousClock.now + Self.farewellTimeout
         while try send(socket, until: deadline) {}
@@ -118,7 +120,7 @@ private struct DnstapWriter: Sendable {
         hub.setOpen(problem: "the name server ended")
     }
 
-    /// Sends some of what there is; `false` if there is nothing.
+    /// Sends one batch of frames from the workers' buffers; `false` if these are empty.
     private func send(
         _ socket: borrowing DnstapSocket, until deadline: Deadline
     ) throws(DnstapProblem) -> Bool {
@@ -160,8 +162,8 @@ extension DnstapWriter {
         try send(octets, over: socket, until: deadline, sent: &sent)
     }
 
-    /// Sends all, as fast as the reader takes it. At the service's end the time is short, whatever
-    /// it was before.
+    /// Sends all octets, as fast as the reader accepts them, and counts them in `sent`. Once the
+    /// service is stopping, it waits no longer than `farewellTimeout`.
     private func send(
         _ octets: [UInt8], over socket: borrowing DnstapSocket, until deadline: Deadline,
         sent: inout Int

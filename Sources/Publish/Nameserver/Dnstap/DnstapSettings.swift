@@ -22,8 +22,8 @@ package struct DnstapSettings: Equatable, Sendable {
     /// The longest path of a unix socket: unix(7) has 108 octets, with the zero at the end.
     package static let maximumPathOctets = 107
 
-    /// Room for two of the largest queries with their answers, and for as much that is left empty
-    /// at the buffer's end.
+    /// The minimum buffer size: two of the largest queries with their answers, and as much again
+    /// for the space that is skipped when the ring wraps around.
     static let leastRoomOctets = 1 << 19
 
     package init(socketPath: String) {

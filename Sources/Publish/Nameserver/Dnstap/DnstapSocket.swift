@@ -35,7 +35,8 @@ struct DnstapSocket: ~Copyable {
         return Array(octets.prefix(max(count, 0)))
     }
 
-    /// 0 if nothing can be sent or received now. Throws if the connection is over.
+    /// Handles the errno of a failed send or receive: returns 0 octets if the call can be retried,
+    /// and throws if the connection is over.
     private static func nothing(_ errno: Int32) throws(DnstapProblem) -> Int {
         switch errno {
         case EAGAIN, EINTR: 0

@@ -4,6 +4,7 @@ import Synchronization
 /// Wakes the dnstap thread. Workers only read a flag while that thread is busy, and make a system
 /// call each time after it went to sleep.
 final class DnstapWakeup: Sendable {
+    /// Whether the dnstap thread is idle, and must be woken for new entries.
     private let isAwaited = Atomic<Bool>(false)
     /// A pipe: an octet in it means that there is something to do.
     private let readEnd: Int32
@@ -27,7 +28,7 @@ final class DnstapWakeup: Sendable {
         close(writeEnd)
     }
 
-    /// Called after something was put into a buffer.
+    /// Wakes the dnstap thread if it is idle. Workers call it after they add an entry to a buffer.
     func wakeIfAwaited() {
         guard isAwaited.load(ordering: .sequentiallyConsistent) else { return }
         if isAwaited.exchange(false, ordering: .sequentiallyConsistent) { wake() }

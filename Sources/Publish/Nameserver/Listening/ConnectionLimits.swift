@@ -21,6 +21,7 @@ final class ConnectionLimits: Sendable {
     /// Whether a new connection is admitted.
     enum Verdict {
         case admitted(Admission)
+        /// The limit for this client's connections is reached.
         case clientHasEnough
         /// The limit for all connections is reached.
         case full

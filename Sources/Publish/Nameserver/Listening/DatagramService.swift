@@ -147,6 +147,7 @@ private struct DatagramWorker: Sendable {
         }
     }
 
+    /// Queues a dynamic update, whose answer is sent later along `path`.
     @inline(never)
     private func put(_ update: UpdateQueue.Admitted, _ path: ReturnPath) {
         // An update that waits must not keep the port of a server that has ended.

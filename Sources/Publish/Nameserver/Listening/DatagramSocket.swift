@@ -5,7 +5,7 @@ import Inventory
 
 /// A bound UDP socket. Closed with its last owner, after the worker that reads it was joined.
 final class DatagramSocket: Sendable {
-    /// A worker without queries wakes so often, to release zones that were replaced.
+    /// The receive timeout. An idle worker wakes this often to release replaced zones.
     private static let wakeMilliseconds: Int32 = 10_000
 
     let descriptor: Int32
@@ -64,7 +64,7 @@ struct DatagramBatch: ~Copyable {
         pipam_datagrams_destroy(batch)
     }
 
-    /// How many messages have come, 0 if none came in time, or a negative errno.
+    /// Receives a batch of datagrams. Returns their number, 0 on timeout, or a negative errno.
     func receive(from socket: Int32) -> Int32 {
         pipam_datagrams_receive(batch, socket)
     }

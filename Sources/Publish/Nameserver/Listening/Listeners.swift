@@ -5,11 +5,11 @@ import Threads
 
 /// The endpoints of a running `DNSServer`. Each is opened by itself, and disturbs no other.
 package final class Listeners {
-    /// An endpoint of the settings.
+    /// A configured listening endpoint, and whether it is bound yet.
     package struct Place {
         package let endpoint: Endpoint
         package let isTLS: Bool
-        /// With the port that the kernel chose; `nil` until it is open.
+        /// The bound endpoint, with the port that the kernel chose; `nil` until it is open.
         package fileprivate(set) var bound: Endpoint?
     }
 
@@ -22,7 +22,7 @@ package final class Listeners {
     /// How often a port is chosen again when the kernel's choice for TCP is taken for UDP.
     private static let maximumPortChoices = 16
 
-    /// In the order of the settings, those for TLS last.
+    /// The configured endpoints in the order of the settings, those for TLS last.
     package private(set) var places: [Place]
     private let settings: NameserverSettings
     private let store: ZoneStore
@@ -75,8 +75,8 @@ package final class Listeners {
         places.filter { $0.bound != nil && !$0.isTLS }.map(\.endpoint)
     }
 
-    /// Begins to send NOTIFY, once an endpoint is open. Returns `false` if it has begun before, and
-    /// a secondary should get it from another address by now. That needs a new server.
+    /// Starts sending NOTIFY messages, if an endpoint is open. Returns `false` if they were started
+    /// earlier and a secondary now needs another source address, which requires a new `DNSServer`.
     @discardableResult
     package func startNotifying() async throws(NameserverError) -> Bool {
         var present = settings
@@ -92,7 +92,8 @@ package final class Listeners {
         return true
     }
 
-    /// Returns at the next beat, or when the task is cancelled. Throws as soon as a worker fails.
+    /// Sleeps until the next `Beat` tick or until the task is cancelled. Throws as soon as a UDP
+    /// worker fails.
     package func pause() async throws(NameserverError) {
         await alarm.signal.wait(untilBeat: Beat.interval)
         if let failure = alarm.failure.withLock({ $0 }) { throw failure }
@@ -106,6 +107,7 @@ package final class Listeners {
         await streams.stop()
     }
 
+    /// Binds the UDP sockets of `places[index]` and starts a worker thread for each.
     private func workers(_ index: Int, at endpoint: Endpoint) throws(NameserverError)
         -> DatagramService
     {

@@ -33,6 +33,7 @@ struct NodePrefetcher: ~Copyable {
         }
     }
 
+    /// The low 32 bits of the hash of the question's name; `nil` if the name is malformed.
     private mutating func tag(ofQuestionIn message: Span<UInt8>, _ table: TableView) -> UInt32? {
         var canonical = question.octets.mutableSpan
         guard QuestionName.read(from: message, at: Header.sizeOctets, into: &canonical) != nil

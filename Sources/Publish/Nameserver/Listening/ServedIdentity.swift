@@ -8,6 +8,7 @@ package final class ServedIdentity: Sendable {
     /// answered, one that names only others is not.
     static let protocolName = "dot"
 
+    /// The current certificate and key, and the TLS context made from them.
     private struct Held {
         var identity: ServerIdentity?
         var context: TLSContext?

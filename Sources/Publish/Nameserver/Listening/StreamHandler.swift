@@ -20,6 +20,7 @@ final class StreamHandler: ChannelInboundHandler {
     private let responder: StreamResponder
     private var pending = ByteBuffer()
     private var lastQuery = NIODeadline.now()
+    /// The timer for the idle timeout and a zone transfer's deadline.
     private var clock: Scheduled<Void>?
     /// Nothing more is read; the connection closes once all was answered.
     private var isEnding = false
@@ -104,9 +105,9 @@ final class StreamHandler: ChannelInboundHandler {
         context.close(promise: nil)
     }
 
-    /// The end of a handshake has no answer, without tickets, and a kernel that waits for one
-    /// acknowledges it 40 ms late; a client that sends small pieces one by one (RFC 896) keeps its
-    /// query back until then.
+    /// Sends a TCP ACK right after the TLS handshake. Without session tickets the server has
+    /// nothing to send then, so the kernel would delay the ACK by 40 ms, and Nagle's algorithm (RFC
+    /// 896) would hold back the client's query for as long.
     private func acknowledge(_ context: ChannelHandlerContext) {
         // If this fails, the acknowledgement is only late.
         try? context.channel.syncOptions?.setOption(
@@ -167,6 +168,7 @@ final class StreamHandler: ChannelInboundHandler {
         }
     }
 
+    /// Queues a dynamic update, and pauses this connection's queries until it is answered.
     private func wait(for update: UpdateQueue.Admitted, _ context: ChannelHandlerContext) {
         isUpdating = true
         let link = UpdateLink(context.eventLoop) { [self] answer in
@@ -180,8 +182,8 @@ final class StreamHandler: ChannelInboundHandler {
         responder.updates.put(update) { link.deliver($0) }
     }
 
-    /// The next message of a transfer. Data that the client has read restarts the timeout, as a
-    /// query does.
+    /// Writes the next message of a zone transfer, or ends the transfer. Progress restarts the idle
+    /// timeout, as a query does.
     private func send(_ transfer: Transfer, _ context: ChannelHandlerContext) {
         lastQuery = .now()
         guard let message = transfer.next() else {
@@ -217,7 +219,8 @@ final class StreamHandler: ChannelInboundHandler {
         }
     }
 
-    /// Updates can be much longer than queries.
+    /// The size limit of the next message, in octets. It is higher for a possible dynamic update,
+    /// which can be much longer than a query.
     private var longestMessage: Int {
         let length = pending.getInteger(at: pending.readerIndex, as: UInt16.self) ?? 0
         guard Int(length) > settings.queryOctets, responder.updates.hasKeys else {
@@ -228,6 +231,8 @@ final class StreamHandler: ChannelInboundHandler {
         return mayBeUpdate ? Responder.maximumOctets : settings.queryOctets
     }
 
+    /// Sets the timer to fire after `wait`. It then closes the connection if the idle timeout or
+    /// the transfer's deadline has passed, and otherwise sets itself again.
     private func wind(_ context: ChannelHandlerContext, for wait: TimeAmount) {
         clock = context.eventLoop.assumeIsolated().scheduleTask(in: wait) { [self] in
             if isUpdating { lastQuery = .now() }

@@ -31,6 +31,7 @@ final class StreamResponder {
     private let tap: DnstapRecorder?
     private var responder: Responder
     private var reader: SnapshotReader
+    /// The buffer that each answer is written to.
     private let room: UnsafeMutableRawBufferPointer
 
     init(
@@ -86,6 +87,7 @@ final class StreamResponder {
         }
     }
 
+    /// Handles zone transfers and TSIG-signed requests; `nil` for any other message.
     private func reply(
         to query: Span<UInt8>, from client: Client, of snapshot: TableSnapshot,
         _ allocator: ByteBufferAllocator
@@ -109,6 +111,7 @@ final class StreamResponder {
         }
     }
 
+    /// Prefixes a DNS message with its two-octet length, for TCP.
     static func framed(
         _ octets: some Collection<UInt8>, _ allocator: ByteBufferAllocator
     ) -> ByteBuffer {

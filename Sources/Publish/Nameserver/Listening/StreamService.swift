@@ -7,8 +7,9 @@ import OpenSSL
 /// for answers too long for UDP, and TLS for private ones.
 final class StreamService: Sendable {
     private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    /// Admits connections of DNS over TCP.
     private let plain: Gate
-    /// `nil` without TLS.
+    /// Admits connections of DNS over TLS; `nil` if that is off.
     private let secure: Gate?
 
     init(
@@ -119,6 +120,8 @@ private struct Gate: Sendable {
         }
     }
 
+    /// Reserves a slot within the connection limits, or throws. If all slots are taken, it closes
+    /// the oldest connection that is still in its TLS handshake.
     private func place(for channel: any Channel) throws -> ConnectionLimits.Admission {
         guard let client = ConnectionLimits.Client(channel.remoteAddress) else {
             throw NotAdmitted()
@@ -133,6 +136,7 @@ private struct Gate: Sendable {
         }
     }
 
+    /// Adds the TLS and DNS handlers to a new connection. Throws if there is no certificate yet.
     private func secure(
         _ channel: any Channel, _ admission: ConnectionLimits.Admission
     ) throws {

@@ -19,6 +19,7 @@ struct Arena: Sendable {
 
     /// Chunks by number; a number whose chunk was given back is free.
     private(set) var chunks: [Chunk?] = []
+    /// The number of the chunk that new nodes are appended to.
     private var tail: Int?
 
     /// Octets of all nodes that are referred to.
@@ -78,7 +79,7 @@ struct Arena: Sendable {
         return references
     }
 
-    /// Nothing more is put into a chunk that is about to be emptied.
+    /// Stops appending to a chunk, because it is about to be emptied.
     mutating func retire(chunk number: Int) {
         if tail == number { tail = nil }
     }
@@ -89,6 +90,7 @@ struct Arena: Sendable {
         chunks[number] = nil
     }
 
+    /// Returns the number of a chunk with `octets` free octets, allocating one if necessary.
     private mutating func room(for octets: Int, epoch: UInt64) throws(NameserverError) -> Int {
         if let tail, let chunk = chunks[tail], chunk.used + octets <= chunk.block.sizeOctets {
             return tail

@@ -27,8 +27,8 @@ struct LDNSRecord: ~Copyable {
         record = made
     }
 
-    /// ldns accepts data that ends between two fields, even before the first: updates have such
-    /// records. Of a type that it does not know, it knows no fields.
+    /// Whether a record has all required fields of its type; always true of types unknown to ldns.
+    /// ldns itself accepts data that ends between two fields or is empty, as in dynamic updates.
     private static func hasAllFields(_ record: UnsafeMutablePointer<ldns_rr>) -> Bool {
         guard let descriptor = ldns_rr_descript(UInt16(ldns_rr_get_type(record).rawValue)),
             descriptor.pointee._type.rawValue != 0
@@ -69,15 +69,15 @@ extension ZoneTextError {
 // MARK: - Operators' records
 
 extension LDNSRecord {
-    /// NULL, which may be empty, and NSAP-PTR, a name that ldns takes for a text: their data stay
-    /// what they are.
+    /// The types whose data bypass ldns unchanged: NULL, which may be empty, and NSAP-PTR, whose
+    /// name ldns mistakes for a text.
     private static let opaqueTypes: Set<UInt16> = [10, 23]
     private static let csync = RecordType(rawValue: 62)
     /// The length of serial and flags.
     private static let csyncHeadOctets = 6
 
-    /// Data in wire form as the table of answers will hold them. Of a type that ldns knows, they
-    /// must have all their parts.
+    /// Validates record data in wire form, and returns their canonical form for the zone table. If
+    /// ldns knows the type, the data must have all its fields.
     static func canonical(_ data: [UInt8], type: RecordType) throws(ZoneTextError) -> [UInt8] {
         guard !opaqueTypes.contains(type.rawValue) else { return data }
         // A CSYNC record may name no type (RFC 7477 section 2.1.1.2.1); ldns wants one.
@@ -101,8 +101,9 @@ extension LDNSRecord {
         return Array(wire[head.count...])
     }
 
-    /// The data of a type whose text is not read by `RecordType.data(of:in:)`: what signing makes,
-    /// and some that are hardly met any more. The text is an operator's, printable ASCII.
+    /// Parses record data from zone file text with ldns, for the types that
+    /// `RecordType.data(of:in:)` does not read: those made by DNSSEC signing, and some rare ones.
+    /// The text comes from an operator and is printable ASCII.
     ///
     /// - `origin`: where names without a dot at their end belong.
     static func data(

@@ -10,7 +10,7 @@ struct LookupName: ~Copyable {
         var hash: UInt64 = 0
     }
 
-    /// The key, `keyOctets` long.
+    /// The name's `OrderKey`, `keyOctets` long.
     let key: UnsafeMutablePointer<UInt8>
     /// The ancestor with 0, 1, ... labels; the last is the name itself.
     let ancestors: UnsafeMutablePointer<Ancestor>
@@ -37,8 +37,8 @@ struct LookupName: ~Copyable {
         labelOffsets.deallocate()
     }
 
-    /// Takes a canonical name: that of a question, or one from compiled record data, which may end
-    /// in two octets that stand for the apex of the data's zone instead of the root's zero.
+    /// Sets this name from canonical wire form: a question's name, or one from compiled record
+    /// data. The latter may end in a compression pointer, which stands for `apex`.
     mutating func load(_ wire: UnsafePointer<UInt8>, apex: UnsafePointer<ZoneView>?) {
         var offset = 0
         var count = 0
@@ -55,7 +55,7 @@ struct LookupName: ~Copyable {
         }
     }
 
-    /// Becomes another name's ancestor with so many labels.
+    /// Sets this name to the last `labels` labels of another.
     mutating func load(_ other: borrowing LookupName, labels: Int) {
         key.update(from: other.key, count: other.ancestors[labels].keyOctets)
         ancestors.update(from: other.ancestors, count: labels + 1)
@@ -76,8 +76,8 @@ struct LookupName: ~Copyable {
         return true
     }
 
-    /// Writes the ancestor with so many labels in wire form, in lower case; gives its length. There
-    /// must be room for 255 octets.
+    /// Writes the name's last `labels` labels in lower-case wire form, and returns the length.
+    /// There must be room for 255 octets.
     func writeWire(labels: Int, to wire: UnsafeMutablePointer<UInt8>) -> Int {
         var end = 0
         for index in stride(from: labels, to: 0, by: -1) {
@@ -99,7 +99,7 @@ struct LookupName: ~Copyable {
         return end + 1
     }
 
-    /// Hashes the name alone, which is enough as long as it is found.
+    /// Hashes only the full name, not its ancestors, which is enough for an exact match.
     @inline(__always)
     mutating func hashWhole(with hashKey: SipHashKey) {
         let octets = UnsafeRawBufferPointer(start: key, count: keyOctets)
@@ -150,7 +150,8 @@ struct LookupName: ~Copyable {
         ancestors[labels].wireOctets = wireOctets
     }
 
-    /// Starts from an apex. Its key is unescaped only to count octets.
+    /// Fills the empty name with a zone's apex, from the apex's key. Escapes in the key are decoded
+    /// only to compute the wire lengths.
     private mutating func appendKey(of zone: ZoneView) {
         var wireOctets = 1
         var isEscaped = false

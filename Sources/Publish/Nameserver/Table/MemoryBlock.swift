@@ -11,7 +11,8 @@ final class MemoryBlock: @unchecked Sendable {
     /// The transaction that made it.
     let epoch: UInt64
 
-    /// Zeroed memory. Fresh pages of the kernel stay untouched, and cost nothing, until written.
+    /// Allocates a block, which is uninitialised unless `isZeroed`. Fresh pages from the kernel
+    /// cost nothing until they are written to.
     init(sizeOctets: Int, epoch: UInt64, isZeroed: Bool = false) {
         base = .allocate(byteCount: max(sizeOctets, 1), alignment: 16)
         self.sizeOctets = sizeOctets

@@ -8,9 +8,9 @@ import Records
 struct NamesInOrder {
     /// One name of the zone.
     struct Name {
-        /// Its key, that of the apex included.
+        /// The name's full `OrderKey`, including the apex.
         let key: ArraySlice<UInt8>
-        /// Runs of sets that are its own.
+        /// The ranges of the input's record sets that this name owns.
         let runs: ArraySlice<Run>
     }
 
@@ -31,8 +31,8 @@ struct NamesInOrder {
     private var keys: [UInt8] = []
     private var runs: [Run] = []
 
-    /// As many names as there are, or somewhat more: those whose sets do not stand together count
-    /// for each place.
+    /// An upper bound on the number of names: one whose sets are not adjacent in the input counts
+    /// more than once.
     var count: Int { runs.count }
 
     /// Sorts the sets of a zone for which `counts` is true.
@@ -62,7 +62,8 @@ struct NamesInOrder {
         }
     }
 
-    /// The name whose first run is at a place, which moves behind its last one; `nil` at the end.
+    /// Returns the name that starts at run index `place`, and advances `place` to the next name;
+    /// `nil` at the end.
     func name(at place: inout Int) -> Name? {
         guard place < runs.count else { return nil }
         let first = place
@@ -117,13 +118,13 @@ extension NodeBuilder {
 }
 
 extension NamesInOrder.Name {
-    /// Where the name's set stands, if there is but one.
+    /// The input index of the name's only record set; `nil` if it has several.
     fileprivate var onlyPlace: Int? {
         guard runs.count == 1, let run = runs.first, run.setCount == 1 else { return nil }
         return run.firstSet
     }
 
-    /// Where the name's sets stand, in order of types.
+    /// The input indices of the name's record sets, sorted by type.
     fileprivate func places(in sets: [RecordSet]) -> [Int] {
         runs.flatMap(\.sets).sorted { sets[$0].key.type < sets[$1].key.type }
     }

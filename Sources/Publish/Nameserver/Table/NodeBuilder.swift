@@ -75,6 +75,7 @@ struct NodeBuilder {
         }
     }
 
+    /// Counts an added record set, and sets the node flag that its type implies.
     private mutating func note(_ type: UInt16) {
         setCount += 1
         switch type {

@@ -24,9 +24,9 @@ struct NodeView: BitwiseCopyable {
         static let alias = Flags(rawValue: 4)
         /// One of the labels below the apex is "*".
         static let wildcard = Flags(rawValue: 8)
-        /// A DNAME record: names below have other names (RFC 6672).
+        /// The name has a DNAME record (RFC 6672).
         static let redirection = Flags(rawValue: 16)
-        /// The hash of a name (RFC 5155): no name itself.
+        /// The node holds an NSEC3 record, so its owner is a hash and not a real name (RFC 5155).
         static let hashed = Flags(rawValue: 32)
     }
 
@@ -58,7 +58,8 @@ struct NodeView: BitwiseCopyable {
         return nil
     }
 
-    /// The name's place relative to a key below the same apex: below zero if the name comes first.
+    /// Compares the node's name with a key relative to the same apex, in canonical order. The
+    /// result is negative if the node comes first, and zero if they are equal.
     @inline(__always)
     func compare(to other: UnsafeRawPointer, octets: Int) -> Int {
         let order = memcmp(key, other, min(keyOctets, octets))
@@ -82,7 +83,7 @@ struct NodeView: BitwiseCopyable {
 /// ends in the zone's apex: two octets that become a pointer to wherever the apex is in the answer.
 struct SetView: BitwiseCopyable {
     static let headerOctets = 10
-    /// Marks the number of records of a signed set; sets have fewer than it.
+    /// The bit of the record count that marks a signed set. No set has enough records to reach it.
     static let signedMark: UInt16 = 0x8000
     /// Octets in front of a record's data: owner, type, class, TTL, length.
     static let recordHeaderOctets = 12
@@ -97,6 +98,7 @@ struct SetView: BitwiseCopyable {
         base.load(fromByteOffset: 2, as: UInt16.self) & Self.signedMark != 0
     }
     @inline(__always) var fixupCount: Int { Int(base.load(fromByteOffset: 4, as: UInt16.self)) }
+    /// The length of each record in octets if all are equally long, else 0.
     @inline(__always) var stride: Int { Int(base.load(fromByteOffset: 6, as: UInt16.self)) }
     @inline(__always) var wireOctets: Int { Int(base.load(fromByteOffset: 8, as: UInt16.self)) }
     @inline(__always) var wire: UnsafeRawPointer { base + Self.headerOctets + 2 * fixupCount }
@@ -106,6 +108,7 @@ struct SetView: BitwiseCopyable {
     }
     @inline(__always) var next: SetView { SetView(base: base + sizeOctets) }
 
+    /// The offset in `wire` of a compression pointer that must be set to the zone's apex.
     @inline(__always)
     func fixup(_ index: Int) -> Int {
         Int(base.load(fromByteOffset: Self.headerOctets + 2 * index, as: UInt16.self))
@@ -173,7 +176,7 @@ struct SignatureList: BitwiseCopyable {
 ///    14  the signature, padded to even
 struct SignatureView: BitwiseCopyable {
     static let headerOctets = 14
-    /// What is in a record's data in front of the signer's name.
+    /// The length of an RRSIG record's fields before the signer's name.
     static let fixedDataOctets = 18
     /// The length of expiration, inception and key tag.
     static let timesOctets = 10
@@ -185,5 +188,6 @@ struct SignatureView: BitwiseCopyable {
     @inline(__always) var head: UnsafeRawPointer { base + 2 }
     /// Expiration, inception and key tag.
     @inline(__always) var times: UnsafeRawPointer { base + 4 }
+    /// The signature itself, which is `octets` long.
     @inline(__always) var start: UnsafeRawPointer { base + Self.headerOctets }
 }

@@ -30,7 +30,7 @@ enum OrderKey {
         return true
     }
 
-    /// Labels in wire form, which begin at the first octet of all, up to a zero or the end.
+    /// Appends the key of wire-form labels, up to the root label or the end of the slice.
     private static func append(_ labels: ArraySlice<UInt8>, to key: inout [UInt8]) {
         labels.withUnsafeBufferPointer { wire in
             var starts = InlineArray<128, UInt8>(repeating: 0)

@@ -5,7 +5,7 @@ import Records
 /// types that every zone has many of. Nearly all data are such, and to have ldns check each would
 /// take most of the time of loading a zone. ldns checks or refuses all others.
 enum PlainData {
-    /// The data are what `LDNSRecord` would make of them.
+    /// Whether the data are certainly valid and canonical, so that ldns need not check them.
     static func isCanonical(_ data: [UInt8], type: RecordType) -> Bool {
         switch type {
         case .a: data.count == 4

@@ -9,13 +9,14 @@ enum RecordCompiler {
     /// the longest question and an OPT record.
     static let maximumSetOctets = 65_535 - Header.sizeOctets - 259 - EDNS.recordOctets
 
+    /// The types whose sets may hold only one record.
     private static let singleTypes: Set<UInt16> = [
         TypeNumber.cname, TypeNumber.soa, TypeNumber.dname, TypeNumber.nsec, TypeNumber.nsec3,
     ]
     private static let classIN: UInt16 = 1
     /// A pointer to the question's name, which always starts behind the header (RFC 1035 4.1.4).
     private static let questionPointer = UInt16(0xC000 | Header.sizeOctets)
-    /// A pointer costs two octets; a shorter apex is not worth one.
+    /// The shortest apex that is worth compressing, since a pointer itself takes two octets.
     private static let leastCompressedOctets = 3
 
     /// Compiles one set of the zone `apex`.
@@ -27,7 +28,7 @@ enum RecordCompiler {
         return blob
     }
 
-    /// Compiles one set of the zone `apex` behind what is there, an even number of octets.
+    /// Compiles one set of the zone `apex` and appends it to `blob`, whose length must be even.
     static func append(
         _ set: RecordSet, apex: DomainName, to blob: inout [UInt8]
     ) throws(NameserverError) {
@@ -156,13 +157,14 @@ enum RecordCompiler {
         withUnsafeBytes(of: number.bigEndian) { blob += $0 }
     }
 
+    /// A kind of field in record data.
     private enum Part {
         case name
         case number16
     }
 
-    /// How the data of the types that may be compressed begins: those of RFC 1035 and no other
-    /// (RFC 3597 section 4); `nil` for others.
+    /// The leading fields of a type's data, up to the last compressible name; `nil` if the type is
+    /// not compressed. Only types of RFC 1035 may be (RFC 3597 section 4).
     private static func compressibleParts(of type: RecordType) -> [Part]? {
         switch type {
         case .ns, .cname, .ptr: [.name]

@@ -5,7 +5,7 @@ import Records
 enum SignatureCompiler {
     /// A set's compiled signatures, which are stored after its records.
     struct Compiled {
-        /// Nothing if there are no signatures.
+        /// The signatures as stored, after their total length; empty if there are none.
         var octets: [UInt8] = []
         /// The length of the signatures' records in an answer.
         var recordOctets = 0

@@ -4,13 +4,14 @@ import CSystemCalls
 /// snapshots share until one is written to.
 struct SlotPages: Sendable {
     private static let pageOctets = TableView.slotsPerPage * MemoryLayout<Slot>.stride
-    /// A reference has 32 bits, and a table at most half full needs twice as many slots.
+    /// The maximum size of the table. A reference has 32 bits, and a table at most half full needs
+    /// twice as many slots.
     static let maximumSlots = 1 << 31
 
     /// How many slots ahead memory is fetched.
     private static let slotsAhead = 16
 
-    /// The transaction at work; pages of others are copied before they are written to.
+    /// The number of the current transaction. Pages of earlier ones are copied on write.
     var epoch: UInt64
     private(set) var pages: [MemoryBlock]
     /// How many slots are taken; at most half of all.
@@ -23,7 +24,7 @@ struct SlotPages: Sendable {
         pages = [MemoryBlock(sizeOctets: Self.pageOctets, epoch: epoch, isZeroed: true)]
     }
 
-    /// The first reference under a tag that a condition accepts.
+    /// Returns the first node with this hash (`tag`) for which `accepts` is true.
     func find(tag: UInt32, where accepts: (NodeReference) -> Bool) -> NodeReference? {
         place(tag: tag, where: accepts).map { self[$0].reference }
     }
@@ -35,8 +36,8 @@ struct SlotPages: Sendable {
         count += 1
     }
 
-    /// Adds many, none of which may be there yet. Each belongs somewhere else, so the places of
-    /// those to come are fetched ahead.
+    /// Inserts many new entries, none of which may be in the table yet. Their slots are scattered,
+    /// so upcoming ones are prefetched into the CPU cache.
     mutating func insert(_ added: [Slot]) throws(NameserverError) {
         try reserve(count + added.count)
         for (index, slot) in added.enumerated() {
@@ -47,6 +48,7 @@ struct SlotPages: Sendable {
         count += added.count
     }
 
+    /// Prefetches a slot into the CPU cache.
     private func fetch(_ index: Int) {
         let page = pages[index / TableView.slotsPerPage]
         pipam_memory_prefetch(
@@ -104,6 +106,7 @@ struct SlotPages: Sendable {
         self[index] = slot
     }
 
+    /// The index of the first slot with this tag whose node `accepts` is true for.
     private func place(tag: UInt32, where accepts: (NodeReference) -> Bool) -> Int? {
         var index = Int(tag) & mask
         while self[index].reference != 0 {

@@ -4,7 +4,7 @@
 struct SortedIndex: Sendable {
     /// References in a full piece.
     static let pieceCapacity = 1_024
-    /// A piece filled in one go leaves room for what comes later.
+    /// How many references a bulk load puts into each piece, leaving room for later insertions.
     private static let pieceFill = 768
     private static let pieceOctets = pieceCapacity * MemoryLayout<NodeReference>.stride
 
@@ -100,6 +100,7 @@ struct SortedIndex: Sendable {
         return (piece, place, isThere)
     }
 
+    /// Copies a piece of an earlier transaction before it is changed (copy on write).
     private mutating func own(_ piece: Int, epoch: UInt64) {
         guard pieces[piece].block.epoch != epoch else { return }
         pieces[piece].block = MemoryBlock(copying: pieces[piece].block, epoch: epoch)

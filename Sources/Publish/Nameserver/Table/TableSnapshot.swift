@@ -27,16 +27,19 @@ package final class TableSnapshot: Sendable {
     /// Each zone's index in the answer counters, keyed by apex.
     package let numbers: [DomainName: Int]
 
+    /// Keeps alive the blocks that `view` points into.
     private let memory: [MemoryBlock]
     private let chunks: MemoryBlock
     private let pages: MemoryBlock
     private let zones: MemoryBlock
     private let slotMask: Int
     private let hashKey: SipHashKey
+    /// The most labels of any zone's apex; -1 without zones.
     private let deepestApex: Int
+    /// The fewest labels of any zone's apex; 0 without zones.
     private let highestApex: Int
 
-    /// What the readers use.
+    /// Raw pointers into the snapshot, for lookups. Valid only while the snapshot lives.
     var view: TableView {
         TableView(
             hashKey: hashKey,
@@ -49,7 +52,7 @@ package final class TableSnapshot: Sendable {
             highestApex: highestApex)
     }
 
-    /// Freezes a table. Zones that did not change keep the lists they have.
+    /// Takes a snapshot of a table. Unchanged zones reuse their lists of index pieces.
     init(_ table: inout ZoneTable, cookies: CookieSecrets) {
         self.cookies = cookies
         table.listPieces()
@@ -87,7 +90,7 @@ package final class TableSnapshot: Sendable {
 }
 
 extension ZoneTable {
-    /// Renews the readers' lists of index pieces where they changed.
+    /// Rebuilds `pieceList`, the snapshots' view of the sorted indexes, for each changed zone.
     mutating func listPieces() {
         for number in zones.indices where zones[number] != nil {
             guard let zone = zones[number], zone.pieceList == nil else { continue }
@@ -96,7 +99,8 @@ extension ZoneTable {
         }
     }
 
-    /// The readers' zones by number. A number without a zone repeats another; no node leads to it.
+    /// Read-only views of the zones, indexed by zone number. Unused numbers, which no node refers
+    /// to, hold another zone as a placeholder.
     func zoneViews() -> [ZoneView] {
         let views = zones.map { $0.map(view) }
         guard let some = views.compactMap({ $0 }).first else { return [] }
@@ -130,8 +134,9 @@ extension ZoneTable {
             hashesCount: zone.hashes.blocks.count)
     }
 
-    /// An NSEC3PARAM record means that the NSEC3 chain is complete (RFC 5155 section 4). Without
-    /// one, a signed NSEC record at the apex means that the NSEC chain is.
+    /// Determines whether a zone denies names with NSEC3, NSEC or neither. An NSEC3PARAM record
+    /// means that the NSEC3 chain is complete (RFC 5155 section 4). Without one, a signed NSEC
+    /// record at the apex means that the NSEC chain is.
     private func denial(of zone: ZoneContents, apex: NodeView) -> DenialKind {
         if let parameters = apex.set(of: TypeNumber.nsec3param), zone.hashes.count > 0,
             Self.areUsual(parameters)
@@ -142,7 +147,8 @@ extension ZoneTable {
         return chain?.isSigned ?? false ? .nsec : .none
     }
 
-    /// SHA-1 once and without salt (RFC 9276 section 3.1): other hashes are not worked out here.
+    /// Whether an NSEC3PARAM record has the only supported parameters: SHA-1 without flags, extra
+    /// iterations or salt (RFC 9276 section 3.1).
     private static func areUsual(_ parameters: SetView) -> Bool {
         let usual: [UInt8] = [1, 0, 0, 0, 0]
         let data = UnsafeRawBufferPointer(

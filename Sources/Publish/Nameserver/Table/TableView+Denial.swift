@@ -13,8 +13,8 @@ extension TableView {
         return hider(of: node, in: zone)
     }
 
-    /// Names below a delegation or redirection are not in the chain. The highest one above such a
-    /// name is, and its record reaches beyond all of them.
+    /// Finds the highest delegation or DNAME owner that occludes a node. Occluded names are not in
+    /// the NSEC chain, so that ancestor's NSEC record covers them.
     private func hider(of node: NodeView, in zone: ZoneView) -> NodeView? {
         for offset in 0..<node.keyOctets {
             guard node.key.load(fromByteOffset: offset, as: UInt8.self) == 0 else { continue }
@@ -29,7 +29,8 @@ extension TableView {
         return nil
     }
 
-    /// The NSEC3 record of a hash, or the one that covers it. Behind the last hash comes the first.
+    /// Finds the NSEC3 node that matches (`isEqual`) or covers a hash. The chain wraps around from
+    /// the last hash to the first.
     func hash(
         notBehind hash: borrowing NameHash, in zone: ZoneView
     ) -> (node: NodeView, isEqual: Bool)? {
@@ -44,7 +45,7 @@ extension TableView {
         return (found, found.compare(to: key, octets: NameHash.keyOctets) == 0)
     }
 
-    /// The last node whose key is not behind a key.
+    /// Searches a sorted index for the last node whose key is less than or equal to `key`.
     private func last(
         notBehind key: UnsafeRawPointer, octets: Int, in pieces: UnsafePointer<IndexPiece>,
         count: Int

@@ -7,7 +7,7 @@ typealias NodeReference = UInt32
 
 /// One slot of the hash table. Empty if the reference is zero.
 struct Slot: BitwiseCopyable {
-    /// The low half of the name's hash, of which the low bits are also the home of the slot.
+    /// The low 32 bits of the name's hash, whose lowest bits are the index where probing starts.
     var tag: UInt32
     var reference: NodeReference
 }
@@ -39,17 +39,19 @@ struct ZoneView: BitwiseCopyable {
     let greatestDepth: Int
     /// Another zone of ours lies below this one.
     let hasZonesBelow: Bool
+    /// The number of names with a delegation or a DNAME record.
     let delegations: Int
     let wildcards: Int
     let apex: NodeView
     let startOfAuthority: SetView
     /// min(TTL, MINIMUM) of the SOA (RFC 2308 section 3), big-endian.
     let negativeTTL: UInt32
+    /// The zone's names in canonical order, in `indexCount` pieces.
     let index: UnsafePointer<IndexPiece>
     let indexCount: Int
     /// How the zone proves that something does not exist.
     let denial: DenialKind
-    /// The hashes of names in order.
+    /// The zone's NSEC3 nodes in hash order, in `hashesCount` pieces.
     let hashes: UnsafePointer<IndexPiece>
     let hashesCount: Int
 }
@@ -58,7 +60,9 @@ struct ZoneView: BitwiseCopyable {
 /// `TableSnapshot`, which the holder keeps alive.
 struct TableView: BitwiseCopyable {
     static let slotsPerPage = 512
+    /// The low bits of a `NodeReference` that hold the offset within a chunk.
     static let offsetBits: UInt32 = 20
+    /// The alignment of nodes, and the unit of the offset in a `NodeReference`.
     static let unitOctets = 8
 
     let hashKey: SipHashKey
@@ -66,8 +70,9 @@ struct TableView: BitwiseCopyable {
     let pages: UnsafePointer<UnsafePointer<Slot>>
     let slotMask: Int
     let zones: UnsafePointer<ZoneView>
-    /// Labels of the deepest and of the highest apex; the first is below the second without zones.
+    /// The most labels of any zone's apex; less than `highestApex` if there are no zones.
     let deepestApex: Int
+    /// The fewest labels of any zone's apex.
     let highestApex: Int
 
     @inline(__always)
@@ -81,8 +86,8 @@ struct TableView: BitwiseCopyable {
         pages[index / Self.slotsPerPage] + index % Self.slotsPerPage
     }
 
-    /// The node of the ancestor-or-self of a name with so many labels, in a certain zone or in the
-    /// first that has it.
+    /// Looks up the node of a name's last `labels` labels, whose hash must be computed already.
+    /// Without `zone`, returns the first match in any zone.
     @inline(__always)
     func find(_ name: borrowing LookupName, labels: Int, zone: Int? = nil) -> NodeView? {
         let ancestor = name.ancestors[labels]
@@ -103,7 +108,7 @@ struct TableView: BitwiseCopyable {
         }
     }
 
-    /// The node that a lookup with this tag compares first. Its memory is not read.
+    /// The first node with this hash (`tag`), for prefetching. The node's memory is not read.
     func firstNode(tagged tag: UInt32) -> NodeView? {
         var index = Int(tag) & slotMask
         while case let slot = slot(index).pointee, slot.reference != 0 {
@@ -122,7 +127,7 @@ struct TableView: BitwiseCopyable {
             && memcmp(key, zone.pointee.apexKey, apexOctets) == 0
     }
 
-    /// The number of the deepest zone that holds a name's ancestor with so many labels.
+    /// The number of the closest zone that encloses a name's last `labels` labels.
     func closestZone(of name: borrowing LookupName, labels: Int) -> Int? {
         var labels = min(labels, deepestApex)
         while labels >= highestApex {
@@ -132,7 +137,8 @@ struct TableView: BitwiseCopyable {
         return nil
     }
 
-    /// A name may have a node in its own zone and one, with a delegation, in the zone above.
+    /// Looks up a name's last `labels` labels as a zone's apex. Skips the delegation node that the
+    /// same name may have in the parent zone.
     private func findApex(_ name: borrowing LookupName, labels: Int) -> NodeView? {
         let ancestor = name.ancestors[labels]
         let tag = UInt32(truncatingIfNeeded: ancestor.hash)
@@ -154,8 +160,9 @@ struct TableView: BitwiseCopyable {
 
     /// The closest encloser of a name without a node, and whether it is an empty non-terminal.
     struct Surroundings {
-        /// Labels, counted from the root, that it shares with one of its neighbours: its closest
-        /// encloser (RFC 4592 section 3.3.1), as an ancestor of a node exists.
+        /// The number of labels of the closest encloser (RFC 4592 section 3.3.1): the longest
+        /// suffix shared with a neighbour in canonical order, since every ancestor of a node
+        /// exists.
         let encloserLabels: Int
         /// Names lie below it: an empty non-terminal (RFC 4592 section 2.2.2).
         let isEmptyNonTerminal: Bool

@@ -13,13 +13,15 @@ struct ZoneContents: Sendable {
     let apexLabels: Int
     var apexNode: NodeReference = 0
     var index = SortedIndex()
-    /// The hashes of names (RFC 5155), apart from the names: nobody finds them by name.
+    /// The sorted index of NSEC3 nodes (RFC 5155). They are kept apart from the names, so that a
+    /// lookup by name never finds them.
     var hashes = SortedIndex()
     /// How many delegations and redirections there are.
     var delegations = 0
     var wildcards = 0
     var recordSets = 0
-    /// Never lowered while the zone lives: too deep costs a search, too shallow a wrong answer.
+    /// An upper bound on the labels that any name has below the apex. It is never lowered while the
+    /// zone lives: too high a value costs a search, too low a value gives a wrong answer.
     var greatestDepth = 0
     var hasZonesBelow = false
     /// The readers' list of index pieces, those of names before those of hashes; `nil` after a
@@ -50,6 +52,7 @@ struct ZoneTable: Sendable {
     static let maximumZones = Int(UInt16.max)
 
     let hashKey: SipHashKey
+    /// The number of the current transaction, by which copy on write recognises its own blocks.
     private(set) var epoch: UInt64 = 0
     private(set) var arena = Arena()
     private(set) var slots: SlotPages
@@ -90,6 +93,7 @@ struct ZoneTable: Sendable {
         zones[number]?.pieceList = list
     }
 
+    /// The low 32 bits of the hash of a name's full key, as the hash table stores them.
     private func tag(ofKey key: ArraySlice<UInt8>) -> UInt32 {
         UInt32(truncatingIfNeeded: TableHash.hash(key.span.bytes, key: hashKey))
     }
@@ -134,6 +138,7 @@ extension ZoneTable {
         numbers[apex] = number
     }
 
+    /// Builds a zone's NSEC3 nodes and their sorted index.
     private mutating func addHashes(
         _ sets: [RecordSet], to zone: inout ZoneContents, number: Int
     ) throws(NameserverError) {
@@ -164,7 +169,8 @@ extension ZoneTable {
         zones[number] = nil
     }
 
-    /// A number that no zone had before, as long as there are any: answers are counted by it.
+    /// Allocates a zone number. Those of removed zones are reused only when no others are left,
+    /// since answers are counted by zone number.
     private mutating func freeNumber() throws(NameserverError) -> Int {
         if zones.count < Self.maximumZones {
             zones.append(nil)
@@ -211,6 +217,7 @@ extension ZoneTable {
         }
     }
 
+    /// Removes and replaces record sets of one name in the zone with this number.
     private mutating func change(
         _ spot: Place, in number: Int, removed: [UInt16], changed: [RecordSet]
     ) throws(NameserverError) {
@@ -248,6 +255,7 @@ extension ZoneTable {
         }
     }
 
+    /// Finds the NSEC3 node with this key, which is relative to the apex.
     private func findHash(
         _ key: some Collection<UInt8>, in zone: ZoneContents
     ) -> NodeReference? {
@@ -269,6 +277,7 @@ extension ZoneTable {
         }
     }
 
+    /// Enters a node into the sorted index and the counts of the zone with this number.
     private mutating func place(
         _ new: NodeReference, replacing old: NodeReference?, in number: Int
     ) {
@@ -312,7 +321,7 @@ extension ZoneTable {
         zones[number] = zone
     }
 
-    /// Moves what lives in a mostly dead chunk to the tail, and gives the chunk back.
+    /// Compacts the arena: copies the live nodes out of a mostly dead chunk, and releases it.
     private mutating func evacuate(_ chunk: Int) throws(NameserverError) {
         arena.retire(chunk: chunk)
         for old in arena.references(inChunk: chunk) {
@@ -374,6 +383,6 @@ extension ZoneTable {
 }
 
 extension RecordType {
-    /// Its owners are hashes of names.
+    /// Whether this is NSEC3, whose owner names are hashes.
     var isHashed: Bool { rawValue == TypeNumber.nsec3 }
 }

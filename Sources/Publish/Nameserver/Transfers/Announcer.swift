@@ -7,17 +7,20 @@ struct Announcer {
     /// Called with the present SOA sets of zones; `nil` for a zone that is gone.
     typealias Listener = @Sendable ([DomainName: RecordSet?]) -> Void
 
+    /// Each zone's current SOA set, keyed by apex.
     private var authorities: [DomainName: RecordSet] = [:]
     private var listener: Listener?
     /// Zones that the listener is not told of, as if they did not exist.
     private var withheld: Set<DomainName> = []
 
+    /// Sets the listener, and reports the SOA sets of all zones that are not withheld.
     mutating func begin(_ listener: @escaping Listener) {
         self.listener = listener
         listener(authorities.filter { !withheld.contains($0.key) }.mapValues(\.self))
     }
 
-    /// Keeps these zones from the listener, and no others.
+    /// Replaces the set of withheld zones. Newly withheld ones are reported as gone, and released
+    /// ones with their SOA.
     mutating func withhold(_ apexes: Set<DomainName>) {
         var announced: [DomainName: RecordSet?] = [:]
         for apex in apexes.symmetricDifference(withheld) {
@@ -51,6 +54,7 @@ struct Announcer {
 }
 
 extension RecordSet {
+    /// Whether this is the SOA set of the zone.
     fileprivate func isAuthority(of apex: DomainName) -> Bool {
         key.type == .soa && key.owner == apex
     }

@@ -7,7 +7,7 @@ import Zones
 struct JournalWalk {
     private let start: ZoneJournal.Start
     private let steps: [ZoneJournal.Step]
-    /// Counts the parts: one in front, four for each step, one behind.
+    /// The index of the current part: the opening SOA, four parts for each step, the closing SOA.
     private var part = 0
     /// Where in the part the next record begins, counted from the part's start.
     private var offset = 0
@@ -37,6 +37,7 @@ struct JournalWalk {
         return true
     }
 
+    /// The buffer that holds the wire-form records of a part of the IXFR, and their range in it.
     private func content(of part: Int) -> (octets: [UInt8], range: Range<Int>) {
         guard part > 0, part <= 4 * steps.count else { return authority(behind: steps.count) }
         let step = (part - 1) / 4
@@ -50,7 +51,7 @@ struct JournalWalk {
         }
     }
 
-    /// The SOA record after so many steps.
+    /// The zone's SOA record after the first `count` journal steps, as a range in a buffer.
     private func authority(behind count: Int) -> (octets: [UInt8], range: Range<Int>) {
         guard count > 0 else { return (start.authority, 0..<start.authority.count) }
         let step = steps[count - 1]

@@ -22,6 +22,7 @@ struct NotifySchedule {
         let apex: DomainName
     }
 
+    /// The retry state of a pending NOTIFY, for one zone and secondary.
     private struct Entry {
         /// How many NOTIFY messages were sent without an answer.
         var attempts = 0
@@ -32,10 +33,10 @@ struct NotifySchedule {
         var refusals = 0
     }
 
-    /// The first pause; each is twice the one before.
+    /// The delay before the first retry, in milliseconds; it doubles with each retry.
     private static let firstPause: Int64 = 1_000
-    /// The longest pause, and that after a refusal. Only a NOTIFY shows that a secondary's problem
-    /// is over.
+    /// The longest retry delay, and the delay after a refusal, in milliseconds. It is short because
+    /// only a NOTIFY shows that a secondary has recovered.
     private static let longestPause: Int64 = 10_000
     /// The most NOTIFY messages at once: at startup every secondary gets one for every zone.
     static let burst = 64
@@ -43,6 +44,7 @@ struct NotifySchedule {
     private let secondaries: Int
     private let zones: [Int: Set<DomainName>]
     private let delay: Int64
+    /// Each zone's current SOA set, keyed by apex.
     private var authorities: [DomainName: RecordSet] = [:]
     private var entries: [Key: Entry] = [:]
 

@@ -48,8 +48,8 @@ final class NotifyService: Sendable {
         store.stopAnnouncing()
     }
 
-    /// The first of our addresses of the same family. Nothing leaves the host from a loopback
-    /// address, so others have precedence for a secondary elsewhere.
+    /// Chooses the source address for NOTIFY: the first listening address of the target's family.
+    /// Loopback addresses come last for a remote secondary, which they cannot reach.
     static func source(for target: IPAddress, among endpoints: [Endpoint]) -> IPAddress? {
         let own = endpoints.map(\.address).filter { $0.isIPv4 == target.isIPv4 }
         return own.first { target.isLoopback || !$0.isLoopback } ?? own.first
@@ -76,15 +76,15 @@ private final class NotifyCore {
 
     private let secondaries: [TransferSettings.Secondary]
     private let admission: TransferAdmission
-    /// One for each secondary within reach: SwiftNIO closes a channel when the kernel refuses to
-    /// send, for example without a route, and the other secondaries have to get their NOTIFY
-    /// messages.
+    /// A UDP channel for each reachable secondary, keyed by its index. They are separate because
+    /// SwiftNIO closes a channel when a send fails, for example without a route, and the other
+    /// secondaries still need their NOTIFY messages.
     private var channels: [Int: any Channel]
-    /// Where the channels are bound, each at any port.
+    /// Each channel's local address with port 0, for reopening it; keyed by the secondary's index.
     private let sources: [Int: SocketAddress]
     private let eventLoop: any EventLoop
     private var schedule: NotifySchedule
-    /// The signature of the last NOTIFY, by secondary and id.
+    /// The TSIG session of the last NOTIFY, which verifies the reply; keyed by secondary and zone.
     private var sessions: [Sent: TSIGSession] = [:]
     /// The serial of the last NOTIFY.
     private var serials: [Sent: SerialNumber] = [:]
@@ -92,6 +92,7 @@ private final class NotifyCore {
     private var questions: [Sent: UInt16] = [:]
     private var timer: Scheduled<Void>?
 
+    /// A dictionary key: the index of a secondary, and a zone that it is notified of.
     private struct Sent: Hashable {
         let secondary: Int
         let apex: DomainName
@@ -158,6 +159,7 @@ private final class NotifyCore {
 
     private var now: Int64 { Int64(NIODeadline.now().uptimeNanoseconds / 1_000_000) }
 
+    /// Sets the timer that sends the next due NOTIFY messages.
     private func wind() {
         timer?.cancel()
         guard let due = schedule.nextDueMilliseconds else { return }
@@ -207,7 +209,8 @@ private final class NotifyCore {
         }
     }
 
-    /// Counts a NOTIFY. One that is sent again was not answered.
+    /// Records a NOTIFY in the statistics and the secondary's status. A retry counts the previous
+    /// one as lost.
     private func note(_ notify: NotifySchedule.Notify) {
         admission.count(.notify)
         if notify.isRepeated { admission.count(.notifyLost) }
@@ -238,7 +241,7 @@ private final class NotifyCore {
         }
     }
 
-    /// It is signed with the secondary's key, if that has one.
+    /// Whether a reply has a valid TSIG signature; always true if the secondary has no key.
     private func isSigned(
         _ octets: [UInt8], _ reply: NotifyMessage.Reply, to sent: Sent
     ) -> Bool {
@@ -270,8 +273,8 @@ private final class NotifyCore {
         send(SerialReply.question(sent.apex, id: id), to: sent.secondary)
     }
 
-    /// A secondary that is ahead may copy the zone again, as its operator is advised, and no NOTIFY
-    /// shows that until the zone changes.
+    /// Periodically queries the serials of secondaries that are ahead of us. Their operator is
+    /// advised to transfer the zone again, and no NOTIFY would show that until the zone changes.
     private func askAgainLater() {
         eventLoop.assumeIsolated().scheduleTask(in: Self.serialInterval) { [self] in
             for (index, status) in admission.secondaries.enumerated() {

@@ -40,8 +40,11 @@ struct ReplyMessage {
 
     private let frame: ReplyFrame
     private let limit: Int
+    /// The hard size limit, which applies when a single record exceeds `limit`.
     private let utmost: Int
+    /// The octets reserved for a TSIG record.
     private let trailer: Int
+    /// The most octets of the finished message, including OPT, padding and TSIG.
     private let wholeLimit: Int
     private var octets: [UInt8]
     private var answers: UInt16 = 0

@@ -68,7 +68,8 @@ package enum SecondarySerials {
         return answer
     }
 
-    /// Collects answers until none is open, or no more come.
+    /// Collects replies until every query is answered or the stream ends. `asked` holds each
+    /// query's message ID.
     private static func listen(
         _ asked: [Question: UInt16], to replies: AsyncStream<(SerialReply, Endpoint)>
     ) async -> Answer {

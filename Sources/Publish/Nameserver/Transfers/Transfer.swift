@@ -16,7 +16,7 @@ final class Transfer {
 
     /// When the transfer is broken off.
     let deadline: NIODeadline
-    /// A record does not fit any message, so that the rest cannot be sent.
+    /// Whether the transfer was aborted because a record fits in no message.
     private(set) var isBroken = false
 
     /// The zone and the client of a transfer.
@@ -28,6 +28,7 @@ final class Transfer {
     private let subject: Subject
     private let frame: ReplyFrame
     private let snapshot: TableSnapshot
+    /// Holds this transfer's slot in the limit on concurrent transfers.
     private let place: TransferAdmission.Place
     private var session: TSIGSession?
     private var source: Source

@@ -9,8 +9,9 @@ final class TransferAdmission: Sendable {
     private let keys: [[UInt8]: TSIGKey]
     private let allowedKeys: Set<[UInt8]>
     private let allowedAddresses: Set<IPAddress>
-    /// What secondaries have to show besides their key, or besides their address.
+    /// The TLS requirements for transfers, keyed by TSIG key name in wire form.
     private let demandsOnKeys: [[UInt8]: TransferSettings.Demand]
+    /// The TLS requirements for transfers, keyed by the secondary's address.
     private let demandsOnAddresses: [IPAddress: TransferSettings.Demand]
     private let running = Atomic<Int>(0)
     private let counts = InlineArray<9, Atomic<UInt64>> { _ in Atomic(0) }
@@ -40,9 +41,9 @@ final class TransferAdmission: Sendable {
     /// The key of a name in wire form.
     func key(_ name: [UInt8]) -> TSIGKey? { keys[name] }
 
-    /// A client may copy zones by a key that allows it, or by its address. What the settings demand
-    /// of a secondary, such as TLS, has to be met in any case: by every client with its key, and by
-    /// every client without a key that comes from its address.
+    /// Whether a client may transfer zones, by its TSIG key or by its address. A secondary's TLS
+    /// requirements apply to every client with its key, and to every client from its address
+    /// without an allowed key, unless `isGranted`.
     ///
     /// - `shown`: what TLS shows about the client; `nil` without TLS.
     /// - `isGranted`: its key may update the zone.
@@ -87,7 +88,7 @@ final class TransferAdmission: Sendable {
         statuses.withLock { change(&$0[index]) }
     }
 
-    /// How far each secondary was notified.
+    /// The NOTIFY status of each secondary, in the order of the settings.
     var secondaries: [SecondaryStatus] { statuses.withLock { $0 } }
 
     /// How many transfers there are now.
@@ -100,7 +101,7 @@ final class TransferAdmission: Sendable {
         }
     }
 
-    /// A place for one more transfer; `nil` if the limit is reached.
+    /// Reserves a slot for one more concurrent transfer; `nil` if the limit is reached.
     func place() -> Place? {
         let (before, _) = running.add(1, ordering: .relaxed)
         guard before < settings.transfers else {
@@ -121,7 +122,7 @@ final class TransferAdmission: Sendable {
 }
 
 extension TransferSettings.Demand {
-    /// - `peer`: what TLS shows about the client; `nil` without TLS.
+    /// Whether a client's connection meets this TLS requirement. `peer` is `nil` without TLS.
     fileprivate func isMet(by peer: SecurePeer?) -> Bool {
         switch self {
         case .none: true
@@ -145,6 +146,7 @@ package enum TransferEvent: Int, CaseIterable, Sendable {
     case badSignature
     /// A NOTIFY was sent.
     case notify
+    /// A secondary acknowledged a NOTIFY.
     case notifyHeard
     /// A NOTIFY was not answered in time, and was sent again.
     case notifyLost

@@ -21,7 +21,9 @@ final class TransferHandler {
         case update(UpdateQueue.Admitted)
     }
 
-    /// Answers a query without its signature. The last number is how many octets will follow.
+    /// Writes the answer to a query, stripped of its TSIG record, into a buffer. Returns the
+    /// length, or `nil` for no answer. The last argument is the size of the TSIG record that will
+    /// follow.
     typealias Answering = (Span<UInt8>, UnsafeMutableRawBufferPointer, Int) -> Int?
 
     private let admission: TransferAdmission
@@ -44,7 +46,8 @@ final class TransferHandler {
         question.deallocate()
     }
 
-    /// The reply to a message; `nil` if it needs none of this, and is answered like any other.
+    /// Handles a zone transfer request, or a TSIG-signed query or update. Returns `nil` for any
+    /// other message, which the caller answers as usual.
     func reply(
         to message: Span<UInt8>, from client: IPAddress?, over transport: Transport,
         shown: SecurePeer? = nil, of snapshot: TableSnapshot, answering: Answering
@@ -95,6 +98,7 @@ final class TransferHandler {
         /// The serial that the client has.
         let serial: SerialNumber?
 
+        /// The space that a reply needs for its TSIG record.
         var reservedOctets: Int { session?.key.answerRecordOctets ?? 0 }
 
         var isIncremental: Bool { query.type == RecordTypeNumber.ixfr }
@@ -112,8 +116,8 @@ final class TransferHandler {
 // MARK: - Queries
 
 extension TransferHandler {
-    /// The answer to the same message without its signature, signed. One that becomes too long by
-    /// that is truncated (RFC 8945 section 5.3).
+    /// Answers a TSIG-signed query and signs the answer, which is truncated if the signature makes
+    /// it too long (RFC 8945 section 5.3).
     private func signedAnswer(
         to message: Span<UInt8>, _ query: Query, _ frame: ReplyFrame, _ session: TSIGSession,
         over transport: Transport, _ answering: Answering
@@ -168,7 +172,7 @@ extension TransferHandler {
         return changes(since: serial, request, apex, zone, snapshot)
     }
 
-    /// The request has a key for updates of its zone.
+    /// Whether the request is signed with an update key that may transfer the requested zone.
     private func isGranted(_ request: Request) -> Bool {
         guard let key = request.session?.key, let grant = store.updates.grant(key.name),
             let name = DomainName(wire: question.prefix(request.query.nameOctets))

@@ -32,7 +32,8 @@ package struct TransferSettings: Sendable {
         /// Over TLS with a certificate, the SHA-256 of whose public key is one of these.
         case publicKeys(Set<[UInt8]>)
 
-        /// The demand on secondaries that share a key or an address: each one's public key will do.
+        /// Merges the requirements of secondaries that share a TSIG key or an address. The stricter
+        /// one wins; if both pin public keys, those of either are accepted.
         func joined(with other: Demand) -> Demand {
             switch (self, other) {
             case (.publicKeys(let left), .publicKeys(let right)): .publicKeys(left.union(right))

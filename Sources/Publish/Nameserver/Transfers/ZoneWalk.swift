@@ -7,7 +7,7 @@ struct ZoneWalk {
         case begin, nodes, end, done
     }
 
-    /// Where a record is in its set.
+    /// The position within a node's record sets at which the next message resumes.
     private struct Place {
         var set: SetView
         /// Sets of the node that are left, this one included.
@@ -20,6 +20,7 @@ struct ZoneWalk {
     private let table: TableView
     private let zone: ZoneView
     private var phase = Phase.begin
+    /// The current piece of the zone's sorted index; `index` is the node's position in it.
     private var piece = 0
     private var index = 0
     private var place: Place?
@@ -52,6 +53,7 @@ struct ZoneWalk {
         }
     }
 
+    /// Adds the zone's SOA record; `false` if the message is full.
     private func appendAuthority(_ message: inout ReplyMessage) -> Bool {
         let set = zone.startOfAuthority
         return message.append(
@@ -122,8 +124,8 @@ struct ZoneWalk {
         return true
     }
 
-    /// A compiled record begins with a pointer to the question's name, here the apex; so do the
-    /// names in it that end there.
+    /// Adds a compiled record under the current owner name; `false` if the message is full. The
+    /// record's compression pointers lead to the question's name, which in a transfer is the apex.
     private mutating func append(
         _ record: UnsafeRawBufferPointer, to message: inout ReplyMessage
     ) -> Bool {

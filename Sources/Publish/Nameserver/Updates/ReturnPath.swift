@@ -2,7 +2,7 @@ import Glibc
 
 /// The way back to the sender of a datagram, for an answer that leaves after its batch has gone.
 struct ReturnPath: Sendable {
-    /// 4 or 16 octets.
+    /// The client's IP address, 4 or 16 octets.
     let peer: [UInt8]
     let port: UInt16
     /// The interface of a link-local peer.
@@ -10,7 +10,8 @@ struct ReturnPath: Sendable {
     /// The address that the datagram was sent to; empty if the socket has only one.
     let local: [UInt8]
 
-    /// An answer that the kernel refuses is lost, as any datagram may be.
+    /// Sends an answer without blocking. An answer that the kernel refuses is lost, as any datagram
+    /// may be.
     func send(_ answer: [UInt8], from socket: Int32) {
         let octets = UnsafeMutableRawBufferPointer.copy(of: answer)
         let name = UnsafeMutableRawBufferPointer.copy(of: socketAddress)

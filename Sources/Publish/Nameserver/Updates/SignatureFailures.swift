@@ -2,7 +2,7 @@ package import Inventory
 import Synchronization
 package import Threads
 
-/// A request whose TSIG signature was refused. Anybody can make up all of it.
+/// A request whose TSIG signature was refused. It is unauthenticated, so any field may be forged.
 package struct SignatureFailure: Sendable {
     /// Why the signature was refused.
     package enum Cause: String, Sendable {
@@ -19,14 +19,16 @@ package struct SignatureFailure: Sendable {
     package let aheadSeconds: Int64
 }
 
-/// Keeps a few refused signatures until the agent fetches them. Each real key has its own room for
-/// each cause, so invented names displace only each other.
+/// Buffers a few TSIG failures until the agent fetches them. Each known key has its own quota for
+/// each cause, so requests with invented key names cannot crowd them out.
 package final class SignatureFailures: Sendable {
+    /// The group of failures that share a quota. `key` is `nil` for all unknown keys.
     private struct Room: Hashable {
         let cause: SignatureFailure.Cause
         let key: DomainName?
     }
 
+    /// The most failures that are kept for one cause and key.
     private static let roomLimit = 8
 
     private let rooms = Mutex<[Room: [SignatureFailure]]>([:])

@@ -27,7 +27,7 @@ final class UpdateLink: Sendable {
         }
     }
 
-    /// To be called on the event loop, when the connection has closed.
+    /// Discards any answer still to come. Call it on the event loop when the connection has closed.
     func cut() {
         isOpen.withLock { $0 = false }
         receiver.value = nil

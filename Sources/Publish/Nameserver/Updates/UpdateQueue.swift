@@ -40,19 +40,20 @@ package final class UpdateQueue: Sendable {
 
     /// The rate limit state and the number of pending updates of one key on this host.
     private struct Account {
-        /// When it has paid off its updates so far.
+        /// When the key's leaky bucket will be empty. Each update moves this on by `cost`.
         var paidAt = ContinuousClock.now
         var waiting = 0
     }
 
     private static let updatesPerSecond = 200
+    /// The time that one update uses up of its key's rate limit.
     private static let cost = Duration.seconds(1) / updatesPerSecond
-    /// So far a key may be ahead of its rate.
+    /// The burst allowance: a key may send this much time's worth of updates at once.
     private static let credit = Duration.seconds(5)
     /// How many updates of one key may wait for their answers. The cluster accepts 256 commands of
     /// a host at a time, and guests' reports need some of them.
     private static let waitingLimit = 128
-    /// How many removed keys are told apart from invented ones.
+    /// How many removed keys are remembered, to report their use as "removed" and not "unknown".
     private static let removedLimit = 64
 
     /// The updates in the order in which they came. For one reader.
@@ -85,10 +86,11 @@ package final class UpdateQueue: Sendable {
 
     func wasRemoved(_ name: [UInt8]) -> Bool { removed.withLock { $0.contains(name) } }
 
-    /// Removed keys count too, so that their clients' updates are read and reported.
+    /// Whether there are any update keys. Removed keys count too, so that their clients' updates
+    /// are read and reported.
     var hasKeys: Bool { grants.withLock { !$0.isEmpty } || removed.withLock { !$0.isEmpty } }
 
-    /// The key of a name in wire form.
+    /// Looks up an update key and its zones by the key's name in wire form.
     func grant(_ name: [UInt8]) -> Grant? { grants.withLock { $0[name] } }
 
     /// Reserves a slot for one update; `false` if the key sends too many.

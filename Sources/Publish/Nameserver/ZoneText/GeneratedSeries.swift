@@ -50,6 +50,7 @@ struct GeneratedSeries {
         }
     }
 
+    /// Substitutes the number for each `$` and `${offset,width,base}` in a word.
     private static func text(_ text: String, _ number: Int) throws(ZoneTextError) -> String {
         var rest = text[...]
         var made = ""

@@ -9,8 +9,10 @@ package enum HosterRecord {
         "ALIAS", "ANAME", "APEXALIAS", "APP", "DYNA", "DYNC", "FRAME", "FWD", "HTTPRED", "LUA",
         "POOL", "PZ", "RDR", "REDIRECT", "STEALTH", "URL", "URL301", "URL302", "URLFWD", "WR",
     ]
-    /// ALIAS and LUA of PowerDNS as `dig` prints them. They stay, since secondaries may know them.
+    /// The type numbers of PowerDNS's ALIAS and LUA, as `dig` prints them. Such records are kept,
+    /// since secondaries may know them.
     static let numbers: Set<UInt16> = [65_401, 65_402]
+    /// The reason shown for skipping a record of a proprietary type.
     private static let foreignType = "only your DNS provider knows this type"
     /// What cli53 and the Azure CLI write as the class of an ALIAS: `a 60 AWS ALIAS A lb.test. Z1`.
     private static let classes: Set<String> = ["AWS", "AZURE"]
@@ -24,12 +26,12 @@ package enum HosterRecord {
         "add the addresses that it stands for: pipamctl record add \(owner) A ADDRESS"
     }
 
-    /// The word stands in the place of the class.
+    /// Whether a word is the pseudo-class AWS or AZURE of an ALIAS record.
     static func isClass(_ word: String, before next: RecordWord?) -> Bool {
         classes.contains(word) && next?.text.uppercased() == "ALIAS"
     }
 
-    /// Why the record cannot be served; `nil` if this is no matter of hosters.
+    /// Why a provider's proprietary record cannot be served; `nil` for an ordinary record.
     static func reason(_ type: String, _ data: ArraySlice<RecordWord>) -> String? {
         // A hosts file may have a line such as "192.0.2.1 app".
         guard let word = data.first else { return nil }

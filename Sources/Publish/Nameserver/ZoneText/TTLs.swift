@@ -4,6 +4,7 @@ import Records
 /// field of an SOA record without a time of its own, else the time of the record before (RFC 1035
 /// section 5.1), as with BIND.
 struct TTLs {
+    /// The fallback for when the file has given no TTL at all.
     private let usualSeconds: UInt32
     private var defaultSeconds: UInt32?
     private var lastSeconds: UInt32?
@@ -19,7 +20,7 @@ struct TTLs {
         WrittenNumber.seconds(text, limit: limitSeconds)
     }
 
-    /// `false` if the text is no time.
+    /// Applies the value of a $TTL directive; `false` if it is not a valid TTL.
     mutating func setDefault(_ text: String) -> Bool {
         guard let seconds = Self.seconds(text) else { return false }
         defaultSeconds = seconds

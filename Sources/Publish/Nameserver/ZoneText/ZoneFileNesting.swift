@@ -9,7 +9,7 @@ struct ZoneFileNesting {
         let start: Int
         /// How many lines of files within it were read.
         var insertedLines = 0
-        /// What applied before it, and applies again after it.
+        /// The origin in effect before the include. It is restored afterwards, as is `owner`.
         let origin: DomainName
         let owner: DomainName?
     }
@@ -24,7 +24,8 @@ struct ZoneFileNesting {
         files.append(File(name: name, start: line, origin: origin, owner: owner))
     }
 
-    /// What applied before the innermost file; `nil` if none is open.
+    /// Closes the innermost included file, and returns the origin and owner to restore; `nil` if
+    /// none is open.
     mutating func end(at line: Int) -> (origin: DomainName, owner: DomainName?)? {
         guard files.count > 1, let file = files.popLast() else { return nil }
         files[files.count - 1].insertedLines += line - file.start
@@ -36,7 +37,8 @@ struct ZoneFileNesting {
         (files.count > 1 ? files[1].start : number) - files[0].insertedLines
     }
 
-    /// Where a line lies within another file; empty in the outermost one.
+    /// A message prefix such as "hosts.inc, line 3: " for a line of the whole text; empty unless
+    /// the line is from an included file.
     func place(of number: Int) -> String {
         guard files.count > 1, let file = files.last else { return "" }
         return "\(file.name), line \(number - file.start - file.insertedLines): "

@@ -13,7 +13,7 @@ struct ZoneLineScanner {
         let isIndented: Bool
         /// At least one, unless there is a failure.
         let words: [RecordWord]
-        /// The domain names of words with letters that are not ASCII, by the words' text.
+        /// The IDNA (ASCII) form of each non-ASCII word that has one, keyed by the word's text.
         let names: [String: String]
         /// Something was left out behind a semicolon.
         let hasComment: Bool
@@ -27,13 +27,16 @@ struct ZoneLineScanner {
     static let lineLimitOctets = 300_000
 
     private let octets: [UInt8]
-    /// The DNS server of Windows writes octets of names in octal: "print\040server" has a space.
+    /// Whether escapes in names are octal, as Windows DNS writes them: "print\040server" has a
+    /// space.
     private let isOctal: Bool
     private var position = 0
+    /// The current line number.
     private var number = 1
 
-    /// The second line of each file of Windows, which is looked for in the first octets.
+    /// The start of the second line of a Windows DNS zone file, which identifies such a file.
     private static let windowsHead = Array(";  Database file ".utf8)
+    /// How much of the file is searched for `windowsHead`.
     private static let headOctets = 64
     private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
     /// Control-Z, the end of a file in old programs of Windows.
@@ -42,7 +45,8 @@ struct ZoneLineScanner {
     private static let blanks: [[UInt8]] = [
         [0xC2, 0xA0], [0xE2, 0x80, 0x8B], [0xE2, 0x80, 0xAF],
     ]
-    /// What word processors put in the place of quotes. Where a text ends is not for us to guess.
+    /// The typographic quotes of word processors, in UTF-8. They are rejected, to avoid guessing
+    /// where a text ends.
     private static let lookalikes: [[UInt8]] = [
         [0xE2, 0x80, 0x98], [0xE2, 0x80, 0x99], [0xE2, 0x80, 0x9C], [0xE2, 0x80, 0x9D],
         [0xE2, 0x80, 0x9E],
@@ -88,7 +92,7 @@ struct ZoneLineScanner {
         entry.close()
     }
 
-    /// Consumes the second octet of a line end of Windows too.
+    /// Whether the octet just read ends a line. After a CR, also consumes a following LF.
     private mutating func isLineEnd(_ octet: UInt8) -> Bool {
         guard octet == UInt8(ascii: "\r") else { return octet == UInt8(ascii: "\n") }
         if position < octets.count, octets[position] == UInt8(ascii: "\n") { position += 1 }
@@ -126,12 +130,13 @@ struct ZoneLineScanner {
         }
     }
 
-    /// The one of these characters that begins with the octet just read.
+    /// Returns whichever of these UTF-8 sequences starts at the octet just read, if any.
     private func stands(one characters: [[UInt8]]) -> [UInt8]? {
         characters.first { octets[(position - 1)...].starts(with: $0) }
     }
 
-    /// A backslash and what follows it, which is never special. Of digits the first is enough here.
+    /// Adds the escape after a backslash to the current word; the escaped character is never
+    /// syntax. Of a decimal escape, only the first digit needs to be consumed here.
     private mutating func parseEscape(_ entry: inout Entry) {
         guard position < octets.count, ![0x0A, 0x0D].contains(octets[position]) else {
             entry.failure = "nothing follows a backslash"
@@ -169,13 +174,16 @@ extension ZoneLineScanner {
         var isIndented = false
         var hasComment = false
         var isCutShort = false
+        /// The number of open parentheses.
         var depth = 0
         var failure: String?
         private(set) var size = 0
         private(set) var words: [RecordWord] = []
         private var names: [String: String] = [:]
+        /// Whether a word has begun and not ended yet.
         private(set) var isOpen = false
         private(set) var isQuoted = false
+        /// Whether the current quoted word follows the previous word without a space.
         private var isAttached = false
         private var text: [UInt8] = []
         /// The word as it was written, if it has letters that are not ASCII.
@@ -191,7 +199,8 @@ extension ZoneLineScanner {
                 hasComment: hasComment, isCutShort: isCutShort, failure: failure)
         }
 
-        /// Visible ASCII and spaces stay as they are, the rest of what text can hold is escaped.
+        /// Adds an octet to the current word. Tabs and non-ASCII octets become decimal escapes;
+        /// other control characters fail the entry.
         mutating func append(_ octet: UInt8) {
             isOpen = true
             if octet > 0x7F, letters.isEmpty { letters = text }
@@ -218,7 +227,8 @@ extension ZoneLineScanner {
             isAttached = isNext
         }
 
-        /// Text that is not UTF-8 is mostly Latin 1, whose octets are Unicode's first 256 letters.
+        /// The IDNA form of the current word; `nil` if it is ASCII, quoted or not a valid name.
+        /// Text that is not UTF-8 is read as Latin 1, the likeliest encoding.
         private var name: String? {
             guard !letters.isEmpty, !isQuoted else { return nil }
             let written =
@@ -227,6 +237,7 @@ extension ZoneLineScanner {
             return try? InternationalName.ascii(written)
         }
 
+        /// Ends the current word, if any, and adds it to `words`.
         mutating func close() {
             if isOpen {
                 let word = RecordWord(

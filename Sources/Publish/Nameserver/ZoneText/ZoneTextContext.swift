@@ -11,18 +11,19 @@ struct ZoneTextContext {
     private var times: TTLs
     private var generatedRecords = 0
     private var reportedNames: Set<String> = []
-    /// A record of an exported file that cannot be served is left out; a single one is refused.
+    /// Whether a whole file is parsed. A provider's proprietary records are then skipped with a
+    /// warning; entered singly, they are an error.
     private let isFile: Bool
 
     /// WALLET, which ldns 1.8.4 takes for TXT.
     private static let wallet = RecordType(rawValue: 262)
-    /// Types that nobody asks for, and why.
+    /// Obsolete and Windows-only record types that are skipped, each with the reason to show.
     private static let idleTypes = [
         "WINS": "only Windows knows this type", "WINSR": "only Windows knows this type",
         "WINS-R": "only Windows knows this type", "NXT": "NSEC took its place in 2004",
         "A6": "AAAA took its place in 2012",
     ]
-    /// Those whose data are texts: HINFO, TXT, X25, ISDN, GPOS, NINFO, SPF, URI, CAA and RESINFO.
+    /// The types with text data: HINFO, TXT, X25, ISDN, GPOS, NINFO, SPF, URI, CAA and RESINFO.
     private static let textTypes: Set<UInt16> = [13, 16, 19, 20, 27, 56, 99, 256, 257, 261]
     /// What `dnscmd /enumrecords` of Windows and `host -a` print around the records.
     /// The last one is the head of a page of Hurricane Electric.
@@ -60,7 +61,8 @@ struct ZoneTextContext {
         }
     }
 
-    /// `host` also prints "Name: 192.0.2.1", "Trying "example.com"" and "Received 120 bytes from".
+    /// Whether a line is a heading or status line of a DNS tool, and can be skipped. `host` also
+    /// prints "Name: 192.0.2.1", "Trying "example.com"" and "Received 120 bytes from".
     private static func isPhrase(_ words: [String]) -> Bool {
         if phrases.contains(words.joined(separator: " ")) { return true }
         guard words.count > 1 else { return false }
@@ -92,6 +94,7 @@ struct ZoneTextContext {
 // MARK: - Directives
 
 extension ZoneTextContext {
+    /// Applies a directive, such as $ORIGIN or $TTL.
     private mutating func follow(
         _ line: ZoneLineScanner.Line, into text: inout ZoneText
     ) throws(ZoneTextError) {
@@ -135,8 +138,8 @@ extension ZoneTextContext {
         }
     }
 
-    /// Without its dot, a name of the zone itself would mean another name within the zone, which
-    /// nobody wants.
+    /// Resolves the name of a $ORIGIN directive. One that ends in the zone's name but lacks the
+    /// final dot is read as absolute, with a warning, since nobody means the zone's name twice.
     private func newOrigin(
         _ word: String, at line: ZoneLineScanner.Line, in text: inout ZoneText
     ) throws(ZoneTextError) -> DomainName {
@@ -190,6 +193,7 @@ extension ZoneTextContext {
                 data: data, line: files.line(of: line.number)))
     }
 
+    /// Why a provider's proprietary record is skipped, with the remedy; `nil` if it is not.
     private func hosterReason(
         _ type: String, _ data: ArraySlice<RecordWord>, of owner: DomainName
     ) -> String? {
@@ -197,8 +201,8 @@ extension ZoneTextContext {
         return "\(reason); \(HosterRecord.remedy(for: owner))"
     }
 
-    /// A word as the domain name that programs ask for. In front of a service, names stay as they
-    /// are written (RFC 6763 section 4.1.3).
+    /// Converts a non-ASCII name to its IDNA form. Under an origin such as `_ipp._tcp`, service
+    /// instance names stay as they are written (RFC 6763 section 4.1.3).
     private func name(_ word: RecordWord, of line: ZoneLineScanner.Line) -> RecordWord {
         guard !word.isQuoted, let name = line.names[word.text],
             origin.labels.first?.first != UInt8(ascii: "_")
@@ -206,7 +210,7 @@ extension ZoneTextContext {
         return RecordWord(name, isAttached: word.isAttached)
     }
 
-    /// Warns once that DNS has a name in another form.
+    /// Warns, once for each name, that a word was converted to its IDNA form.
     private mutating func warnOnce(
         _ name: String, for word: RecordWord, at line: ZoneLineScanner.Line, in text: inout ZoneText
     ) {
@@ -215,8 +219,8 @@ extension ZoneTextContext {
         warn("\(labels.joined(separator: ".")) is \(name) in DNS", at: line, in: &text)
     }
 
-    /// The zone's name without its dot, before an SOA record: nobody means a zone within the zone
-    /// that has its name.
+    /// Corrects an SOA record's owner to the apex, with a warning, if it is the zone's name without
+    /// the final dot: nobody means the zone's name twice.
     private mutating func adoptApex(
         _ word: String, at line: ZoneLineScanner.Line, in text: inout ZoneText
     ) {
@@ -225,7 +229,8 @@ extension ZoneTextContext {
         owner = apex
     }
 
-    /// `nil` for records that signing makes and that cannot be read; they are left out anyway.
+    /// Parses a record's data, and warns of likely mistakes. Returns `nil` for an unreadable record
+    /// made by DNSSEC signing, since those are left out anyway.
     private func data(
         _ words: [RecordWord], of key: RecordSetKey, at line: ZoneLineScanner.Line,
         in text: inout ZoneText
@@ -256,8 +261,8 @@ extension ZoneTextContext {
         }
     }
 
-    /// What stands before the data: TTL and class in any order, the type, and the hour at which
-    /// Windows last heard of a record.
+    /// Consumes the fields between owner and data: TTL, class and Windows's aging timestamp in any
+    /// order, then the type.
     private func head(
         _ rest: inout ArraySlice<RecordWord>, of owner: DomainName
     ) throws(ZoneTextError) -> (type: String, ttlSeconds: UInt32?) {
@@ -280,6 +285,7 @@ extension ZoneTextContext {
         throw ZoneTextError("\(owner): the record type is missing, such as A")
     }
 
+    /// The error for a word that starts with a digit where no such TTL is valid.
     private static func noTTL(_ word: String, of owner: DomainName) -> ZoneTextError {
         guard let address = IPAddress(word) else {
             return ZoneTextError("\(owner): \(word) is not a TTL such as 3600")
@@ -288,7 +294,8 @@ extension ZoneTextContext {
         return ZoneTextError("\(owner): the record type is missing, \(type) before \(word)")
     }
 
-    /// "[AGE:3731010]" in the files of Windows, "[Aging:3731010]" where `dnscmd` prints them.
+    /// Whether a word is a Windows aging timestamp: "[AGE:3731010]" in zone files,
+    /// "[Aging:3731010]" from `dnscmd`.
     private func isAge(_ word: String) -> Bool {
         word.hasPrefix("[AGE:") || word.hasPrefix("[AGING:")
     }
@@ -315,7 +322,8 @@ extension ZoneTextContext {
         return type
     }
 
-    /// ldns checks the data here, since the table of answers would refuse it later.
+    /// Converts a record's data to canonical wire form. ldns checks them now, since the zone table
+    /// would refuse invalid data later.
     private func data(
         _ words: [RecordWord], of key: RecordSetKey
     ) throws(ZoneTextError) -> [UInt8] {

@@ -4,13 +4,13 @@ import Records
 
 /// The name of the zone that a zone file describes, as far as the file states it.
 package enum ZoneTextSubject: Hashable, Sendable {
-    /// Its SOA record has a whole name.
+    /// The SOA record's owner is fully qualified.
     case named(DomainName)
     /// The file says "@" or nothing: the name stands elsewhere, as in the configuration of BIND.
     /// What comments and other records suggest may be right, and is for a person to confirm.
     case unnamed(likely: DomainName?)
 
-    /// Stands for the unknown name of the zone; no name in a file can end so.
+    /// A placeholder origin for parsing while the zone's name is unknown; no real name ends in it.
     private static let unknown = DomainName(label: [0], in: .root) ?? .root
 
     /// Finds the zone's name by parsing a zone file up to its first SOA record.
@@ -28,14 +28,16 @@ package enum ZoneTextSubject: Hashable, Sendable {
         self = .unnamed(likely: likely)
     }
 
-    /// What a name says without the part that is not known: "$ORIGIN example.com" without its dot.
+    /// Strips the placeholder origin from a name, as after "$ORIGIN example.com" without its dot;
+    /// `nil` if nothing is left.
     private static func known(_ name: DomainName) -> DomainName? {
         guard name != .root, name != unknown else { return nil }
         guard name.isAtOrBelow(unknown) else { return name }
         return DomainName(wire: name.wire.dropLast(unknown.wire.count) + [0])
     }
 
-    /// "; Zone file for example.com" and the like, as hosters and Windows begin their files.
+    /// Guesses the zone from a comment such as "; Zone file for example.com", with which DNS
+    /// providers and Windows begin their files.
     private static func fromComments(_ octets: [UInt8]) -> DomainName? {
         let marks: Set<String> = ["for", "domain:", "zone:", "name:"]
         for line in octets.split(whereSeparator: { $0 == 0x0A || $0 == 0x0D })
@@ -58,13 +60,15 @@ package enum ZoneTextSubject: Hashable, Sendable {
         return nil
     }
 
+    /// Guesses the zone from the SOA record's data, or else from the records' owners.
     private static func fromRecords(_ octets: [UInt8]) -> DomainName? {
         let records = ZoneText(reading: octets, origin: unknown, ttlSeconds: 0).records
         let authority = records.first { $0.key.type == .soa }
         return authority.flatMap { fromServer($0, records) } ?? fromOwners(records)
     }
 
-    /// "SOA ns1.example.org. admin.example.org." with an address for "ns1": it lies in the zone.
+    /// Guesses the zone from the SOA record: "SOA ns1.example.org. admin.example.org." suggests
+    /// example.org if the file has an address for the relative name "ns1".
     private static func fromServer(
         _ authority: ZoneTextRecord, _ records: [ZoneTextRecord]
     ) -> DomainName? {
@@ -81,8 +85,8 @@ package enum ZoneTextSubject: Hashable, Sendable {
         return hasAddress ? zone : nil
     }
 
-    /// The longest name that all whole names lie at or below, as panels write them. Addresses do
-    /// not count, since they may be those of name servers elsewhere.
+    /// Guesses the zone as the longest common suffix of the fully qualified owners, which hosting
+    /// panels write. Address records are ignored, since they may be for name servers elsewhere.
     private static func fromOwners(_ records: [ZoneTextRecord]) -> DomainName? {
         var common: DomainName?
         for record in records where ![.a, .aaaa].contains(record.key.type) {

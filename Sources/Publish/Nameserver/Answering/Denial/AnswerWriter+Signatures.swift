@@ -29,8 +29,8 @@ extension AnswerWriter {
     }
 
     /// Adds a node's NSEC or NSEC3 set with its signatures to the authority section; `false` if
-    /// they do not fit. The last of the owner's labels, `sharing` of those below the apex, are at
-    /// `place` already.
+    /// they do not fit. The owner name is compressed: its suffix of `sharing` labels and the apex
+    /// is already in the answer at offset `place`.
     mutating func append(
         _ set: SetView, of node: NodeView, sharing: Int, at place: Int,
         signedBy zone: UnsafePointer<ZoneView>
@@ -55,7 +55,7 @@ extension AnswerWriter {
         return true
     }
 
-    /// Everything of an RRSIG record but its owner.
+    /// Writes one RRSIG record, except for its owner name.
     private mutating func writeSignature(
         _ signature: SignatureView, of set: SetView, signer: UnsafePointer<ZoneView>
     ) {

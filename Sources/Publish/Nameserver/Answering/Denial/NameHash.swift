@@ -9,6 +9,7 @@ struct NameHash: ~Copyable {
     /// The key of a hash below the apex: the digits, and the zero that ends a label.
     static let keyOctets = digits + 1
 
+    /// Holds the SHA-1 digest, followed by `key`.
     private let room: UnsafeMutableRawBufferPointer
     private let wire: UnsafeMutablePointer<UInt8>
 
@@ -30,7 +31,7 @@ struct NameHash: ~Copyable {
         return UnsafeRawPointer(start + SHA1Hasher.octets)
     }
 
-    /// Hashes a name's ancestor with so many labels.
+    /// Hashes the last `labels` labels of a name, and leaves the result in `key`.
     mutating func compute(_ name: borrowing LookupName, labels: Int) {
         let octets = name.writeWire(labels: labels, to: wire)
         SHA1Hasher.hash(UnsafeRawBufferPointer(start: wire, count: octets), into: room)

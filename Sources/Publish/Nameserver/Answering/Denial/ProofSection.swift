@@ -4,15 +4,16 @@ import DNSWire
 /// section once the answer section is complete (RFC 4035 section 3.1.3, RFC 5155 section 7.2). A
 /// record that several proofs need is written once.
 struct ProofSection: ~Copyable {
-    /// One record for each wildcard among the aliases, and three for what they lead to.
+    /// The most proof records in one answer: enough for one per wildcard in a CNAME chain, and
+    /// three for the final name.
     private static let capacity = 24
 
     /// A node whose NSEC or NSEC3 record is needed.
     private struct Proof: BitwiseCopyable {
         let node: NodeView
-        /// Labels of its name below the apex that are written already.
+        /// How many labels of the node's name below the apex are already in the answer.
         let sharedLabels: Int
-        /// Where those are in the answer.
+        /// The offset of that shared suffix in the answer, for a compression pointer.
         let offset: Int
     }
 
@@ -74,8 +75,8 @@ struct ProofSection: ~Copyable {
         }
     }
 
-    /// Proves the same, and that the wildcard has no such type (RFC 4035 section 3.1.3.4, RFC 5155
-    /// section 7.2.5).
+    /// Proves that no closer match than the wildcard exists, and that the wildcard lacks the
+    /// queried type (RFC 4035 section 3.1.3.4, RFC 5155 section 7.2.5).
     mutating func addWildcardNode(
         _ node: NodeView, encloserLabels: Int, _ name: borrowing LookupName, _ subject: Subject,
         _ table: TableView, _ writer: borrowing AnswerWriter
@@ -111,8 +112,8 @@ struct ProofSection: ~Copyable {
 // MARK: - Hashes
 
 extension ProofSection {
-    /// Adds the record of a name's hash. It may be missing if the chain leaves out delegations (RFC
-    /// 5155 section 7.2.7); then proves that only such a delegation can be there.
+    /// Adds the NSEC3 record that matches a name. If there is none, as for a delegation under
+    /// opt-out, adds a closest encloser proof instead (RFC 5155 section 7.2.7).
     private mutating func addHash(
         _ name: borrowing LookupName, labels: Int, _ subject: Subject, _ table: TableView,
         _ writer: borrowing AnswerWriter
@@ -136,8 +137,9 @@ extension ProofSection {
         add(found.node, name, subject, table, writer)
     }
 
-    /// Adds the record of the closest encloser that has one, and that which covers the next closer
-    /// name. Returns the encloser's labels (RFC 5155 section 7.2.1).
+    /// Adds the NSEC3 records of a closest encloser proof: one that matches the closest provable
+    /// encloser, and one that covers the next closer name. Returns the encloser's number of labels
+    /// (RFC 5155 section 7.2.1).
     private mutating func addEncloser(
         _ name: borrowing LookupName, encloserLabels: Int, _ subject: Subject,
         _ table: TableView, _ writer: borrowing AnswerWriter
@@ -194,6 +196,7 @@ extension ProofSection {
         add(node, name, subject, table, writer)
     }
 
+    /// Queues a node's NSEC or NSEC3 record for `write`, unless it is queued already.
     private mutating func add(
         _ node: NodeView, _ name: borrowing LookupName, _ subject: Subject, _ table: TableView,
         _ writer: borrowing AnswerWriter

@@ -3,7 +3,8 @@ import DNSWire
 // Proofs of what does not exist, from the zones that are signed.
 
 extension Responder {
-    /// Writes the gathered records; `false` if they do not fit.
+    /// Writes the collected NSEC or NSEC3 records, and truncates the answer if they do not fit.
+    /// Returns `false` if the answer is truncated.
     mutating func writeProofs(_ table: TableView, _ writer: inout AnswerWriter) -> Bool {
         guard !proofs.isEmpty, !writer.isTruncated else { return !writer.isTruncated }
         guard proofs.write(table, to: &writer) else {
@@ -17,7 +18,7 @@ extension Responder {
         ProofSection.Subject(zone: zone, offset: progress.nameOffset)
     }
 
-    /// Adds the proof that the name asked about now has no node.
+    /// Adds the DNSSEC proof that the current name does not exist, or is an empty non-terminal.
     mutating func proveAbsence(
         in zone: Int, _ progress: Progress, _ table: TableView, _ writer: borrowing AnswerWriter
     ) {
@@ -65,7 +66,7 @@ extension Responder {
         return isOwn ? nil : zone.pointee.apexLabels + node.labels - 1
     }
 
-    /// A referral has the DS set of the delegated zone, or proves that there is none (RFC 4035
+    /// Adds the delegation's DS set to a referral, or the proof that there is none (RFC 4035
     /// section 3.1.4); `false` if that does not fit.
     mutating func proveDelegation(
         _ cut: NodeView, _ labels: Int, _ owner: Int, _ progress: Progress, _ table: TableView,
