@@ -37,10 +37,11 @@ OTHERS = [
 ]
 
 
-def backdate(path):
-    """Saves the minute for which a file has to rest, and some more for coarse clocks."""
-    if (changed := path.stat().st_mtime) > time.time() - 65:
-        os.utime(path, (changed - 70, changed - 70))
+def backdate(file):
+    """Saves the minute for which a file has to rest, and some more for coarse clocks. `file` is a
+    path or a descriptor."""
+    if (changed := os.stat(file).st_mtime) > time.time() - 65:
+        os.utime(file, (changed - 70, changed - 70))
 
 
 def tags_in(text):
@@ -64,11 +65,18 @@ class Guest:
         return tags
 
     def gets(self, *tags):
-        wait(f"{self.vmid} gets {tags}", lambda: self.tags() == set(tags) or backdate(self.path))
-        # A real minute of rest would let the agent see its own write first.
-        written = {tag for tag in tags if tag.startswith("ip-")}
-        wait(f"{self.vmid} is seen with {tags}", lambda: self.seen_tags() == written)
-        backdate(self.path)
+        wait(f"{self.vmid} gets {tags}", lambda: self.rest() == set(tags))
+
+    def rest(self):
+        """Backdates the file and returns its tags, but only once the agent has seen them, as it
+        would within a real minute. Otherwise it takes the tag that it just wrote for removed."""
+        # A write replaces the file, so the descriptor never backdates a newer version.
+        with self.path.open() as file:
+            tags = self.tags()
+            if self.seen_tags() != {tag for tag in tags if tag.startswith("ip-")}:
+                return None
+            backdate(file.fileno())
+            return tags if tags == tags_in(file.read()) else None
 
     def seen_tags(self):
         answer = self.lab.leader.ask(f"/v1/guests/{self.vmid}")
