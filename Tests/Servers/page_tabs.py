@@ -53,6 +53,8 @@ def outdated_rows(visit: Visit, page: Page) -> None:
     visit.node.ctl(*claim, "earlier")
     visit.go(page, "networks/10.0.5.0/24", "earlier")
     page.route("**/v1/networks/addresses*", lambda route: route.abort())
+    # A new refresh, which fails, discards one that is under way.
+    page.evaluate("window.dispatchEvent(new Event('changed'))")
     visit.node.ctl("address", "release", "lan", "--key", "earlier")
     visit.node.ctl(*claim, "later")
     visit.node.ctl("address", "set", "10.0.5.91", "--name", "six")

@@ -305,10 +305,8 @@ def tokens(client: Client) -> None:
 def main() -> None:
     steps = [tofu] if sys.argv[1:] == ["tofu"] else [ansible, prometheus, shell, tokens]
     with page_lab.Lab(GUESTS, SETTINGS, count=3) as lab:
-        wait_for(
-            lambda: all(lab.nodes[0].ask("guest", "show", name) for name in ("web1", "mail")),
-            "the guests",
-        )
+        for name in ("web1", "mail"):
+            wait_for(lambda name=name: "vmid" in lab.nodes[0].ask("guest", "show", name), name)
         client = Client(lab)
         for step in steps:
             step(client)

@@ -281,6 +281,7 @@ def carry_out(cluster):
             a.ask('GET', '/v1/guests')[1]['guests']) == len(cluster.guests.numbers))
     wait('the lease is known everywhere', lambda: LEASED in {
         claim['address'] for claim in cluster.agents[2].ask('GET', '/v1/addresses')[1]['claims']})
+    wait('all vote', lambda: cluster_scenario.have_votes(cluster.agents))
     address = Life(proxies).run()
     noted = check_addresses_alone(proxies)
     check_other_interfaces(proxies)

@@ -131,10 +131,8 @@ def provision(foreman: Foreman) -> None:
 def main() -> None:
     port = free_port()
     with page_lab.Lab([container(101, "web1", "10.0.5.11/24")], SETTINGS.format(port=port)) as lab:
-        wait_for(
-            lambda: page_lab.is_listening(port) and lab.nodes[0].ask("guest", "show", "web1"),
-            "the proxy",
-        )
+        wait_for(lambda: page_lab.is_listening(port), "the proxy")
+        wait_for(lambda: "vmid" in lab.nodes[0].ask("guest", "show", "web1"), "the guest")
         provision(Foreman(lab, port))
 
 

@@ -113,7 +113,7 @@ def is_in_step(agent):
 
 def content(agent):
     """What the new cluster has to have in common with the old one."""
-    records = json.loads(control(agent, 'record', 'list', '--json'))['records']
+    records = json.loads(control(agent, 'record', 'list', '--consistent', '--json'))['records']
     own = sorted(
         [record[name] for name in ('zone', 'name', 'type', 'ttl', 'data')] + [
             record.get('comment')]
@@ -255,7 +255,7 @@ def bring_back(agents, directory, key, before):
         lambda found: found if found['keys'] == before['keys'] else None)(content(third)))
     for name, value in before.items():
         expect('the same ' + name, after[name] == value, {'old': value, 'new': after[name]})
-    guest = control(first, 'guest', 'show', '101')
+    guest = control(first, 'guest', 'show', '101', '--consistent')
     expect('the guest is hidden', 'hidden by the operator: a test' in guest, guest)
     return text
 

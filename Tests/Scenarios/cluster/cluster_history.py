@@ -144,6 +144,9 @@ def check(answer):
 def check_members(agent):
     """Checks that the history has the host that joined, and who removed it."""
     control(agent, 'cluster', 'remove', 'pve4', user='bert')
+    wait('the removal is in the history', lambda: any(
+        item['subject'] == 'member pve4' and item.get('to') == ['removed']
+        for item in history(agent)['items']))
     found = [[item.get(name) for name in ('login', 'host', 'cause', 'to')]
              for item in history(agent)['items'] if item['subject'] == 'member pve4']
     expect('who came and went', found == [
@@ -201,6 +204,8 @@ def carry_out(agents):
     control(second, 'plan', 'apply', user='bert')
     first.kill()
     wait('another leads', lambda: leader([second, third]))
+    wait('the approval is in the history', lambda: any(
+        item.get('cause') == 'plan apply' for item in history(third)['items']))
     check(history(third))
     text = control(third, 'history', NAME)
     before = history(third)['items']

@@ -72,6 +72,10 @@ def data(node, name):
 
 
 def the_settings_name_guests(node):
+    def published():
+        return sum(bool(one["addresses"]) for one in node.get("/v1/guests").get("guests", []))
+
+    wait_for(lambda: published() == len(guests()), "all guests")
     wait_for(lambda: len(data(node, f"{LONG}.lab.example")) == 2, "a VM has its own host name")
     check("a unique local address inherits it", data(node, f"{LONG}.lab.example")[1], SIX)
     check("an image's host name is none", data(node, "fresh.lab.example"), ["10.0.5.131"])

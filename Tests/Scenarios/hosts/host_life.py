@@ -153,8 +153,8 @@ class Life:
            'link set veth1a2b3c4 master docker0 up', 'link add link eth0 name mac0 type macvlan',
            'link set mac0 up', 'address add 10.20.9.9/16 dev mac0', inside='ct202')
         ip('link set eth0 up', 'address add 172.17.0.2/16 dev eth0', inside='inner')
-        ip('address add 10.20.2.202/16 dev eth0', inside='ct202')
         self.expect(202, ['10.20.1.202'], ['10.20.1.202', '10.20.2.202'])
+        ip('address add 10.20.2.202/16 dev eth0', inside='ct202')
         self.seen('what Docker has inside is not published', 202, '10.20.1.202', '10.20.2.202')
 
     def carry(self):

@@ -225,6 +225,7 @@ def carry_out(cluster):
         wait('the proxy of node {0} answers'.format(agent.node), lambda c=client: c.get('/dhcp'))
         wait('the guest is known', lambda a=agent: '10.0.4.3' in json.dumps(
             a.ask('GET', '/v1/guests')[1]))
+    wait('all vote', lambda: cluster_scenario.have_votes(agents))
     forbidden = others | {'10.0.4.3', '10.0.4.0', '10.0.7.255'}
     few = call_at_once([Claimant(number, clients, agents) for number in range(1, 21)])
     judge(few, forbidden, netbox, agents)

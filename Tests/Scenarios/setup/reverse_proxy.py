@@ -87,6 +87,7 @@ def moving_in(services: Services) -> None:
     services.start_resolver(*own, "host-record=phone.leases.example,192.168.1.150")
     services.start_proxy("server { location / { proxy_pass http://192.168.1.12:8096; } }")
     services.await_films("the service works before setup")
+    wait("films is known", lambda: "films" in home.type("pipamctl guest list"))
     lost = (f"www.home.example (now {SITE})", "mail for home.example", "*.home.example")
     text = services.warning(f"setup {PLACE} --domain home.example")
     has("setup lists what would change", text, *lost, f"films.home.example (now {PROXY}, then")
