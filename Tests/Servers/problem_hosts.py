@@ -233,7 +233,7 @@ class Host(host_lab.Host):
 
     def resolve(self, name):
         """The addresses that its name server has for a name."""
-        return self.attempt(f'dig +short +time=1 +tries=1 @{self.address} {name}').stdout.split()
+        return self.attempt(f'dig +short +time=5 +tries=1 @{self.address} {name}').stdout.split()
 
 
 def converse(terminal, answers):

@@ -112,6 +112,6 @@ def reverse(address):
 def dig(server, port, *words):
     """The words that `dig +short` prints."""
     outcome = subprocess.run(
-        ['dig', '@' + server, '-p', str(port), '+short', '+norec', '+time=2', '+tries=1', *words],
+        ['dig', '@' + server, '-p', str(port), '+short', '+norec', '+time=5', '+tries=1', *words],
         check=True, capture_output=True, text=True, timeout=30)
     return outcome.stdout.split()

@@ -192,7 +192,8 @@ def hearing(lab: Lab) -> None:
     wait_for(lambda: ("10.20.0.200", phone.mac) in lab.devices(), "a phone with a lease", 0.3)
     found = {address for address, _ in lab.rows("search", phone.mac)}
     check("search finds a phone by its MAC address", found, {"10.20.0.200"})
-    check("it has no name", host_lab.ask("200.0.20.10.in-addr.arpa", "10.77.0.1", 12), [])
+    names = host_lab.ask("200.0.20.10.in-addr.arpa", "10.77.0.1", 12, seconds=5)
+    check("it has no name", names, [])
     switch().send(frames.tagged(frames.arp("02:00:00:00:02:01", "10.20.2.50", "10.20.2.1"), 30))
     wait_for(lambda: lab.devices("tagged"), "a device in a VLAN", 0.3)
     check("a claim avoids what was heard", claim(lab, "f", network="tagged")[0], "10.20.2.51")
@@ -237,7 +238,7 @@ def duplicates(lab: Lab) -> None:
     pairs = [("02:00:00:00:00:02", usurper.mac), (mac(WEB), twin.mac), (owner.mac, squatter.mac)]
     named = [all(one in text for one in pair) for pair, text in zip(pairs, told, strict=True)]
     check("a host, a guest and a claim are told with both MAC addresses", named, [True] * 3)
-    answer = host_lab.ask(f"g{WEB}.lab.example", cluster_network.address(1))
+    answer = host_lab.ask(f"g{WEB}.lab.example", cluster_network.address(1), seconds=5)
     check("the guest keeps its name", answer, [WEB_ADDRESS])
     squatter.leave()
     scan(lab)

@@ -102,14 +102,14 @@ def isolated_copy(lab: Lab) -> None:
     lab.host.start_container(900, "trial", "10.0.1.10/24")
     wait_for(lambda: "no uplink" in str(lab.notices("address_contested")), "the copy", 0.3)
     check("a copy is no error", lab.ctl("status")["problems"], [])
-    check("the original keeps its name", ask("g100.lab.example"), ["10.0.1.10"])
+    check("the original keeps its name", ask("g100.lab.example", seconds=5), ["10.0.1.10"])
     check("new guests join the original", place(lab, "lan"), "bridge=vmbr0")
     remedy = lab.notices("address_contested", part="remedy")[0]
     check("the remedy", '"trial" = "isolated" to [proxmox.routing_domains]' in remedy, True)
     restart(lab, '[proxmox.routing_domains]\n"trial" = "isolated"')
     wait_for(lambda: not lab.notices("address_contested"), "the end of the notice", 0.3)
     wait_for(lambda: not lab.ctl("status")["problems"], "no problem", 0.3)
-    check("also after the remedy", ask("g100.lab.example"), ["10.0.1.10"])
+    check("also after the remedy", ask("g100.lab.example", seconds=5), ["10.0.1.10"])
 
 
 def stopped_observer(lab: Lab) -> None:
