@@ -18,7 +18,7 @@ import tomllib
 import cluster_network
 import host_lab
 from cluster_agents import DISK_OCTETS, SocketConnection
-from cluster_scenario import WaitTimedOut
+from cluster_scenario import NotYet, WaitTimedOut
 from fake_clock import LIBFAKETIME, STEADY_TIMERS
 from page_lab import page_folder
 
@@ -232,8 +232,11 @@ class Host(host_lab.Host):
                        for path in sorted(self.directory.glob('run/journal/pipam*')))
 
     def resolve(self, name):
-        """The addresses that its name server has for a name."""
-        return self.attempt(f'dig +short +time=5 +tries=1 @{self.address} {name}').stdout.split()
+        """The addresses that its name server has for a name. Raises if it does not answer."""
+        done = self.attempt(f'dig +short +time=5 +tries=1 @{self.address} {name}')
+        if done.returncode:
+            raise NotYet(done.stdout + done.stderr)
+        return done.stdout.split()
 
 
 def converse(terminal, answers):

@@ -109,8 +109,11 @@ class Site(page_lab.Lab):
         self.collect()
 
     def claims(self) -> list[str]:
-        answer = wait_for(lambda: self.node.ask("address", "list"), "the claims")
-        return sorted(claim["address"] for claim in answer["claims"])
+        def listing() -> dict:
+            answer = self.node.ask("address", "list")
+            return answer if "claims" in answer else {}
+
+        return sorted(claim["address"] for claim in wait_for(listing, "the claims")["claims"])
 
     def later(self, seconds: int) -> None:
         """Returns when the cluster has acted on the new time: a claim that is due has ended."""
