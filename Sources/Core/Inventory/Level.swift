@@ -9,4 +9,5 @@ package enum Level {
     package static let v050: UInt32 = 5
     package static let v060: UInt32 = 6
     package static let v070: UInt32 = 7
+    package static let v080: UInt32 = 8
 }
