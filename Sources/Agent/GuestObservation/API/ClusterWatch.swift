@@ -101,6 +101,7 @@ package struct ClusterWatch: Sendable {
             ) { !assignment.isLeader && requests.isListLeft(at: started) }
             if depth == .full { progress.waiters.begin(for: requests, in: assignment.scope) }
             let failure = await collect(depth, assignment, &progress)
+            if Task.isCancelled { break }
             if failure != nil { progress.schedule.fail() }
             progress.schedule.hasProblem = parts.current.problems.problems(of: .api)
                 .contains(where: \.isError)

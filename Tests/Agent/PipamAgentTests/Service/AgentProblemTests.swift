@@ -2,7 +2,6 @@ import AgentStatus
 import ClusterMembership
 import ConfigurationFiles
 import Foundation
-import GuestObservation
 import HTTPClient
 import Logging
 import NodeEnrolment
@@ -12,6 +11,7 @@ import TestServers
 import Testing
 
 @testable import AgentTestSupport
+@testable import GuestObservation
 @testable import PipamAgent
 
 /// Problems that the agent's own services report.
@@ -73,13 +73,7 @@ import Testing
             """)
         let alone = try await StateStore.alone(nowSeconds: cluster.seconds)
         defer { withExtendedLifetime((server, alone)) {} }
-        let merge = GuestMerge(loaded.configuration, cluster: cluster.id)
-        let watch = ClusterWatch(
-            source: try loaded.makeSource(cluster: cluster.id), stateStore: alone.stateStore,
-            proposer: GuestProposer(merge, stateStore: alone.stateStore),
-            configuration: loaded.configuration, fallbackHosts: [], requests: CollectionRequests(),
-            host: HostView(), assignment: { .everything }, notifier: ListNotifier { _, _ in },
-            parts: parts, logger: logger)
+        let watch = try makeWatch(loaded, alone.stateStore)
         alone.log.obstacle = .notWritable(reason: "the disk is full")
         let running = Task { await watch.run() }
         defer { running.cancel() }
@@ -87,5 +81,40 @@ import Testing
         try await eventually { codes() == [.guestsNotRecorded] }
         alone.log.obstacle = nil
         try await eventually { codes().isEmpty }
+    }
+
+    @Test func aCollectionThatAReloadBreaksOffSaysSo() async throws {
+        let loaded = try load(
+            """
+            [proxmox]
+            url = "https://127.0.0.1:1"
+            token_id = "pipam@pve!test"
+            token_uuid = "00000000-0000-4000-8000-000000000000"
+            """)
+        let alone = try await StateStore.alone(nowSeconds: cluster.seconds)
+        defer { withExtendedLifetime(alone) {} }
+        let requests = CollectionRequests()
+        let watch = try makeWatch(loaded, alone.stateStore, requests: requests) {
+            withUnsafeCurrentTask { $0?.cancel() }
+            return .everything
+        }
+        async let outcome = requests.collect()
+        try await eventually { requests.isAskedFor }
+        await Task { await watch.run() }.value
+        #expect(await outcome == "the agent is stopping or reloading")
+    }
+
+    private func makeWatch(
+        _ loaded: ConfigurationFile.Loaded, _ stateStore: StateStore,
+        requests: CollectionRequests = CollectionRequests(),
+        assignment: @escaping @Sendable () async -> WatchAssignment = { .everything }
+    ) throws -> ClusterWatch {
+        let merge = GuestMerge(loaded.configuration, cluster: cluster.id)
+        return ClusterWatch(
+            source: try loaded.makeSource(cluster: cluster.id), stateStore: stateStore,
+            proposer: GuestProposer(merge, stateStore: stateStore),
+            configuration: loaded.configuration, fallbackHosts: [], requests: requests,
+            host: HostView(), assignment: assignment, notifier: ListNotifier { _, _ in },
+            parts: parts, logger: logger)
     }
 }
