@@ -6,6 +6,7 @@ import Testing
 import Zones
 
 @testable import AgentTestSupport
+@testable import GuestObservation
 
 /// A virtual machine that moves from host to host while it runs: both have its interface for a
 /// while, then the configuration moves, and each host reads of that in its own time.
@@ -114,5 +115,20 @@ import Zones
         try await host.read(owner: nil)
         let entry = try #require(await alone.stateStore.state.guest(numbered: 105))
         #expect((entry.goneAtSeconds == nil) == hasAPI)
+    }
+
+    @Test func theAPIIsAskedOnceAboutAGuestThatLeftTheFiles() async throws {
+        let alone = try await start()
+        defer { withExtendedLifetime(alone) {} }
+        var host = try host("pve1", alone, hasAPI: true)
+        let view = host.view
+        try await host.read(owner: "pve1")
+        #expect(!view.drainMissing())
+        try await host.read(owner: nil)
+        try await host.read(owner: nil)
+        #expect(view.drainMissing())
+        view.withValues { $0.changesPlaces = true }
+        try await host.read(owner: nil)
+        #expect(!view.drainMissing())
     }
 }

@@ -13,7 +13,7 @@ import StateStorage
 struct MovingHost: ~Copyable {
     let name: String
     private let directory: TemporaryDirectory
-    private let view = HostView()
+    let view = HostView()
     private let watch: HostWatch
     private var progress = HostWatch.Progress()
     private var model = HostModel()

@@ -93,6 +93,7 @@ package struct ClusterWatch: Sendable {
             let assignment = await assignment()
             await source.leave(host.seenContainers(at: started))
             await source.expectChanges(of: host.drainPlugged())
+            if host.drainMissing() { progress.schedule.missesGuests = true }
             let depth = progress.schedule.next(
                 at: started, in: assignment.scope,
                 isAskedFor: requests.isAskedFor || level != former

@@ -32,7 +32,7 @@ struct PollSchedule {
     private var isIdle = false
     /// A known guest is missing from Proxmox's list. A full collection follows at once, since a
     /// guest that replaces it may be waiting for proof of the deletion.
-    private var missesGuests = false
+    var missesGuests = false
     /// The API has a problem that fails `pipam health`.
     var hasProblem = false
 

@@ -21,6 +21,8 @@ package final class HostView: Sendable {
         /// VMs that were started, or whose interfaces changed, so that their guest agents have to
         /// be asked.
         var plugged: Set<UInt32> = []
+        /// A guest has left Proxmox's files, and the API has not been asked whether it is gone.
+        var missesGuests = false
         /// Guests whose tags were put back by a rollback.
         var rolledBack: Set<UInt32> = []
         /// The router advertisements that `HostWatch` has not read yet.
@@ -195,6 +197,14 @@ package final class HostView: Sendable {
         values.withLock { values in
             defer { values.plugged = [] }
             return values.plugged
+        }
+    }
+
+    /// Whether a guest has left Proxmox's files since the last call.
+    func drainMissing() -> Bool {
+        values.withLock { values in
+            defer { values.missesGuests = false }
+            return values.missesGuests
         }
     }
 

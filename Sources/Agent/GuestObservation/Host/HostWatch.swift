@@ -43,6 +43,8 @@ package struct HostWatch: Sendable {
     /// The state kept between iterations of the loop.
     struct Progress {
         var hadAuthority = false
+        /// The guests that Proxmox's files lacked when they were last read.
+        var missing: Set<GuestID> = []
         /// The cluster's feature level and pre-restore ID when all guests were last reported. If
         /// either changes, all are reported again: a higher level stores more about each guest, and
         /// a restore adds to what the cluster knows.
@@ -125,30 +127,38 @@ package struct HostWatch: Sendable {
         if configuration.listensToGuests == true, let links = findings.links {
             findings.links = await progress.endings.addingPrefixes(to: links, of: self)
         }
-        findings.gone = await goneGuests(by: findings)
+        let missing = await missingGuests(by: findings)
+        if configuration.proxmox.urls.isEmpty { findings.gone = missing ?? [] }
         do throws(StateStoreError) {
             progress.hasChanged = try await !proposer.propose(findings, assignment: Self.assignment)
                 .changed
                 .isEmpty
+            // Not before the report: the API's proof does not count while the host has the guest.
+            if let missing { requestProof(of: missing, &progress) }
             return true
         } catch {
             logger.debug("cannot report this host's guests to the cluster: \(error), trying again")
-            if !findings.gone.isEmpty { view.withValues { $0.changesPlaces = true } }
+            if missing?.isEmpty == false { view.withValues { $0.changesPlaces = true } }
             return false
         }
     }
 
-    /// Returns this host's guests that Proxmox's files no longer list. If an API is configured, it
-    /// detects deleted guests instead, and this returns none.
-    private func goneGuests(by findings: Findings) async -> [GuestID] {
-        guard case .heard(let node, _, let places?)? = findings.hostNews,
-            configuration.proxmox.urls.isEmpty
-        else { return [] }
+    /// Returns this host's guests that Proxmox's files no longer list; `nil` if the list is as
+    /// before. Without an API they count as gone.
+    private func missingGuests(by findings: Findings) async -> [GuestID]? {
+        guard case .heard(let node, _, let places?)? = findings.hostNews else { return nil }
         // A replica that is catching up may not have the deleted guest yet, so check again later.
         if !proposer.isCurrent { view.withValues { $0.changesPlaces = true } }
         return await stateStore.read { state in
             state.guests(missingFrom: places) { $0 == node }
         }
+    }
+
+    /// Has the API prove that guests are gone, once for each. By itself it would not miss a guest
+    /// that came and went between two of its polls.
+    private func requestProof(of missing: [GuestID], _ progress: inout Progress) {
+        if !progress.missing.isSuperset(of: missing) { view.withValues { $0.missesGuests = true } }
+        progress.missing = Set(missing)
     }
 
     private var hearing: HostLinks.Hearing {
