@@ -253,7 +253,9 @@ DNSSEC=yes
 '''.format(ROOT_SERVER))
         (self.directory / 'run/resolve').mkdir()
         self.write('anchors/root.positive', '. IN DS {0}\n'.format(' '.join(self.anchor)))
-        self.write('anchors/pipam.negative', 'example.com\n0.10.in-addr.arpa\n')
+        assert 'list these zones, also signed ones' in recipe, recipe
+        zones = settings.partition('Domains=')[2].partition('\n')[0]
+        self.write('anchors/pipam.negative', zones.replace('~', '').replace(' ', '\n') + '\n')
         users = pathlib.Path('/etc/passwd').read_text()
         if 'systemd-resolve:' not in users:
             users += 'systemd-resolve:x:0:0::/:/bin/false\n'

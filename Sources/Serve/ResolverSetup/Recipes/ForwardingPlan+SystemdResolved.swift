@@ -30,7 +30,7 @@ extension ForwardingPlan {
             If resolved.conf lists them, let those servers forward the zones instead.
             """
         let anchors = """
-            With DNSSEC=yes, list the unsigned zones in \
+            With DNSSEC=yes, list these zones, also signed ones, in \
             /etc/dnssec-trust-anchors.d/pipam.negative, one on each line. That file replaces the \
             built-in list of private reverse zones, internal, lan and home.arpa.
             """
@@ -38,7 +38,7 @@ extension ForwardingPlan {
             lines: [files],
             removal: "delete the files that you wrote, and restart systemd-resolved.",
             shortNames: resolvedShortNames,
-            notes: [cost, links] + (insecureZones.isEmpty ? [] : [anchors]), isCheckable: false)
+            notes: [cost, links, anchors], isCheckable: false)
     }
 
     /// Advice on the DNS search list with systemd-resolved. The system's search domains go before
