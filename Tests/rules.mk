@@ -59,5 +59,5 @@ reference: ## Write openapi.yaml, the page's types, the manual's lists, and the 
 
 .PHONY: layout-test
 layout-test: BUILD_PACKAGES += debhelper user-mode-linux
-layout-test: $(PROGRAMS) ## Follow guests' frames through real bridges, in user-mode Linux
-	@Tests/Layouts/run $(PIPAM_PROGRAMS)/pipam-observer
+layout-test: servers $(PROGRAMS) ## Follow guests' frames through real bridges, in user-mode Linux
+	@.build/servers/bin/python Tests/Layouts/run $(PIPAM_PROGRAMS)/pipam-observer

@@ -1,6 +1,5 @@
 """Measures three whole agents: fail-over, the time from a change to all answers, and rest."""
 
-import http.client
 import json
 import os
 import pathlib
@@ -10,6 +9,8 @@ import subprocess
 import time
 
 import common
+from rig.control import Control
+from rig.waiting import wait
 
 NODES = 3
 FAILOVERS = 9
@@ -46,19 +47,6 @@ networks = ["10.20.0.0/16"]
 [dns]
 reverse_zones = ["10.20.0.0/16"]
 """
-
-
-class LocalConnection(http.client.HTTPConnection):
-    """An HTTP connection to an agent's control socket."""
-
-    def __init__(self, path, timeout):
-        super().__init__('localhost', timeout=timeout)
-        self.path = str(path)
-
-    def connect(self):
-        self.sock = socket.socket(socket.AF_UNIX)
-        self.sock.settimeout(self.timeout)
-        self.sock.connect(self.path)
 
 
 def address(number, generation=0):
@@ -112,7 +100,7 @@ class Agents:
             self.configure(number, ports[number], text)
             self.call('enroll', number)
             self.start(number)
-            common.wait_for(lambda: self.status(number).get('leader'), 'an agent in the cluster')
+            wait('an agent in the cluster', lambda: self.status(number).get('leader'))
         self.wait_for_all()
 
     def folder(self, number):
@@ -144,22 +132,11 @@ class Agents:
         self.proxmox.stdin.flush()
         return json.loads(self.proxmox.stdout.readline())
 
-    def ask(self, number, method, path, body=None, timeout=60):
-        """The parsed answer; empty if the agent refuses or does not answer."""
-        connection = LocalConnection(self.folder(number) / 's', timeout)
-        try:
-            connection.request(method, path, json.dumps(body) if body else None,
-                               {'Content-Type': 'application/json'} if body else {})
-            answer = connection.getresponse()
-            text = answer.read()
-            return json.loads(text) if answer.status == 200 else {}
-        except (OSError, http.client.HTTPException):
-            return {}
-        finally:
-            connection.close()
+    def control(self, number):
+        return Control(self.folder(number) / 's', common.PIPAM.with_name('pipamctl'))
 
     def status(self, number):
-        return self.ask(number, 'GET', '/v1/cluster')
+        return self.control(number).get('/v1/cluster')
 
     def leader(self):
         """The number of the leader that all agents name, in a list; None if they differ."""
@@ -194,8 +171,8 @@ class Agents:
     def wait_for_all(self):
         names = [(number, 'g{0}.lab.example'.format(item))
                  for number in range(NODES) for item in range(self.guests)]
-        common.wait_for(lambda: all(self.answers(*pair) for pair in names), 'all names', 0.5)
-        common.wait_for(self.is_settled, 'equal nodes')
+        wait('all names', lambda: all(self.answers(*pair) for pair in names), pause=0.5)
+        wait('equal nodes', self.is_settled)
 
     def close(self):
         for process in self.processes.values():
@@ -211,19 +188,19 @@ def failover(agents):
     """Seconds from the kill of the leader to the next claim that another agent acknowledges."""
     times = []
     for attempt in range(FAILOVERS):
-        common.wait_for(agents.is_settled, 'equal nodes')
+        wait('equal nodes', agents.is_settled)
         leader = agents.leader()[0]
         other = (leader + 1 + attempt % 2) % NODES
         claim = {'subnet': '10.9.0.0/24', 'key': 'failover-{0}'.format(attempt)}
         agents.processes[leader].kill()
         started = time.monotonic()
-        common.wait_for(
-            lambda: agents.ask(other, 'POST', '/v1/addresses/claim', claim).get('claim'),
-            'a claim without the leader', 0.01)
+        wait(
+            'a claim without the leader',
+            lambda: agents.control(other).post('/v1/addresses/claim', claim), pause=0.01)
         times.append(time.monotonic() - started)
         agents.processes[leader].wait()
         agents.start(leader)
-    common.wait_for(agents.is_settled, 'equal nodes')
+    wait('equal nodes', agents.is_settled)
     return times
 
 
@@ -239,11 +216,11 @@ def change_to_answer(agents):
         agents.command(do='set', vmid=1000 + number,
                        config={'net0': network(number, generation)})
         started = time.monotonic()
-        agents.ask(number % NODES, 'POST', '/v1/collect')
+        agents.control(number % NODES).post('/v1/collect', {})
         for node in range(NODES):
-            common.wait_for(
-                lambda: agents.answers(node, name) == address(number, generation),
-                'the new address of {0}'.format(name), 0.001)
+            wait(
+                'the new address of {0}'.format(name),
+                lambda: agents.answers(node, name) == address(number, generation), pause=0.001)
         times.append(time.monotonic() - started)
     return times
 

@@ -8,6 +8,7 @@ import subprocess
 import time
 
 import common
+from rig.waiting import wait
 
 NODES = 3
 OCTETS = 1024
@@ -83,7 +84,7 @@ class Ours:
             [common.BENCH, 'replica', directory, str(number + 1), *map(str, peers),
              str(self.clients[number])],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) for number in range(NODES)]
-        common.wait_for(self.leader, 'a leader of ours')
+        wait('a leader of ours', self.leader)
 
     @staticmethod
     def ask(node, line):
@@ -134,7 +135,7 @@ class Etcd:
                  directory / 'etcd.key', '--peer-trusted-ca-file', directory / 'etcd.pem',
                  '--peer-client-cert-auth', '--log-level', 'error'],
                 stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
-        common.wait_for(self.leader, 'a leader of etcd')
+        wait('a leader of etcd', self.leader)
 
     @staticmethod
     def certificates(directory):

@@ -5,7 +5,6 @@ import pathlib
 import statistics
 import subprocess
 import sys
-import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / 'Tests/Servers'))
@@ -16,18 +15,6 @@ PYTHON = ROOT / '.build/servers/bin/python'
 PIPAM = ROOT / '.build/release/pipam'
 BENCH = ROOT / '.build/release/cluster-bench'
 DEADLINE_SECONDS = 180
-
-
-def wait_for(condition, what, pause=0.05):
-    """Waits until the condition is true; returns its value."""
-    end = time.monotonic() + DEADLINE_SECONDS
-    while True:
-        result = condition()
-        if result:
-            return result
-        if time.monotonic() > end:
-            sys.exit('cluster: {0}: nothing within {1} s'.format(what, DEADLINE_SECONDS))
-        time.sleep(pause)
 
 
 def output(*words):

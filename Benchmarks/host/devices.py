@@ -10,7 +10,6 @@
     devices_commands_at_rest            commands about devices that the log got meanwhile
 """
 
-import json
 import os
 import pathlib
 import sys
@@ -21,7 +20,7 @@ sys.dont_write_bytecode = True
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Servers"))
 import guest_frames as frames  # noqa: E402
 import host_lab  # noqa: E402
-from host_lab import wait_for  # noqa: E402
+from rig.waiting import wait  # noqa: E402
 
 DEVICES = int(os.environ.get("GUESTS", "1000"))
 REST_SECONDS = int(os.environ.get("REST_SECONDS", "30"))
@@ -49,7 +48,7 @@ def speak(uplink: frames.Tap, seconds: float) -> None:
 
 
 def recorded(host: host_lab.Host) -> int:
-    rows = json.loads(host.ctl("network", "show", "lan", "--json") or "{}").get("rows", [])
+    rows = host.ask("network", "show", "lan")["rows"]
     return sum(row.get("holder", {}).get("kind") == "device" for row in rows)
 
 
@@ -61,7 +60,7 @@ def measure(host: host_lab.Host) -> None:
     host.configure(CONFIGURATION)
     host.start_observer()
     host.start_agent()
-    wait_for(lambda: speak(uplink, 1) or recorded(host) == DEVICES, "the devices")
+    wait("the devices", lambda: speak(uplink, 1) or recorded(host) == DEVICES)
     speak(uplink, REST_SECONDS)
 
     def counts() -> list[float]:

@@ -28,8 +28,9 @@ SERVERS = pathlib.Path(__file__).resolve().parents[2] / "Tests/Servers"
 sys.path.append(str(SERVERS))
 import guest_frames as frames  # noqa: E402
 import host_lab  # noqa: E402
-from host_lab import ask, mac, wait_for  # noqa: E402
+from host_lab import LOCAL, mac  # noqa: E402
 from page_lab import Server  # noqa: E402
+from rig.waiting import seconds_until, wait  # noqa: E402
 
 PORTS = int(os.environ.get("GUESTS", "1000"))
 REST_SECONDS = int(os.environ.get("REST_SECONDS", "30"))
@@ -93,14 +94,14 @@ class Bench:
         self.host.configure(CONFIGURATION + more)
         self.host.start_agent()
         sockets = pathlib.Path("/proc/net/packet")
-        wait_for(lambda: self.host.guest(PLAIN), "the agent", pause=0.1)
+        wait("the agent", lambda: self.host.guest(PLAIN), pause=0.1)
         # Sockets on ports get all protocols.
-        wait_for(lambda: sockets.read_text().count(" 0003 ") >= PORTS - 1, "sockets", pause=0.1)
+        wait("sockets", lambda: sockets.read_text().count(" 0003 ") >= PORTS - 1, pause=0.1)
 
     def rest(self) -> None:
         for vmid, tap in self.taps.items():
             tap.send(frames.arp(mac(vmid), address(vmid), "10.20.0.1", to=ROUTER))
-        wait_for(lambda: ask(f"g{PLAIN + PORTS - 1}.lab.example"), "names", pause=0.1)
+        wait("names", lambda: LOCAL.resolve(f"g{PLAIN + PORTS - 1}.lab.example"), pause=0.1)
         time.sleep(REST_SECONDS)
         agent, observer = self.host.agent.pid, self.host.observer.pid
 
@@ -122,7 +123,9 @@ class Bench:
         """Milliseconds until DNS has the address."""
         self.taps[vmid].send(frames.lease_request(mac(vmid), given))
         self.router.send(frames.lease_grant(ROUTER, mac(vmid), given))
-        return 1000 * wait_for(lambda: ask(f"g{vmid}.lab.example") == [given], "a lease", 0.002)
+        return 1000 * seconds_until(
+            "a lease", lambda: LOCAL.resolve(f"g{vmid}.lab.example") == [given], pause=0.002
+        )
 
     def lease_with_agent(self) -> float:
         guests = self.host.directory / "guests.json"
@@ -150,7 +153,11 @@ class Bench:
         )
         proxmox = Server(SERVERS / "fakepve_cluster.py", guests, "--nodes", 1)
         self.start(API.format(**proxmox.facts) + f'ca_file = "{proxmox.facts["authority"]}"\n')
-        wait_for(lambda: ask(f"g{WITH_AGENT}.lab.example") == ["10.21.1.9"], "the API", pause=0.1)
+        wait(
+            "the API",
+            lambda: LOCAL.resolve(f"g{WITH_AGENT}.lab.example") == ["10.21.1.9"],
+            pause=0.1,
+        )
         time.sleep(REST_SECONDS)
         taken = []
         for given in (f"10.21.1.{number}" for number in range(1, 6)):

@@ -10,6 +10,7 @@ import time
 from collections.abc import Iterator
 
 import page_lab
+from rig.waiting import wait
 
 GUESTS = 1000
 SECONDS = 75
@@ -35,8 +36,7 @@ def rename_entries(node: page_lab.Node) -> int:
     sheet, end, turn = node.directory / "hosts", time.monotonic() + SECONDS, 0
     while time.monotonic() < end:
         sheet.write_text("".join(f"10.9.0.{n} e{n}-{turn}.lab.example\n" for n in range(10, 110)))
-        if not node.ctl("address", "import", "--yes", str(sheet)):
-            raise SystemExit("the import failed")
+        node.ctl("address", "import", "--yes", str(sheet))
         turn += 1
         time.sleep(0.7)
     return turn
@@ -46,8 +46,10 @@ def measure() -> Iterator[tuple[str, float]]:
     proxmox = page_lab.Server(page_lab.ROOT / "Benchmarks/scale/proxmox.py", GUESTS)
     with page_lab.Lab(proxmox, SETTINGS, len(TABS)) as lab, page_lab.chromium() as browser:
         nodes = dict(zip(TABS, lab.nodes, strict=True))
-        page_lab.wait_for(
-            lambda: nodes["none"].ask("status").get("guests", {}).get("named") == GUESTS, "names", 1
+        wait(
+            "names",
+            lambda: nodes["none"].ask("status").get("guests", {}).get("named") == GUESTS,
+            pause=1,
         )
         for name, node in nodes.items():
             for view in TABS[name]:

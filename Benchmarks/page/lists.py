@@ -8,14 +8,12 @@ and every hundredth a network that a command added.
     LIST_ratio         of the two; it should be at most 12
 """
 
-import contextlib
-import http.client
-import socket
 import sys
 from collections.abc import Iterator
 
 import page_lab
 from churn import cpu_seconds
+from rig.waiting import wait
 
 ROUND_SECONDS = 0.1
 LISTS = {
@@ -61,19 +59,14 @@ def fill(node: page_lab.Node, size: int) -> None:
     for n in range(0, size, 100):
         commands.append(("network", "add", f"added{n}", f"{stem(2 * size + n)}.0/24"))
     for command in commands:
-        if not node.ctl(*command):
-            sys.exit(f"failed: pipamctl {' '.join(command)}")
+        node.ctl(*command)
 
 
 def get(node: page_lab.Node, path: str) -> None:
-    with contextlib.closing(http.client.HTTPConnection("localhost")) as connection:
-        connection.sock = socket.socket(socket.AF_UNIX)
-        connection.sock.connect(str(node.directory / "control"))
-        connection.request("GET", f"/v1/{path}")
-        answer = connection.getresponse()
-        body = answer.read()
-    if answer.status != 200:
-        sys.exit(f"{path}: {body.decode()}")
+    """The answer is not parsed, since that is not the agent's time."""
+    reply = node.exchange("GET", f"/v1/{path}")
+    if reply.status != 200:
+        sys.exit(f"{path}: {reply.text}")
 
 
 def cpu_milliseconds(node: page_lab.Node, path: str) -> float:
@@ -88,8 +81,10 @@ def costs(size: int) -> dict[str, float]:
     proxmox = page_lab.Server(page_lab.ROOT / "Benchmarks/scale/proxmox.py", 4 * size, 2)
     with page_lab.Lab(proxmox, settings(size)) as lab:
         node = lab.nodes[0]
-        page_lab.wait_for(
-            lambda: node.ask("status").get("guests", {}).get("named") == 2 * size, "all names", 1
+        wait(
+            "all names",
+            lambda: node.ask("status").get("guests", {}).get("named") == 2 * size,
+            pause=1,
         )
         fill(node, size)
         rounds = [{name: cpu_milliseconds(node, LISTS[name]) for name in LISTS} for _ in range(3)]

@@ -29,13 +29,16 @@ sys.path.append(str(ROOT / 'Tests/Servers'))
 import household  # noqa: E402
 from children import free_port  # noqa: E402
 from page_lab import is_listening, page_folder  # noqa: E402
+from rig.barrier import settled  # noqa: E402
+from rig.commands import run_command  # noqa: E402
+from rig.control import Control  # noqa: E402
+from rig.waiting import wait  # noqa: E402
 
 HERE = pathlib.Path(__file__).resolve().parent
 PIPAM = pathlib.Path(os.environ.get('PIPAM', ROOT / '.build/debug/pipam'))
 PIPAMCTL = PIPAM.with_name('pipamctl')
 PYTHON = ROOT / '.build/servers/bin/python'
 LOG = ROOT / '.build/logs/demo-cluster.log'
-ANSWER_DEADLINE = 60.0
 NODES = ['pve1', 'pve2', 'pve3']
 # What an operator has prepared at PowerDNS: the zones, and a record of his own.
 ZONES = ['lab.example.', '0.10.in-addr.arpa.', '2.0.192.in-addr.arpa.', '8.b.d.0.1.0.0.2.ip6.arpa.']
@@ -104,16 +107,6 @@ enabled = false
 """
 
 
-def wait_until(what, look):
-    """Calls `look` until it returns something; returns that and the seconds that it took."""
-    started = time.monotonic()
-    while time.monotonic() - started < ANSWER_DEADLINE:
-        if seen := look():
-            return seen, time.monotonic() - started
-        time.sleep(0.02)
-    sys.exit('demo: {0}: not within {1:.0f} s'.format(what, ANSWER_DEADLINE))
-
-
 def not_started(name, output):
     """Names a server that has ended at its start, with the last lines of its output."""
     lines = output.decode(errors='replace').strip().splitlines()[-5:]
@@ -133,19 +126,18 @@ def chapter(title):
 
 
 def dig(port, *words):
-    """The answer section, which is empty if there is no answer."""
-    command = ['dig', '-r', '@127.0.0.1', '-p', str(port), '+noall', '+answer', '+time=1',
+    """The answer section, as the reader would see it."""
+    command = ['dig', '-r', '@127.0.0.1', '-p', str(port), '+noall', '+answer', '+time=5',
                '+tries=1', *words]
-    answer = subprocess.run(command, capture_output=True, text=True, timeout=30).stdout
-    return '' if answer.startswith(';') else answer
+    return run_command(command).stdout
 
 
-def wait_for(port, *words):
-    return wait_until('an answer to dig ' + ' '.join(words), lambda: dig(port, *words))
+def await_answer(port, *words):
+    return wait('an answer to dig ' + ' '.join(words), lambda: dig(port, *words))
 
 
 def show(port, *words):
-    answer, _ = wait_for(port, *words)
+    answer = await_answer(port, *words)
     print('$ dig @127.0.0.1 -p {0} +noall +answer {1}'.format(port, ' '.join(words)))
     print(answer, flush=True)
 
@@ -238,7 +230,7 @@ class Processes:
                 process.kill()
 
 
-class Node:
+class Node(Control):
     """A Proxmox node with an agent on it."""
 
     def __init__(self, name, directory, processes):
@@ -247,6 +239,7 @@ class Node:
         self.processes = processes
         self.port = free_port()
         self.web_port = free_port()
+        super().__init__(directory / (name + '.sock'), PIPAMCTL)
         self.configuration = directory / (name + '.toml')
         self.log = directory / (name + '.log')
         self.agent = None
@@ -270,8 +263,8 @@ class Node:
         with open(self.log, 'a', encoding='utf-8') as log:
             self.agent = self.processes.start(
                 PIPAM, 'run', '--config', self.configuration, stderr=log)
-        wait_until('the agent of ' + self.name,
-                   lambda: self.agent.poll() is not None or is_listening(self.port))
+        wait('the agent of ' + self.name,
+             lambda: self.agent.poll() is not None or is_listening(self.port))
         if self.agent.poll() is not None:
             sys.exit(not_started('the agent of ' + self.name, self.log.read_bytes()))
 
@@ -282,8 +275,8 @@ class Node:
                        check=True, timeout=60)
         self.processes.start(PIPAM, 'web', 'serve', *place, '--page', page_folder(PIPAM.parent),
                              stderr=subprocess.DEVNULL)
-        wait_until('the page', lambda: is_listening(self.web_port))
-        return self.call('web').stdout.strip()
+        wait('the page', lambda: is_listening(self.web_port))
+        return self.ctl('web').strip()
 
     def kill(self):
         self.agent.kill()
@@ -295,46 +288,25 @@ class Node:
             sys.exit('demo: the agent of {0} ended with {1}'.format(
                 self.name, self.agent.returncode))
 
-    def call(self, *words):
-        environment = dict(os.environ, PIPAM_SOCKET=str(self.directory / (self.name + '.sock')))
-        return subprocess.run([PIPAMCTL, *words], env=environment, capture_output=True, text=True,
-                              timeout=60)
-
     def control(self, *words):
         """Runs pipamctl and shows what it printed."""
-        run = self.call(*words)
+        run = self.pipamctl(*words)
         print('{0}$ pipamctl {1}'.format(self.name, shlex.join(words)))
         print(run.stdout + run.stderr, flush=True)
-        if run.returncode != 0:
-            sys.exit('demo: pipamctl ended with {0}'.format(run.returncode))
         return run.stdout
-
-    def ask(self, *words):
-        """The JSON of pipamctl; empty if it fails, as while the agent does not listen."""
-        run = self.call(*words, '--json')
-        return json.loads(run.stdout) if run.returncode == 0 else {}
 
     def role(self):
         return self.ask('cluster', 'status').get('role')
 
     def voters(self):
-        members = self.ask('cluster', 'members').get('members', [])
+        members = self.ask('cluster', 'members')['members']
         return sum(member['is_voter'] for member in members)
-
-    def serials(self):
-        return [dig(self.port, zone, 'SOA') for zone in ZONES]
 
 
 def leader_of(nodes):
-    leader, _ = wait_until(
+    leader = wait(
         'a leader', lambda: next((node for node in nodes if node.role() == 'leader'), None))
     return leader
-
-
-def wait_until_equal(nodes):
-    """Waits until all nodes answer with the same serials."""
-    wait_until('equal zones everywhere', lambda: all(
-        all(node.serials()) and node.serials() == nodes[0].serials() for node in nodes))
 
 
 def records(zone_file):
@@ -353,7 +325,7 @@ def compare_with_powerdns(node, powerdns):
     """Checks that PowerDNS has all records of a node, and besides them only the printer's."""
     by_hand = set()
     for zone in ZONES:
-        ours = records(node.call('zone', 'show', zone, '--zonefile').stdout)
+        ours = records(node.ctl('zone', 'show', zone, '--zonefile'))
         theirs = records(dig(powerdns.port, zone, 'AXFR'))
         if ours - theirs:
             sys.exit('demo: PowerDNS lacks {0}'.format(sorted(ours - theirs)))
@@ -375,14 +347,14 @@ def start_agents(nodes):
     for node in nodes:
         node.start()
         # Two guests are called web1; that of the first node is to have the name.
-        wait_for(node.port, 'web1.lab.example', 'A')
+        await_answer(node.port, 'web1.lab.example', 'A')
     print()
     # Each node reports its own guests, and every node answers for all of them.
     for node in nodes:
         for guest in ('web1.lab.example', 'web2.lab.example', 'db1.infra.lab.example'):
-            wait_for(node.port, guest, 'A')
-    wait_until('three voters', lambda: nodes[0].voters() == len(nodes))
-    wait_until_equal(nodes)
+            await_answer(node.port, guest, 'A')
+    wait('three voters', lambda: nodes[0].voters() == len(nodes))
+    settled(nodes)
     nodes[0].control('cluster', 'members')
 
 
@@ -401,7 +373,7 @@ def ask_for_names(nodes):
 
 def show_powerdns(node, powerdns):
     """Applies the first plan, and compares both servers."""
-    wait_until('a plan', lambda: 'create' in node.call('plan', 'show').stdout)
+    wait('a plan', lambda: 'create' in node.ctl('plan', 'show'))
     with aside():
         show(powerdns.port, 'lab.example', 'AXFR')
         node.control('plan', 'show', '--zone', 'lab.example.')
@@ -415,7 +387,7 @@ def create_container(api, node, vmid, name, address, nodes):
     started = time.monotonic()
     api.create_container(node.name, vmid, name, address)
     for other in nodes:
-        wait_for(other.port, name + '.lab.example', 'A')
+        await_answer(other.port, name + '.lab.example', 'A')
     print('and {0} hosts answer for it {1:.1f} s later.'.format(
         len(nodes), time.monotonic() - started))
 
@@ -441,8 +413,8 @@ def lose_the_leader(nodes, api, powerdns):
     print('The other two have answered dig after {0:.2f} s, and given out an address after {1:.1f} s.'
           .format(answered, claimed))
     create_container(api, left[0], 301, 'later', '10.0.5.98', left)
-    wait_for(powerdns.port, 'later.lab.example', 'A')
-    wait_for(powerdns.port, '-x', '10.0.5.98')
+    await_answer(powerdns.port, 'later.lab.example', 'A')
+    await_answer(powerdns.port, '-x', '10.0.5.98')
     with aside():
         compare_with_powerdns(left[0], powerdns)
     print('PowerDNS has it too.\n')
@@ -452,8 +424,8 @@ def lose_the_leader(nodes, api, powerdns):
 def bring_back(lost, nodes):
     started = time.monotonic()
     lost.start()
-    wait_for(lost.port, 'later.lab.example', 'A')
-    wait_until_equal(nodes)
+    await_answer(lost.port, 'later.lab.example', 'A')
+    settled(nodes)
     print('After {0:.1f} s, {1} has caught up:'.format(time.monotonic() - started, lost.name))
     show(lost.port, 'later.lab.example', 'A')
     with aside():
@@ -464,11 +436,11 @@ def bring_back(lost, nodes):
 
 def fill_the_house(node, cluster):
     print('More guests move in ...')
-    household.move_in(cluster['tell'], node.call)
-    node.call('collect')
-    wait_until('the last of them', lambda: all(
+    household.move_in(cluster['tell'], node.ctl)
+    node.ctl('collect')
+    wait('the last of them', lambda: all(
         node.ask('guest', 'show', name) for name, _, _ in household.CONTAINERS[-3:]))
-    wait_until('PowerDNS', lambda: node.call('status').returncode == 0)
+    wait('PowerDNS', lambda: node.get('/v1/status')['providers'][0]['state'] == 'in_step')
     node.control('network', 'list')
     node.control('search', 'jelly')
 

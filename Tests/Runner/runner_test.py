@@ -20,7 +20,8 @@ from scenarios import SCENARIOS, SCRIPTS, shell
 from suites import SUITES, TARGETS
 
 sys.path.append(str(parts.ROOT / "Tests/Servers"))
-from cluster_scenario import WaitTimedOut, wait  # noqa: E402
+from rig.errors import WaitTimedOut  # noqa: E402
+from rig.waiting import wait  # noqa: E402
 
 
 class RunnerTests(unittest.TestCase):

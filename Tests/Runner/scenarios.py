@@ -79,6 +79,7 @@ SCENARIOS = [
     cluster("cluster_removal", seconds=50),
     cluster("cluster_return", expect=counts("members", 3)),
     cluster("cluster_runbook", seconds=90),
+    script("strict_rig"),
     script("unreachable_host", seconds=40),
     # commands
     script("api_contract", tiers=LONG, seconds=700),
@@ -223,6 +224,10 @@ SCENARIOS = [
         computes=True,
         builds=True,
     ),
-    shell("layouts", f"Tests/Layouts/run {FOLDER}/pipam-observer", tiers=LONG),
+    shell(
+        "layouts",
+        f".build/servers/bin/python Tests/Layouts/run {FOLDER}/pipam-observer",
+        tiers=LONG,
+    ),
     shell("fuzz", "make fuzz SECONDS=30", tiers=LONG, seconds=900, computes=True, builds=True),
 ]

@@ -1,10 +1,7 @@
 """`pipam run` as processes that are killed, frozen, starved of disk and started again."""
 
-import http.client
-import json
 import os
 import signal
-import socket
 import subprocess
 import threading
 import time
@@ -12,6 +9,8 @@ import typing
 import urllib.request
 
 import cluster_network
+from rig.control import Control
+from rig.name_server import NameServer
 
 # Far below the defaults of 500 ms and 5 s, so that a round takes seconds.
 HEARTBEAT_MILLISECONDS = 100
@@ -54,26 +53,6 @@ reverse_zones = ["10.0.0.0/16"]
 '''
 
 
-class NotSent(Exception):
-    """No agent received the request, so nothing was done."""
-
-
-class SocketConnection(http.client.HTTPConnection):
-    """HTTP over a unix socket."""
-
-    def __init__(self, path, timeout):
-        super().__init__('localhost', timeout=timeout)
-        self.path = path
-
-    def connect(self):
-        self.sock = socket.socket(socket.AF_UNIX)
-        self.sock.settimeout(self.timeout)
-        try:
-            self.sock.connect(self.path)
-        except OSError as error:
-            raise NotSent(str(error)) from error
-
-
 class End(typing.NamedTuple):
     """An end of an agent that the test did not cause."""
 
@@ -83,7 +62,7 @@ class End(typing.NamedTuple):
     last_words: str
 
 
-class Agent:
+class Agent(Control):
     """One node's agent, started and restarted as systemd would."""
 
     def __init__(self, node, program, directory, proxmox, common):
@@ -91,6 +70,8 @@ class Agent:
         self.begun = time.monotonic()
         self.program = program
         self.directory = directory / 'n{0}'.format(node)
+        super().__init__(self.directory / 's', program + 'ctl')
+        self.dns = NameServer(cluster_network.address(node), 5300)
         self.state = self.directory / 'state'
         self.state.mkdir(parents=True)
         cluster_network.run(
@@ -113,6 +94,10 @@ class Agent:
         self.ends = []
         self.processes = []
 
+    @property
+    def is_running(self):
+        return self.is_wanted
+
     def metrics(self):
         """The numbers that it gives to Prometheus, by name; those with labels are left out."""
         url = 'http://{0}:9553/metrics'.format(cluster_network.address(self.node))
@@ -120,6 +105,11 @@ class Agent:
             lines = answer.read().decode().splitlines()
         words = [line.split() for line in lines if line[:1] not in ('', '#') and '{' not in line]
         return {name: float(value) for name, value in words}
+
+    def keep_leader(self):
+        """Sets a longer election timeout, so that a stall of the machine causes no election."""
+        self.configuration.write_text(self.configuration.read_text().replace(
+            'election_timeout = {0}'.format(ELECTION_MILLISECONDS), 'election_timeout = 3000'))
 
     def enroll(self):
         """Gives the node its place in the cluster's directory."""
@@ -238,19 +228,3 @@ class Agent:
         (self.state / 'ballast').unlink(missing_ok=True)
         self.freed = time.monotonic()
         self.is_disk_full = False
-
-    def ask(self, method, path, body=None, timeout=5.0):
-        """(status, answer) of its control socket. Raises NotSent if the request was not received,
-        or another error if its outcome is unknown."""
-        connection = SocketConnection(str(self.directory / 's'), timeout)
-        try:
-            headers = {'Content-Type': 'application/json'} if body is not None else {}
-            connection.request(
-                method, path, None if body is None else json.dumps(body), headers)
-            response = connection.getresponse()
-            data = response.read()
-        finally:
-            connection.close()
-        if response.getheader('Content-Type', '').startswith('application/json'):
-            return response.status, json.loads(data)
-        return response.status, data.decode()

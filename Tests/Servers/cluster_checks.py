@@ -1,7 +1,5 @@
 """Compares what clients were told with what the nodes hold in the end."""
 
-import cluster_dns
-
 
 def histories(operations):
     """The operations on each key, in order."""
@@ -84,22 +82,17 @@ def out_of_order(operations):
 def snapshot(agent):
     """The part of a node's state that must equal the others', with its index; None while it
     changes."""
-    def ask(path):
-        status, answer = agent.ask('GET', path, timeout=10)
-        if status != 200:
-            raise ValueError('{0}: {1} {2}'.format(path, status, answer))
-        return answer
-
-    before = ask('/v1/cluster')
-    zones = {zone['name']: ask('/v1/zones/{0}/file?stale=true'.format(zone['name']))
-             for zone in ask('/v1/zones')['zones']}
-    claims = ask('/v1/addresses?stale=true')['claims']
+    before = agent.get('/v1/cluster')
+    zones = {zone['name']: agent.get('/v1/zones/{0}/file?stale=true'.format(zone['name']))
+             for zone in agent.get('/v1/zones')['zones']}
+    claims = agent.get('/v1/addresses?stale=true')['claims']
     members = [
         {name: member.get(name) for name in ('id', 'name', 'kind', 'addresses', 'is_voter')}
-        for member in ask('/v1/cluster/members?stale=true')['members']]
+        for member in agent.get('/v1/cluster/members?stale=true')['members']]
     names = [('example.com', 'SOA'), ('app100.example.com', 'A'), ('0.10.in-addr.arpa', 'SOA')]
-    answers = [cluster_dns.ask(agent.node, *name) for name in names]
-    after = ask('/v1/cluster')
+    # The first two octets are the query's number.
+    answers = [agent.dns.query(*name).to_wire(want_shuffle=False)[2:] for name in names]
+    after = agent.get('/v1/cluster')
     if before['applied_index'] != after['applied_index']:
         return None
     return {'index': after['applied_index'], 'zones': zones, 'claims': claims, 'members': members,

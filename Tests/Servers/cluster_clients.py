@@ -5,7 +5,7 @@ import random
 import threading
 import time
 
-from cluster_agents import NotSent
+from rig.errors import NotSent
 
 SUBNETS = ('10.200.1.0/24', '10.200.2.0/24', '10.200.4.0/23')
 # The keys that one client holds at a time; the subnets have room for those of all clients.
@@ -36,8 +36,9 @@ def carry_out(agent, kind, key, subnet, body):
     """Sends a request to one agent; returns the operation with what is known of its outcome."""
     operation = Operation(kind, key, subnet, agent.node)
     try:
-        status, answer = agent.ask(
-            'POST', '/v1/addresses/' + kind, {'subnet': subnet, 'key': key, **body})
+        reply = agent.exchange(
+            'POST', '/v1/addresses/' + kind, {'subnet': subnet, 'key': key, **body}, seconds=5)
+        status, answer = reply.status, reply.value
     except NotSent as error:
         operation.end('refused', str(error))
     except (OSError, ValueError, http.client.HTTPException) as error:
@@ -142,7 +143,9 @@ class Client(threading.Thread):
         subnet = self.random.choice(SUBNETS)
         read = Operation('list', None, subnet, agent.node)
         try:
-            status, answer = agent.ask('GET', '/v1/addresses?subnet=' + subnet.replace('/', '%2F'))
+            reply = agent.exchange(
+                'GET', '/v1/addresses?subnet=' + subnet.replace('/', '%2F'), seconds=5)
+            status, answer = reply.status, reply.value
         except (OSError, ValueError, http.client.HTTPException, NotSent) as error:
             read.end('unknown', repr(error))
         else:

@@ -1,7 +1,6 @@
-"""Common parts of the cluster scenarios: setting up, waiting, and printing figures."""
+"""Common parts of the cluster scenarios: setting up, finding the leader, and printing figures."""
 
 import argparse
-import http.client
 import json
 import pathlib
 import random
@@ -9,57 +8,28 @@ import shutil
 import signal
 import sys
 import tempfile
-import time
+import traceback
 
 import cluster_network
 from cluster_agents import Agent
 from cluster_guests import Guests, Proxmox
-
-PATIENCE_SECONDS = 120.0
-PAUSE_SECONDS = 0.05
-# The status after a wait that ran out of time, see Tests/Runner/sandbox.py.
-TIMED_OUT = 75
-
-
-class WaitTimedOut(TimeoutError):
-    """What `wait` waited for did not happen in time."""
-
-
-class NotYet(Exception):
-    """Raised by a condition of `wait` in place of returning False, to say what it has seen."""
-
-
-def wait(what, condition, seconds=PATIENCE_SECONDS):
-    """Waits until `condition` returns something true; returns that.
-
-    A failed assertion ends the wait at once. After any other error in the last try it raises no
-    WaitTimedOut, so nothing is repeated, unless the error says that nobody has answered.
-    """
-    deadline = time.monotonic() + seconds
-    last = None
-    while time.monotonic() < deadline:
-        try:
-            if result := condition():
-                return result
-            last = None
-        except AssertionError:
-            raise
-        except Exception as error:  # an agent that is not up yet answers in many ways
-            last = error
-        time.sleep(PAUSE_SECONDS)
-    is_late = last is None or isinstance(last, (NotYet, OSError, http.client.HTTPException))
-    raise (WaitTimedOut if is_late else TimeoutError)(
-        '{0}: not within {1} s; {2!r}'.format(what, seconds, last))
+from rig.errors import TIMED_OUT, WaitTimedOut
 
 
 def have_votes(agents):
     """Whether each of these agents lists all of them as voters."""
     for agent in agents:
-        members = agent.ask('GET', '/v1/cluster/members?stale=true')[1]['members']
+        members = agent.get('/v1/cluster/members?stale=true')['members']
         voters = {member['name'] for member in members if member['is_voter']}
         if not {'pve{0}'.format(other.node) for other in agents} <= voters:
             return False
     return True
+
+
+def leader(agents):
+    """The leader that all agents name; None if they differ, or name none."""
+    names = {agent.get('/v1/cluster').get('leader', {}).get('name') for agent in agents}
+    return next((a for a in agents if names == {'pve{0}'.format(a.node)}), None)
 
 
 class Cluster:
@@ -98,6 +68,7 @@ def run(description, nodes, prefix, carry_out):
     try:
         figures = carry_out(cluster)
     except Exception as error:
+        traceback.print_exc()
         failure = error
     finally:
         for agent in cluster.agents:

@@ -1,15 +1,15 @@
 """Hosts to type edits on, and what they serve and list, to hold the edits' answers against."""
 
 import concurrent.futures
-import contextlib
 import json
 import subprocess
 import sys
 
 import dns.rdatatype
 import dns.zone
-from cluster_agents import SocketConnection
-from page_lab import DEADLINE, PROGRAMS, Lab, Node, wait_for
+from page_lab import Lab, Node
+from rig.barrier import settled
+from rig.waiting import DEADLINE, wait
 
 
 class Site:
@@ -28,22 +28,11 @@ class Site:
             self.failures += 1
             print(f"{what}: {found!r}, and not {wanted!r}", file=sys.stderr, flush=True)
 
-    def run(self, line: str, node: Node | None = None) -> subprocess.CompletedProcess:
-        path = (node or self.nodes[0]).directory / "control"
-        return subprocess.run(
-            [PROGRAMS / "pipamctl", *line.split(), "--socket", path],
-            cwd=self.lab.directory,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            timeout=DEADLINE,
-            check=False,
-        )
+    def run(self, line: str, node: Node | None = None, **options) -> subprocess.CompletedProcess:
+        return (node or self.nodes[0]).pipamctl(*line.split(), cwd=self.lab.directory, **options)
 
     def text(self, line: str, node: Node | None = None, status: int = 0) -> str:
-        done = self.run(line, node)
-        assert done.returncode == status, done
-        return done.stdout
+        return self.run(line, node, status=status).stdout
 
     def ask(self, line: str, node: Node | None = None, status: int = 0) -> dict:
         return json.loads(self.text(f"{line} --json", node, status))
@@ -56,35 +45,25 @@ class Site:
         with concurrent.futures.ThreadPoolExecutor() as pool:
             return list(pool.map(self.ask, lines, self.nodes))
 
-    def read(self, path: str) -> str:
-        """A GET at the second host, which is much faster than starting pipamctl."""
-        socket = str(self.nodes[1].directory / "control")
-        with contextlib.closing(SocketConnection(socket, DEADLINE)) as connection:
-            connection.request("GET", f"/v1/{path}")
-            answer = connection.getresponse()
-            text = answer.read().decode()
-        assert answer.status == 200, f"{path}: {text}"
-        return text
-
     def facts(self) -> set[tuple]:
         """All that edits can change, as the second host has it. A fact begins with its kind."""
-        found = set()
-        # After one consistent read, the host has every confirmed edit.
-        for zone in json.loads(self.read("zones?stale=false"))["zones"]:
-            file = self.read(f"zones/{zone['name']}/file")
+        settled(self.nodes[1:])
+        found, get = set(), self.nodes[1].get
+        for zone in get("/v1/zones")["zones"]:
+            file = get(f"/v1/zones/{zone['name']}/file")
             records = dns.zone.from_text(file, zone["name"], relativize=False, check_origin=False)
             for name, ttl, data in records.iterate_rdatas():
                 if data.rdtype == dns.rdatatype.SOA:
                     found.add(("zone", f"{name} {data.replace(serial=0)}", ttl))
                 else:
                     found.add(("record", f"{name} {data.rdtype.name} {data}", ttl))
-        found |= {("entry", row) for row in self.read("addresses/export").splitlines()}
-        found |= {("mute", str(one)) for one in json.loads(self.read("problems"))["mutes"]}
-        status = json.loads(self.read("status"))
+        found |= {("entry", row) for row in get("/v1/addresses/export").splitlines()}
+        found |= {("mute", str(one)) for one in get("/v1/problems")["mutes"]}
+        status = get("/v1/status")
         found |= {("resolver", one["address"]) for one in status.get("resolvers", [])}
         found.add(("next step", status.get("needs_resolver", False)))
         for kind in ("network", "key", "guest"):
-            items = json.loads(self.read(f"{kind}s"))[f"{kind}s"]
+            items = get(f"/v1/{kind}s")[f"{kind}s"]
             found |= {(kind, json.dumps(item, sort_keys=True)) for item in items}
         return found
 
@@ -99,4 +78,4 @@ class Site:
         )
 
     def wait_until_done(self, line: str, node: Node | None = None) -> None:
-        wait_for(lambda: self.run(line, node).returncode == 0, line)
+        wait(line, lambda: self.run(line, node))

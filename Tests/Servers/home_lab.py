@@ -8,14 +8,13 @@ import subprocess
 import sys
 import threading
 
-import cluster_scenario
 import host_lab
 from children import ProxmoxServer
 from fake_clock import FAKETIME, set_ahead
 from home_network import GATEWAY, Router, Stack, Wire
-from host_scenario import AAAA as AAAA
-from host_scenario import A, Lab, becomes
-from host_scenario import stays as stays
+from host_scenario import Lab
+from rig.name_server import NameServer
+from rig.waiting import becomes, wait
 
 DOMAIN = "home.example"
 NETWORK = "192.168.1.0/24"
@@ -86,7 +85,7 @@ class Guest(Stack):
         self.run(f"sysctl -w net.ipv4.conf.all.promote_secondaries=1 {sysctls}")
         if self.kind == "qemu" and self.home.is_listening and "agent" not in self.config:
             # A real VM's firmware leaves the observer time for this.
-            cluster_scenario.wait(f"a socket on {port}", lambda: has_socket(port))
+            wait(f"a socket on {port}", lambda: has_socket(port))
         self.ip("link set lo up", *(f"link set eth{number} up" for number in self.numbers))
         return self
 
@@ -125,11 +124,11 @@ class Guest(Stack):
         ]
         self.home.tell_api(do="set", vmid=self.vmid, agent={"interfaces": interfaces})
 
-    def answer(self, kind: int = A):
-        return self.home.resolve(f"{self.name}.{DOMAIN}", kind)
+    def answer(self, kind: str = "A"):
+        return self.home.dns.resolve(f"{self.name}.{DOMAIN}", kind)
 
     def status(self):
-        return self.home.ask(f"/v1/guests/{self.vmid}").get("status")
+        return self.home.host.guest(self.vmid)["status"]
 
     def show(self) -> str:
         return self.home.type(f"pipamctl guest show {self.vmid}")
@@ -150,6 +149,7 @@ class Home(Lab):
     """The host, its API and the router."""
 
     domain = DOMAIN
+    dns = NameServer("127.0.0.1", host_lab.PORT, seconds=10)
 
     def __init__(self, directory: pathlib.Path):
         super().__init__(directory)
@@ -223,19 +223,11 @@ class Home(Lab):
         becomes(f"{guest.name} runs", guest.status, "running")
         return guest
 
-    def ask(self, path: str) -> dict:
-        if not (answer := self.host.get(path)):
-            raise ConnectionError("the agent does not listen")
-        return answer
-
-    def resolve(self, name: str, kind: int):
-        return host_lab.ask(name, kind=kind, seconds=10)
-
     def log_index(self) -> int:
-        return self.ask("/v1/cluster")["applied_index"]
+        return self.host.get("/v1/cluster")["applied_index"]
 
     def problems(self) -> list[dict]:
-        status = self.ask("/v1/status")
+        status = self.host.get("/v1/status")
         return status["problems"] + status.get("notices", [])
 
     def codes(self) -> list[str]:
@@ -243,12 +235,7 @@ class Home(Lab):
 
     def type(self, command: str) -> str:
         """Runs a line of pipamctl, which has to succeed; returns its words."""
-        program, *words = command.split()
-        line = [host_lab.PROGRAMS / program, *words, "--socket", self.host.directory / "control"]
-        done = subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, text=True)
-        if done.returncode:
-            sys.exit(f"{command}: {done.stdout}{done.stderr}")
-        return " ".join(done.stdout.split())
+        return " ".join(self.host.ctl(*command.removeprefix("pipamctl ").split()).split())
 
     def remedy(self, code: str, pattern: str) -> str:
         """Waits for a problem whose remedy has a command, and returns that."""

@@ -11,7 +11,7 @@ import threading
 
 import guest_frames
 import host_lab
-from cluster_scenario import wait
+from rig.waiting import wait
 
 GATEWAY = "192.168.1.1"
 # It leaves other addresses alone, as dhclient's script does.

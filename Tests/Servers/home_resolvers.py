@@ -8,7 +8,8 @@ import subprocess
 import host_lab
 from forwarding_resolvers import RESOLVED
 from problem_hosts import Host, write
-from problem_lab import wait
+from rig.name_server import NameServer
+from rig.waiting import wait
 
 PARENT, PROXY = "home.example", "10.0.5.80"
 NAS, PUBLIC = "10.77.0.20", "198.19.0.7"
@@ -48,16 +49,13 @@ class Resolver:
         self.stop()
         write(self.machine.path("/run/resolver.conf"), self.settings(recipe))
         self.process = self.machine.spawn(f"{self.command} /run/resolver.conf &> /run/resolver.log")
-        wait(f"{self.kind} answers", lambda: self.dig(f"tv.{PARENT}") == [PROXY])
+        server = NameServer(self.address, seconds=3)
+        wait(f"{self.kind} answers", lambda: server.resolve(f"tv.{PARENT}") == [PROXY])
 
     def stop(self) -> None:
         if self.process:
             self.process.kill()
             self.process.wait()
-
-    def dig(self, name: str) -> list[str]:
-        command = ["dig", "+short", "+tries=1", "+time=3", f"@{self.address}", name]
-        return subprocess.run(command, capture_output=True, text=True, check=False).stdout.split()
 
 
 class Dnsmasq(Resolver):
@@ -154,5 +152,6 @@ class Laptop:
     def finds(self, name: str, database: str = "hosts") -> str:
         """The address; empty if there is none; "hangs" if it takes nearly a time-out of glibc.
         The database `hosts` asks for IPv6 first, and `ahosts` for both families, as ssh does."""
-        done = self.machine.attempt(f"timeout 4 getent {database} {name}")
+        # getent ends with 2 if it finds nothing.
+        done = self.machine.shell(f"timeout 4 getent {database} {name}", status=(0, 2, 124))
         return "hangs" if done.returncode == 124 else done.stdout.partition(" ")[0]

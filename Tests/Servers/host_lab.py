@@ -9,16 +9,18 @@ import json
 import os
 import pathlib
 import signal
-import socket
 import subprocess
 import sys
 import threading
 import time
 
-from control_socket import read_json
+from rig.control import Control, is_wanted
+from rig.name_server import NameServer
+from rig.waiting import DEADLINE
 
 PORT = 5300
-DEADLINE = int(os.environ.get('DEADLINE', '180'))
+# The name server of a lone host.
+LOCAL = NameServer('127.0.0.1', PORT)
 PROGRAMS = pathlib.Path(os.environ.get(
     'PIPAM_PROGRAMS', pathlib.Path(__file__).resolve().parents[2] / '.build/release'))
 NAMESPACES = '/run/netns'
@@ -58,44 +60,6 @@ def mac(vmid, number=0):
         number, vmid >> 16 & 255, vmid >> 8 & 255, vmid & 255)
 
 
-def check(what, found, wanted):
-    """Prints what was shown, or ends the test."""
-    if found != wanted:
-        sys.exit('{0}: {1}, and not {2}'.format(what, found, wanted))
-    print(what, flush=True)
-
-
-def wait_for(condition, what, pause=0.0005):
-    """Waits for a condition; returns the seconds that it took."""
-    started = time.monotonic()
-    while not condition():
-        if time.monotonic() - started > DEADLINE:
-            sys.exit('{0}: nothing within {1} s'.format(what, DEADLINE))
-        time.sleep(pause)
-    return time.monotonic() - started
-
-
-def ask(name, server='127.0.0.1', kind=1, seconds=0.5):
-    """The addresses that DNS answers with, sorted; None if there is no answer. The query is built
-    by hand, since dig takes longer to start."""
-    labels = b''.join(bytes([len(label)]) + label.encode() for label in name.split('.'))
-    query = bytes([1, 2, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0]) + labels + bytes([0, 0, kind, 0, 1])
-    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
-        client.settimeout(seconds)
-        client.connect((server, PORT))
-        try:
-            client.send(query)
-            reply = client.recv(4096)
-        except OSError:
-            return None
-    # Each answer is a pointer to the name, ten octets (type, class, TTL, length), and the address.
-    family, octets = (socket.AF_INET, 4) if kind == 1 else (socket.AF_INET6, 16)
-    records = reply[len(query):]
-    return sorted(
-        socket.inet_ntop(family, records[start + 12:start + 12 + octets])
-        for start in range(0, (12 + octets) * int.from_bytes(reply[6:8], 'big'), 12 + octets))
-
-
 class Watcher:
     """Asks for names over and over, and keeps the answers that were not allowed."""
 
@@ -116,7 +80,10 @@ class Watcher:
             for name in list(self.allowed):
                 before = self.allowed[name]
                 # On a busy machine an answer may be late; one that never comes is wrong.
-                answer = ask(name, server, seconds=5)
+                try:
+                    answer = NameServer(server, PORT).resolve(name)
+                except Exception as error:  # a watcher that dies unseen proves nothing
+                    answer = repr(error)
                 # What is allowed may change while the answer is on its way.
                 if answer not in before and answer not in self.allowed[name]:
                     self.wrong.append('{0} answered {1} for {2}, not one of {3}'.format(
@@ -187,15 +154,20 @@ class Files:
             'starttime': self.start, 'clinfo': self.quorate or 0, 'vmlist': self.version}))
 
 
-class Host:
+class Host(Control):
     """A Proxmox host: its bridges, guests, files and programs."""
 
     def __init__(self, name, directory, namespace=None):
+        super().__init__(directory / 'control', PROGRAMS / 'pipamctl')
         self.name, self.directory, self.namespace = name, directory, namespace
         directory.mkdir(exist_ok=True)
         self.files = Files(directory, name)
         self.configuration = directory / 'config.toml'
         self.observer = self.agent = None
+
+    @property
+    def is_running(self):
+        return is_wanted(self.agent)
 
     def ip(self, *lines):
         ip(*lines, inside=self.namespace)
@@ -280,17 +252,8 @@ class Host:
         subprocess.run([PROGRAMS / 'pipam', 'enroll', '--config', self.configuration],
                        check=True, capture_output=True, timeout=DEADLINE)
 
-    def get(self, path):
-        return read_json(self.directory / 'control', path)
-
-    def ctl(self, *words):
-        """What pipamctl prints of the agent."""
-        return subprocess.run(
-            [PROGRAMS / 'pipamctl', *words, '--socket', self.directory / 'control'],
-            capture_output=True, text=True, check=False).stdout
-
     def guest(self, vmid):
-        """A guest as the cluster knows it; empty if the agent does not answer."""
+        """A guest as the cluster knows it."""
         return self.get('/v1/guests/{0}'.format(vmid))
 
     def log(self):

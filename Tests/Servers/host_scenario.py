@@ -1,49 +1,26 @@
-"""What the scenarios about hosts share: a lab of host_lab.py's hosts, and ways to wait."""
+"""What the scenarios about hosts share: a lab of host_lab.py's hosts."""
 
 import contextlib
-import json
 import pathlib
 import sys
 import tempfile
-import time
 from collections.abc import Iterator
 
 import cluster_network
-import cluster_scenario
 import host_lab
-from cluster_scenario import TIMED_OUT, NotYet, WaitTimedOut
 from guest_frames import Tap
-from host_lab import Host, mac, wait_for
+from host_lab import Host, mac
+from rig.barrier import settled
+from rig.commands import ANY_STATUS
+from rig.errors import TIMED_OUT, WaitTimedOut
+from rig.name_server import NameServer
+from rig.waiting import seconds_until, wait
 
-A, AAAA = 1, 28
-PAUSE_SECONDS = 0.5
 PLACE = """\
 cluster.node = "{name}"
 cluster.listen = ["{address}:8553"]
 nameserver.listen = ["{address}:5300"]
 """
-
-
-def becomes(what: str, look, wanted=True, seconds: float = host_lab.DEADLINE) -> None:
-    """Waits until `look` returns what is wanted, and prints how long that took."""
-
-    def is_there() -> bool:
-        if (found := look()) != wanted:
-            time.sleep(min(PAUSE_SECONDS, (time.monotonic() - begun) / 4))
-            raise NotYet(f"{found}, and not {wanted}")
-        return True
-
-    begun = time.monotonic()
-    cluster_scenario.wait(what, is_there, seconds)
-    print(f"{what} ({time.monotonic() - begun:.1f} s)", flush=True)
-
-
-def stays(what: str, look, wanted, seconds: float) -> None:
-    """Checks for so long that `look` returns what is wanted."""
-    end = time.monotonic() + seconds
-    while (found := look()) == wanted and time.monotonic() < end:
-        time.sleep(2 * PAUSE_SECONDS)
-    host_lab.check(what, found, wanted)
 
 
 def inside(namespace: str, *words: str) -> list[str]:
@@ -91,7 +68,9 @@ class Lab:
                 yield lab
             except (Exception, SystemExit) as error:
                 for host in lab.agents:
-                    print(host.ctl("status"), host.log()[-3000:], file=sys.stderr)
+                    print(
+                        host.ctl("status", status=ANY_STATUS), host.log()[-3000:], file=sys.stderr
+                    )
                 programs = [one for host in lab.agents for one in (host.agent, host.observer)]
                 if isinstance(error, WaitTimedOut) and all(one.poll() is None for one in programs):
                     print(error, file=sys.stderr)
@@ -122,7 +101,7 @@ class Lab:
 
     def start_agent(self, host: Host) -> None:
         host.start_agent()
-        wait_for(lambda: host.get("/v1/cluster").get("leader"), "a leader", 0.1)
+        settled([host])
 
     def restart_agents(self, settings: str) -> None:
         for host in self.agents:
@@ -161,22 +140,19 @@ class Lab:
     def servers(self) -> list[str]:
         return [self.addresses[host] for host in self.agents]
 
-    def answer(self, vmid: int, kind: int = A, host: Host | None = None) -> list[str] | None:
-        return host_lab.ask(f"g{vmid}.{self.domain}", self.addresses[host or self.host], kind, 5)
+    def answer(self, vmid: int, kind: str = "A", host: Host | None = None) -> list[str]:
+        server = NameServer(self.addresses[host or self.host], host_lab.PORT)
+        return server.resolve(f"g{vmid}.{self.domain}", kind)
 
-    def named(self, what: str, vmid: int, address: str, kind: int = A) -> float:
+    def named(self, what: str, vmid: int, address: str, kind: str = "A") -> float:
         """Waits until every agent answers a guest's name with this address; returns the seconds."""
 
         def is_named() -> bool:
             return all(self.answer(vmid, kind, host) == [address] for host in self.agents)
 
-        seconds = wait_for(is_named, what, 0.01)
+        seconds = seconds_until(what, is_named, pause=0.01)
         print(f"{what} ({seconds:.1f} s)", flush=True)
         return seconds
-
-    def ctl(self, *words: str, host: Host | None = None) -> dict:
-        """The JSON that pipamctl prints, also of an error."""
-        return json.loads((host or self.host).ctl(*words, "--json") or "{}")
 
     def notices(self, code: str, host: Host | None = None, part: str = "message") -> list[str]:
         notices = (host or self.host).get("/v1/status")["notices"]
@@ -184,7 +160,7 @@ class Lab:
 
     def rows(self, *words: str) -> list[tuple[str, dict]]:
         """Each address that a command lists, with each of its uses."""
-        answer = self.ctl(*words, "--consistent")
+        answer = self.host.ask(*words, "--consistent")
         return [
             (row["address"], use)
             for row in answer.get("rows", answer.get("addresses", []))
@@ -205,11 +181,10 @@ class Lab:
 
     def is_deaf(self, network: str, why: str, host: Host | None = None) -> None:
         """Waits until a network says why its devices cannot be heard."""
-        wait_for(lambda: why in (host or self.host).ctl("network", "show", network), why, 0.3)
+        wait(why, lambda: why in (host or self.host).ctl("network", "show", network), pause=0.3)
 
     def hears(self, network: str, host: Host | None = None) -> None:
         def has_no_gap() -> bool:
-            answer = self.ctl("network", "show", network, host=host)
-            return "network" in answer and "unheard" not in answer
+            return "unheard" not in (host or self.host).ask("network", "show", network)
 
-        wait_for(has_no_gap, f"no gap in {network}", 0.3)
+        wait(f"no gap in {network}", has_no_gap, pause=0.3)

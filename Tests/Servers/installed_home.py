@@ -14,8 +14,9 @@ import cluster_network
 import host_lab
 import problem_lab
 from fakepve_cluster import Driver
-from home_lab import AAAA, DOMAIN, Guest, Home
+from home_lab import DOMAIN, Guest, Home
 from home_network import Router
+from rig.name_server import NameServer
 
 # Each client gets its own /run and /var/lib, and a machine id for its DUID.
 PRIVATE = """\
@@ -51,6 +52,7 @@ class InstalledHome(Home):
     def __init__(self, lab: problem_lab.Lab, bridges: int):
         self.lab = lab
         self.host = self.lab.leader
+        self.dns = NameServer(self.host.address, seconds=10, tries=3)
         self.host.files = self.lab.proxmox.files
         self.host.files.node = self.host.name
         self.lock, self.is_listening = threading.Lock(), False
@@ -71,18 +73,8 @@ class InstalledHome(Home):
         with self.lock:
             asyncio.run(Driver(self.lab.proxmox.api, None, None)(fields))
 
-    def ask(self, path: str) -> dict:
-        return self.host.ask(path)
-
     def type(self, command: str) -> str:
         return " ".join(self.host.run(command).split())
-
-    def dig(self, *words: str) -> list[str]:
-        command = ["dig", "+short", "+time=10", f"@{self.host.address}", *words]
-        return sorted(subprocess.check_output(command, text=True).split())
-
-    def resolve(self, name: str, kind: int):
-        return self.dig(name, "AAAA" if kind == AAAA else "A")
 
 
 def silence_hub(host: problem_lab.Host) -> None:

@@ -9,7 +9,8 @@ import urllib.error
 import urllib.request
 
 from netbox_lab import NetBox
-from page_lab import DEADLINE, HERE, Server
+from page_lab import HERE, Server
+from rig.waiting import DEADLINE
 
 
 def call(method: str, url: str, headers: dict[str, str], body: object = None) -> dict:

@@ -15,6 +15,9 @@ import urllib.request
 from children import ProxmoxServer, free_port
 from fake_clock import FAKETIME, set_ahead
 from powerdns_proxy import Proxy
+from rig.commands import run_command
+from rig.control import Control
+from rig.waiting import wait
 
 HERE = pathlib.Path(__file__).resolve().parent
 PATIENCE_SECONDS = 600.0
@@ -48,21 +51,6 @@ insecure = true
 delay = 0
 {more}
 '''
-
-
-def wait(what, condition, seconds=PATIENCE_SECONDS):
-    """What `condition` gives, once that is something."""
-    deadline, last, pause = time.monotonic() + seconds, None, 0.1
-    while time.monotonic() < deadline:
-        try:
-            if last := condition():
-                return last
-        except (OSError, ValueError, KeyError, subprocess.SubprocessError) as error:
-            last = error
-        time.sleep(pause)
-        # What takes long is not to be slowed down by questions.
-        pause = min(1.0, pause * 1.2)
-    raise TimeoutError('{0}: not within {1:.0f} s; {2!r}'.format(what, seconds, last))
 
 
 class NetBox:
@@ -186,11 +174,12 @@ class Proxmox(ProxmoxServer):
         super().__init__(directory / 'guests.json', guests)
 
 
-class Agent:
+class Agent(Control):
     """`pipam run` on a cluster of its own, with a clock that can be set."""
 
     def __init__(self, program, directory, name, guests, netbox_port, token, more=''):
         self.program, self.directory = program, directory / name
+        super().__init__(self.directory / 's', program + 'ctl')
         self.directory.mkdir()
         (self.directory / 'shared').mkdir(mode=0o700)
         self.proxmox = Proxmox(self.directory, guests)
@@ -212,19 +201,21 @@ class Agent:
         self.proxmox.command(do='clock', seconds=seconds)
         set_ahead(self.clock, seconds)
 
-    def run(self, verb, *options):
-        """A verb of `pipam` that is no agent; returns (status, output)."""
-        done = subprocess.run(
-            [self.program, *verb.split(), '--config', str(self.configuration), *options],
-            env=self.environment, capture_output=True, text=True, timeout=PATIENCE_SECONDS)
+    def run(self, verb, *options, status=(0, 2)):
+        """A verb of `pipam` that is no agent; returns (status, output). With conflicts it is 2."""
+        done = run_command([self.program, *verb.split(), '--config', self.configuration, *options],
+                           status, env=self.environment, timeout=PATIENCE_SECONDS)
         return done.returncode, done.stdout + done.stderr
 
-    def control(self, words, *options):
-        """`pipamctl`; returns (status, output)."""
-        done = subprocess.run(
-            [self.program + 'ctl', *words.split(), *options], env=self.environment,
-            capture_output=True, text=True, timeout=PATIENCE_SECONDS)
-        return done.returncode, done.stdout + done.stderr
+    def approve(self, name='netbox', status=(0, 2)):
+        """Applies a provider's plan; returns the output. With conflicts the status is 2."""
+        done = self.pipamctl(
+            'plan', 'apply', '--provider', name, status=status, timeout=PATIENCE_SECONDS)
+        return done.stdout + done.stderr
+
+    def collect(self):
+        """Has all guests read now."""
+        self.ctl('collect')
 
     def start(self):
         """Starts it and waits until it answers, or was killed."""
@@ -238,8 +229,7 @@ class Agent:
             self.process = subprocess.Popen(
                 ['env', self.program, 'run', '--config', str(self.configuration)],
                 env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-        wait('the agent answers', lambda: self.has_ended()
-             or self.control('status')[0] == 0, 60)
+        wait('the agent answers', lambda: self.has_ended() or self.get('/v1/status'), 60)
 
     def has_ended(self):
         """It runs no more. While another thread kills it, Popen.poll() says that it does."""
@@ -262,18 +252,13 @@ class Agent:
 
     def provider(self, name='netbox'):
         """How a provider stands, as `pipamctl status` has it."""
-        status = json.loads(self.control('status', '--json')[1])
+        status = self.get('/v1/status')
         # An agent that starts knows none yet.
         return {one['name']: one for one in status['providers']}[name]
-
-    def collect(self):
-        """Has all guests read now."""
-        status, output = self.control('collect')
-        if status:
-            raise RuntimeError(output)
 
     def wait_until(self, state, name='netbox'):
         """How long it takes until a provider stands so."""
         begun = time.monotonic()
-        wait('{0} is {1}'.format(name, state), lambda: self.provider(name)['state'] == state)
+        wait('{0} is {1}'.format(name, state), lambda: self.provider(name)['state'] == state,
+             PATIENCE_SECONDS)
         return time.monotonic() - begun

@@ -11,18 +11,20 @@ import ssl
 import subprocess
 import sys
 import tempfile
-import time
 import urllib.error
 import urllib.request
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
 from children import die_with_parent, free_port, stop
-from control_socket import read_json
+from rig.barrier import settled
+from rig.commands import run_command
+from rig.control import Control, is_wanted
+from rig.name_server import NameServer
+from rig.waiting import DEADLINE, wait
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 PROGRAMS = pathlib.Path(os.environ.get("PIPAM_PROGRAMS", ROOT / ".build/debug")).resolve()
-DEADLINE = int(os.environ.get("DEADLINE", "120"))
 
 CONFIGURATION = """\
 data_dir = "{own}/state"
@@ -51,23 +53,6 @@ def page_folder(programs: pathlib.Path) -> pathlib.Path:
     """The page of the package, if these programs came out of one."""
     shipped = programs / "page"
     return shipped if shipped.is_dir() else ROOT / "Sources/Serve/WebServing/page"
-
-
-def wait_for(condition: Callable[[], object], what: str, pause: float = 0.1):
-    """The pauses grow to half a second, since a condition may start a program."""
-    begun = time.monotonic()
-    while not (found := condition()):
-        waited = time.monotonic() - begun
-        if waited > DEADLINE:
-            sys.exit(f"{what}: nothing within {DEADLINE} s")
-        time.sleep(max(pause, min(0.5, waited / 4)))
-    return found
-
-
-def check(what: str, found: object, wanted: object) -> None:
-    if found != wanted:
-        sys.exit(f"{what}: {found!r}, and not {wanted!r}")
-    print(what, flush=True)
 
 
 def is_listening(port: int) -> bool:
@@ -113,12 +98,14 @@ class Server:
         self.process.wait(timeout=30)
 
 
-class Node:
+class Node(Control):
     """A host with the agent and the page's server."""
 
     def __init__(self, name: str, directory: pathlib.Path, proxmox: Server, settings: str):
         self.name, self.directory, self.port = name, directory / name, free_port()
         self.url, self.dns_port = f"https://127.0.0.1:{self.port}", free_port()
+        super().__init__(self.directory / "control", PROGRAMS / "pipamctl")
+        self.dns = NameServer("127.0.0.1", self.dns_port)
         self.authority = self.directory / "web/ca.crt"
         self.configuration = self.directory / "config.toml"
         self.agent = self.server = None
@@ -137,13 +124,12 @@ class Node:
             + settings
         )
 
+    @property
+    def is_running(self) -> bool:
+        return is_wanted(self.agent)
+
     def run(self, *words: object) -> None:
-        subprocess.run(
-            [PROGRAMS / "pipam", *words, "--config", self.configuration],
-            check=True,
-            stdout=subprocess.DEVNULL,
-            timeout=DEADLINE,
-        )
+        run_command([PROGRAMS / "pipam", *words, "--config", self.configuration])
 
     def start(self, *words: object) -> subprocess.Popen:
         with open(self.directory / "log", "ab") as log:
@@ -162,23 +148,7 @@ class Node:
         place = ("--directory", self.directory / "web")
         self.run("web", "prepare", *place)
         self.server = self.start("web", "serve", *place, "--page", page_folder(PROGRAMS))
-        wait_for(lambda: is_listening(self.port), "the page's server")
-
-    def ctl(self, *words: str) -> str:
-        return subprocess.run(
-            [PROGRAMS / "pipamctl", *words, "--socket", self.directory / "control"],
-            capture_output=True,
-            text=True,
-            timeout=DEADLINE,
-            check=False,
-        ).stdout
-
-    def ask(self, *words: str) -> dict:
-        """The JSON of pipamctl; empty while the agent does not answer."""
-        return json.loads(self.ctl(*words, "--json") or "{}")
-
-    def get(self, path: str) -> dict:
-        return read_json(self.directory / "control", path)
+        wait("the page's server", lambda: is_listening(self.port))
 
     def call(self, path: str, headers: dict[str, str], body: object = None) -> tuple[int, dict]:
         """The status and the JSON that the page's server answers with."""
@@ -220,11 +190,12 @@ class Lab:
             node.start_agent()
         for node in self.nodes:
             node.start_server()
-        wait_for(lambda: self.voters() == len(self.nodes), "all voters")
+        wait("all voters", lambda: self.voters() == len(self.nodes))
+        settled(self.nodes)
         return self
 
     def voters(self) -> int:
-        members = self.nodes[0].get("/v1/cluster/members").get("members", [])
+        members = self.nodes[0].get("/v1/cluster/members")["members"]
         return sum(member["is_voter"] for member in members)
 
     def __exit__(self, kind, *_) -> None:

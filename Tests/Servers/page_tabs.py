@@ -1,8 +1,8 @@
 """The checks of page_jobs.py in which somebody else changes things behind an open page."""
 
-from page_lab import check
 from page_visit import Visit, expect_outcome, press, submit
 from playwright.sync_api import Page, expect
+from rig.waiting import check
 
 
 def two_tabs(visit: Visit, page: Page) -> None:

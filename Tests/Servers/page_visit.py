@@ -4,6 +4,7 @@ import urllib.parse
 
 import page_lab
 from playwright.sync_api import Page, expect
+from rig.waiting import DEADLINE
 
 MARKUP = '<img src=x id=planted onerror="document.title=1">'
 LOOKING = {"/": ["Sys.Audit"], "/vms": ["VM.Audit"]}
@@ -23,7 +24,7 @@ class Visit:
 
     def open(self, ticket: str = "", url: str = "") -> Page:
         context = self.browser.new_context(ignore_https_errors=True, permissions=CLIPBOARD)
-        context.set_default_timeout(page_lab.DEADLINE * 1000)
+        context.set_default_timeout(DEADLINE * 1000)
         page = context.new_page()
         page.on("pageerror", lambda error: self.complaints.append(str(error)))
         page.on("console", lambda line: "Policy" in line.text and self.complaints.append(line.text))
@@ -51,7 +52,7 @@ class Visit:
 
     def answers(self, name: str) -> list[str]:
         found = self.node.ask("record", "list", "--name", f"{name}.lab.example")
-        return [one["data"] for one in found.get("records", [])]
+        return [one["data"] for one in found["records"]]
 
     def records(self) -> str:
         return self.node.ctl("zone", "show", "lab.example", "--zonefile")

@@ -17,10 +17,12 @@ import tomllib
 
 import cluster_network
 import host_lab
-from cluster_agents import DISK_OCTETS, SocketConnection
-from cluster_scenario import NotYet, WaitTimedOut
+from cluster_agents import DISK_OCTETS
 from fake_clock import LIBFAKETIME, STEADY_TIMERS
 from page_lab import page_folder
+from rig.commands import expect_outcome, run_command
+from rig.errors import WaitTimedOut
+from rig.name_server import NameServer
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -89,6 +91,7 @@ class Host(host_lab.Host):
     def __init__(self, node, name, directory, programs, environment):
         super().__init__(name, directory, f'n{node}')
         self.node, self.address = node, cluster_network.address(node)
+        self.control_socket = directory / 'run/pipam/control.sock'
         self.configuration = directory / 'etc/pipam/config.toml'
         self.state = directory / 'lib/pipam'
         self.clock = directory / 'run/clock'
@@ -138,6 +141,7 @@ class Host(host_lab.Host):
             link = self.directory / 'run/programs' / name
             link.unlink(missing_ok=True)
             link.symlink_to(programs / name)
+        self.pipamctl_path = programs / 'pipamctl'
 
     def path(self, name):
         """Where a file of the host is seen from outside."""
@@ -157,36 +161,38 @@ class Host(host_lab.Host):
 
     # Commands
 
-    def _shell(self, command):
+    def _entering(self, command):
         return ['nsenter', '--target', str(self.holder.pid), '--net', '--mount', '--uts',
                 'bash', '-c', command]
 
-    def attempt(self, command):
-        """Runs a command as a script of root would."""
-        return subprocess.run(
-            self._shell(command), env=self.environment, stdin=subprocess.DEVNULL, text=True,
-            capture_output=True, timeout=COMMAND_SECONDS, check=False)
+    def shell(self, command, **options):
+        """Runs a command as a script of root would. It has to succeed; `run_command` has the
+        options that say otherwise."""
+        return run_command(
+            self._entering(command), env=self.environment, timeout=COMMAND_SECONDS, **options)
 
-    def run(self, command):
-        """The output of a command that has to succeed."""
-        done = self.attempt(command)
-        if done.returncode != 0:
-            raise RuntimeError(
-                f'{self}# {command}: status {done.returncode}\n{done.stdout}{done.stderr}')
-        return done.stdout
+    def run(self, command, **options):
+        """What such a command prints on standard output."""
+        return self.shell(command, **options).stdout
+
+    def fail_unit(self, command, reason):
+        """Runs a command of systemctl that has to fail. The reason is in the journal."""
+        before = self.log().count(reason)
+        self.run(command, status=(1,))
+        assert self.log().count(reason) > before, f'{command} has not logged "{reason}"'
 
     def spawn(self, command):
         """Starts a program that goes on running."""
-        return subprocess.Popen(self._shell('exec ' + command), env=self.environment, text=True,
+        return subprocess.Popen(self._entering('exec ' + command), env=self.environment, text=True,
                                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
 
-    def type(self, command, answers=None, status=(0,), paste=''):
+    def type(self, command, answers=None, paste='', **outcome):
         """Runs a command on a terminal, and returns what it printed. A question is answered with
         Enter, unless it has one of the keys of `answers` in it; "[y/N]" with yes. `paste`
-        is a line that the command reads without asking."""
+        is a line that the command reads without asking. `outcome` is for `expect_outcome`."""
         terminal, far_end = pty.openpty()
         process = subprocess.Popen(
-            ['setsid', '--ctty', *self._shell(command)], env=self.environment, stdin=far_end,
+            ['setsid', '--ctty', *self._entering(command)], env=self.environment, stdin=far_end,
             stdout=far_end, stderr=far_end)
         os.close(far_end)
         with open(terminal, 'r+b', buffering=0) as file:
@@ -194,31 +200,30 @@ class Host(host_lab.Host):
             text = converse(file, (answers or {}) | {'[y/N]': 'y'})
             # A program that has closed its output may still run, and would be hung up on.
             process.wait(COMMAND_SECONDS)
-        if process.returncode not in status:
-            raise RuntimeError(f'{self}# {command}: status {process.returncode}\n{text}')
+        expect_outcome(f'{self}# {command}', process.returncode, text, **outcome)
         return text
 
     # The agent
 
-    def ask(self, path):
-        """The agent's answer to a GET request."""
-        connection = SocketConnection(str(self.directory / 'run/pipam/control.sock'), 30)
-        try:
-            connection.request('GET', path)
-            return json.load(connection.getresponse())
-        finally:
-            connection.close()
+    @property
+    def is_running(self):
+        return (self.directory / 'run/units/pipam.wanted').exists()
+
+    @property
+    def dns(self):
+        """Whatever answers at the host's address, asked from the host itself."""
+        return NameServer(self.address, namespace=self.namespace)
 
     def problems(self):
         """The errors and notices of its status, or of `pipam health` if no agent runs."""
-        if (self.directory / 'run/units/pipam.wanted').exists():
-            answer = self.ask('/v1/status')
+        if self.is_running:
+            answer = self.get('/v1/status')
         else:
-            answer = json.loads(self.attempt('pipam health --json').stdout)
+            answer = json.loads(self.run('pipam health --json', status=(0, 2)))
         return answer['problems'] + answer.get('notices', [])
 
     def role(self):
-        return self.ask('/v1/cluster')['role']
+        return self.get('/v1/cluster')['role']
 
     def agent_process(self):
         return int((self.directory / 'run/units/pipam.pid').read_text())
@@ -230,13 +235,6 @@ class Host(host_lab.Host):
         """What pipam's units have logged."""
         return ''.join(path.read_text(errors='replace')
                        for path in sorted(self.directory.glob('run/journal/pipam*')))
-
-    def resolve(self, name):
-        """The addresses that its name server has for a name. Raises if it does not answer."""
-        done = self.attempt(f'dig +short +time=5 +tries=1 @{self.address} {name}')
-        if done.returncode:
-            raise NotYet(done.stdout + done.stderr)
-        return done.stdout.split()
 
 
 def converse(terminal, answers):

@@ -4,14 +4,13 @@ import dataclasses
 import json
 import os
 import re
-import time
 
 import cluster_network
-import cluster_scenario
-import host_lab
-from cluster_scenario import NotYet
 from problem_hosts import ROOT, Host
 from problem_proxmox import Proxmox
+from rig.barrier import settled
+from rig.errors import NotYet, Wrong
+from rig.waiting import wait
 
 DOMAIN = 'example.com'
 NETWORK = '10.0.5.0/24'
@@ -23,8 +22,6 @@ UNITS = 'pveproxy pipam-files pipam-observer pipam'
 TIMERS = {'collect_interval': 2, 'quick_interval': 1,
           'cluster': {'heartbeat_interval': 200, 'election_timeout': 3000}}
 NODES = range(1, 6)
-PATIENCE_SECONDS = host_lab.DEADLINE
-PAUSE_SECONDS = 0.3
 COMMAND = re.compile(r'\b(pipamctl|systemctl|journalctl|pveum|pvesh|pdnsutil|qm|pct|chmod) '
                      r'|\bpipam (enroll|clean|reconcile|check-config)')
 CASES = []
@@ -57,16 +54,6 @@ def case(*codes, hosts=3, slow=False, bare=False, old=False):
     return declare
 
 
-def wait(what, condition, seconds=PATIENCE_SECONDS):
-    """Waits until `condition` returns something true; returns that."""
-    def paced():
-        try:
-            return condition()
-        finally:
-            time.sleep(PAUSE_SECONDS)
-    return cluster_scenario.wait(what, paced, seconds)
-
-
 class Text:
     """Advice to an operator, whose commands can be typed."""
 
@@ -78,7 +65,7 @@ class Text:
         """Checks that the advice has these words, before a case does what they say."""
         assert words in self.text, f'"{words}" is not in: {self.text}'
 
-    def type(self, command, host, answers=None, status=(0,), paste='', **placeholders):
+    def type(self, command, host, answers=None, status=None, refused='', paste='', **placeholders):
         """Types a command of the advice on a host. Only `placeholders`, such as ZONE, are filled
         in. Returns what it printed."""
         assert re.search(rf'(?<![\w-]){re.escape(command)}(?![\w-]| --)', self.text), (
@@ -88,7 +75,7 @@ class Text:
         self.typed.append(command)
         if command.startswith(('qm ', 'pct ')):
             return self.lab.proxmox.type(command)
-        return host.type(command, answers, status, paste)
+        return host.type(command, answers, paste, status=status, refused=refused)
 
     def find(self, pattern):
         """The part of the advice that matches, for a command with a number or name in it."""
@@ -131,7 +118,7 @@ def shown(host, code, words=''):
 def is_in_every_view(host, problem):
     """Checks that people and monitoring are told the same as the status."""
     code, is_error = problem['code'], problem['severity'] == 'error'
-    health = host.attempt('pipam health --json')
+    health = host.shell('pipam health --json', status=(0, 1, 2))
     answer = json.loads(health.stdout)
     if code in ('configuration_unusable', 'shared_settings_unusable') and 'problems' not in answer:
         # It reads the files itself, and fails at their mistake.
@@ -141,7 +128,7 @@ def is_in_every_view(host, problem):
         assert health.returncode == (2 if answer['problems'] else 0), health
     if code == 'agent_stopped':
         return True
-    status = host.attempt('pipamctl status --exit-code')
+    status = host.shell('pipamctl status --exit-code', status=(0, 2))
     assert problem['remedy'] in ' '.join(status.stdout.split()), status
     assert status.returncode == 2 or not is_error, status
     # Events begin with the cluster's state.
@@ -208,7 +195,7 @@ class Lab:
     def set_up(self):
         """Gives the guests their names, as `pipamctl setup` does in a script."""
         self.leader.run(f'{SETUP} --no-web --no-listen-to-guests')
-        self.settle()
+        self.await_health()
 
     def lead(self, host=None):
         """Makes a host the leader."""
@@ -216,7 +203,7 @@ class Lab:
         wait(f'{host} leads', lambda: host.role() == 'leader' or not host.run(
             f'pipamctl cluster transfer {host}'))
 
-    def settle(self, hosts=None):
+    def await_health(self, hosts=None):
         """Waits until the hosts vote, have no problem, and answer for a guest."""
         hosts = hosts or self.hosts
         expected = ['two_hosts'] if len(hosts) == 2 else []
@@ -225,15 +212,16 @@ class Lab:
             problems = host.problems()
             if [problem['code'] for problem in problems] != expected:
                 raise NotYet(problems)
-            members = host.ask('/v1/cluster/members?stale=true')['members']
+            members = host.get('/v1/cluster/members?stale=true')['members']
             if [member['is_voter'] for member in members] != [True] * len(hosts):
                 raise NotYet(members)
-            if (standing := host.ask('/v1/cluster')['standing']) != 'member':
+            if (standing := host.get('/v1/cluster')['standing']) != 'member':
                 raise NotYet(standing)
-            return host not in self.hosts or host.resolve(f'web1.{DOMAIN}') == ['10.0.5.1']
+            return host not in self.hosts or host.dns.resolve(f'web1.{DOMAIN}') == ['10.0.5.1']
         for host in hosts:
             wait(f'{host} is well', lambda host=host: is_well(host))
         self.lead(hosts[0])
+        settled(hosts)
 
     def each(self, command, hosts=None):
         """Runs a command on the leader and the follower, or on these hosts."""
@@ -263,7 +251,7 @@ class Lab:
                 return is_in_every_view(host, problem) and problem
             except AssertionError as error:
                 # The views are read one after the other. If they never agree, the case fails.
-                raise RuntimeError(f'the views differ: {error}') from error
+                raise Wrong(f'the views differ: {error}') from error
         problems = {host: wait(f'{host} shows {code}', lambda host=host: look(host))
                     for host in on or self.both}
         check_words(next(iter(problems.values())))
@@ -278,4 +266,5 @@ class Lab:
         """Checks that the cluster makes changes: a record that is added is answered."""
         name = f'{label}.{DOMAIN}'
         wait(f'{host} adds {name}', lambda: host.run(f'pipamctl record add {name} A 10.0.9.1'))
-        wait(f'{host} answers {name}', lambda: host.resolve(name) == ['10.0.9.1'])
+        settled([host])
+        assert host.dns.resolve(name) == ['10.0.9.1'], f'{host} lacks {name}'

@@ -8,8 +8,9 @@ import urllib.request
 import cluster_history
 from cluster_network import HUB
 from problem_hosts import AGENT_GROUP, HERE, edit, write
-from problem_lab import DOMAIN, wait
+from problem_lab import DOMAIN
 from problem_proxmox import certificate
+from rig.waiting import wait
 
 CERTIFICATE, KEY = '/etc/pipam/server.crt', '/etc/pipam/server.key'
 DNS_OVER_TLS = {'nameserver': {'tls': {'certificate_file': CERTIFICATE, 'key_file': KEY}}}
@@ -100,7 +101,7 @@ class PowerDNS:
                 lab.leader.run('pipamctl plan apply')
             return not codes and lab.servers[cls].addresses('web1')
         wait('PowerDNS is written to', is_written_to)
-        lab.settle()
+        lab.await_health()
         return lab.servers[cls]
 
     def start(self):

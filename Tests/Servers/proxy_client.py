@@ -6,6 +6,8 @@ import ssl
 import subprocess
 import urllib.parse
 
+from rig.errors import Refused
+
 FOREMAN = 'foreman.example.com'
 CONFIGURATION = '''
 [smart_proxy]
@@ -92,7 +94,7 @@ class Client:
         """The answer to GET, read as JSON; its status has to be 200."""
         status, text, _ = self.ask('GET', path)
         if status != 200:
-            raise RuntimeError('{0}: {1} {2}'.format(path, status, text))
+            raise Refused(path, status, text)
         return json.loads(text)
 
     def expect(self, wanted, method, path, form=None):
@@ -107,11 +109,3 @@ class Client:
 def reverse(address):
     """The owner name of an address's PTR record."""
     return '.'.join(reversed(address.split('.'))) + '.in-addr.arpa'
-
-
-def dig(server, port, *words):
-    """The words that `dig +short` prints."""
-    outcome = subprocess.run(
-        ['dig', '@' + server, '-p', str(port), '+short', '+norec', '+time=5', '+tries=1', *words],
-        check=True, capture_output=True, text=True, timeout=30)
-    return outcome.stdout.split()

@@ -12,12 +12,14 @@ import time
 import tomllib
 
 from children import stop
-from control_socket import read_json, read_text
 from fake_clock import FAKETIME
-from page_lab import DEADLINE, PROGRAMS, wait_for
+from page_lab import PROGRAMS
+from rig.control import Control
+from rig.name_server import NameServer
+from rig.waiting import DEADLINE, wait
 
 
-class ReleasedAgent:
+class ReleasedAgent(Control):
     """Runs on one data directory of the archive, or on a new one, at the archive's own ports.
 
     Its clock shows the hour after the archive was made, so that the same has expired in every run.
@@ -26,6 +28,7 @@ class ReleasedAgent:
 
     def __init__(self, archive: pathlib.Path, state: str | None, configuration: str):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="pipam-released-"))
+        super().__init__(self.folder / "control.sock", PROGRAMS / "pipamctl")
         with tarfile.open(archive) as files:
             files.extractall(self.folder)
             made = max(file.mtime for file in files)
@@ -39,8 +42,10 @@ class ReleasedAgent:
         text = re.sub("ca_file = .*\n", "", text.replace(former, str(self.folder)))
         self.configuration.write_text(text)
         self.settings = tomllib.loads(text)
-        self.dns_port = int(self.settings["nameserver"]["listen"][0].rpartition(":")[2])
-        shutil.copy(self.folder / "token", self.folder / "netbox-token")
+        port = int(self.settings["nameserver"]["listen"][0].rpartition(":")[2])
+        self.dns = NameServer("127.0.0.1", port, tries=3)
+        for server in ("netbox", "phpipam"):
+            shutil.copy(self.folder / "token", self.folder / f"{server}-token")
 
     def __enter__(self) -> "ReleasedAgent":
         self.start()
@@ -64,13 +69,13 @@ class ReleasedAgent:
                 env=os.environ | clock,
                 stderr=log,
             )
-        wait_for(self.is_upgraded, "the cluster at the agent's level")
+        wait("the cluster at the agent's level", self.is_upgraded)
 
     def is_upgraded(self) -> bool:
         assert self.process.poll() is None, (self.folder / "log").read_text()
-        level = self.get("cluster").get("level")
-        members = self.get("cluster/members").get("members", [])
-        version = self.get("status").get("version")
+        level = self.get("/v1/cluster")["level"]
+        members = self.get("/v1/cluster/members")["members"]
+        version = self.get("/v1/status")["version"]
         return [(member["version"], member["level"]) for member in members] == [(version, level)]
 
     def restart(self) -> None:
@@ -80,28 +85,9 @@ class ReleasedAgent:
 
     def restore(self, backup: str) -> None:
         def is_restored() -> bool:
-            done = self.run("restore", self.folder / backup)
+            done = self.pipamctl("restore", self.folder / backup, status=(0, 1))
             # A new cluster takes a moment to make its secret.
             assert done.returncode == 0 or "the cluster's secret yet" in done.stderr, done
             return done.returncode == 0
 
-        wait_for(is_restored, backup)
-
-    def run(self, *words: object) -> subprocess.CompletedProcess:
-        command = [PROGRAMS / "pipamctl", *words, "--socket", self.folder / "control.sock"]
-        return subprocess.run(
-            list(map(str, command)), capture_output=True, text=True, timeout=DEADLINE
-        )
-
-    def ask(self, *words: object) -> dict:
-        return json.loads(self.run(*words, "--json").stdout or "{}")
-
-    def get(self, path: str) -> dict:
-        return read_json(self.folder / "control.sock", f"/v1/{path}")
-
-    def zone_file(self, zone: str) -> str:
-        return read_text(self.folder / "control.sock", f"/v1/zones/{zone}/file")
-
-    def dig(self, *words: str) -> list[str]:
-        command = ["dig", "@127.0.0.1", "-p", str(self.dns_port), "+short", *words]
-        return sorted(subprocess.check_output(command, text=True).splitlines())
+        wait(backup, is_restored)

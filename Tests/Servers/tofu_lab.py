@@ -10,7 +10,8 @@ import sys
 import page_lab
 from children import die_with_parent, stop
 from fake_clock import FAKETIME, set_ahead
-from page_lab import PROGRAMS, ROOT, check, container, wait_for
+from page_lab import PROGRAMS, ROOT, container
+from rig.waiting import DEADLINE, check, wait
 
 TOFU = ROOT / ".build/servers/tofu"
 SETTINGS = """\
@@ -92,7 +93,7 @@ class Site(page_lab.Lab):
     def collect(self) -> None:
         """Twice, since a guest is gone only when two collections have missed it."""
         for _ in range(2):
-            wait_for(lambda: "guests" in self.node.ask("collect"), "a collection", 0.5)
+            wait("a collection", lambda: self.node.ask("collect"), pause=0.5)
 
     def create(self, name: str, address: str, vmid: int | None = None) -> int:
         if host(address) in self.running.values():
@@ -109,21 +110,18 @@ class Site(page_lab.Lab):
         self.collect()
 
     def claims(self) -> list[str]:
-        def listing() -> dict:
-            answer = self.node.ask("address", "list")
-            return answer if "claims" in answer else {}
-
-        return sorted(claim["address"] for claim in wait_for(listing, "the claims")["claims"])
+        listing = wait("the claims", lambda: self.node.ask("address", "list"))
+        return sorted(claim["address"] for claim in listing["claims"])
 
     def later(self, seconds: int) -> None:
         """Returns when the cluster has acted on the new time: a claim that is due has ended."""
         hourglass = "address claim lan --key hourglass --address 10.0.5.250 --ttl".split()
-        wait_for(lambda: "claim" in self.node.ask(*hourglass, str(seconds - 5)), "a claim")
+        wait("a claim", lambda: self.node.ask(*hourglass, str(seconds - 5)))
         self.ahead += seconds
         self.proxmox.do("clock", seconds=self.ahead)
         set_ahead(self.clock, self.ahead)
         self.collect()
-        wait_for(lambda: "10.0.5.250" not in self.claims(), "the passing of time", 0.5)
+        wait("the passing of time", lambda: "10.0.5.250" not in self.claims(), pause=0.5)
 
     def change_settings(self, old: str, new: str) -> None:
         file = self.node.configuration
@@ -134,7 +132,7 @@ class Site(page_lab.Lab):
             self.node.ctl("config", "apply")
             return new in self.node.ctl("network", "list")
 
-        wait_for(is_in_force, "the new settings", 0.5)
+        wait("the new settings", is_in_force, pause=0.5)
 
     def back_up(self) -> None:
         self.node.ctl("backup", str(self.directory / "backup"))
@@ -148,7 +146,8 @@ class Site(page_lab.Lab):
             shutil.rmtree(folder)
         (self.directory / "common").mkdir(mode=0o700)
         self.__enter__()
-        wait_for(lambda: "index" in node.ask("restore", str(self.directory / "backup")), "restore")
+        # With 2 it says that the settings have changed since the backup.
+        wait("restore", lambda: node.ask("restore", self.directory / "backup", status=(0, 2)))
         self.collect()
 
 
@@ -188,7 +187,7 @@ class Project:
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
-            timeout=5 * page_lab.DEADLINE,
+            timeout=5 * DEADLINE,
             check=False,
         )
         if run.returncode != status:

@@ -11,8 +11,9 @@ import ssl
 import subprocess
 
 from cluster_network import HUB, NAMESPACES, Network, run
-from cluster_scenario import NotYet, wait
 from forwarding_resolvers import Server
+from rig.errors import NotYet
+from rig.waiting import wait
 
 TRAEFIK = pathlib.Path(__file__).resolve().parents[2] / '.build/servers/traefik/bin/traefik'
 ACME = 'https://127.0.0.1:14000/dir'

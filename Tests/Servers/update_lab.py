@@ -2,7 +2,6 @@
 
 import argparse
 import dataclasses
-import json
 import pathlib
 import subprocess
 import sys
@@ -13,8 +12,10 @@ import cluster_network
 import cluster_scenario
 import dns.tsig
 from cluster_agents import Agent
-from cluster_history import control, leader
-from cluster_scenario import NotYet, have_votes, wait
+from cluster_scenario import have_votes, leader
+from rig.barrier import settled
+from rig.name_server import NameServer
+from rig.waiting import has_become, wait
 from update_messages import ZONE, Sender, key_in
 
 NODES = [1, 2, 3]
@@ -31,13 +32,6 @@ class Key:
     at: list[Sender]
 
 
-def has_become(found: object, wanted: object) -> bool:
-    """A condition for `wait`."""
-    if found != wanted:
-        raise NotYet(f'{found!r}, wanted {wanted!r}')
-    return True
-
-
 def expect(found: object, wanted: object) -> None:
     """Ends the scenario unless the two are equal."""
     assert found == wanted, f'{found!r}, wanted {wanted!r}'
@@ -48,42 +42,37 @@ class Lab:
 
     def __init__(self, cluster: cluster_scenario.Cluster) -> None:
         self.cluster, self.agents = cluster, cluster.agents
+        self.first = self.agents[0]
         self.directory: pathlib.Path = self.agents[0].directory.parent
         self.unsigned = [Sender(cluster_network.address(node)) for node in NODES]
 
     def start(self, more: str = '') -> None:
         """Starts the agents, with `more` at the end of their configuration."""
         for agent in self.agents:
-            # A busy machine must not bring about an election, since updates fail during one.
+            # Updates fail during an election.
+            agent.keep_leader()
+            agent.dns = NameServer(cluster_network.address(agent.node))
             agent.configuration.write_text(
                 agent.configuration.read_text().replace(':5300', ':53')
-                .replace('election_timeout = 1000', 'election_timeout = 3000')
                 .replace('[dns]\n', '[dns]\nsoa_minimum = 1\n') + NAME_SERVERS + more)
             agent.enroll()
             agent.start()
-        self.settle()
+        self.await_cluster()
 
-    def settle(self) -> None:
+    def await_cluster(self) -> None:
         """Waits until all hosts vote, and answer for the guests of all."""
         wait('the cluster forms', lambda: have_votes(self.agents) and leader(self.agents))
         for node in NODES:
             self.see(f'app{node}00', 'A', f'10.0.{node}.1')
+        settled(self.agents)
 
     def leader(self) -> Agent:
         """The agent that leads."""
         return wait('somebody leads', lambda: leader(self.agents))
 
-    def control(self, *words: str) -> str:
-        """What pipamctl prints on the first host."""
-        return control(self.agents[0], *words)
-
-    def json(self, *words: str) -> dict:
-        """The same with --json."""
-        return json.loads(self.control(*words, '--json'))
-
     def key(self, name: str, client: str, *options: str) -> Key:
         """Adds a key."""
-        return self.printed(name, self.control('key', 'add', name, '--for', client, *options))
+        return self.printed(name, self.first.ctl('key', 'add', name, '--for', client, *options))
 
     def printed(self, name: str, settings: str) -> Key:
         """The key in a client's settings. All hosts have to know it at once."""
@@ -96,7 +85,7 @@ class Lab:
     def notice(self, code: str, *words: str) -> dict:
         """Waits until all hosts show a notice with these words in its message."""
         def find(agent: Agent) -> list[dict]:
-            return [notice for notice in json.loads(control(agent, 'status', '--json'))['notices']
+            return [notice for notice in agent.ask('status')['notices']
                     if notice['code'] == code and all(word in notice['message'] for word in words)]
         for agent in self.agents:
             found = wait(f'{code} says {words}', lambda agent=agent: find(agent))
@@ -111,7 +100,7 @@ class Lab:
     def records(self, name: str, kind: str) -> list[dict]:
         """The entries of `record list` for a name and a type."""
         name = name if name.endswith('.') else f'{name}.{ZONE}'
-        return [record for record in self.json('record', 'list')['records']
+        return [record for record in self.first.ask('record', 'list')['records']
                 if (record['name'], record['type']) == (name, kind)]
 
     def covers(self, name: str, kind: str, key: str) -> list[str | None]:

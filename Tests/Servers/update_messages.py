@@ -9,6 +9,7 @@ import dns.rcode
 import dns.rdatatype
 import dns.tsig
 import dns.update
+from rig.name_server import NameServer
 
 ZONE = 'example.com.'
 REVERSE = '0.10.in-addr.arpa.'
@@ -28,9 +29,10 @@ def key_in(name: str, settings: str) -> dns.tsig.Key:
 class Sender:
     """Sends messages to one server, signed with the key if there is one."""
 
-    def __init__(self, address: str, key: dns.tsig.Key | None = None, port: int = 53) -> None:
+    def __init__(self, address: str, key: dns.tsig.Key | None = None, port: int = 53,
+                 seconds: float = ANSWER_SECONDS) -> None:
         self.address, self.key, self.port = address, key, port
-        self.timeout = ANSWER_SECONDS
+        self.server = NameServer(address, port, seconds=seconds)
 
     def message(self, zone: str = ZONE) -> dns.update.UpdateMessage:
         """An update without prerequisites and changes."""
@@ -38,8 +40,7 @@ class Sender:
 
     def exchange(self, message: dns.message.Message, tcp: bool = False) -> dns.message.Message:
         """The answer. That to a signed message has to be signed too."""
-        send = dns.query.tcp if tcp else dns.query.udp
-        answer = send(message, self.address, self.timeout, self.port)
+        answer = self.server.exchange(message, tcp)
         assert answer.had_tsig or not message.had_tsig, f'not signed: {answer}'
         return answer
 
@@ -61,10 +62,10 @@ class Sender:
 
     def data(self, name: str, kind: str) -> list[str]:
         """The data of a record set, in order. A name without a final dot is in ZONE."""
-        query = dns.message.make_query(name if name.endswith('.') else f'{name}.{ZONE}', kind)
-        if self.key:
-            query.use_tsig(self.key)
-        return sorted(record.to_text() for records in self.exchange(query, tcp=True).answer
+        name = name if name.endswith('.') else f'{name}.{ZONE}'
+        answer = self.server.query(name, kind, key=self.key, tcp=True)
+        assert answer.had_tsig or not self.key, f'not signed: {answer}'
+        return sorted(record.to_text() for records in answer.answer
                       for record in records if records.rdtype == dns.rdatatype.from_text(kind))
 
     def transfer(self, zone: str = ZONE) -> set[tuple[str, int, str, str]]:
@@ -73,5 +74,5 @@ class Sender:
                  dns.rdatatype.to_text(records.rdtype), record.to_text())
                 for message in dns.query.xfr(
                     self.address, zone, port=self.port, keyring=self.key, relativize=False,
-                    lifetime=self.timeout)
+                    lifetime=self.server.seconds)
                 for records in message.answer for record in records}

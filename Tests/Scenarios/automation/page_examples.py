@@ -21,7 +21,8 @@ from collections.abc import Iterator
 sys.dont_write_bytecode = True
 import page_lab  # noqa: E402
 from children import die_with_parent, free_port, stop  # noqa: E402
-from page_lab import PROGRAMS, ROOT, check, container, wait_for  # noqa: E402
+from page_lab import PROGRAMS, ROOT, container  # noqa: E402
+from rig.waiting import DEADLINE, check, wait  # noqa: E402
 
 TOFU = ROOT / ".build/servers/tofu"
 SETTINGS = """\
@@ -91,7 +92,7 @@ class Client:
 
     def run(self, tool: str, *words: object, status: int = 0, **variables: str) -> str:
         process = self.start(tool, *words, **variables)
-        text = process.communicate(timeout=5 * page_lab.DEADLINE)[0]
+        text = process.communicate(timeout=5 * DEADLINE)[0]
         if process.returncode != status:
             sys.exit(f"{words} ended with {process.returncode}: {text}")
         return text
@@ -104,7 +105,7 @@ class Client:
         )
 
     def claims(self) -> list[dict]:
-        return self.node.ask("address", "list").get("claims", [])
+        return self.node.ask("address", "list")["claims"]
 
 
 @contextlib.contextmanager
@@ -143,7 +144,7 @@ def tofu(client: Client) -> None:
         line = apply.stdout.readline()
         text += line or sys.exit(f"tofu ended before its first claim: {text}")
     client.leader.kill_agent()
-    text = apply.communicate(timeout=5 * page_lab.DEADLINE)[0]
+    text = apply.communicate(timeout=5 * DEADLINE)[0]
     check("apply outlasts the leader", text if apply.returncode else "", "")
     found = json.loads(client.run("tofu", program, "output", "-json", "addresses"))
     addresses = [found[name]["address"] for name in NAMES]
@@ -158,7 +159,7 @@ def tofu(client: Client) -> None:
         proxmox.do("add", guest=container(vmid, name, address, client.node.name))
     client.node.ctl("collect")
     confirmed = ["confirmed"] * len(NAMES)
-    wait_for(lambda: [one["state"] for one in client.claims()] == confirmed, "the guests")
+    wait("the guests", lambda: [one["state"] for one in client.claims()] == confirmed)
     with dropping(client.other.port) as url:
         client.run("tofu", program, "plan", "-detailed-exitcode", **variables | {"TF_VAR_url": url})
     print("their guests confirm them, and plan changes nothing, on any host")
@@ -172,7 +173,7 @@ def tofu(client: Client) -> None:
             one["expires_at"] - answer["time"] for one in answer["claims"] if "expires_at" in one
         ]
 
-    wait_for(lambda: len(seconds_left()) == len(NAMES), "the end of the guests", pause=1)
+    wait("the end of the guests", lambda: len(seconds_left()) == len(NAMES), pause=1)
     check("all come back within ten minutes", max(seconds_left()) <= 600, True)
     stranger = client.make_token("other@pve!b", {BRIDGE + "1": ["SDN.Use"]})
     text = client.run("tofu", program, "plan", status=1, **variables | {"PIPAM_TOKEN": stranger})
@@ -236,7 +237,7 @@ def prometheus(client: Client) -> None:
         except OSError:
             return []
 
-    targets = wait_for(found, "Prometheus's targets")
+    targets = wait("Prometheus's targets", found)
     stop(process, 10)
     check(
         "Prometheus finds a tag's guests",
@@ -298,7 +299,7 @@ def tokens(client: Client) -> None:
         (False, 409, True),
     )
     client.lab.proxmox.do("token", name="ann@pve!t")
-    wait_for(lambda: client.call("claim", first, "tiny", "secret-key")[0] == 401, "a refusal", 1)
+    wait("a refusal", lambda: client.call("claim", first, "tiny", "secret-key")[0] == 401, pause=1)
     print("a deleted token is refused")
 
 
@@ -306,7 +307,7 @@ def main() -> None:
     steps = [tofu] if sys.argv[1:] == ["tofu"] else [ansible, prometheus, shell, tokens]
     with page_lab.Lab(GUESTS, SETTINGS, count=3) as lab:
         for name in ("web1", "mail"):
-            wait_for(lambda name=name: "vmid" in lab.nodes[0].ask("guest", "show", name), name)
+            wait(name, lambda name=name: "vmid" in lab.nodes[0].ask("guest", "show", name))
         client = Client(lab)
         for step in steps:
             step(client)

@@ -4,7 +4,8 @@
 import ssl
 import urllib.request
 
-from page_lab import DEADLINE, Lab, check, container, wait_for
+from page_lab import Lab, container
+from rig.waiting import DEADLINE, check, wait
 
 SETTINGS = '[mapping."lab.example"]\nnetworks = ["10.0.0.0/16"]\n'
 
@@ -32,7 +33,7 @@ def header(lab, name, grants):
 def main():
     with Lab(guests(), SETTINGS) as lab:
         node = lab.nodes[0]
-        wait_for(lambda: len(node.ask("guest", "list").get("guests", [])) == 6, "the guests")
+        wait("the guests", lambda: len(node.ask("guest", "list")["guests"]) == 6)
         node.ctl("guest", "hide", "106")
         auditor = header(lab, "ann@pve!a", {"/": ["Sys.Audit", "VM.Audit"]})
 

@@ -20,7 +20,8 @@ import cluster_network
 import cluster_scenario
 import proxy_client
 from callers import Caller, call_at_once
-from cluster_scenario import wait
+from rig.name_server import NameServer
+from rig.waiting import wait
 
 NODES = [1, 2, 3]
 PORT = 8443
@@ -71,6 +72,10 @@ class Proxies:
         return proxy_client.Client(cluster_network.address(node), PORT, self.files)
 
 
+def name_server(node):
+    return NameServer(cluster_network.address(node), 5300)
+
+
 class Life:
     """What Foreman does with one host, each step at the next agent."""
 
@@ -88,13 +93,13 @@ class Life:
         them."""
         node, proxy = self.step()
         proxy.expect(200, 'POST', '/dns/', {'fqdn': host, 'value': address, 'type': 'A'})
-        found = proxy_client.dig(cluster_network.address(node), 5300, host, 'A')
+        found = name_server(node).resolve(host)
         if found != [address]:
             raise RuntimeError('{0} answers {1} for {2}'.format(node, found, host))
         node, proxy = self.step()
         arpa = proxy_client.reverse(address)
         proxy.expect(200, 'POST', '/dns/', {'fqdn': host, 'value': arpa, 'type': 'PTR'})
-        found = proxy_client.dig(cluster_network.address(node), 5300, '-x', address)
+        found = name_server(node).reverse(address)
         if found != [host + '.']:
             raise RuntimeError('{0} answers {1} for {2}'.format(node, found, address))
 
@@ -164,8 +169,8 @@ class Life:
         self.step()[1].expect(200, 'DELETE', '/dhcp/{0}/mac/{1}'.format(SUBNET, card))
         for node in NODES:
             self.proxies.client(node).expect(404, 'GET', '/dhcp/{0}/mac/{1}'.format(SUBNET, card))
-            wait('node {0} forgets the name'.format(node), lambda n=node: not proxy_client.dig(
-                cluster_network.address(n), 5300, host, 'A'))
+            wait('node {0} forgets the name'.format(node),
+                 lambda n=node: not name_server(n).resolve(host))
 
 
 class Provisioner(Caller):
@@ -249,9 +254,9 @@ def check_other_interfaces(proxies):
 
 def check_signed(proxies, agent):
     """In a signed zone, too, a record is served before the reply is sent."""
-    wait('the zone is to be signed', lambda: agent.ask(
-        'POST', '/v1/signing/enable', {'zone': 'example.com.'}, 60)[0] == 200)
-    wait('it is signed', lambda: agent.ask('GET', '/v1/signing?zone=example.com.')[1][
+    wait('the zone is to be signed', lambda: agent.post(
+        '/v1/signing/enable', {'zone': 'example.com.'}))
+    wait('it is signed', lambda: agent.get('/v1/signing?zone=example.com.')[
         'zones'][0]['state'] == 'signed')
     life = Life(proxies)
     for number in range(1, 7):
@@ -260,7 +265,7 @@ def check_signed(proxies, agent):
 
 def check_told(agent, hosts):
     """Checks that operators see what was given out."""
-    given = agent.ask('GET', '/v1/provisioned')[1]
+    given = agent.get('/v1/provisioned')
     if sum(entry['type'] == 'DHCP' for entry in given['entries']) != hosts:
         raise RuntimeError('{0} reservations are told of'.format(len(given['entries'])))
     if agent.metrics()['pipam_reserved_addresses'] < hosts or not given['requests']:
@@ -278,9 +283,9 @@ def carry_out(cluster):
         wait('the proxy of node {0} answers'.format(agent.node),
              lambda node=agent.node: proxies.client(node).get('/dhcp'))
         wait('its guests are known', lambda a=agent: len(
-            a.ask('GET', '/v1/guests')[1]['guests']) == len(cluster.guests.numbers))
+            a.get('/v1/guests')['guests']) == len(cluster.guests.numbers))
     wait('the lease is known everywhere', lambda: LEASED in {
-        claim['address'] for claim in cluster.agents[2].ask('GET', '/v1/addresses')[1]['claims']})
+        claim['address'] for claim in cluster.agents[2].get('/v1/addresses')['claims']})
     wait('all vote', lambda: cluster_scenario.have_votes(cluster.agents))
     address = Life(proxies).run()
     noted = check_addresses_alone(proxies)
@@ -304,7 +309,7 @@ def carry_out(cluster):
         agent.start()
     wait('all are back', lambda: all(proxies.client(node).get('/dhcp') for node in NODES))
     judge(proxies, few + many, taken, SUBNET)
-    claims = cluster.agents[0].ask('GET', '/v1/addresses')[1]['claims']
+    claims = cluster.agents[0].get('/v1/addresses')['claims']
     if ipaddress.ip_address(noted) and noted not in {claim['address'] for claim in claims}:
         raise RuntimeError('{0} is forgotten'.format(noted))
     return {'address': address, 'callers': len(few + many),

@@ -19,7 +19,7 @@ import cluster_network
 import cluster_scenario
 import proxy_client
 from cluster_network import run
-from cluster_scenario import wait
+from rig.waiting import wait
 
 PORT = 8443
 BOOT_FILE = 'boot\\x64\\ipxe.efi?a=1,2'

@@ -12,7 +12,8 @@ sys.dont_write_bytecode = True
 import page_lab  # noqa: E402
 import proxy_client  # noqa: E402
 from children import free_port  # noqa: E402
-from page_lab import check, container, wait_for  # noqa: E402
+from page_lab import container  # noqa: E402
+from rig.waiting import check, wait  # noqa: E402
 
 SETTINGS = """\
 [mapping."lab.example"]
@@ -73,16 +74,16 @@ class Foreman:
     def boot(self, vmid: int, name: str, address: str) -> None:
         self.lab.proxmox.do("add", guest=container(vmid, name, f"{address}/24"))
         self.node.ctl("collect")
-        wait_for(lambda: address in self.node.ctl("guest", "show", str(vmid)), "the guest")
+        wait("the guest", lambda: address in self.node.ctl("guest", "show", str(vmid)))
 
     def destroy(self, vmid: int) -> None:
         self.lab.proxmox.do("destroy", vmid=vmid)
 
         def is_gone() -> bool:
             self.node.ctl("collect")
-            return self.node.ask("guest", "show", str(vmid)).get("is_gone", True)
+            return self.node.ask("guest", "show", str(vmid))["is_gone"]
 
-        wait_for(is_gone, "the guest's end", pause=1)
+        wait("the guest's end", is_gone, pause=1)
 
 
 def provision(foreman: Foreman) -> None:
@@ -131,8 +132,8 @@ def provision(foreman: Foreman) -> None:
 def main() -> None:
     port = free_port()
     with page_lab.Lab([container(101, "web1", "10.0.5.11/24")], SETTINGS.format(port=port)) as lab:
-        wait_for(lambda: page_lab.is_listening(port), "the proxy")
-        wait_for(lambda: "vmid" in lab.nodes[0].ask("guest", "show", "web1"), "the guest")
+        wait("the proxy", lambda: page_lab.is_listening(port))
+        wait("the guest", lambda: "vmid" in lab.nodes[0].ask("guest", "show", "web1"))
         provision(Foreman(lab, port))
 
 

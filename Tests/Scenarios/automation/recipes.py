@@ -14,7 +14,8 @@ import sys
 import textwrap
 
 sys.dont_write_bytecode = True
-from page_lab import DEADLINE, PROGRAMS, ROOT, check, container  # noqa: E402
+from page_lab import PROGRAMS, ROOT, container  # noqa: E402
+from rig.waiting import DEADLINE, check  # noqa: E402
 from tofu_lab import PROJECT, TOFU, Project, Site, host, says  # noqa: E402
 
 DAY = 86_400

@@ -13,7 +13,7 @@ import zipfile
 
 sys.dont_write_bytecode = True
 from children import free_port  # noqa: E402
-from page_lab import check  # noqa: E402
+from rig.waiting import check  # noqa: E402
 from tofu_lab import PROJECT, Project, Site, host, says  # noqa: E402
 
 DAY = 86_400

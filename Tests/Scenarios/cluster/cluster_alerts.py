@@ -21,8 +21,9 @@ import urllib.request
 
 import cluster_network
 import cluster_scenario
-from cluster_history import API_PORT, KEY, control, leader, start_powerdns
-from cluster_scenario import have_votes, wait
+from cluster_history import API_PORT, KEY, start_powerdns
+from cluster_scenario import have_votes, leader
+from rig.waiting import wait
 
 NODES = [1, 2, 3]
 ROOT = pathlib.Path(__file__).resolve().parents[3]
@@ -83,8 +84,8 @@ def change(agents):
     """Writes more than the current page of each log has room for. Each change may take several
     attempts, since the agent with the full disk may have been the leader."""
     for number in range(30):
-        wait('a change is agreed on', lambda: control(
-            agents[0], 'record', 'add', 'disk{0}.example.com'.format(number), 'TXT', 'a' * 250))
+        wait('a change is agreed on', lambda: agents[0].ctl(
+            'record', 'add', 'disk{0}.example.com'.format(number), 'TXT', 'a' * 250))
 
 
 def occupy(agent):
@@ -123,8 +124,8 @@ def replace(agent, other):
         shutil.rmtree(path) if path.is_dir() else path.unlink()
     agent.enroll()
     agent.start()
-    wait('it waits', lambda: 'pipamctl cluster replace' in control(other, 'status'))
-    control(other, 'cluster', 'replace', 'pve{0}'.format(agent.node))
+    wait('it waits', lambda: 'pipamctl cluster replace' in other.ctl('status'))
+    other.ctl('cluster', 'replace', 'pve{0}'.format(agent.node))
 
 
 def carry_out(agents):
@@ -149,7 +150,7 @@ def carry_out(agents):
         agent.enroll()
         agent.start()
     wait('the cluster forms', lambda: have_votes(agents) and leader(agents))
-    wait('there is the zone', lambda: agents[0].ask('GET', '/v1/zones/example.com')[0] == 200)
+    wait('there is the zone', lambda: agents[0].get('/v1/zones/example.com'))
     prometheus = start_prometheus(directory)
     wait('Prometheus answers', lambda: alerts() is not None)
     first, second, third = agents
@@ -173,7 +174,7 @@ def carry_out(agents):
           lambda: settings.write_text(SHARED))
     wait('all is quiet', lambda: not [alert for alert in alerts() if alert[0] == 'PipamDown'])
     trial('PipamDown', third, lambda: damage(third), lambda: replace(third, first))
-    wait('all are members', lambda: control(first, 'cluster', 'members').count('voter') >= 3)
+    wait('all are members', lambda: first.ctl('cluster', 'members').count('voter') >= 3)
     prometheus.kill()
     powerdns[-1].kill()
     return {'seconds from fault to alert, and from remedy to its end': trial.seconds}

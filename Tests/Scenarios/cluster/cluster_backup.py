@@ -14,17 +14,18 @@ Needs root and knotd. Prints one JSON object; the status is 1 if a check fails o
 """
 
 import argparse
-import json
-import pathlib
 import shutil
 import subprocess
 import sys
 
 import cluster_network
 import cluster_scenario
-from cluster_history import (
-    API_PORT, KEY, DNS_PORT, control, expect, leader, start_powerdns)
-from cluster_scenario import have_votes, wait
+from cluster_history import API_PORT, KEY, POWERDNS, expect, start_powerdns
+from cluster_scenario import have_votes, leader
+from rig.barrier import settled
+from rig.commands import said
+from rig.name_server import NameServer
+from rig.waiting import wait
 
 ZONE, PLAIN = 'corp.example.', 'plain.example.'
 ZONES = (ZONE, PLAIN)
@@ -76,16 +77,9 @@ class Knot:
                        timeout=30, check=False)
 
 
-def ask(place, port, *words):
-    """The lines that dig prints."""
-    return sorted(subprocess.run(
-        ['dig', '@' + place, '-p', str(port), '+short', '+tcp', '+time=2', '+tries=1', *words],
-        check=True, capture_output=True, text=True, timeout=30).stdout.splitlines())
-
-
 def serials(place, port):
     """The serials of the zones at a name server."""
-    return [int(ask(place, port, zone, 'SOA')[0].split()[2]) for zone in ZONES]
+    return [NameServer(place, port).serial(zone) for zone in ZONES]
 
 
 def is_believed(directory, keys):
@@ -101,25 +95,25 @@ def is_believed(directory, keys):
 
 def at_powerdns(*addresses):
     """Whether the provider has these addresses of a name, and no others."""
-    return ask(cluster_network.HUB, DNS_PORT, 'www.example.com', 'A') == sorted(addresses)
+    return POWERDNS.resolve('www.example.com') == sorted(addresses)
 
 
 def is_in_step(agent):
     """Whether the provider's records count as this cluster's. Conflicts in reverse zones do not
     matter, since the provider has none."""
-    conflicts = json.loads(control(agent, 'conflicts', '--json'))['conflicts']
+    conflicts = agent.ask('conflicts')['conflicts']
     return not [entry for entry in conflicts if entry['name'].endswith('example.com.')]
 
 
 def content(agent):
     """What the new cluster has to have in common with the old one."""
-    records = json.loads(control(agent, 'record', 'list', '--consistent', '--json'))['records']
+    records = agent.ask('record', 'list', '--consistent')['records']
     own = sorted(
         [record[name] for name in ('zone', 'name', 'type', 'ttl', 'data')] + [
             record.get('comment')]
         for record in records if record['origin'] == 'static')
-    claims = json.loads(control(agent, 'address', 'list', '--json'))['claims']
-    signing = json.loads(control(agent, 'zone', 'dnssec', 'status', '--json'))['zones']
+    claims = agent.ask('address', 'list')['claims']
+    signing = agent.ask('zone', 'dnssec', 'status')['zones']
     return {
         'records': own,
         'claims': sorted([claim['address'], claim['key'], claim['state']] for claim in claims),
@@ -130,19 +124,18 @@ def content(agent):
 def fill(agent):
     """Makes the changes that people made in the old cluster."""
     for zone in ZONES:
-        control(agent, 'zone', 'add', zone)
-        control(agent, 'record', 'add', 'intranet.' + zone, 'A', '10.0.9.1',
-                '--comment', 'the old server')
-    control(agent, 'record', 'add', ZONE, 'MX', '10', 'mail.example.com')
-    control(agent, 'record', 'add', 'www.example.com', 'A', '10.0.9.7')
-    control(agent, 'address', 'claim', '--key', 'printer', '10.0.200.0/24')
-    control(agent, 'address', 'confirm', '--key', 'printer', '10.0.200.0/24')
-    wait('the zone is signed', lambda: control(
-        agent, 'zone', 'dnssec', 'enable', ZONE, '--key-ttl', '1', '--propagation', '1'))
+        agent.ctl('zone', 'add', zone)
+        agent.ctl('record', 'add', 'intranet.' + zone, 'A', '10.0.9.1',
+                  '--comment', 'the old server')
+    agent.ctl('record', 'add', ZONE, 'MX', '10', 'mail.example.com')
+    agent.ctl('record', 'add', 'www.example.com', 'A', '10.0.9.7')
+    agent.ctl('address', 'claim', '--key', 'printer', '10.0.200.0/24')
+    agent.ctl('address', 'confirm', '--key', 'printer', '10.0.200.0/24')
+    wait('the zone is signed', lambda: agent.ctl(
+        'zone', 'dnssec', 'enable', ZONE, '--key-ttl', '1', '--propagation', '1'))
     wait('signatures are there', lambda: any(
-        line.startswith('A ') for line in ask(
-            cluster_network.address(agent.node), 5300, CHANGED, 'RRSIG')))
-    control(agent, 'guest', 'hide', '101', '--comment', 'a test')
+        line.startswith('A ') for line in agent.dns.resolve(CHANGED, 'RRSIG', tcp=True)))
+    agent.ctl('guest', 'hide', '101', '--comment', 'a test')
 
 
 def back_up(agent, directory):
@@ -150,8 +143,8 @@ def back_up(agent, directory):
     key, public = directory / 'backup.key', directory / 'backup.pub'
     cluster_network.run('openssl', 'genpkey', '-algorithm', 'X25519', '-out', str(key))
     cluster_network.run('openssl', 'pkey', '-in', str(key), '-pubout', '-out', str(public))
-    control(agent, 'backup', str(directory / 'open.backup'))
-    control(agent, 'backup', '--to', str(public), str(directory / 'closed.backup'))
+    agent.ctl('backup', str(directory / 'open.backup'))
+    agent.ctl('backup', '--to', str(public), str(directory / 'closed.backup'))
     heads = {name: (directory / (name + '.backup')).read_text().split('\n\n')[0]
              for name in ('open', 'closed')}
     expect('the open one warns', 'Protection: NONE' in heads['open'], heads)
@@ -177,17 +170,14 @@ def refuse(agent, former, directory):
     """Checks that an older build refuses a backup of this one, says what to do, and changes
     nothing."""
     later = directory / 'later.backup'
-    control(agent, 'backup', str(later))
+    agent.ctl('backup', str(later))
     agent.stop()
     lose([agent], directory, former)
-    wait('an older one is alone', lambda: agent.ask('GET', '/v1/zones/example.com')[0] == 200)
+    wait('an older one is alone', lambda: agent.get('/v1/zones/example.com'))
     before = content(agent)
-    try:
-        control(agent, 'restore', str(later))
-    except RuntimeError as error:
-        expect('nothing was changed', content(agent) == before, content(agent))
-        return str(error)
-    raise RuntimeError('an older build took a backup of a later one')
+    refusal = said(agent.pipamctl('restore', later, refused='cannot read it'))
+    expect('nothing was changed', content(agent) == before, content(agent))
+    return refusal
 
 
 def carry_out(agents, later):
@@ -205,25 +195,26 @@ def carry_out(agents, later):
         agent.enroll()
         agent.start()
     wait('the cluster forms', lambda: have_votes(agents) and leader(agents))
-    wait('there is the zone', lambda: first.ask('GET', '/v1/zones/example.com')[0] == 200)
-    wait('there is the guest', lambda: first.ask('GET', '/v1/guests/101')[0] == 200)
+    wait('there is the zone', lambda: first.get('/v1/zones/example.com'))
+    wait('there is the guest', lambda: first.get('/v1/guests/101'))
     fill(first)
-    wait('the plan waits', lambda: 'approval' in control(first, 'status'))
-    control(first, 'plan', 'apply')
+    wait('the plan waits', lambda: 'approval' in first.ctl('status'))
+    # PowerDNS has no zone for the other records.
+    first.ctl('plan', 'apply', status=2)
     wait('PowerDNS has the record', lambda: at_powerdns('10.0.9.7'))
     knot = Knot(directory, agents)
 
     def follows(address):
         knot.refresh()
-        return all(ask(cluster_network.HUB, KNOT_PORT, 'intranet.' + zone, 'A') == [address]
-                   for zone in ZONES)
+        return all(NameServer(cluster_network.HUB, KNOT_PORT).resolve('intranet.' + zone)
+                   == [address] for zone in ZONES)
     wait('Knot has the zones', lambda: follows('10.0.9.1'))
     key, heads = back_up(second, directory)
     before = content(third)
     # The backup lacks this change, so it is lost, and Knot has later serials than the backup.
     for zone in ZONES:
-        control(first, 'record', 'add', 'intranet.' + zone, 'A', '10.0.9.2')
-        control(first, 'record', 'remove', 'intranet.' + zone, 'A', '10.0.9.1')
+        first.ctl('record', 'add', 'intranet.' + zone, 'A', '10.0.9.2')
+        first.ctl('record', 'remove', 'intranet.' + zone, 'A', '10.0.9.1')
     wait('Knot has the last change', lambda: follows('10.0.9.2'))
     last = serials(cluster_network.HUB, KNOT_PORT)
     wait('it is believed', lambda: is_believed(directory, before['keys']))
@@ -234,7 +225,7 @@ def carry_out(agents, later):
     expect('by higher serials', all(a < b for a, b in zip(last, new)), [last, new])
     wait('it is believed again', lambda: is_believed(directory, before['keys']))
     wait('what stands at PowerDNS is ours', lambda: is_in_step(first))
-    control(third, 'record', 'add', 'www.example.com', 'A', '10.0.9.8')
+    third.ctl('record', 'add', 'www.example.com', 'A', '10.0.9.8')
     wait('PowerDNS gets changes', lambda: at_powerdns('10.0.9.7', '10.0.9.8'))
     refusal = refuse(first, former, directory) if later else None
     for process in (knot.process, powerdns):
@@ -247,15 +238,15 @@ def bring_back(agents, directory, key, before):
     """Restores the encrypted backup into the new cluster; returns pipamctl's output."""
     first, second, third = (agents * 3)[:3]
     wait('a new cluster forms', lambda: have_votes(agents) and leader(agents))
-    wait('the guest is seen', lambda: second.ask('GET', '/v1/guests/101')[0] == 200)
+    wait('the guest is seen', lambda: second.get('/v1/guests/101'))
     words = [str(directory / 'closed.backup'), '--key', str(key)]
-    wait('it is shown', lambda: control(second, 'restore', '--dry-run', *words))
-    text = wait('there is a secret', lambda: control(second, 'restore', *words))
-    after = wait('it has what the old one had', lambda: (
-        lambda found: found if found['keys'] == before['keys'] else None)(content(third)))
+    wait('it is shown', lambda: second.ctl('restore', '--dry-run', *words))
+    text = wait('there is a secret', lambda: second.ctl('restore', *words))
+    settled(agents)
+    after = content(third)
     for name, value in before.items():
         expect('the same ' + name, after[name] == value, {'old': value, 'new': after[name]})
-    guest = control(first, 'guest', 'show', '101', '--consistent')
+    guest = first.ctl('guest', 'show', '101', '--consistent')
     expect('the guest is hidden', 'hidden by the operator: a test' in guest, guest)
     return text
 

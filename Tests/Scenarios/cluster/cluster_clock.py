@@ -11,9 +11,10 @@ import time
 
 import cluster_network
 import cluster_scenario
-from cluster_history import control, expect, leader
-from cluster_scenario import have_votes, wait
+from cluster_history import expect
+from cluster_scenario import have_votes, leader
 from fake_clock import FAKETIME
+from rig.waiting import wait
 
 ZONE = 'example.com.'
 
@@ -32,13 +33,13 @@ def set_clocks(agents, seconds):
 def add(agent, label):
     """Adds a record, and returns its name."""
     name = f'{label}.{ZONE}'
-    wait(f'{name} is added', lambda: control(agent, 'record', 'add', name, 'A', '10.0.9.1'))
+    wait(f'{name} is added', lambda: agent.ctl('record', 'add', name, 'A', '10.0.9.1'))
     return name
 
 
 def validation(agent, name):
     """What a resolver that trusts the zone's key says of a name."""
-    keys = agent.ask('GET', f'/v1/signing?zone={ZONE}')[1]['zones'][0]['keys']
+    keys = agent.get(f'/v1/signing?zone={ZONE}')['zones'][0]['keys']
     anchors = agent.directory / 'anchors'
     anchors.write_text('trust-anchors {{ {} static-ds {} {} {} "{}"; }};'.format(
         ZONE, *keys[0]['ds'].split()[3:]))
@@ -54,7 +55,7 @@ def is_valid(agent, name):
 
 
 def codes(agent):
-    return [problem['code'] for problem in agent.ask('GET', '/v1/status')[1]['problems']]
+    return [problem['code'] for problem in agent.get('/v1/status')['problems']]
 
 
 def carry_out(agents):
@@ -65,7 +66,7 @@ def carry_out(agents):
         agent.start()
     wait('the cluster forms', lambda: have_votes(agents) and leader(agents))
     before = add(first, 'before')
-    wait('it is to be signed', lambda: control(first, 'zone', 'dnssec', 'enable', ZONE))
+    wait('it is to be signed', lambda: first.ctl('zone', 'dnssec', 'enable', ZONE))
     wait('it is believed', lambda: is_valid(second, before))
 
     set_clocks(agents, 7200)
@@ -82,7 +83,7 @@ def carry_out(agents):
     second.stop()
     third.stop()
     wait('there is no majority', lambda: 'no_quorum' in codes(first))
-    said = control(first, 'backup', str(first.directory / 'backup'))
+    said = first.ctl('backup', str(first.directory / 'backup'))
     expect('the backup says how old it is', 'no majority answered' in said, said)
     return {'seconds_to_heal': round(healed, 1)}
 

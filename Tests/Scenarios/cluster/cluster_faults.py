@@ -12,6 +12,7 @@ faults come when; the outcome of races differs from run to run.
 
 import argparse
 import collections
+import dataclasses
 import itertools
 import json
 import random
@@ -22,11 +23,13 @@ import threading
 import time
 
 import cluster_checks
-import cluster_dns
+import dns.flags
 from cluster_agents import RESTART_SECONDS
 from cluster_clients import Client
-from cluster_scenario import Cluster, new_directory, wait
+from cluster_scenario import Cluster, new_directory
 from cluster_trouble import FAULTS, Trouble
+from rig.errors import NoAnswer, Refused
+from rig.waiting import LATE, wait
 
 CLIENTS = 4
 START_SECONDS = 60
@@ -37,6 +40,15 @@ CONVERGE_SECONDS = 60
 COMPARE_SECONDS = 120
 # Rounds between two comparisons of all states.
 ROUNDS_PER_CHECK = 10
+
+
+def holds_zone(agent):
+    """Whether an agent gives an authoritative answer that is not empty, within two seconds."""
+    try:
+        answer = dataclasses.replace(agent.dns, seconds=1, tries=2).query('example.com', 'SOA')
+    except (NoAnswer, Refused):
+        return False
+    return bool(answer.flags & dns.flags.AA and answer.answer)
 
 
 class Run:
@@ -90,7 +102,7 @@ class Run:
                 agent.supervise()
 
     def _is_formed(self):
-        answers = [agent.ask('GET', '/v1/cluster')[1] for agent in self.agents]
+        answers = [agent.get('/v1/cluster') for agent in self.agents]
         wanted = 3 if len(self.nodes) < 5 else 5
         return all(answer['standing'] == 'member' and answer.get('leader')
                    and answer['quorum']['voters'] == min(wanted, len(self.nodes))
@@ -101,10 +113,10 @@ class Run:
         votes = collections.Counter()
         for agent in self.agents:
             try:
-                answer = agent.ask('GET', '/v1/cluster', timeout=1)[1]
+                answer = agent.get('/v1/cluster', seconds=1)
                 if answer.get('leader') and answer['quorum']['is_held']:
                     votes[answer['leader']['name']] += 1
-            except Exception:  # it is down, and has no vote
+            except (*LATE, Refused):  # it is down, and has no vote
                 continue
         if not votes:
             return None
@@ -160,7 +172,7 @@ class Run:
         for agent in self.agents:
             if agent in self.trouble.dark:
                 continue
-            if cluster_dns.holds_zone(cluster_dns.ask(agent.node, 'example.com', 'SOA')):
+            if holds_zone(agent):
                 self.counts['names served'] += 1
             else:
                 self.find('round {0}: no answer from node {1}'.format(number, agent.node))

@@ -21,12 +21,16 @@ import tempfile
 
 import cluster_network
 import cluster_scenario
-from cluster_scenario import have_votes, wait
+from cluster_scenario import have_votes, leader
+from rig.commands import run_command
+from rig.name_server import NameServer
+from rig.waiting import wait
 
 NODES = [1, 2, 3, 4]
 NAME = 'www.example.com'
 USERS = {'anna': 2001, 'bert': 2002}
 API_PORT, DNS_PORT, KEY = 8081, 5301, 'key'
+POWERDNS = NameServer(cluster_network.HUB, DNS_PORT)
 SCHEMA = '/usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql'
 
 
@@ -54,15 +58,9 @@ def log_in(user):
     os.setuid(number)
 
 
-def control(agent, *words, user=None):
-    """What pipamctl prints, run by root or by a user through sudo."""
-    command = [agent.program + 'ctl', *words, '--socket', str(agent.directory / 's')]
-    done = subprocess.run(
-        (['sudo', '-n'] if user else []) + command, capture_output=True, text=True, timeout=120,
-        preexec_fn=(lambda: log_in(user)) if user else None)
-    if done.returncode not in (0, 2):
-        raise RuntimeError('{0}: {1} {2}'.format(' '.join(words), done.returncode, done.stderr))
-    return done.stdout
+def sudo(user, agent, *words, **options):
+    """Runs pipamctl as a user, through sudo."""
+    run_command(['sudo', '-n', *agent.command(*words)], preexec_fn=lambda: log_in(user), **options)
 
 
 def start_powerdns(directory):
@@ -87,15 +85,9 @@ def start_powerdns(directory):
             ['pdns_server', '--config-dir=' + str(directory)], stdout=log, stderr=log)
 
 
-def leader(agents):
-    """The leader that all agents name; None if they differ."""
-    names = {agent.ask('GET', '/v1/cluster')[1]['leader']['name'] for agent in agents}
-    return next((a for a in agents if names == {'pve{0}'.format(a.node)}), None)
-
-
 def history(agent, *words):
     """The history as a host tells it."""
-    return json.loads(control(agent, 'history', *words, '--limit', '10000', '--json'))
+    return agent.ask('history', *words, '--limit', '10000')
 
 
 def stop_with_snapshot(agent):
@@ -108,8 +100,8 @@ def stop_with_snapshot(agent):
         file.write_text(head + ''.join(
             'h{0} 300 IN TXT "{1} {2}"\n'.format(number % 50, turn, number)
             for number in range(20000)))
-        wait('the ballast is imported', lambda: control(
-            agent, 'zone', 'import', str(file), '--zone', 'ballast.test', '--replace', '--yes'), 30)
+        wait('the ballast is imported', lambda: agent.ctl(
+            'zone', 'import', str(file), '--zone', 'ballast.test', '--replace', '--yes'), 30)
         agent.stop()
         if set(agent.state.glob('log/snapshots/*.state')) - snapshots:
             return
@@ -143,7 +135,7 @@ def check(answer):
 
 def check_members(agent):
     """Checks that the history has the host that joined, and who removed it."""
-    control(agent, 'cluster', 'remove', 'pve4', user='bert')
+    sudo('bert', agent, 'cluster', 'remove', 'pve4')
     wait('the removal is in the history', lambda: any(
         item['subject'] == 'member pve4' and item.get('to') == ['removed']
         for item in history(agent)['items']))
@@ -158,13 +150,13 @@ def check_recovery(agent, other):
     """Checks that the history has who let a host go on alone when the majority was lost."""
     other.kill()
     wait('the majority is lost', lambda: (
-        agent.ask('GET', '/v1/cluster')[1].get('leader') is None))
+        agent.get('/v1/cluster').get('leader') is None))
     items = history(agent)['items']
-    control(agent, 'cluster', 'recover', '--yes-i-lost-the-majority', user='anna')
+    sudo('anna', agent, 'cluster', 'recover', '--yes-i-lost-the-majority')
     agent.process.wait(30)
     agent.start()
     wait('pve3 leads itself', lambda: leader([agent]))
-    control(agent, 'record', 'add', NAME, 'A', '10.0.9.3')
+    agent.ctl('record', 'add', NAME, 'A', '10.0.9.3')
     answer = history(agent)
     expect('nothing is lost', answer['items'][:len(items)] == items and not answer['gaps'], answer)
     found = [[item.get(name) for name in ('login', 'host', 'cause', 'subject', 'to')]
@@ -190,24 +182,25 @@ def carry_out(agents):
     for agent in agents[:3]:
         agent.start()
     wait('the cluster forms', lambda: have_votes(agents[:3]) and leader(agents[:3]))
-    wait('there is the zone', lambda: first.ask('GET', '/v1/zones/example.com')[0] == 200)
+    wait('there is the zone', lambda: first.get('/v1/zones/example.com'))
     wait('all vote', lambda: len([
-        member for member in first.ask('GET', '/v1/cluster/members')[1]['members']
+        member for member in first.get('/v1/cluster/members')['members']
         if member['is_voter']]) == 3)
     if leader(agents[:3]) is not first:
-        wait('pve1 leads', lambda: control(first, 'cluster', 'transfer', 'pve1'))
+        wait('pve1 leads', lambda: first.ctl('cluster', 'transfer', 'pve1'))
     wait('pve1 leads for all', lambda: leader(agents[:3]) is first)
     for address in ('10.0.9.1', '10.0.9.2'):
-        control(first, 'record', 'add', NAME, 'A', address, user='anna')
-    control(first, 'record', 'remove', NAME, 'A', '10.0.9.1', user='anna')
-    wait('the plan waits', lambda: 'approval' in control(second, 'status'))
-    control(second, 'plan', 'apply', user='bert')
+        sudo('anna', first, 'record', 'add', NAME, 'A', address)
+    sudo('anna', first, 'record', 'remove', NAME, 'A', '10.0.9.1')
+    wait('the plan waits', lambda: 'approval' in second.ctl('status'))
+    # PowerDNS has no reverse zone.
+    sudo('bert', second, 'plan', 'apply', status=2)
     first.kill()
     wait('another leads', lambda: leader([second, third]))
     wait('the approval is in the history', lambda: any(
         item.get('cause') == 'plan apply' for item in history(third)['items']))
     check(history(third))
-    text = control(third, 'history', NAME)
+    text = third.ctl('history', NAME)
     before = history(third)['items']
     third.kill()
     third.start()
@@ -217,7 +210,7 @@ def carry_out(agents):
     expect('nothing twice, nothing lost', again['items'][:len(before)] == before, again)
     expect('no gap', not again['gaps'] and 'begins' not in again, again)
     late.start()
-    wait('pve4 is there', lambda: 'pve4' in control(third, 'cluster', 'members'))
+    wait('pve4 is there', lambda: 'pve4' in third.ctl('cluster', 'members'))
     check(wait('pve4 has read the log', lambda: (
         lambda answer: answer if answer['index'] >= last else None)(history(late))))
     # A host that was given a snapshot does not have the history before it.

@@ -8,16 +8,17 @@ import concurrent.futures
 import pathlib
 import re
 import subprocess
-import time
 import urllib.error
 import urllib.request
 
 import cluster_network
 import cluster_scenario
-from cluster_agents import NotSent
-from cluster_history import API_PORT, DNS_PORT, KEY, control, expect, leader, start_powerdns
+from cluster_history import API_PORT, KEY, POWERDNS, expect, start_powerdns
 from cluster_night import status
-from cluster_scenario import NotYet, have_votes, wait
+from cluster_scenario import have_votes, leader
+from rig.barrier import settled
+from rig.errors import NotYet
+from rig.waiting import wait
 
 DOCUMENT = pathlib.Path(__file__).parents[3] / 'Sources/Serve/ControlServing/openapi.yaml'
 SETTINGS = """
@@ -48,36 +49,36 @@ def proxy_status(agent):
 
 def a_host_without_state_says_so(agent):
     """The founder is off, so this host cannot get the state."""
-    wait('status is answered', lambda: agent.ask('GET', '/v1/status')[0] == 200)
+    wait('status is answered', lambda: agent.get('/v1/status'))
     routes = re.findall(r'^  (/v1/\S+):\n    (get|post):', DOCUMENT.read_text(), re.M)
     expect('the routes are found', len(routes) > 50, routes)
     always = ('/v1/status', '/v1/health', '/v1/cluster')
 
-    def ask(route):
+    def refuse(route):
         path, method = route[0].format(vmid=100, zone='example.com'), route[1].upper()
-        return path, agent.ask(method, path, {} if method == 'POST' else None, 60)
+        agent.request(method, path, {} if method == 'POST' else None, refused=(503, 'loaded'))
 
     with concurrent.futures.ThreadPoolExecutor(16) as pool:
-        answers = list(pool.map(ask, [one for one in routes if not one[0].startswith(always)]))
-    wrong = [path for path, (code, text) in answers if code != 503 or 'loaded' not in str(text)]
-    expect('all other routes answer 503', not wrong, wrong)
-    for path in (*always, '/v1/cluster/members?stale=true'):
-        answer = agent.ask('GET', path, timeout=60)[1]
-        expect(f'{path} is answered', 'error' not in answer, answer)
+        list(pool.map(refuse, [one for one in routes if not one[0].startswith(always)]))
+    for path in ('/v1/status', '/v1/cluster', '/v1/cluster/members?stale=true'):
+        agent.get(path)
+    agent.get('/v1/health', refused=(503, '"checks"'))
     expect('so does the Smart Proxy', wait('it listens', lambda: proxy_status(agent)) == 503, '')
 
 
+def guests_of(agent):
+    try:
+        return agent.get('/v1/guests')
+    except OSError as error:
+        raise AssertionError('a starting agent has dropped the connection') from error
+
+
 def a_restart_gives_no_empty_answer(agent):
-    count = len(agent.ask('GET', '/v1/guests')[1]['guests'])
+    count = len(agent.get('/v1/guests')['guests'])
     for _ in range(3):
         agent.stop()
         agent.start()
-        deadline, code = time.monotonic() + cluster_scenario.PATIENCE_SECONDS, None
-        while code != 200 and time.monotonic() < deadline:
-            try:
-                code, answer = agent.ask('GET', '/v1/guests', timeout=60)
-            except NotSent:
-                time.sleep(0.002)
+        answer = wait('it answers', lambda: guests_of(agent), pause=0.002)
         expect('the first answer has all guests', len(answer['guests']) == count, answer)
 
 
@@ -114,16 +115,15 @@ def all_are_healthy(agents, powerdns, directory):
 def mended_drift_ends(agent, directory):
     """The next comparison of everything would be in an hour."""
     name = 'drift.example.com'
-    control(agent, 'record', 'add', name, 'A', '10.0.9.1')
-    wait('it is written', lambda: cluster_network.run(
-        'dig', f'@{cluster_network.HUB}', '-p', str(DNS_PORT), '+short', name))
+    agent.ctl('record', 'add', name, 'A', '10.0.9.1')
+    wait('it is written', lambda: POWERDNS.resolve(name))
 
     def set_address(address):
         cluster_network.run('sqlite3', '-cmd', '.timeout 10000', str(directory / 'pdns.sqlite3'),
                             f"update records set content = '{address}' where name = '{name}'")
 
     set_address('10.0.9.2')
-    wait('it is found', lambda: control(agent, 'plan', 'show') and any(
+    wait('it is found', lambda: agent.ctl('plan', 'show') and any(
         code in status(agent) for code in ('provider_conflict', 'provider_drift')))
     set_address('10.0.9.1')
     wait('it is over', lambda: is_well(agent), 50)
@@ -135,12 +135,11 @@ def a_full_disk_is_named(agent):
     agent.start()
     wait('status says so', lambda: 'log_not_writable' in status(agent))
     record = {'name': 'full.example.com', 'type': 'A', 'data': ['10.0.9.1']}
-    wait('its state is loaded', lambda: agent.ask('GET', '/v1/zones')[0] == 200)
+    wait('its state is loaded', lambda: agent.get('/v1/zones'))
     for path, body in (('/v1/records/add', record), ('/v1/publishing/pause', {})):
-        code, answer = agent.ask('POST', path, body, 60)
-        expect('the disk is named', code == 503 and 'No space left' in str(answer), answer)
+        agent.post(path, body, refused=(503, 'No space left'))
     agent.free()
-    wait('it goes on', lambda: agent.ask('POST', '/v1/records/add', record, 60)[0] == 200)
+    wait('it goes on', lambda: agent.post('/v1/records/add', record))
 
 
 def carry_out(cluster):
@@ -150,6 +149,7 @@ def carry_out(cluster):
     powerdns = start_powerdns(directory)
     cluster_network.run('pdnsutil', f'--config-dir={directory}', 'create-zone', '0.10.in-addr.arpa')
     for agent in agents:
+        agent.keep_leader()
         agent.configuration.write_text(agent.configuration.read_text() + SETTINGS.format(
             hub=cluster_network.HUB, port=API_PORT, key=KEY,
             address=cluster_network.address(agent.node)))
@@ -160,7 +160,8 @@ def carry_out(cluster):
     wait('both vote', lambda: have_votes(agents) and leader(agents))
     wait('the Smart Proxy answers', lambda: proxy_status(second) == 200)
     wait('all guests are known', lambda: len(
-        second.ask('GET', '/v1/guests')[1]['guests']) == len(cluster.guests.all()))
+        second.get('/v1/guests')['guests']) == len(cluster.guests.all()))
+    settled(agents)
     all_are_healthy(agents, powerdns, directory)
     mended_drift_ends(leader(agents), directory)
     a_restart_gives_no_empty_answer(second)

@@ -7,14 +7,14 @@ the end. Start it in namespaces of its own, as cluster_faults.py.
 """
 
 import itertools
-import subprocess
 import time
 
-import cluster_network
 import cluster_scenario
 from cluster_agents import ELECTION_MILLISECONDS
-from cluster_history import control, expect, leader
-from cluster_scenario import have_votes, wait
+from cluster_history import expect
+from cluster_scenario import have_votes, leader
+from rig.barrier import settled
+from rig.waiting import wait
 
 ZONE = 'example.com.'
 
@@ -30,26 +30,23 @@ def shut_down(agent):
 def add(agent, confirmed):
     """Adds a record, which needs a majority."""
     name = f'night{len(confirmed)}.{ZONE}'
-    wait(f'{name} is added', lambda: control(agent, 'record', 'add', name, 'A', '10.0.9.1'), 30)
+    wait(f'{name} is added', lambda: agent.ctl('record', 'add', name, 'A', '10.0.9.1'), 30)
     confirmed.append(name)
 
 
 def answers(agent, names):
     """Whether the agent's name server has all these names."""
-    said = subprocess.run(
-        ['dig', f'@{cluster_network.address(agent.node)}', '-p', '5300', '+short', '+time=1',
-         '+tries=1', *names], check=False, capture_output=True, text=True, timeout=60)
-    return said.stdout.split() == ['10.0.9.1'] * len(names)
+    return all(agent.dns.resolve(name) == ['10.0.9.1'] for name in names)
 
 
 def status(agent):
     """The problems and notices of an agent, by their codes."""
-    answer = agent.ask('GET', '/v1/status')[1]
+    answer = agent.get('/v1/status')
     return {problem['code']: problem for problem in answer['problems'] + answer['notices']}
 
 
 def voters(agent):
-    members = agent.ask('GET', '/v1/cluster/members?stale=true')[1]['members']
+    members = agent.get('/v1/cluster/members?stale=true')['members']
     return [member['name'] for member in members if member['is_voter']]
 
 
@@ -58,7 +55,8 @@ def night(evening, morning, confirmed):
     last = evening[-1]
     wait('all vote', lambda: have_votes(evening) and leader(evening))
     add(last, confirmed)
-    wait('all have it', lambda: all(answers(agent, confirmed) for agent in evening))
+    settled(evening)
+    expect('all have it', all(answers(agent, confirmed) for agent in evening), confirmed)
     known = list(confirmed)
     seconds = []
     for agent in evening[:-1]:
@@ -79,7 +77,8 @@ def night(evening, morning, confirmed):
     for agent in morning[len(early):]:
         agent.start()
         add(agent, confirmed)
-    wait('nothing is lost', lambda: all(answers(agent, confirmed) for agent in evening))
+    settled(evening)
+    expect('nothing is lost', all(answers(agent, confirmed) for agent in evening), confirmed)
     return max(seconds)
 
 

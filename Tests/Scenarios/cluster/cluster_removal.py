@@ -10,9 +10,10 @@ import shutil
 
 import cluster_network
 import cluster_scenario
-from cluster_history import API_PORT, DNS_PORT, KEY, control, expect, leader, start_powerdns
+from cluster_history import API_PORT, KEY, POWERDNS, expect, start_powerdns
 from cluster_night import shut_down, status, voters
-from cluster_scenario import have_votes, wait
+from cluster_scenario import have_votes, leader
+from rig.waiting import wait
 
 SETTINGS = f"""
 [network.lan]
@@ -27,24 +28,17 @@ auto_approve = true
 """
 
 
-def claim(agent, key):
-    """The status of a claim, and its address or the error."""
-    code, answer = agent.ask('POST', '/v1/addresses/claim', {'subnet': 'lan', 'key': key}, 60)
-    return code, answer['claim']['address'] if code == 200 else str(answer)
+def claim(agent, key, **options):
+    return agent.post('/v1/addresses/claim', {'subnet': 'lan', 'key': key}, **options)
 
 
 def gives(agent, key):
-    wait(f'pve{agent.node} gives an address', lambda: claim(agent, key)[0] == 200)
-
-
-def at_powerdns(name):
-    return cluster_network.run(
-        'dig', f'@{cluster_network.HUB}', '-p', str(DNS_PORT), '+short', name).split()
+    wait(f'pve{agent.node} gives an address', lambda: claim(agent, key))
 
 
 def recover(agent):
-    wait('the recovery is accepted', lambda: agent.ask(
-        'POST', '/v1/cluster/recover', {'majority_is_lost': True}, 60)[0] == 200)
+    wait('the recovery is accepted', lambda: agent.post(
+        '/v1/cluster/recover', {'majority_is_lost': True}))
     agent.process.wait(60)
     agent.start()
 
@@ -63,16 +57,14 @@ def reinstall(agent):
 def is_fenced(agent):
     """Waits until the host says that it was removed, and checks that it changes nothing."""
     wait(f'pve{agent.node} knows', lambda: 'host_removed' in status(agent))
-    index = wait('it has its state', lambda: agent.ask('GET', '/v1/zones')[0] == 200 and agent.ask(
-        'GET', '/v1/status')[1]['state_index'])
-    code, text = claim(agent, 'twice')
-    expect('a claim is refused', code == 503 and 'removed' in text, text)
-    code, answer = agent.ask('POST', '/v1/reconcile', {}, 60)
-    expect('it writes to no provider', code == 503, answer)
-    cluster = agent.ask('GET', '/v1/cluster')[1]
+    index = wait('it has its state', lambda: agent.get('/v1/zones') and agent.get(
+        '/v1/status')['state_index'])
+    claim(agent, 'twice', refused=(503, 'removed'))
+    agent.post('/v1/reconcile', {}, refused=(503, 'this host was removed'))
+    cluster = agent.get('/v1/cluster')
     expect('it does not lead', (cluster['standing'], cluster.get('leader')) == ('removed', None),
            cluster)
-    expect('it commits nothing', agent.ask('GET', '/v1/status')[1]['state_index'] <= index + 1,
+    expect('it commits nothing', agent.get('/v1/status')['state_index'] <= index + 1,
            index)
 
 
@@ -86,20 +78,22 @@ def the_last_voter_returns(first, last):
     first.start()
     recover(first)
     gives(first, 'one')
-    wait('a record is added', lambda: control(
-        first, 'record', 'add', 'new.example.com', 'A', '10.0.9.1'))
-    wait('it is at PowerDNS', lambda: at_powerdns('new.example.com'))
+    wait('a record is added', lambda: first.ctl(
+        'record', 'add', 'new.example.com', 'A', '10.0.9.1'))
+    wait('it is at PowerDNS', lambda: POWERDNS.resolve('new.example.com'))
 
     last.start()
     # The very first request that is answered must not get an address.
-    code, text = wait('pve2 answers', lambda: claim(last, 'two'))
-    expect('no address is given twice', code == 503, text)
+    reply = wait('pve2 answers', lambda: last.exchange(
+        'POST', '/v1/addresses/claim', {'subnet': 'lan', 'key': 'two'}))
+    expect('no address is given twice', reply.status == 503, reply)
     is_fenced(last)
     problem = wait('pve1 says that it is back', lambda: status(first)['removed_host_back'])
     expect('it is named', 'systemctl stop pipam on pve2' in problem['remedy'], problem)
-    code, answer = last.ask('POST', '/v1/cluster/recover', {'majority_is_lost': True}, 60)
-    expect('no second recovery beside a running one', code == 409, answer)
-    expect('the record stays', at_powerdns('new.example.com'), '')
+    # No second recovery beside a running one.
+    last.post('/v1/cluster/recover', {'majority_is_lost': True},
+              refused=(409, 'pve1 has removed this host'))
+    expect('the record stays', POWERDNS.resolve('new.example.com'), '')
     last.stop()
     wait('the problem ends', lambda: 'removed_host_back' not in status(first))
 
@@ -127,9 +121,9 @@ def a_reinstalled_host_removes_nobody(first, last):
     reinstall(first)
     last.start()
     gives(last, 'reinstalled')
-    wait('it takes its place', lambda: control(last, 'cluster', 'replace', 'pve1'))
+    wait('it takes its place', lambda: last.ctl('cluster', 'replace', 'pve1'))
     wait('the old member is gone', lambda: len(
-        last.ask('GET', '/v1/cluster/members')[1]['members']) == 2 and have_votes([first, last]))
+        last.get('/v1/cluster/members')['members']) == 2 and have_votes([first, last]))
     expect('nobody was removed', 'host_removed' not in status(last), status(last))
 
 

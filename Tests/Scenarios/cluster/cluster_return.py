@@ -12,31 +12,27 @@ status is 1 if node 3 is not where the others are in time, and the logs are kept
 import time
 
 import cluster_scenario
-from cluster_scenario import have_votes, wait
+from cluster_scenario import have_votes
+from rig.waiting import wait
 
 NODES = [1, 2, 3, 4, 5]
 
 
 def status(agent):
     """The cluster's status, as this agent sees it."""
-    return agent.ask('GET', '/v1/cluster')[1]
+    return agent.get('/v1/cluster')
 
 
 def leave(agent, others):
     """Lets an agent leave the cluster, and stops it."""
-    answer = wait('node {0} leaves'.format(agent.node), lambda: asked_to_leave(agent))
+    answer = wait('node {0} leaves'.format(agent.node),
+                  lambda: agent.post('/v1/cluster/leave', {'force': False}))
     agent.stop()
     name = 'pve{0}'.format(agent.node)
     wait('nobody counts node {0}'.format(agent.node), lambda: all(
-        name not in [member['name'] for member in other.ask(
-            'GET', '/v1/cluster/members?stale=true')[1]['members']] for other in others))
+        name not in [member['name'] for member in other.get(
+            '/v1/cluster/members?stale=true')['members']] for other in others))
     return answer
-
-
-def asked_to_leave(agent):
-    """Whether the agent has left; the answer to the request if so."""
-    code, answer = agent.ask('POST', '/v1/cluster/leave', {'force': False}, timeout=60.0)
-    return code == 200 and answer
 
 
 def carry_out(agents):
@@ -64,8 +60,8 @@ def carry_out(agents):
         return (own.get('leader') and own['leader'] == leader['leader']
                 and own['applied_index'] >= leader['applied_index'])
     wait('node 3 is brought up to date', is_back)
-    names = {member['name'] for member in third.ask(
-        'GET', '/v1/cluster/members?stale=true')[1]['members']}
+    names = {member['name'] for member in third.get(
+        '/v1/cluster/members?stale=true')['members']}
     if names != {'pve3', 'pve4', 'pve5'}:
         raise RuntimeError('node 3 counts {0}'.format(sorted(names)))
     return {'seconds': round(time.monotonic() - begun, 1), 'members': sorted(names)}

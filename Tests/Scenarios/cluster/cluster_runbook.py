@@ -15,15 +15,15 @@ import json
 import pathlib
 import re
 import shutil
-import subprocess
 import zlib
 
 import cluster_network
 import cluster_scenario
 from cluster_alerts import RULES, ROOT, SHARED, alerts, start_prometheus
-from cluster_history import control, expect, leader, stop_with_snapshot
-from cluster_scenario import have_votes, wait
+from cluster_history import expect, stop_with_snapshot
+from cluster_scenario import have_votes, leader
 from fake_clock import FAKETIME
+from rig.waiting import wait
 
 NODES = [1, 2, 3]
 DAY = 86400
@@ -109,7 +109,7 @@ class Host:
 
     def first_problem(self):
         """The first problem that `pipamctl status` shows."""
-        problems = self.agent.ask('GET', '/v1/status')[1]['problems']
+        problems = self.agent.get('/v1/status')['problems']
         return '{about}: {message}'.format(**problems[0]) if problems else ''
 
 
@@ -128,7 +128,7 @@ class Entry:
         """Runs a command on a host, after checking that the entry has it."""
         expect('the entry has it', '`' + command + '`' in self.text, command)
         if command.startswith('pipamctl '):
-            return control(host.agent, *command.split()[1:])
+            return host.agent.ctl(*command.split()[1:])
         return host.commands[command]()
 
     def names(self, command):
@@ -205,12 +205,12 @@ def withhold_zone(host, other):
     entry.type('systemctl restart pipam', host)
     wait('it comes back', lambda: 'most voters' in host.first_problem())
     entry.names('pipamctl cluster remove THIS-HOST')
-    control(other.agent, 'cluster', 'remove', host.name)
+    other.agent.ctl('cluster', 'remove', host.name)
     for command in ('systemctl stop pipam', 'mv /var/lib/pipam /var/lib/pipam.damaged',
                     'systemctl start pipam'):
         entry.type(command, host)
     ends('PipamZoneWithheld', host)
-    wait('it votes again', lambda: control(other.agent, 'cluster', 'members').count('voter') >= 3)
+    wait('it votes again', lambda: other.agent.ctl('cluster', 'members').count('voter') >= 3)
     return said
 
 
@@ -219,7 +219,7 @@ def take_proxmox_away(host, directory):
     hide_proxmox()
     said = fires('PipamSettingsHidden', host, 'file system is not mounted')
     host.restart()
-    wait('it goes on', lambda: host.agent.ask('GET', '/v1/zones/example.com')[0] == 200)
+    wait('it goes on', lambda: host.agent.get('/v1/zones/example.com'))
     Entry('PipamSettingsHidden').names('systemctl restart pve-cluster')
     show_proxmox(directory)
     ends('PipamSettingsHidden', host)
@@ -238,10 +238,10 @@ def let_certificate_end(host, others):
     host.agent.start()
     # Not the first problem: Proxmox has the real time, so the clock is off too.
     said = wait('it says so', lambda: next((
-        problem['message'] for problem in host.agent.ask('GET', '/v1/status')[1]['problems']
+        problem['message'] for problem in host.agent.get('/v1/status')['problems']
         if problem['code'] == 'member_certificate_ended'), None))
     Entry('PipamCertificateEnding').type('pipam enroll', host)
-    wait('it is let in', lambda: control(host.agent, 'record', 'list', '--name', NAME))
+    wait('it is let in', lambda: host.agent.ctl('record', 'list', '--name', NAME))
     return said
 
 
@@ -254,14 +254,14 @@ def carry_out(agents):
         host.set_clock(-85 * DAY)
         host.start()
     wait('the cluster forms', lambda: have_votes(agents) and leader(agents))
-    wait('there is the zone', lambda: agents[0].ask('GET', '/v1/zones/example.com')[0] == 200)
+    wait('there is the zone', lambda: agents[0].get('/v1/zones/example.com'))
     for host in hosts:
         host.set_clock(0)
     prometheus = start_prometheus(directory)
     wait('Prometheus answers', lambda: alerts() is not None)
     first, second, third = hosts
     said = {'certificate': let_certificates_age(hosts)}
-    wait('a record is there', lambda: control(agents[0], 'record', 'add', NAME, 'A', '10.0.9.1'))
+    wait('a record is there', lambda: agents[0].ctl('record', 'add', NAME, 'A', '10.0.9.1'))
     said['clock'] = put_clock_off(third, [first, second])
     said['zone'] = withhold_zone(third, first)
     said['settings'] = take_proxmox_away(second, directory)

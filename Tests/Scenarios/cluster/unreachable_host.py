@@ -3,11 +3,12 @@
 
 import signal
 
-from page_lab import Lab, Node, check, container, wait_for
+from page_lab import Lab, Node, container
+from rig.waiting import check, wait
 
 
 def remedy(node: Node) -> str:
-    problems = node.ask("status").get("problems", [])
+    problems = node.ask("status")["problems"]
     return next((problem["remedy"] for problem in problems if problem["code"] == "no_quorum"), "")
 
 
@@ -16,13 +17,13 @@ def main() -> None:
         first, second = lab.nodes
         second.agent.send_signal(signal.SIGSTOP)
         try:
-            wait_for(lambda: "Proxmox sees pve2 online" in remedy(first), "the network as remedy")
+            wait("the network as remedy", lambda: "Proxmox sees pve2 online" in remedy(first))
             check("a host that runs is no reason to recover", "recover" in remedy(first), False)
             lab.proxmox.do("offline", node="pve2")
-            wait_for(lambda: "pipamctl cluster recover" in remedy(first), "recovery as remedy")
+            wait("recovery as remedy", lambda: "pipamctl cluster recover" in remedy(first))
         finally:
             second.agent.send_signal(signal.SIGCONT)
-        wait_for(lambda: not remedy(first), "the majority")
+        wait("the majority", lambda: not remedy(first))
 
 
 if __name__ == "__main__":

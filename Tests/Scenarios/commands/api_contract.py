@@ -11,7 +11,8 @@ import subprocess
 import sys
 
 import host_lab
-from page_lab import HERE, ROOT, Lab, Server, check, container, wait_for
+from page_lab import HERE, ROOT, Lab, Server, container
+from rig.waiting import check, wait
 
 SETTINGS = """\
 [mapping."lab.example"]
@@ -27,7 +28,7 @@ def main() -> None:
     host_lab.enter()
     with Lab([container(100, "web1", "10.0.0.20/24")], SETTINGS) as lab:
         (node,) = lab.nodes
-        wait_for(lambda: node.ask("guest", "show", "100").get("name"), "the guest")
+        wait("the guest", lambda: node.ask("guest", "show", "100").get("name"))
         relay = Server(HERE / "control_relay.py", node.directory / "control")
         done = subprocess.run(
             [
@@ -45,7 +46,7 @@ def main() -> None:
         check("every answer is as the document says", done.returncode, 0)
         node.kill_agent()
         node.start_agent()
-        wait_for(lambda: node.ask("zone", "list").get("zones"), "the zones after a restart")
+        wait("the zones after a restart", lambda: node.ask("zone", "list").get("zones"))
 
 
 if __name__ == "__main__":

@@ -6,7 +6,8 @@ import io
 import shlex
 import subprocess
 
-from page_lab import DEADLINE, PROGRAMS, Lab, check, container, wait_for
+from page_lab import PROGRAMS, Lab, container
+from rig.waiting import DEADLINE, check, wait
 
 SETTINGS = """\
 [mapping."lab.example"]
@@ -73,13 +74,13 @@ def data(node, name):
 
 def the_settings_name_guests(node):
     def published():
-        return sum(bool(one["addresses"]) for one in node.get("/v1/guests").get("guests", []))
+        return sum(bool(one["addresses"]) for one in node.get("/v1/guests")["guests"])
 
-    wait_for(lambda: published() == len(guests()), "all guests")
-    wait_for(lambda: len(data(node, f"{LONG}.lab.example")) == 2, "a VM has its own host name")
+    wait("all guests", lambda: published() == len(guests()))
+    wait("a VM has its own host name", lambda: len(data(node, f"{LONG}.lab.example")) == 2)
     check("a unique local address inherits it", data(node, f"{LONG}.lab.example")[1], SIX)
     check("an image's host name is none", data(node, "fresh.lab.example"), ["10.0.5.131"])
-    wait_for(lambda: data(node, "second.lab.example"), "a taken host name gives way")
+    wait("a taken host name gives way", lambda: data(node, "second.lab.example"))
     check("also to a stopped guest", data(node, "node2.lab.example"), ["10.0.6.12"])
     check("a service record", data(node, "workers.lab.example"), ["10.0.6.11", "10.0.6.12"])
     check("a domain without a network", data(node, "db.shop.example"), ["10.0.5.72"])
@@ -98,7 +99,7 @@ def records_are_replaced_and_merged(node):
     change = ("record", "set", "shop.example", "MX", "30 c.example.", "--old")
     check(
         "a missing old value",
-        node.ask(*change[:4], "5 x.example.", "--old", "9 y.example.")["code"],
+        node.ask(*change[:4], "5 x.example.", "--old", "9 y.example.", refused="not_found")["code"],
         "not_found",
     )
     outcomes = [node.ask(*change, "20 b.example")["outcome"] for _ in range(2)]

@@ -14,7 +14,8 @@ import time
 import yaml
 from children import stop
 from edit_site import Site
-from page_lab import DEADLINE, ROOT, Lab, check, container, wait_for
+from page_lab import ROOT, Lab, container
+from rig.waiting import DEADLINE, check, wait
 
 SETTINGS = """\
 [mapping."lab.example"]
@@ -43,7 +44,7 @@ FILES = {
 class Example:
     operation: str
     line: str
-    repeated_status: int = 0  # as in 0.4.0
+    refusal: str = ""  # of its repetition, as in 0.4.0
 
 
 # Each builds on those before it.
@@ -59,28 +60,28 @@ UNDOABLE = [
     Example("unsetGuest", "guest unset 101"),
     Example("addEntry", "address add lan --name printer --mac 00:00:5e:00:53:07"),
     Example("setEntry", "address set 10.0.5.50 --name plotter"),
-    Example("removeEntry", "address remove plotter", 1),
+    Example("removeEntry", "address remove plotter", "no entry has the name"),
     Example("importEntries", "address import plan.csv"),
-    Example("addZone", "zone add own.example", 1),
+    Example("addZone", "zone add own.example", "own.example. already"),
     Example("importZone", "zone import first.zone"),
     Example("importZone", "zone import second.zone"),
     Example("importZone", "zone import soa.zone"),
     Example("addRecord", "record add both.own.example TXT third"),
     Example("setRecord", "record set two.own.example A 192.0.2.3 --ttl 60"),
-    Example("removeRecords", "record remove both.own.example", 1),
-    Example("removeZone", "zone remove own.example --with-records", 1),
+    Example("removeRecords", "record remove both.own.example", "no such record"),
+    Example("removeZone", "zone remove own.example --with-records", "has no records of your own"),
     Example("addNetwork", "network add dmz 10.0.6.0/24 --domain lab.example"),
     Example("addNetwork", "network add spare 10.0.7.0/24 --domain lab.example"),
     Example("setNetwork", "network set spare --gateway 10.0.7.1"),
-    Example("removeNetwork", "network remove spare", 1),
+    Example("removeNetwork", "network remove spare", "no network spare"),
     Example("importZone", "zone import leases.zone --merge --zone lab.example --key script"),
-    Example("removeRecords", "record remove pad.lab.example --key script", 1),
+    Example("removeRecords", "record remove pad.lab.example --key script", "has no such record"),
     Example("setUpdateKey", "key set script --type TXT"),
 ]
 FINAL = [
-    Example("addUpdateKey", "key add router --for kea", 1),
-    Example("removeUpdateKey", "key remove script", 1),
-    Example("forgetGuests", "guest forget 104", 1),
+    Example("addUpdateKey", "key add router --for kea", "router already"),
+    Example("removeUpdateKey", "key remove script", "no key script"),
+    Example("forgetGuests", "guest forget 104", "does not wait for"),
 ]
 UNDOING = [Example("undo", "undo"), Example("undoZone", "zone undo own.example")]
 # A command, and what each host adds to it.
@@ -134,8 +135,8 @@ def walk(site: Site, example: Example, before: set) -> tuple[dict, set]:
     site.expect(f"{line}: has a number", "undo" in edit, example in UNDOABLE)
     site.expect(f"{line}: is final", edit.get("is_final", False), example in FINAL)
     check_lines(site, line, edit, before, after)
-    if example.repeated_status:
-        site.expect(f"{line}: repeated", site.run(line).returncode, example.repeated_status)
+    if example.refusal:
+        site.run(line, refused=example.refusal)
     else:
         again = site.edit(line)
         found = (again["outcome"], again["lines"], again.get("undo"))
@@ -190,9 +191,7 @@ def final_edits(site: Site) -> None:
         shown = site.run(f"{line} --dry-run")
         site.expect(f"{line}: warns", "cannot be undone" in shown.stdout + shown.stderr, True)
         after = walk(site, example, site.facts())[1]
-        refusal = site.run("undo")
-        found = (refusal.returncode, "cannot be undone" in refusal.stderr)
-        site.expect(f"{line}: undo stops at it", found, (1, True))
+        site.run("undo", refused="cannot be undone")
         site.expect(f"{line}: after the refused undo", site.facts(), after)
 
 
@@ -256,7 +255,7 @@ def history(site: Site) -> None:
         return site.ask(f"history {options}")["items"]
 
     last = site.edit("record add last.lab.example TXT end")["undo"]
-    wait_for(lambda: read("--limit 1")[-1]["index"] >= last, "the last edit in the history")
+    wait("the last edit in the history", lambda: read("--limit 1")[-1]["index"] >= last)
     full = read("--limit 10000")
     for limit in (1, 2, 7, 50, 200, len(full)):
         # The changes of one log entry stay together.
@@ -279,11 +278,11 @@ def equal_digests(site: Site) -> None:
         found = re.search(r"equal on all nodes .* at (\d+)", site.text("cluster status"))
         return bool(found) and int(found[1]) >= index
 
-    wait_for(are_equal, "equal digests")
+    wait("equal digests", are_equal)
 
 
 def wait_for_guests(lab: Lab, count: int) -> None:
-    wait_for(lambda: len(lab.nodes[0].ask("guest", "list").get("guests", [])) == count, "guests")
+    wait("guests", lambda: len(lab.nodes[0].ask("guest", "list")["guests"]) == count)
 
 
 def backup_with_missing_guest() -> str:

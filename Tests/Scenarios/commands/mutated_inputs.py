@@ -23,7 +23,10 @@ import sys
 import tempfile
 
 from children import ProxmoxServer, die_with_parent, free_port
-from cluster_scenario import TIMED_OUT, WaitTimedOut, wait
+from rig.commands import ANY_STATUS, run_command
+from rig.errors import TIMED_OUT, Broken, WaitTimedOut
+from rig.name_server import NameServer
+from rig.waiting import wait
 
 # What people mistype, and what parsers stumble over.
 PIECES = [
@@ -223,13 +226,13 @@ class Lab:
     def log(self):
         return (self.directory / 'log').read_text(errors='replace')
 
-    def run(self, program, *words, about=''):
+    def run(self, program, *words, about='', status=ANY_STATUS):
         """Runs a program, which has to end by itself and leave the agent running."""
-        result = subprocess.run(
-            [self.programs / program, *words], stdin=subprocess.DEVNULL, capture_output=True,
-            text=True, errors='replace', timeout=120, env={'PIPAM_SOCKET': f'{self.directory}/s'})
-        if result.returncode not in (0, 1, 2, 3, 64):
-            raise Finding(f'{words} ended with {result.returncode}: {about!r} {result.stderr}')
+        try:
+            result = run_command([self.programs / program, *words], status, errors='replace',
+                                 env={'PIPAM_SOCKET': f'{self.directory}/s'})
+        except Broken as crash:
+            raise Finding(f'{about!r}: {crash}') from crash
         self.expect_running(f'{words} {about!r}')
         return result
 
@@ -237,14 +240,14 @@ class Lab:
         if self.agent.poll() is not None:
             raise Finding(f'the agent ended with {self.agent.poll()}: {about} {self.log()[-3000:]}')
 
-    def wait(self, what, condition):
+    def until(self, what, condition):
         wait(what, lambda: self.agent.poll() is not None or condition())
         self.expect_running(what)
 
     def wait_for_answer(self):
-        dig = ['dig', '@127.0.0.1', '-p', str(self.port), '+short', '+time=1', 'g100.lab.example']
-        self.wait('the good guest is answered', lambda: subprocess.run(
-            dig, capture_output=True, text=True).stdout == '10.0.0.100\n')
+        server = NameServer('127.0.0.1', self.port)
+        self.until('the good guest is answered',
+                   lambda: server.resolve('g100.lab.example') == ['10.0.0.100'])
 
     def count(self, result):
         self.counts['taken' if result.returncode == 0 else 'refused'] += 1
@@ -269,16 +272,16 @@ def try_settings(lab, chance):
             before = lab.log().count('agent.toml:')
             lab.write('agent.toml', text)
             lab.agent.send_signal(signal.SIGHUP)
-            lab.wait(f'the log names the line of {start!r}',
+            lab.until(f'the log names the line of {start!r}',
                      lambda before=before: lab.log().count('agent.toml:') > before)
 
 
 def try_guests(lab, _):
-    lab.wait('all guests are read', lambda: lab.run('pipamctl', 'collect').returncode == 0)
+    lab.until('all guests are read', lambda: lab.run('pipamctl', 'collect', status=0))
     for words in (['status'], ['guest', 'list'], ['topology'], ['history'], ['zone', 'list']):
-        lab.run('pipamctl', *words)
-    lab.run('pipam', 'health', '--config', lab.file)
-    lab.run('pipam', 'output', '--config', lab.file)
+        lab.run('pipamctl', *words, status=0)
+    lab.run('pipam', 'health', '--config', lab.file, status=(0, 2))
+    lab.run('pipam', 'output', '--config', lab.file, status=(0, 2))
     for entry in json.loads(lab.run('pipamctl', 'guest', 'list', '--json').stdout)['guests']:
         text = lab.run('pipamctl', 'guest', 'show', str(entry['vmid']), '--json').stdout
         # Notes that were read may still ask for a MAC address that the guest lacks.

@@ -4,11 +4,12 @@
 import json
 import re
 import shlex
-import subprocess
 import urllib.request
 
 from children import free_port
-from page_lab import PROGRAMS, ROOT, Lab, check, container, wait_for
+from page_lab import ROOT, Lab, container
+from rig.commands import said
+from rig.waiting import check, wait
 
 FOREMAN_PORT = free_port()
 SETTINGS = f"""\
@@ -74,15 +75,12 @@ def edits(origin: str, start: str) -> dict[str, dict]:
     }
 
 
-def run(node, line: str, status: tuple[int, ...] = (0,)) -> str:
-    words = [PROGRAMS / "pipamctl", *shlex.split(line), "--socket", node.directory / "control"]
-    done = subprocess.run(words, capture_output=True, text=True, check=False)
-    assert done.returncode in status, (line, done)
-    return " ".join((done.stdout + done.stderr).split())
+def run(node, line: str, **options) -> str:
+    return said(node.pipamctl(*shlex.split(line), **options))
 
 
 def change(node, line: str) -> None:
-    if "is not changed yet" in run(node, line, (0, 2)):
+    if "is not changed yet" in run(node, line, status=(0, 2)):
         run(node, "plan apply")
 
 
@@ -90,7 +88,7 @@ def networks(node) -> dict[str, dict]:
     counts = ("used", "available", "fingerprint")
     return {
         one["prefix"]: {key: value for key, value in one.items() if key not in counts}
-        for one in node.get("/v1/networks").get("networks", [])
+        for one in node.get("/v1/networks")["networks"]
     }
 
 
@@ -103,8 +101,8 @@ def ready(lab):
     answers = (ROOT / "Tests/Recordings/access/proxmox-sdn-answers.json").read_text()
     lab.proxmox.do("sdn", answers=json.loads(answers))
     node.ctl("collect")
-    wait_for(lambda: "sdn_zone" in networks(node).get("10.60.0.0/24", {}), "the subnet")
-    wait_for(lambda: len(node.get("/v1/guests")["guests"]) == len(GUESTS), "the guests")
+    wait("the subnet", lambda: "sdn_zone" in networks(node).get("10.60.0.0/24", {}))
+    wait("the guests", lambda: len(node.get("/v1/guests")["guests"]) == len(GUESTS))
     return node
 
 
@@ -112,7 +110,7 @@ def walk(node, origin: str, start: str) -> None:
     prefix = f"{start}.0/24"
     for options, values in edits(origin, start).items():
         if origin == "section" and values.keys() & {"bridges", "vlan", "sdn_zone"}:
-            assert f'[network."{prefix}"]' in run(node, f"network set {prefix} {options}", (1,))
+            run(node, f"network set {prefix} {options}", refused=f'[network."{prefix}"]')
             continue
         before = networks(node), names(node)
         wanted = {k: v for k, v in {**before[0][prefix], **values}.items() if v is not None}
@@ -124,7 +122,7 @@ def walk(node, origin: str, start: str) -> None:
     shown = node.ask("network", "show", origin)["origins"]
     check("its origin stays", [one["kind"] for one in shown if "prefix" in one["fields"]], [origin])
     check("its guest is renamed", f"{origin}.{origin}.example." in names(node), True)
-    assert "cannot be renamed" in run(node, f"network set {origin} --name other", (1,))
+    run(node, f"network set {origin} --name other", refused="cannot be renamed")
 
 
 def claims_obey(node, key: str, number: int) -> None:
@@ -153,16 +151,18 @@ def guests_keep_their_network(node) -> None:
     run(node, "network add narrow 10.70.9.0/24")
     found = networks(node)["10.70.9.0/24"]["vlan"], "10.70.8.0/22" in networks(node)
     check("a guest with a wider mask belongs to it", found, (70, False))
-    wait_for(lambda: "network set narrow --domain" in run(node, "status"), "the remedy")
+    wait("the remedy", lambda: "network set narrow --domain" in run(node, "status"))
 
 
 def a_change_goes_on_waiting(node) -> None:
     prefix, before = "10.0.5.0/24", networks(node)
-    run(node, f"network set {prefix} --prefix 10.0.50.0/24", (2,))
-    assert "replaces the change" in run(node, f"network set {prefix} --domain own.example", (2,))
+    run(node, f"network set {prefix} --prefix 10.0.50.0/24", status=2)
+    assert "replaces the change" in run(
+        node, f"network set {prefix} --domain own.example", status=2
+    )
     first = node.ask("network", "set", prefix, "--dhcp", "10.0.5.100-199")["edit"]["undo"]
     assert "still waits" in run(node, f"network set {prefix} --name lan")
-    assert "has changed" in run(node, f"undo {first} --yes", (1,))
+    run(node, f"undo {first} --yes", refused="has changed")
     run(node, "plan apply")
     lan = networks(node)[prefix]
     found = lan["name"], lan["domain"], lan["dhcp"][0]["last"]
@@ -187,8 +187,7 @@ def the_file_goes_first(node) -> None:
         "10.0.5.0/24 --reserved 10.0.6.1-10.0.6.9": "is not within",
         "10.99.0.0/24 --vlan 5": "no network 10.99.0.0/24",
     }.items():
-        text = run(node, f"network set {options}", (1,))
-        check(f"refused: {options}", words in text or text, True)
+        run(node, f"network set {options}", refused=words)
     assert "search domain iot.example" in run(node, "network show iot")
     run(node, re.search(r"network set iot --domain [\w.]+", run(node, "status"))[0])
     check("the remedy has the written domain", "hub.iot.example." in names(node), True)
@@ -199,7 +198,11 @@ def ranges_get_their_command(node) -> None:
         run(node, re.search(r"network set iot --reserved \S+", text)[0])
         return [one["last"] for one in networks(node)["10.0.17.0/24"]["reserved"]]
 
-    check("address add", follow(run(node, "address add 10.0.17.30-39", (1,))), ["10.0.17.39"])
+    check(
+        "address add",
+        follow(run(node, "address add 10.0.17.30-39", refused="--reserved")),
+        ["10.0.17.39"],
+    )
     plan = node.directory / "plan.csv"
     plan.write_text(
         "address,name\n10.0.17.9,lamp\n10.0.17.40 - 10.0.17.49,MetalLB\n"

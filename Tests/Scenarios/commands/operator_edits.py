@@ -8,10 +8,11 @@ folder of the programs.
 
 import json
 import re
-import subprocess
 import urllib.request
 
-from page_lab import DEADLINE, HERE, PROGRAMS, Lab, Node, Server, check, container, wait_for
+from page_lab import HERE, Lab, Node, Server, container
+from rig.name_server import NameServer
+from rig.waiting import DEADLINE, check, has_become, wait
 
 SETTINGS = """\
 [mapping."lab.example"]
@@ -50,14 +51,10 @@ address,name,mac,note,status
 """
 
 
-def run(node: Node, *words: object, status: int = 0) -> str:
+def run(node: Node, *words: object, **options) -> str:
     """All that pipamctl prints."""
-    command = [PROGRAMS / "pipamctl", *words, "--socket", node.directory / "control"]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=DEADLINE, check=False)
-    said = done.stdout + done.stderr
-    if done.returncode != status:
-        raise AssertionError(f"{words} ended with {done.returncode}: {said}")
-    return said
+    done = node.pipamctl(*words, **options)
+    return done.stdout + done.stderr
 
 
 def says(text: str, *parts: str) -> None:
@@ -81,19 +78,21 @@ class Site:
             pairs = zip(self.lab.nodes, roles, strict=True)
             return [node for node, role in pairs if role == "follower"]
 
-        return wait_for(find, "a follower")[0] if len(self.lab.nodes) > 1 else self.lab.nodes[0]
+        return wait("a follower", find)[0] if len(self.lab.nodes) > 1 else self.lab.nodes[0]
 
     def answers(self, name: str, *wanted: str) -> None:
         """Every host and PowerDNS answer so for a label, or for an address in reverse."""
-        question = ["-x", name] if name[0].isdigit() else [f"{name}.lab.example"]
         for port in self.ports:
-            command = ["dig", "+short", "+tries=1", "@127.0.0.1", "-p", port, *question]
+            server = NameServer("127.0.0.1", int(port))
 
-            def is_right(command: list[str] = command) -> bool:
-                done = subprocess.run(command, capture_output=True, text=True, check=False)
-                return done.stdout.split() == list(wanted)
+            def is_right(server: NameServer = server) -> bool:
+                is_address = name[0].isdigit()
+                found = (
+                    server.reverse(name) if is_address else server.resolve(f"{name}.lab.example")
+                )
+                return has_become(found, list(wanted))
 
-            wait_for(is_right, f"{wanted} for {name} at port {port}")
+            wait(f"{name} at port {port}", is_right)
 
 
 def name_a_guest(site: Site, node: Node) -> None:
@@ -115,17 +114,17 @@ def name_a_guest(site: Site, node: Node) -> None:
     site.answers("x.apps", "series.lab.example.", "10.0.5.7")
     site.answers("sonarr")
     says(run(node, "guest", "show", "101"), "alias *.apps", "pipamctl guest set")
-    wait_for(lambda: "is set to 10.0.5.7, but has 10.0.5.11" in node.ctl("status"), "the notice")
+    wait("the notice", lambda: "is set to 10.0.5.7, but has 10.0.5.11" in node.ctl("status"))
 
-    says(run(node, "guest", "set", "101", "--name", "web", status=1), "guest 102", "--replace")
-    says(run(node, "guest", "set", "101", "--address", "10.0.5.12", status=1), "guest 102")
+    says(run(node, "guest", "set", "101", "--name", "web", refused="guest 102"), "--replace")
+    run(node, "guest", "set", "101", "--address", "10.0.5.12", refused="guest 102")
     says(run(node, "guest", "set", "101", "--name", "web", "--replace"), "- web.lab.example. A")
     site.answers("web", "10.0.5.7")
     says(run(node, "undo"), "guest set")
     says(run(node, "undo"), "Undone already")
     site.answers("web", "10.0.5.12")
     site.lab.proxmox.do("set", vmid=101, node="pve3")
-    wait_for(lambda: node.ctl("collect") and "on pve3" in node.ctl("guest", "show", "101"), "move")
+    wait("move", lambda: node.ctl("collect") and "on pve3" in node.ctl("guest", "show", "101"))
     site.answers("series", "10.0.5.7")
 
 
@@ -133,15 +132,15 @@ def keep_a_printer(site: Site, node: Node) -> None:
     fields = ("--name", "printer", "--mac", "00:00:5E:00:53:07", "--note", "second floor")
     run(node, "address", "add", "10.0.5.30", *fields)
     site.answers("10.0.5.30", "printer.lab.example.")
-    says(run(node, "address", "add", "10.0.5.12", "--name", "nas", status=1), "guest 102")
-    says(run(node, "address", "add", "10.0.5.31", "--name", "printer", status=1), "10.0.5.30")
+    run(node, "address", "add", "10.0.5.12", "--name", "nas", refused="guest 102")
+    run(node, "address", "add", "10.0.5.31", "--name", "printer", refused="10.0.5.30")
     moved = node.ask("address", "set", "10.0.5.30", "--address", "10.0.5.44")["index"]
     site.answers("printer", "10.0.5.44")
     site.answers("10.0.5.30")
     says(run(node, "search", "floor"), "10.0.5.44")
     says(run(node, "history", "10.0.5.44"), "root", f"pipamctl undo {moved}")
     run(node, "address", "claim", "lan", "--key", "new", "--address", "10.0.5.30")
-    says(run(node, "undo", str(moved), status=1), "10.0.5.30 belongs to the claim of new")
+    run(node, "undo", str(moved), refused="10.0.5.30 belongs to the claim of new")
 
     check(
         "the next address",
@@ -157,7 +156,7 @@ def keep_a_printer(site: Site, node: Node) -> None:
 def import_a_sheet(site: Site, node: Node) -> None:
     file, before = site.lab.directory / "plan.csv", run(node, "address", "export")
     file.write_bytes((SHEET + "10.0.5.300;typo;;;\r\n").encode("cp1252"))
-    says(run(node, "address", "import", file, status=1), "line 11", "10.0.5.300")
+    says(run(node, "address", "import", file, refused="line 11"), "10.0.5.300")
     file.write_bytes(SHEET.encode("cp1252"))
     says(run(node, "address", "import", file), "line 10", "guest 102")
     run(node, "undo")
@@ -237,9 +236,9 @@ def restore(powerdns: Server, backup: str) -> None:
     guests = [{**guest, "node": "pve1"} for guest in GUESTS]
     with Lab(guests, SETTINGS.format(**powerdns.facts)) as lab:
         site, node = Site(lab, powerdns), lab.nodes[0]
-        wait_for(lambda: node.ask("guest", "show", "102").get("vmid"), "the guests")
+        wait("the guests", lambda: node.ask("guest", "show", "102").get("vmid"))
         (lab.directory / "backup").write_text(backup)
-        wait_for(lambda: "Restored" in node.ctl("restore", lab.directory / "backup"), "the restore")
+        wait("the restore", lambda: "Restored" in node.ctl("restore", lab.directory / "backup"))
         is_as_left(site)
         site.answers("shop", "web.lab.example.", "10.0.5.12")
         run(node, "undo")
@@ -248,13 +247,11 @@ def restore(powerdns: Server, backup: str) -> None:
         site.answers("x.apps")
         # What was set ends with the guest.
         lab.proxmox.do("destroy", vmid=101)
-        wait_for(
-            lambda: node.ctl("collect") and "destroyed" in node.ctl("guest", "list"), "its end"
-        )
+        wait("its end", lambda: node.ctl("collect") and "destroyed" in node.ctl("guest", "list"))
         lab.proxmox.do("add", guest=container(101, "radarr", "10.0.5.11/24"))
         node.ctl("collect")
         site.answers("radarr", "10.0.5.11")
-        wait_for(lambda: "radarr on pve1" in node.ctl("history", "101"), "the new guest's history")
+        wait("the new guest's history", lambda: "radarr on pve1" in node.ctl("history", "101"))
         items = node.ask("history", "101")["items"]
         arrival = next(item for item in items if item["to"] == ["radarr on pve1"])
         check("a guest with a destroyed one's VMID is new, not renamed", arrival["from"], [])

@@ -7,7 +7,9 @@ import pathlib
 import tempfile
 
 import host_lab
-from page_lab import ROOT, Lab, check, container, wait_for
+from page_lab import ROOT, Lab, container
+from rig.barrier import settled
+from rig.waiting import check, wait
 
 RECORDED = ROOT / "Tests/Recordings/access"
 MAPPING = '[mapping."lab.example"]\nnetworks = ["10.0.5.0/24"]\n'
@@ -16,22 +18,18 @@ ZONES = "cluster/sdn/zones?running=1"
 ENTRIES = "cluster/sdn/ipams/pve/status"
 
 
-def ask(node, *words):
-    return json.loads(node.ctl(*words, "--json") or "{}")
-
-
 def claim(node, network, key, *options):
-    answer = ask(node, "address", "claim", network, "--key", key, *options)
-    return answer.get("claim", {}).get("address")
+    answer = node.ask("address", "claim", network, "--key", key, *options)
+    return answer["claim"]["address"]
 
 
 def networks(node):
-    listed = ask(node, "network", "list").get("networks", [])
+    listed = node.ask("network", "list")["networks"]
     return {(one["prefix"], one["routing_domain"]): one for one in listed}
 
 
 def holders(node, network):
-    rows = ask(node, "address", "list", network).get("addresses", [])
+    rows = node.ask("address", "list", network)["addresses"]
     return {row["address"]: row.get("holder", {}).get("kind") for row in rows}
 
 
@@ -43,7 +41,7 @@ def restart(node, old="", new=""):
     node.kill_agent()
     node.configuration.write_text(node.configuration.read_text().replace(old, new, 1))
     node.start_agent()
-    wait_for(lambda: "claims" in ask(node, "address", "list"), "the agent is back")
+    settled([node])
 
 
 def the_api_shows_subnets(lab):
@@ -53,18 +51,15 @@ def the_api_shows_subnets(lab):
     answers[ENTRIES]["data"].append({**printer, "mac": "02:00:00:00:00:07"})
     lab.proxmox.do("sdn", answers=answers)
     node.ctl("collect")
-    found = wait_for(lambda: networks(node).get(("10.60.0.0/24", "global")), "the subnet")
+    found = wait("the subnet", lambda: networks(node).get(("10.60.0.0/24", "global")))
     shown = (found["gateway"], found["bridges"], found["sdn_zone"])
     check("a subnet is a network", shown, ("10.60.0.1", ["vnet3"], "zone2"))
     check("an entry that is a guest's own is no conflict", found["conflicts"], 0)
     check("a claim avoids range and entries", claim(node, "10.60.0.0/24", "a"), "10.60.0.102")
-    for address in ("10.60.0.1", "10.60.0.3", "10.60.0.50", "10.60.0.101"):
-        check(
-            f"nor by number: {address}",
-            claim(node, "10.60.0.0/24", "b", "--address", address),
-            None,
-        )
-    guest = ask(node, "address", "claim", "tenants", "--key", "c")["guest"]
+    for last, use in ((1, "a gateway"), (3, "guest 161"), (50, "DHCP range"), (101, "00:00:07")):
+        by_number = ("--key", "b", "--address", f"10.60.0.{last}")
+        node.ctl("address", "claim", "10.60.0.0/24", *by_number, refused=use)
+    guest = node.ask("address", "claim", "tenants", "--key", "c")["guest"]
     check(
         "a declared network is joined with its subnet",
         guest["net"],
@@ -84,22 +79,23 @@ def the_api_shows_subnets(lab):
         guest=attached(170, "squatter", "bridge=vnet3,hwaddr=BC:24:11:00:00:AA,ip=10.60.0.101/24"),
     )
     node.ctl("collect")
-    wait_for(lambda: "squatter" in node.ctl("status"), "a guest at another's entry is in status")
+    wait("a guest at another's entry is in status", lambda: "squatter" in node.ctl("status"))
 
     lab.proxmox.do("sdn", answers={SUBNETS: None, ENTRIES: None})
     restart(node)
-    node.ctl("collect")
+    # The subnets cannot be read from here on, until they are removed.
+    node.ctl("collect", status=2)
     check("silence is not absence", holders(node, "10.60.0.0/24")["10.60.0.3"], "sdn")
     zones = [{**zone, "dhcp": None} for zone in answers[ZONES]["data"]]
     lab.proxmox.do("sdn", answers={ZONES: {"data": zones}})
-    node.ctl("collect")
-    wait_for(lambda: "10.60.0.3" not in holders(node, "10.60.0.0/24"), "no DHCP and no guest")
+    node.ctl("collect", status=2)
+    wait("no DHCP and no guest", lambda: "10.60.0.3" not in holders(node, "10.60.0.0/24"))
     lab.proxmox.do("sdn", answers={ZONES: answers[ZONES]})
-    node.ctl("collect")
-    wait_for(lambda: "10.60.0.3" in holders(node, "10.60.0.0/24"), "DHCP is back")
+    node.ctl("collect", status=2)
+    wait("DHCP is back", lambda: "10.60.0.3" in holders(node, "10.60.0.0/24"))
     lab.proxmox.do("sdn", answers={SUBNETS: {"data": []}, ENTRIES: {"data": []}})
     node.ctl("collect")
-    wait_for(lambda: "10.60.0.3" not in holders(node, "10.60.0.0/24"), "a removed subnet goes")
+    wait("a removed subnet goes", lambda: "10.60.0.3" not in holders(node, "10.60.0.0/24"))
 
 
 def claims_follow_their_network(lab):
@@ -108,12 +104,12 @@ def claims_follow_their_network(lab):
     restart(
         node, "[web]", '[proxmox.routing_domains]\n"vmbr0.20" = "dmz"\n"vmbr0.30" = "iot"\n[web]'
     )
-    wait_for(
+    wait(
+        "network and guest have moved",
         lambda: (
             holders(node, "dmz").get("10.0.20.50") == "guest"
             and ("10.0.20.0/24", "global") not in networks(node)
         ),
-        "network and guest have moved",
     )
     for network in ("dmz", "10.0.20.0/24"):
         check(
@@ -122,7 +118,7 @@ def claims_follow_their_network(lab):
             "10.0.20.51",
         )
     check("the next claim avoids both", claim(node, "dmz", "second"), "10.0.20.52")
-    added = ask(node, "network", "add", "iot", "10.0.20.0/24", "--bridge", "vmbr0", "--vlan", "30")
+    added = node.ask("network", "add", "iot", "10.0.20.0/24", "--bridge", "vmbr0", "--vlan", "30")
     check("an added network has the domain of its VLAN", added["network"]["routing_domain"], "iot")
 
 
@@ -143,7 +139,7 @@ def the_host_shows_subnets(directory):
     host.start_observer()
     host.start_agent()
     try:
-        wait_for(lambda: holders(host, "10.70.0.0/24").get("10.70.0.2") == "sdn", "the entry")
+        wait("the entry", lambda: holders(host, "10.70.0.0/24").get("10.70.0.2") == "sdn")
         check("the files' gateway and entry", claim(host, "10.70.0.0/24", "a"), "10.70.0.3")
         check("the files' range", claim(host, "10.60.0.0/24", "a"), "10.60.0.101")
         check("a gone guest's entry, with DHCP", holders(host, "10.60.0.0/24")["10.60.0.3"], "sdn")
@@ -152,12 +148,12 @@ def the_host_shows_subnets(directory):
         host.files.write(sdn / ".running-config", json.dumps(applied))
         host.files.version += 1
         host.files.tell()
-        wait_for(lambda: "10.60.0.3" not in holders(host, "10.60.0.0/24"), "and without DHCP")
+        wait("and without DHCP", lambda: "10.60.0.3" not in holders(host, "10.60.0.0/24"))
         host.files.write(sdn / ".running-config", '{"subnets": {"ids"')
         host.files.write(sdn / "pve-ipam-state.json", '{"zones": {}}')
         host.files.version += 1
         host.files.tell()
-        wait_for(lambda: "10.70.0.2" not in holders(host, "10.70.0.0/24"), "a removed entry goes")
+        wait("a removed entry goes", lambda: "10.70.0.2" not in holders(host, "10.70.0.0/24"))
         check(
             "a broken file removes nothing", holders(host, "10.70.0.0/24")["10.70.0.1"], "gateway"
         )
@@ -178,7 +174,7 @@ def main():
         'ranges = ["10.0.20.50-10.0.20.99"]\n'
     )
     with Lab(guests, settings) as lab:
-        wait_for(lambda: holders(lab.nodes[0], "dmz"), "the guests")
+        wait("the guests", lambda: holders(lab.nodes[0], "dmz"))
         the_api_shows_subnets(lab)
         claims_follow_their_network(lab)
     with tempfile.TemporaryDirectory() as directory:

@@ -10,7 +10,8 @@ from collections.abc import Iterator
 
 from edit_site import Site
 from every_edit import equal_digests, restart, wait_for_guests
-from page_lab import Lab, container, wait_for
+from page_lab import Lab, container
+from rig.waiting import wait
 
 SETTINGS = """\
 [mapping."lab.example"]
@@ -67,9 +68,16 @@ def aliases(site: Site) -> None:
     for line in ("set printer --alias none", "set printer --name none", "remove printer"):
         with undone(site, f"address {line}"):
             site.expect(line, records(site, "CNAME"), set())
-    for alias in ("web", "pve1", "tv", "scan", "printer", "x.example.org", "*.lab.example"):
-        done = site.run(f"address add 10.0.5.31 --name tv --alias {alias}")
-        site.expect(f"{alias} is refused", done.returncode, 1)
+    for alias, reason in (
+        ("web", "guests would lose names: 102"),
+        ("pve1", "is the name of a host"),
+        ("tv", "is given twice"),
+        ("scan", "CNAME record of yours"),
+        ("printer", "A record of yours"),
+        ("x.example.org", "is in none of the zones"),
+        ("*.lab.example", "would answer for every guest"),
+    ):
+        site.run(f"address add 10.0.5.31 --name tv --alias {alias}", refused=reason)
     with (
         undone(site, "address add fd00::30 --name printer.lab.example --alias scan"),
         undone(site, "address remove fd00::30"),
@@ -173,7 +181,7 @@ def planned_guests(site: Site) -> None:
     for vmid, name in ((160, "mealie"), (161, "other")):
         site.lab.proxmox.do("add", guest=container(vmid, name, f"10.0.5.{vmid - 100}/24"))
     wait_for_guests(site.lab, 3)
-    wait_for(lambda: "address_contested" in notices(site, "10.0.5.61"), "the other MAC's conflict")
+    wait("the other MAC's conflict", lambda: "address_contested" in notices(site, "10.0.5.61"))
     guest = site.ask("guest show 160")
     site.expect("no conflict", (notices(site, "mealie"), guest.get("problem")), ([], None))
     names = [(item["value"], item["is_published"]) for item in guest["names"]]
@@ -214,12 +222,11 @@ def claims(site: Site) -> None:
     site.expect("the old address is spared", claim("a"), "10.0.8.51")
     restart(site)
     site.wait_until_done("address add 10.0.8.8 --note unrelated")
-    site.expect("undo stops", "(address claim) cannot" in site.run("undo").stderr, True)
+    site.run("undo", refused="(address claim) cannot")
     site.expect("it is taken last", [claim("b"), claim("c")], ["10.0.8.52", "10.0.8.50"])
     for line in ("address confirm few --key a", "address release few --key a", "publish resume"):
         site.text(line, site.nodes[1])
-        done = site.run("undo")
-        site.expect(line, (done.returncode, f"pipamctl undo {number}" in done.stderr), (1, True))
+        site.run("undo", refused=f"pipamctl undo {number}")
     site.expect("by its number", site.edit(f"undo {number}")["outcome"], "done")
 
 
@@ -227,7 +234,7 @@ def main() -> None:
     with Lab([container(102, "web", "10.0.5.12/24")], SETTINGS, count=2) as lab:
         site = Site(lab)
         wait_for_guests(lab, 1)
-        wait_for(lambda: records(site, "NS pve2"), "the second name server")
+        wait("the second name server", lambda: records(site, "NS pve2"))
         parts = (aliases, record_edits, edits_in_a_failover, domains, targets, planned_guests)
         for part in (*parts, links, claims, equal_digests):
             part(site)

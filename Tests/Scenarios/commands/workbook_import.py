@@ -10,7 +10,8 @@ import io
 import zipfile
 
 from operator_edits import run, says
-from page_lab import Lab, Node, check, container, wait_for
+from page_lab import Lab, Node, container
+from rig.waiting import check, wait
 
 SETTINGS = '[mapping."lab.example"]\nnetworks = ["10.0.5.0/24"]\n'
 STRINGS = "<si><t>IP</t></si><si><r><t>n</t></r><r><t>as</t></r><rPh><t>nasu</t></rPh></si>"
@@ -125,13 +126,13 @@ def refuses(node: Node) -> None:
         *((whole[:length], "whole .xlsx") for length in range(4, len(whole) - 22, 37)),
     ):
         (node.directory / "bad").write_bytes(content)
-        says(run(node, "address", "import", node.directory / "bad", status=1), words)
+        node.ctl("address", "import", node.directory / "bad", refused=words)
 
 
 def main() -> None:
     with Lab([container(100, "proxy", "10.0.5.10/24")], SETTINGS) as lab:
         node = lab.nodes[0]
-        wait_for(lambda: "proxy.lab.example" in node.ctl("guest", "list"), "the guest")
+        wait("the guest", lambda: "proxy.lab.example" in node.ctl("guest", "list"))
         reads(node)
         reads_what_is_shown(node)
         refuses(node)

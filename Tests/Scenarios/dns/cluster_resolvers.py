@@ -12,15 +12,16 @@ is 1 if a check fails.
 """
 
 import json
-import pathlib
-import subprocess
 import time
 
 import cluster_network
 import cluster_scenario
+import dns.flags
 import forwarding_resolvers as resolvers
-from cluster_scenario import wait
-from cluster_signing import done
+from rig.barrier import settled
+from rig.errors import Wrong
+from rig.name_server import NameServer
+from rig.waiting import wait
 
 NODES = [1, 2]
 TTL_SECONDS = 3
@@ -31,40 +32,31 @@ ZONE = 'example.com'
 SIGNED = 'signed.example.'
 
 
-def dig(address, *words):
-    """An answer with its flags; '' if there is none."""
-    done = subprocess.run(
-        ['dig', '@' + address, '+tries=4', '+time={0}'.format(ANSWER_SECONDS), *words],
-        capture_output=True, text=True, check=False, timeout=60)
-    return done.stdout if done.returncode == 0 else ''
+def at(server):
+    """A resolver, to be asked."""
+    return NameServer(server.address, seconds=ANSWER_SECONDS, tries=4)
 
 
-def data(address, *words):
-    """The data of an answer's first record."""
-    return dig(address, '+short', *words).partition('\n')[0]
-
-
-def pipamctl(agent, *words):
-    """Exit status and output of pipamctl on an agent's host."""
-    done = subprocess.run(
-        [str(pathlib.Path(agent.program).with_name('pipamctl')), 'resolver', *words, '--socket',
-         str(agent.directory / 's')], capture_output=True, text=True, check=False, timeout=60)
-    return done.returncode, done.stdout + done.stderr
+def is_validated(answer):
+    """Whether a resolver vouches for its answer."""
+    return bool(answer.flags & dns.flags.AD)
 
 
 def recipe(agent, kind, options=('--guests-only', '10.0.0.0/16')):
     """What pipamctl prints for a resolver."""
-    status, text = pipamctl(agent, kind, *options)
-    if status != 0 or 'did not answer' in text:
-        raise RuntimeError('{0}: {1}'.format(kind, text))
+    done = agent.pipamctl('resolver', kind, *options)
+    text = done.stdout + done.stderr
+    if 'did not answer' in text:
+        raise Wrong('{0}: {1}'.format(kind, text))
     return text
 
 
 def states(agent, address, *options):
     """What `pipamctl resolver check` finds: its exit status, and a state for name and address."""
-    status, text = pipamctl(agent, 'check', '--json', '--server', address, *options, 'app100')
-    steps = [step for step in json.loads(text)['steps'] if step['role'] == 'resolver']
-    return [status] + [step['state'] for step in steps]
+    done = agent.pipamctl(
+        'resolver', 'check', '--json', '--server', address, *options, 'app100', status=(0, 2))
+    steps = [step for step in json.loads(done.stdout)['steps'] if step['role'] == 'resolver']
+    return [done.returncode] + [step['state'] for step in steps]
 
 
 def expect(what, found, wanted):
@@ -76,16 +68,17 @@ def expect(what, found, wanted):
 def start_agents(agents):
     """Starts two agents, and waits until they know the guests."""
     for agent in agents:
+        agent.keep_leader()
         text = agent.configuration.read_text()
         agent.configuration.write_text(text.replace(
             '[dns]\n', '[dns]\nttl_guest = {0}\nsoa_minimum = 1\n'.format(TTL_SECONDS)))
         agent.enroll()
         agent.start()
-    for agent in agents:
-        wait('node {0} knows the guests'.format(agent.node), lambda: data(
-            cluster_network.address(agent.node), '-p', '5300', 'app200.' + ZONE) == '10.0.2.1')
-    wait('each knows where the other one answers', lambda: 'did not answer' not in pipamctl(
-        agents[0], 'unbound')[1])
+    for node in NODES:
+        wait('the guests of node {0} are known'.format(node), lambda: agents[0].dns.resolve(
+            'app{0}00.{1}'.format(node, ZONE)) == ['10.0.{0}.1'.format(node)])
+    settled(agents)
+    wait('each knows where the other one answers', lambda: recipe(agents[0], 'unbound', ()))
 
 
 def sign(agent):
@@ -95,10 +88,10 @@ def sign(agent):
             ('/v1/records/add', {'name': 'www.' + SIGNED, 'type': 'A', 'data': ['10.0.0.9']}),
             ('/v1/signing/enable', {'zone': SIGNED}),
             ('/v1/signing/parent', {'zone': SIGNED})):
-        wait(path, lambda: done(agent, path, body))
+        wait(path, lambda: agent.post(path, body))
 
     def signed():
-        zone = agent.ask('GET', '/v1/signing?zone=' + SIGNED)[1]['zones'][0]
+        zone = agent.get('/v1/signing?zone=' + SIGNED)['zones'][0]
         return zone['state'] == 'signed' and zone['keys'][0]['ds']
     return '{0} IN NS ns.{0}\nns.{0} IN A {1}\n{2}\n'.format(
         SIGNED, cluster_network.address(agent.node), wait('it is signed', signed))
@@ -107,34 +100,35 @@ def sign(agent):
 def look(servers):
     """Checks that every resolver validates, and finds a guest."""
     for server in servers:
-        wait(server.name + ' validates', lambda: ' ad;' in dig(
-            server.address, resolvers.SIGNED_NAME), 20)
+        wait(server.name + ' validates', lambda: is_validated(
+            at(server).query(resolvers.SIGNED_NAME)), 20)
         deny_parent(server)
-        expect(server.name, data(server.address, 'app100.' + ZONE), '10.0.1.1')
-        expect(server.name, data(server.address, '-x', '10.0.1.1'), 'app100.' + ZONE + '.')
-        answer = dig(server.address, 'www.' + SIGNED)
-        expect(server.name, '10.0.0.9' in answer, True)
-        expect(server.name, ' ad;' in answer, server.validates_forwarded)
+        expect(server.name, at(server).resolve('app100.' + ZONE), ['10.0.1.1'])
+        expect(server.name, at(server).reverse('10.0.1.1'), ['app100.' + ZONE + '.'])
+        answer = at(server).query('www.' + SIGNED)
+        expect(server.name, '10.0.0.9' in answer.to_text(), True)
+        expect(server.name, is_validated(answer), server.validates_forwarded)
 
 
 def deny_parent(server):
     """Lets a resolver learn from the root that the parent of our zone does not exist."""
-    for name in ('printer.com', 'com'):
-        dig(server.address, name)
+    at(server).query('printer.com')
+    # systemd-resolved passes no name of one label on.
+    at(server).query('com', refused='REFUSED' if server.kind == 'systemd-resolved' else '')
 
 
 def outlast_denied_parent(agent, directory, anchor, servers):
     """Checks that names that no cache has are still found then, and that a loss is explained."""
     for server in servers:
         deny_parent(server)
-        expect(server.name + ' after a denial', data(server.address, 'app200.' + ZONE), '10.0.2.1')
+        expect(server.name + ' after a denial', at(server).resolve('app200.' + ZONE), ['10.0.2.1'])
     former = resolvers.Unbound(directory, anchor, recipe(agent, 'unbound').replace(
         'stub-no-cache: yes', '') + 'server:\n  cache-min-ttl: 60\n', 25)
     try:
-        wait('it answers at first', lambda: data(former.address, 'app100.' + ZONE), 20)
+        wait('it answers at first', lambda: at(former).resolve('app100.' + ZONE), 20)
         deny_parent(former)
         expect('without stub-no-cache', states(agent, former.address)[:2], [2, 'denies_parent'])
-        text = pipamctl(agent, 'check', '--server', former.address, 'app200')[1]
+        text = agent.ctl('resolver', 'check', '--server', former.address, 'app200', status=2)
         expect(text, 'has cached that com does not exist' in ' '.join(text.split()), True)
     finally:
         former.stop()
@@ -143,13 +137,12 @@ def outlast_denied_parent(agent, directory, anchor, servers):
 def change(cluster, servers):
     """Gives a guest another address; returns the seconds until the last resolver has it."""
     cluster.guests.move(cluster.proxmox, 100, (9, 9))
-    for node in NODES:
-        wait('node {0} has it'.format(node), lambda: data(
-            cluster_network.address(node), '-p', '5300', 'app100.' + ZONE) == '10.0.9.9')
+    wait('it has moved', lambda: cluster.agents[0].dns.resolve('app100.' + ZONE) == ['10.0.9.9'])
+    settled(cluster.agents)
     begun = time.monotonic()
     for server in servers:
-        wait(server.name + ' has it', lambda: data(
-            server.address, 'app100.' + ZONE) == '10.0.9.9', TTL_SECONDS + SLACK_SECONDS)
+        wait(server.name + ' has it', lambda: at(server).resolve(
+            'app100.' + ZONE) == ['10.0.9.9'], TTL_SECONDS + SLACK_SECONDS)
     return time.monotonic() - begun
 
 
@@ -162,7 +155,7 @@ def die(agent, servers):
             begun = time.monotonic()
             address = '10.0.{0}.{1}'.format(vmid // 100, vmid % 100 + 1)
             expect('{0} without an agent'.format(server.name),
-                   data(server.address, 'app{0}.{1}'.format(vmid, ZONE)), address)
+                   at(server).resolve('app{0}.{1}'.format(vmid, ZONE)), [address])
             longest = max(longest, time.monotonic() - begun)
     return longest
 
@@ -183,7 +176,7 @@ def find_faults(agent, directory, anchor):
     ]
     try:
         for server, wanted in cases:
-            wait(server.name + ' answers', lambda: dig(server.address, resolvers.SIGNED_NAME), 20)
+            wait(server.name + ' answers', lambda: at(server).query(resolvers.SIGNED_NAME), 20)
             expect(server.name, states(agent, server.address), [2] + wanted)
         expect('nobody', states(agent, '127.0.0.99'), [2, 'port_closed', 'port_closed'])
     finally:
@@ -198,9 +191,9 @@ def find_lost_names(agent, directory, anchor):
     keeping = resolvers.Dnsmasq(directory, anchor, asking + recipe(agent, 'dnsmasq', ()), 32)
     losing = resolvers.Dnsmasq(directory, anchor, asking + recipe(agent, 'dnsmasq'), 33)
     try:
-        wait('the phone has its name', lambda: data(
-            keeping.address, '-x', '10.0.1.77') == 'phone.lan.', 20)
-        wait('the other one answers', lambda: data(losing.address, 'app100.' + ZONE), 20)
+        wait('the phone has its name', lambda: at(keeping).reverse(
+            '10.0.1.77') == ['phone.lan.'], 20)
+        wait('the other one answers', lambda: at(losing).resolve('app100.' + ZONE), 20)
         expect('by default', states(agent, keeping.address, '--router', router.address),
                [0, 'answers', 'left_to_others'])
         expect('with the reverse zone', states(agent, losing.address, '--router', router.address),
@@ -221,6 +214,7 @@ def carry_out(cluster):
     try:
         start_agents(cluster.agents)
         root.start(sign(cluster.agents[0]))
+        settled(cluster.agents)
         for kind in resolvers.ALL:
             servers.append(
                 kind(directory, root.anchor, recipe(cluster.agents[0], kind.kind)))

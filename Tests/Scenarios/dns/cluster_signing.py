@@ -10,52 +10,33 @@ problem on every node, and gone from every node in the end. Needs root. Prints o
 status is 1 if a check fails or takes too long, and the logs are kept then.
 """
 
-import subprocess
 import time
 
-import cluster_network
 import cluster_scenario
-from cluster_scenario import have_votes, wait
+from cluster_scenario import have_votes, leader
+from rig.errors import Wrong
+from rig.waiting import wait
 
 NODES = [1, 2, 3]
 ZONE = 'example.com.'
 TASK = 'a new key waits for its DS record in the parent zone'
 
 
-def done(agent, path, body):
-    """The answer to a request that was carried out; False if it has to be tried again."""
-    status, answer = agent.ask('POST', path, body, timeout=60.0)
-    if status == 200:
-        return answer
-    if status in (503, 504):
-        return False
-    raise RuntimeError('{0} {1}: {2} {3}'.format(path, body, status, answer))
-
-
 def signing_status(agent):
     """The state of the zone's signing."""
-    return agent.ask('GET', '/v1/signing?zone=' + ZONE)[1]['zones'][0]
-
-
-def leader(agents):
-    """The leader that all agents name; None if they differ."""
-    names = {agent.ask('GET', '/v1/cluster')[1]['leader']['name'] for agent in agents}
-    return next((a for a in agents if names == {'pve{0}'.format(a.node)}), None)
+    return agent.get('/v1/signing?zone=' + ZONE)['zones'][0]
 
 
 def tells(agent):
     """Whether a node says that somebody has to change the parent zone."""
-    problems = agent.ask('GET', '/v1/status')[1]['problems']
+    problems = agent.get('/v1/status')['problems']
     return any(problem['message'] == TASK for problem in problems)
 
 
 def algorithms(agent, kind):
     """The algorithms in the records of a type at the zone's name, or of the signatures."""
-    outcome = subprocess.run(
-        ['dig', '@' + cluster_network.address(agent.node), '-p', '5300', '+tcp', '+short',
-         '+norrcomments', ZONE, kind], check=True, capture_output=True, text=True, timeout=30)
     place = {'DNSKEY': 2, 'RRSIG': 1}[kind]
-    return {line.split()[place] for line in outcome.stdout.splitlines()}
+    return {line.split()[place] for line in agent.dns.resolve(ZONE, kind, tcp=True)}
 
 
 def replace_leader(agents):
@@ -77,12 +58,12 @@ def carry_out(agents):
         agent.enroll()
         agent.start()
     wait('the cluster forms', lambda: have_votes(agents) and leader(agents))
-    wait('there is the zone', lambda: agents[0].ask('GET', '/v1/zones/' + ZONE)[0] == 200)
-    wait('it is to be signed', lambda: done(agents[1], '/v1/signing/enable', {
+    wait('there is the zone', lambda: agents[0].get('/v1/zones/' + ZONE))
+    wait('it is to be signed', lambda: agents[1].post('/v1/signing/enable', {
         'zone': ZONE, 'key_ttl': 1, 'propagation': 1, 'parent_ttl': 1}))
     wait('it is signed', lambda: signing_status(agents[1])['state'] == 'signed')
     begun = time.monotonic()
-    wait('it gets another algorithm', lambda: done(agents[2], '/v1/signing/roll', {
+    wait('it gets another algorithm', lambda: agents[2].post('/v1/signing/roll', {
         'zone': ZONE, 'algorithm': 'ed25519'}))
     killed = [replace_leader(agents)]
     for agent in agents:
@@ -90,7 +71,7 @@ def carry_out(agents):
     both = algorithms(agents[0], 'DNSKEY')
     if both != {'13', '15'}:
         raise RuntimeError('the keys have the algorithms {0}'.format(both))
-    wait('the parent has it', lambda: done(agents[0], '/v1/signing/parent', {'zone': ZONE}))
+    wait('the parent has it', lambda: agents[0].post('/v1/signing/parent', {'zone': ZONE}))
     killed.append(replace_leader(agents))
 
     def is_over():
@@ -111,7 +92,7 @@ def compared(agent):
     """The agent's metrics, once it has found that the others have the same zones."""
     metrics = agent.metrics()
     if metrics['pipam_zones_withheld'] or metrics['pipam_zones_disputed']:
-        raise RuntimeError('node {0}: {1}'.format(agent.node, metrics))
+        raise Wrong('node {0}: {1}'.format(agent.node, metrics))
     return metrics['pipam_zones_confirmed'] == metrics['pipam_zones'] and metrics
 
 

@@ -19,15 +19,16 @@ import threading
 
 import cluster_backup
 import cluster_history
-import dns.exception
 import update_clients as clients
 import update_differential
 import update_lab
 from cluster_agents import Agent
 from cluster_guests import Guests, Proxmox
 from cluster_network import HUB, run
-from cluster_scenario import wait
-from update_lab import Lab, expect, has_become
+from rig.barrier import settled
+from rig.errors import NoAnswer
+from rig.waiting import has_become, wait
+from update_lab import Lab, expect
 from update_messages import ZONE, Sender, pointer
 
 SEEDED_UPDATES = 200
@@ -64,7 +65,7 @@ def kea_names_a_lease(lab: Lab) -> None:
     is_named('laptop', '10.0.50.150', False)
     lab.see('laptop', 'DHCID')
     wait('the history leaves the renewal out', lambda: has_become(
-        [bool(item['to']) for item in lab.json('history', pointer('10.0.50.150'))['items']
+        [bool(item['to']) for item in lab.first.ask('history', pointer('10.0.50.150'))['items']
          if item['subject'].endswith(' PTR')], [True, False]))
 
     # The guest has an address that Kea gives out, and its system has another name.
@@ -82,7 +83,8 @@ def kea_names_a_lease(lab: Lab) -> None:
         computer.stop()
     lab.see('ubuntu', 'A')
     wait('all leases have expired', lambda: not [
-        record for record in lab.json('record', 'list')['records'] if record.get('key') == 'kea'])
+        record for record in lab.first.ask('record', 'list')['records']
+        if record.get('key') == 'kea'])
     is_named('app103', '10.0.50.151')
     the_router_is_reset(lab, dhcp, ddns)
     for server in (dhcp, ddns):
@@ -101,24 +103,24 @@ def the_router_is_reset(lab: Lab, dhcp: clients.KeaDHCP, ddns: clients.KeaDDNS) 
     tablet = clients.Laptop(lab.directory, 'tablet-new', '10.0.50.162')
     wait('Kea tries the name', lambda: '10.0.50.162' in ddns.log())
     lab.see('tablet', 'A', old['tablet'])
-    expect(lab.json('record', 'remove', 'tablet.' + ZONE, '--key', 'kea')['removed'], 4)
+    expect(lab.first.ask('record', 'remove', 'tablet.' + ZONE, '--key', 'kea')['removed'], 4)
     tablet.renew()
     lab.see('tablet', 'A', '10.0.50.162')
     tablet.stop()
     by_age = 'record', 'remove', '--key', 'kea', '--older-than'
-    expect(lab.json(*by_age, '1d')['outcome'], 'unchanged')
-    wait('the rest goes', lambda: 'radio' in lab.control(*by_age, '1s'))
+    expect(lab.first.ask(*by_age, '1d')['outcome'], 'unchanged')
+    wait('the rest goes', lambda: 'radio' in lab.first.ctl(*by_age, '1s'))
     for address in old.values():
         lab.see(pointer(address), 'PTR')
-    lab.control('undo')
+    lab.first.ctl('undo')
     lab.see('radio', 'A', old['radio'])
-    lab.control('key', 'remove', 'kea')
+    lab.first.ctl('key', 'remove', 'kea')
 
 
 def certificates_are_issued(lab: Lab) -> None:
     """To certbot and Traefik for one name, despite each other's leftovers; also below an alias."""
     resolver, pebble = clients.Dnsmasq(lab.directory), clients.Pebble(lab.directory)
-    resolver.start(lab.control('resolver', 'dnsmasq'))
+    resolver.start(lab.first.ctl('resolver', 'dnsmasq'))
     wait('the resolver finds a guest', lambda: Sender(resolver.address).data('app100', 'A'))
     pebble.start(lab.unsigned[2].address)
     names = ['*.app100.example.com', 'app100.example.com']
@@ -130,12 +132,12 @@ def certificates_are_issued(lab: Lab) -> None:
     expect(certbot.at[0].add('_acme-challenge.app100', 'TXT', 'more'), 'NOERROR')
     expect([record['key'] for record in lab.records('_acme-challenge.app100', 'TXT')],
            ['traefik', 'certbot'])
-    assert '_acme-challenge' not in lab.control('history')
+    assert '_acme-challenge' not in lab.first.ctl('history')
     if clients.TRAEFIK.exists():
-        lab.control('guest', 'set', '101', '--alias', '*.apps')
+        lab.first.ctl('guest', 'set', '101', '--alias', '*.apps')
         lab.see('shop.apps', 'A', '10.0.1.2')
         traefik, name = clients.Traefik(lab.directory), 'shop.apps.example.com'
-        lab.control('record', 'add', 'app101.' + ZONE, 'TXT', 'mine')
+        lab.first.ctl('record', 'add', 'app101.' + ZONE, 'TXT', 'mine')
         expect(traefik.obtain(proxy.settings, pebble, name), [name])
         lab.see('app101', 'TXT', '"mine"')
         traefik.stop()
@@ -164,18 +166,18 @@ def a_second_pipam_keeps_its_guests_here(lab: Lab) -> None:
         '/etc/pipam/', f'{directory}/'))
     second.enroll()
     second.start()
-    wait('its plan waits', lambda: 'app400' in cluster_history.control(second, 'plan', 'show'))
-    wait('it is approved', lambda: cluster_history.control(second, 'plan', 'apply'))
+    wait('its plan waits', lambda: 'app400' in second.ctl('plan', 'show'))
+    wait('it is approved', lambda: second.ctl('plan', 'apply', status=2))
     lab.see('app400', 'A', '10.0.4.1')
     lab.see(pointer('10.0.4.1'), 'PTR', 'app400.' + ZONE)
     guests.move(proxmox, 400, (4, 99))
     lab.see('app400', 'A', '10.0.4.99')
     lab.see(pointer('10.0.4.1'), 'PTR')
     lab.see('app401', 'A', '10.0.4.2')
-    cluster_history.control(second, 'guest', 'hide', '401')
+    second.ctl('guest', 'hide', '401')
     lab.see('app401', 'A')
     lab.see('_pipam.a.app401', 'TXT')
-    wait('the name is a conflict', lambda: 'app100' in cluster_history.control(second, 'conflicts'))
+    wait('the name is a conflict', lambda: 'app100' in second.ctl('conflicts'))
     lab.see('app100', 'A', '10.0.1.1')
     expect(second.stop(), 0)
 
@@ -183,11 +185,11 @@ def a_second_pipam_keeps_its_guests_here(lab: Lab) -> None:
 def bind_does_the_same(lab: Lab) -> None:
     """Seeded updates give the same codes and the same zone."""
     zone = update_differential.ZONE
-    lab.control('zone', 'add', zone)
+    lab.first.ctl('zone', 'add', zone)
     key, bind = lab.key('compared', 'nsupdate', '--zone', zone), clients.Bind(lab.directory)
     bind.start(key.settings, 'compared', zone)
     theirs = Sender(HUB, key.tsig, bind.port)
-    wait('BIND serves', lambda: theirs.transfer(zone))
+    wait('BIND serves', lambda: theirs.data(zone, 'SOA') and theirs.transfer(zone))
     update_differential.compare(theirs, key.at, SEEDED_UPDATES)
     bind.stop()
 
@@ -195,7 +197,7 @@ def bind_does_the_same(lab: Lab) -> None:
 def signatures_and_the_provider_follow(lab: Lab) -> None:
     """The zone stays validly signed; PowerDNS gets the address, and no challenge."""
     host, provider = lab.key('signed', 'nsupdate').at[1], Sender(HUB, port=cluster_history.DNS_PORT)
-    wait('it is to be signed', lambda: lab.control(
+    wait('it is to be signed', lambda: lab.first.ctl(
         'zone', 'dnssec', 'enable', ZONE, '--key-ttl', '1', '--propagation', '1'))
     wait('it is signed', lambda: host.data('app100', 'RRSIG') and host.data(ZONE, 'DNSKEY'))
 
@@ -224,12 +226,11 @@ def no_confirmed_update_is_lost(lab: Lab) -> None:
     key, confirmed, is_over = lab.key('steady', 'nsupdate'), [], threading.Event()
 
     def send(number: int) -> None:
-        host = Sender(key.at[number].address, key.tsig)
-        host.timeout = 5
+        host = Sender(key.at[number].address, key.tsig, seconds=5)
         for count in itertools.count():
             if is_over.wait(0.02):
                 return
-            with contextlib.suppress(OSError, dns.exception.Timeout):
+            with contextlib.suppress(NoAnswer):
                 if host.add(f'n{number}-{count}', 'TXT', 'steady') == 'NOERROR':
                     confirmed.append(f'n{number}-{count}.{ZONE}')
 
@@ -245,13 +246,13 @@ def no_confirmed_update_is_lost(lab: Lab) -> None:
                 former.kill()
                 go_on()
                 former.start()
-                lab.settle()
+                lab.await_cluster()
         finally:
             is_over.set()
         list(senders)
+    settled(lab.agents)
     for host in key.at:
-        wait(f'{host.address} has them all', lambda host=host: has_become(
-            set(confirmed) - {record[0] for record in host.transfer()}, set()))
+        expect(set(confirmed) - {record[0] for record in host.transfer()}, set())
 
 
 def keys_outlast_restart_and_restore(lab: Lab) -> None:
@@ -261,9 +262,9 @@ def keys_outlast_restart_and_restore(lab: Lab) -> None:
     expect(key.at[0].add('app300', 'A', '10.0.62.2'), 'NOERROR')
 
     def content() -> tuple:
-        return lab.json('key', 'list')['keys'], [
+        return lab.first.ask('key', 'list')['keys'], [
             [record.get(field) for field in ('key', 'name', 'type', 'ttl', 'data')]
-            for record in lab.json('record', 'list')['records'] if 'key' in record]
+            for record in lab.first.ask('record', 'list')['records'] if 'key' in record]
     before, backup = content(), str(lab.directory / 'updates.backup')
 
     def is_as_before() -> None:
@@ -274,17 +275,17 @@ def keys_outlast_restart_and_restore(lab: Lab) -> None:
             wait(f'{host.address} knows the key', lambda host=host: host.data(ZONE, 'SOA'))
             expect(host.add('camera', 'TXT', host.address), 'NOERROR')
             expect(host.delete('camera', 'TXT', host.address), 'NOERROR')
-    lab.control('backup', backup)
+    lab.first.ctl('backup', backup)
     for agent in lab.agents:
         expect(agent.stop(), 0)
     for agent in lab.agents:
         agent.start()
-    lab.settle()
+    lab.await_cluster()
     is_as_before()
     cluster_backup.lose(lab.agents, lab.directory, lab.agents[0].program)
-    lab.settle()
+    lab.await_cluster()
     expect(content(), ([], []))
-    wait('it is restored', lambda: lab.control('restore', backup))
+    wait('it is restored', lambda: lab.first.ctl('restore', backup))
     is_as_before()
 
 

@@ -10,18 +10,16 @@ root. Prints one JSON object; the status is 1 if a check fails, and the logs are
 
 import base64
 import concurrent.futures
-import json
 import time
 import unittest.mock
 
-import dns.query
 import dns.rcode
 import dns.rdata
 import dns.tsig
 import update_lab
 from cluster_agents import Agent
-from cluster_history import control
-from cluster_scenario import wait
+from rig.errors import Refused
+from rig.waiting import wait
 from update_lab import Lab, expect
 from update_messages import REVERSE, ZONE, Sender, pointer
 
@@ -49,8 +47,8 @@ def nsupdate_writes_at_any_host(lab: Lab) -> None:
     expect(lab.nsupdate(key, 1, f'prereq nxdomain {name}', f'update add {name} 60 TXT late'),
            'update failed: YXDOMAIN')
     expect(lab.unsigned[0].data(name, 'TXT'), [])
-    wait('the history names the key', lambda: 'script' in lab.control('history', name))
-    assert 'script' in lab.control('search', 'nas')
+    wait('the history names the key', lambda: 'script' in lab.first.ctl('history', name))
+    assert 'script' in lab.first.ctl('search', 'nas')
 
 
 def imported_leases_go_to_a_key(lab: Lab) -> None:
@@ -62,32 +60,32 @@ def imported_leases_go_to_a_key(lab: Lab) -> None:
     def load(zone: str, *options: str) -> dict:
         file = lab.directory / 'leases.zone'
         file.write_text(f'$ORIGIN {zone}\n$TTL 60\n' + files[zone])
-        return lab.json('zone', 'import', str(file), '--merge', '--zone', zone, *options)
+        return lab.first.ask('zone', 'import', str(file), '--merge', '--zone', zone, *options)
 
     def owners() -> list[str | None]:
         return [one.get('key') for one in lab.records('pod', 'A') + lab.records(reverse, 'PTR')]
     for order in ([ZONE, REVERSE], [REVERSE, ZONE]):
         numbers = [load(zone, '--key', 'dhcpd')['edit']['undo'] for zone in order]
         expect(owners(), ['dhcpd'] * 2)
-        assert reverse.rstrip('.') in lab.control('search', 'pod')
+        assert reverse.rstrip('.') in lab.first.ctl('search', 'pod')
         expect([load(zone)['outcome'] for zone in order], ['unchanged'] * 2)
         for number in reversed(numbers):
-            lab.control('undo', str(number))
+            lab.first.ctl('undo', str(number))
         expect(owners(), [])
     for zone in files:
         assert '--key KEY' in str(load(zone)['findings'])
     expect(key.at[0].add('pad', 'A', '10.0.70.9'), 'NOERROR')
     load(ZONE, '--key', 'dhcpd')
-    lab.control('zone', 'undo', ZONE)
+    lab.first.ctl('zone', 'undo', ZONE)
     expect(owners(), [None] * 2)
-    lab.control('zone', 'undo', ZONE, '--redo')
+    lab.first.ctl('zone', 'undo', ZONE, '--redo')
     expect(owners(), ['dhcpd'] * 2)
     lab.see('pad', 'A', '10.0.70.9')
     expect(key.at[0].add('plain', 'A', '10.0.70.3'), 'NOERROR')
     files[ZONE] = 'plain A 10.0.70.3\n'
     assert f'keys at plain.{ZONE} become yours' in str(load(ZONE, '--dry-run')['findings'])
     expect(lab.covers('pad', 'DHCID', 'dhcpd'), [None])
-    lab.control('key', 'remove', 'dhcpd')
+    lab.first.ctl('key', 'remove', 'dhcpd')
 
 
 def proxmox_writes_only_challenges(lab: Lab) -> None:
@@ -95,8 +93,8 @@ def proxmox_writes_only_challenges(lab: Lab) -> None:
     key, name = lab.key('acme', 'proxmox', '--zone', 'ns1.' + ZONE), '_acme-challenge.ns1.' + ZONE
     expect(lab.nsupdate(key, 1, f'update add {name} 60 in txt "token"'), '')
     lab.see(name, 'TXT', '"token"')
-    lab.control('record', 'add', name, 'TXT', 'token')
-    assert '"token"' in lab.control('undo'), 'an edit is listed although the answer stays'
+    lab.first.ctl('record', 'add', name, 'TXT', 'token')
+    assert '"token"' in lab.first.ctl('undo'), 'an edit is listed although the answer stays'
     expect(lab.nsupdate(key, 1, f'update delete {name} txt'), '')
     for other in ('ns1', '_acme-challenge.app100'):
         expect(key.at[0].add(other, 'TXT', 'token'), 'REFUSED')
@@ -140,7 +138,7 @@ def history_leaves_renewals_out(lab: Lab) -> None:
             expect(host.delete(name), 'NOERROR')
 
     def changes(agent: Agent) -> list[bool]:
-        items = agent.ask('GET', '/v1/history?after=0&limit=10000')[1]['items']
+        items = agent.get('/v1/history?after=0&limit=10000')['items']
         return [bool(item['to']) for item in items if item['cause'].endswith('renewing')]
     for agent in lab.agents:
         wait('each came and went once', lambda agent=agent: changes(agent) == [True, False] * 2)
@@ -159,8 +157,8 @@ def guests_keep_their_names(lab: Lab) -> None:
                              ('app100', 'AAAA', [])):
         expect(host.data(name, kind), data)
         expect(lab.covers(name, kind, 'router'), ['guest 100'])
-    assert 'covered by guest 100' in lab.control('record', 'list')
-    expect(lab.control('guest', 'hide', '100', '--dry-run').count('the key router wrote'), 3)
+    assert 'covered by guest 100' in lab.first.ctl('record', 'list')
+    expect(lab.first.ctl('guest', 'hide', '100', '--dry-run').count('the key router wrote'), 3)
     expect(host.delete('app100'), 'NOERROR')
     expect(host.delete(reverse, zone=REVERSE), 'NOERROR')
     expect(lab.covers('app100', 'A', 'router'), [])
@@ -179,9 +177,9 @@ def later_owners_win(lab: Lab) -> None:
     expect(lab.covers('wiki', 'A', 'second'), ['key first'])
     expect(second.delete('wiki'), 'NOERROR')
     lab.see('wiki', 'A', '10.0.60.40')
-    lab.control('record', 'add', 'wiki.' + ZONE, 'A', '10.0.60.42')
+    lab.first.ctl('record', 'add', 'wiki.' + ZONE, 'A', '10.0.60.42')
     lab.see('wiki', 'A', '10.0.60.42')
-    lab.control('record', 'remove', 'wiki.' + ZONE, 'A', '10.0.60.42')
+    lab.first.ctl('record', 'remove', 'wiki.' + ZONE, 'A', '10.0.60.42')
     lab.see('wiki', 'A', '10.0.60.40')
     lab.cluster.proxmox.command(do='set', vmid=104, config={'hostname': 'wiki'})
     lab.see('wiki', 'A', '10.0.1.5')
@@ -193,9 +191,9 @@ def addresses_are_in_use(lab: Lab) -> None:
     host = lab.key('leases', 'kea').at[0]
     expect(host.add('tv', 'A', '10.0.61.1'), 'NOERROR')
     claim = {'subnet': '10.0.61.0/24', 'key': 'new', 'strategy': 'exact', 'address': '10.0.61.1'}
-    expect(lab.agents[0].ask('POST', '/v1/addresses/claim', claim, 60)[0], 409)
+    lab.first.post('/v1/addresses/claim', claim, refused=(409, 'tv.'))
     expect(host.delete('tv'), 'NOERROR')
-    expect(lab.agents[0].ask('POST', '/v1/addresses/claim', claim, 60)[0], 200)
+    lab.first.post('/v1/addresses/claim', claim)
 
 
 def rights_are_kept(lab: Lab) -> None:
@@ -223,29 +221,26 @@ def rights_are_kept(lab: Lab) -> None:
         expect(host.add(*record), 'REFUSED')
         command = lab.notice('update_refused', 'narrow', word)['remedy'].split('pipamctl ')[1]
         expect(command, f'key set narrow --add {rights}')
-        lab.control(*command.split())
+        lab.first.ctl(*command.split())
         expect(host.add(*record), 'NOERROR')
     lab.see('shop.k8s', 'A', '10.0.60.50')
     expect(host.add('wpad', 'A', '10.0.60.51'), 'REFUSED')
     assert 'key set' not in lab.notice('update_refused', 'wpad')['remedy']
-    lab.control('key', 'set', 'narrow', '--zone', ZONE)
+    lab.first.ctl('key', 'set', 'narrow', '--zone', ZONE)
     expect(host.add('cart', 'A', '10.0.60.51'), 'NOERROR')
     expect(host.add('wpad', 'A', '10.0.60.51'), 'REFUSED')
-    lab.control('key', 'remove', 'narrow')
+    lab.first.ctl('key', 'remove', 'narrow')
     lab.see('cart', 'A')
     lab.see('shop.k8s', 'A')
-    assert 'narrow' not in [key['name'] for key in lab.json('key', 'list')['keys']]
+    assert 'narrow' not in [key['name'] for key in lab.first.ask('key', 'list')['keys']]
     expect(rejection(host), 'PeerBadKey')
     lab.notice('signature_refused', 'narrow', 'removed')
 
 
 def a_name_of_the_settings_is_refused(lab: Lab) -> None:
     """The key for transfers keeps its name."""
-    try:
-        answer = lab.control('key', 'add', 'secondary', '--for', 'nsupdate')
-    except RuntimeError as error:
-        answer = str(error)
-    assert '[nameserver.keys.secondary]' in answer, answer
+    lab.first.ctl(
+        'key', 'add', 'secondary', '--for', 'nsupdate', refused='[nameserver.keys.secondary]')
 
 
 def a_batch_is_written_and_transferred(lab: Lab) -> None:
@@ -291,7 +286,7 @@ def names_in_data_may_have_capitals(lab: Lab) -> None:
 def a_caa_value_may_be_empty(lab: Lab) -> None:
     """From a key and from the operator."""
     expect(lab.key('caa', 'nsupdate').at[0].add('nocert', 'CAA', '0 issue ""'), 'NOERROR')
-    lab.control('record', 'add', 'nowild.' + ZONE, 'CAA', '0 issuewild ""')
+    lab.first.ctl('record', 'add', 'nowild.' + ZONE, 'CAA', '0 issuewild ""')
     lab.see('nocert', 'CAA', '0 issue ""')
     lab.see('nowild', 'CAA', '0 issuewild ""')
 
@@ -301,18 +296,17 @@ def rejection(host: Sender) -> str:
     message = host.message()
     message.add('forged', 60, 'TXT', str(message.id))
     try:
-        return dns.rcode.to_text(
-            dns.query.tcp(message, host.address, host.timeout, host.port).rcode())
-    except dns.tsig.PeerError as error:
-        return type(error).__name__
+        return dns.rcode.to_text(host.server.exchange(message, tcp=True).rcode())
+    except Refused as refusal:
+        return refusal.status
 
 
 def a_secret_is_replaced(lab: Lab) -> None:
     """The records stay, and all hosts tell of a client with the old secret, MD5 or a slow clock."""
     old = lab.key('gateway', 'kea')
-    lab.control('key', 'set', 'gateway', '--new-secret', '--dry-run')
+    lab.first.ctl('key', 'set', 'gateway', '--new-secret', '--dry-run')
     expect(old.at[1].add('tablet', 'A', '10.0.60.70'), 'NOERROR')
-    new = lab.printed('gateway', lab.control('key', 'set', 'gateway', '--new-secret'))
+    new = lab.printed('gateway', lab.first.ctl('key', 'set', 'gateway', '--new-secret'))
     expect({rejection(host) for host in old.at}, {'PeerBadSignature'})
     expect(rejection(Sender(new.at[1].address, dns.tsig.Key(
         'gateway', new.tsig.secret, dns.tsig.HMAC_MD5))), 'PeerBadKey')
@@ -321,7 +315,7 @@ def a_secret_is_replaced(lab: Lab) -> None:
     for cause in ('secret', 'md5', 'behind'):
         lab.notice('signature_refused', 'gateway', cause)
     successes = {key['last_success_at'] for agent in lab.agents
-                 for key in json.loads(control(agent, 'key', 'list', '--json'))['keys']
+                 for key in agent.ask('key', 'list')['keys']
                  if key['name'] == 'gateway'}
     expect(len(successes), 1)
     lab.see('tablet', 'A', '10.0.60.70')
@@ -332,7 +326,7 @@ def a_secret_is_replaced(lab: Lab) -> None:
 def forgeries_never_reach_the_log(lab: Lab) -> None:
     """Unsigned updates, and those with a wrong secret or an unknown key."""
     key = lab.key('honest', 'nsupdate')
-    before = lab.json('cluster', 'status')['applied_index']
+    before = lab.first.ask('cluster', 'status')['applied_index']
     for tsig, wanted in ((None, 'REFUSED'), (dns.tsig.Key('honest', bytes(32)), 'PeerBadSignature'),
                          (dns.tsig.Key('unknown', key.tsig.secret), 'PeerBadKey')):
         for number in range(FORGERIES):
@@ -340,12 +334,12 @@ def forgeries_never_reach_the_log(lab: Lab) -> None:
     expect(key.at[0].add('genuine', 'TXT', 'yes'), 'NOERROR')
     lab.see('genuine', 'TXT', '"yes"')
     # The agents write a few entries of their own meanwhile.
-    assert lab.json('cluster', 'status')['applied_index'] - before < FORGERIES
+    assert lab.first.ask('cluster', 'status')['applied_index'] - before < FORGERIES
     for agent in lab.agents:
         log = b''.join(path.read_bytes() for path in agent.state.glob('log/wal/*.wal'))
         expect((b'genuine' in log, b'forged' in log), (True, False))
     secret = base64.b64encode(key.tsig.secret).decode()
-    for text in (lab.control('key', 'list', '--json'), lab.control('history', '--json'),
+    for text in (lab.first.ctl('key', 'list', '--json'), lab.first.ctl('history', '--json'),
                  *((agent.directory / 'log').read_text() for agent in lab.agents)):
         assert secret not in text
 

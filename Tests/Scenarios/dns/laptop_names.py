@@ -13,7 +13,6 @@ import re
 import sys
 
 import host_lab
-from cluster_scenario import NotYet
 from home_resolvers import (
     BIND,
     NAS,
@@ -30,9 +29,12 @@ from home_resolvers import (
     noted,
 )
 from installed_home import installed_lab
-from page_lab import check
 from problem_hosts import ROOT, write
-from problem_lab import NETWORK, Lab, wait
+from problem_lab import NETWORK, Lab
+from rig.commands import ANY_STATUS
+from rig.errors import NotYet
+from rig.name_server import NameServer
+from rig.waiting import check, wait
 
 ZONE, WEB1 = f"vm.{PARENT}", "10.0.5.1"
 
@@ -82,7 +84,9 @@ class Home:
             resolver.start(self.recipe(resolver.kind))
 
     def expect(self, what: str, resolver: Resolver, status: int, words: str) -> str:
-        done = self.host.attempt(f"pipamctl resolver check web1 --server {resolver.address}")
+        done = self.host.shell(
+            f"pipamctl resolver check web1 --server {resolver.address}", status=ANY_STATUS
+        )
         found = (done.returncode, words in " ".join(done.stdout.split()) or done.stdout)
         check(f"{resolver.kind}: {what}", found, (status, True))
         return done.stdout
@@ -91,7 +95,7 @@ class Home:
         """Lets time pass until so many resolvers are reported."""
 
         def look() -> bool:
-            status = self.host.ask("/v1/status")
+            status = self.host.get("/v1/status")
             if all(one.get("checked_at", 0) > status["time"] - 60 for one in status["resolvers"]):
                 self.seconds += 300
                 self.lab.proxmox.api.seconds_ahead = self.seconds
@@ -201,7 +205,7 @@ def rate_limit(home: Home) -> None:
     resolver.start()
     for number in range(110, 140):
         home.lab.proxmox.add_container(host, number, f"app{number}", f"10.0.5.{number}")
-    wait("the guests", lambda: host.resolve(f"app139.{ZONE}"))
+    wait("the guests", lambda: host.dns.resolve(f"app139.{ZONE}"))
     write(host.path("/etc/resolv.conf"), f"nameserver {resolver.address}\n")
     rule = "udp dport 53 limit rate over 20/second burst 20 packets counter drop"
     resolver.machine.run(f"nft add rule inet faults input {rule}")
@@ -211,7 +215,7 @@ def rate_limit(home: Home) -> None:
     rules = resolver.machine.run("nft list ruleset")
     check("no query is dropped", "counter packets 0 " in rules or rules, True)
     for address, status in ((WEB1, 2), ("10.77.0.53", 1)):
-        done = host.attempt(f"pipamctl resolver check {address}")
+        done = host.shell(f"pipamctl resolver check {address}", status=ANY_STATUS)
         told = [part in done.stderr for part in (f"({resolver.address})", f"--server {address}")]
         check("an address is still a guest", (done.returncode, told), (status, [True, True]))
 
@@ -295,12 +299,13 @@ def pi_hole(home: Home) -> None:
 def late_vpn(home: Home) -> None:
     host, vpn = home.host, "100.64.0.1"
     home.lab.reconfigure({"nameserver": {"listen": [vpn, host.address]}}, [host])
-    wait("the LAN is answered", lambda: host.resolve(f"web1.{ZONE}") == [WEB1])
+    wait("the LAN is answered", lambda: host.dns.resolve(f"web1.{ZONE}") == [WEB1])
     check("the missing address is reported", vpn in str(host.problems()), True)
     listening = f"ss -Hlne src {host.address}:53 | grep -o 'ino:[0-9]*' | sort"
     sockets = host.run(listening)
     host.ip(f"address add {vpn}/32 dev lo")
-    wait("the VPN is answered", lambda: WEB1 in host.run(f"dig +tries=1 @{vpn} web1.{ZONE}"))
+    at_vpn = NameServer(vpn, namespace=host.namespace)
+    wait("the VPN is answered", lambda: at_vpn.resolve(f"web1.{ZONE}") == [WEB1])
     check("the LAN's listener was left alone", host.run(listening) or None, sockets)
 
 

@@ -11,8 +11,8 @@ import sys
 
 sys.dont_write_bytecode = True
 import home_lab  # noqa: E402
-from home_lab import NETWORK, Guest, Home, becomes, stays  # noqa: E402
-from host_lab import check  # noqa: E402
+from home_lab import NETWORK, Guest, Home  # noqa: E402
+from rig.waiting import becomes, check, stays  # noqa: E402
 
 FLOATING = "192.168.1.10"
 BALANCED = [f"192.168.1.{number}" for number in range(20, 60)]

@@ -19,8 +19,10 @@ sys.dont_write_bytecode = True
 import cluster_network  # noqa: E402
 import guest_frames as frames  # noqa: E402
 import host_lab  # noqa: E402
-from host_lab import check, ip, mac, wait_for  # noqa: E402
+from host_lab import ip, mac  # noqa: E402
 from host_scenario import Lab, inside  # noqa: E402
+from rig.name_server import NameServer  # noqa: E402
+from rig.waiting import check, wait  # noqa: E402
 
 CONFIGURATION = """\
 [listening]
@@ -106,9 +108,9 @@ def start(lab: Lab) -> None:
     lab.start_pipam(CONFIGURATION)
     for host in lab.hosts:
         sockets = pathlib.Path(f"/proc/{host.observer.pid}/net/packet")
-        wait_for(lambda s=sockets: " 0806 " in s.read_text(), "a socket", 0.1)
-        wait_for(lambda host=host: WEB_ADDRESS in str(host.guest(WEB)), "the guest", 0.1)
-    wait_for(lambda: lab.uses("10.20.1.2") and lab.uses("10.20.0.3"), "the hosts", 0.1)
+        wait("a socket", lambda s=sockets: " 0806 " in s.read_text())
+        wait("the guest", lambda host=host: WEB_ADDRESS in str(host.guest(WEB)))
+    wait("the hosts", lambda: lab.uses("10.20.1.2") and lab.uses("10.20.0.3"))
 
 
 def switch() -> socket.socket:
@@ -120,9 +122,7 @@ def switch() -> socket.socket:
 
 def claim(lab: Lab, key: str, *words: str, network: str = "lan", host=None) -> tuple[str, str]:
     """The address and the warning."""
-    answer = lab.ctl("address", "claim", network, "--key", key, *words, host=host)
-    if "claim" not in answer:
-        sys.exit(f"no address for {key}: {answer}")
+    answer = (host or lab.host).ask("address", "claim", network, "--key", key, *words)
     return answer["claim"]["address"], answer.get("warning", "")
 
 
@@ -136,11 +136,11 @@ def is_heard(lab: Lab, device: Device, address: str, network: str = "lan") -> bo
     return (address, device.mac) in lab.devices(network)
 
 
-def settle(lab: Lab) -> None:
+def await_hearing(lab: Lab) -> None:
     """Waits until the hosts have judged what was sent so far."""
     marker = Device()
     address = f"10.20.0.{210 + Device.count}"
-    wait_for(lambda: is_heard(lab, marker, address), "a later device", 0.3)
+    wait("a later device", lambda: is_heard(lab, marker, address), pause=0.3)
     time.sleep(HEARING_SECONDS)
 
 
@@ -189,13 +189,13 @@ def hearing(lab: Lab) -> None:
     host_lab.end(server)
     ip("address add 10.20.0.200/24 dev card", inside=phone.name)
     run(phone.name, "busybox", "ping", "-c1", "10.20.0.1")
-    wait_for(lambda: ("10.20.0.200", phone.mac) in lab.devices(), "a phone with a lease", 0.3)
+    wait("a phone with a lease", lambda: ("10.20.0.200", phone.mac) in lab.devices(), pause=0.3)
     found = {address for address, _ in lab.rows("search", phone.mac)}
     check("search finds a phone by its MAC address", found, {"10.20.0.200"})
-    names = host_lab.ask("200.0.20.10.in-addr.arpa", "10.77.0.1", 12, seconds=5)
+    names = NameServer(lab.servers[0], host_lab.PORT).reverse("10.20.0.200")
     check("it has no name", names, [])
     switch().send(frames.tagged(frames.arp("02:00:00:00:02:01", "10.20.2.50", "10.20.2.1"), 30))
-    wait_for(lambda: lab.devices("tagged"), "a device in a VLAN", 0.3)
+    wait("a device in a VLAN", lambda: lab.devices("tagged"), pause=0.3)
     check("a claim avoids what was heard", claim(lab, "f", network="tagged")[0], "10.20.2.51")
 
     def writes_nothing() -> bool:
@@ -207,8 +207,8 @@ def hearing(lab: Lab) -> None:
         return reports(lab) == before > 0
 
     # Devices that were probed send their first request some seconds later, which is news.
-    wait_for(writes_nothing, "known devices, guests and hosts write nothing")
-    items = lab.ctl("history", phone.mac, host=lab.hosts[2])["items"]
+    wait("known devices, guests and hosts write nothing", writes_nothing)
+    items = lab.hosts[2].ask("history", phone.mac)["items"]
     check("three hosts make one line of history", [item["to"] for item in items], [[phone.mac]])
     phone.leave()
 
@@ -224,7 +224,7 @@ def duplicates(lab: Lab) -> None:
     speak(Device().name, claim(lab, "plain", "--address", "10.20.0.30")[0])
     owner, squatter = Device(), Device("10.20.0.31/24")
     speak(squatter.name, claim(lab, owner.mac, "--address", "10.20.0.31")[0])
-    settle(lab)
+    await_hearing(lab)
     check("inner and own interfaces, virtual routers and unused claims", lab.notices(code), [])
     ip("link delete inner", inside=container)
     lab.host.ip("link delete second")
@@ -233,12 +233,12 @@ def duplicates(lab: Lab) -> None:
     speak(usurper.name, "10.20.0.3")
     ip("address add 10.20.0.31/24 dev card", inside=owner.name)
     speak(owner.name, "10.20.0.31")
-    wait_for(lambda: len(lab.notices(code, lab.hosts[2])) == 3, "three duplicate addresses", 0.3)
+    wait("three duplicate addresses", lambda: len(lab.notices(code, lab.hosts[2])) == 3, pause=0.3)
     told = lab.notices(code, lab.hosts[2])
     pairs = [("02:00:00:00:00:02", usurper.mac), (mac(WEB), twin.mac), (owner.mac, squatter.mac)]
     named = [all(one in text for one in pair) for pair, text in zip(pairs, told, strict=True)]
     check("a host, a guest and a claim are told with both MAC addresses", named, [True] * 3)
-    answer = host_lab.ask(f"g{WEB}.lab.example", cluster_network.address(1), seconds=5)
+    answer = lab.answer(WEB)
     check("the guest keeps its name", answer, [WEB_ADDRESS])
     squatter.leave()
     scan(lab)
@@ -252,7 +252,7 @@ def scan(lab: Lab) -> None:
     listener = switch()
     listener.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 20)
     listener.setblocking(False)
-    answer = lab.ctl("network", "scan", "lan", host=lab.hosts[2])
+    answer = lab.hosts[2].ask("network", "scan", "lan")
     check("a host with an address scans", (answer["host"], answer["asked"]), ("pve1", 254))
     found = {"address": "10.20.0.180", "mac": silent.mac, "vendor": "private address"}
     check("it finds a silent device", found in answer["devices"], True)
@@ -264,8 +264,7 @@ def scan(lab: Lab) -> None:
     except BlockingIOError:
         check("from its own address", senders - {cluster_network.address(1)}, {"10.20.0.2"})
     for network, words in (("tagged", "no host has"), ("10.20.0.0/21", "too large")):
-        error = lab.ctl("network", "scan", network, host=lab.hosts[2])["error"]
-        check(f"{network} is not scanned", words in error, True)
+        lab.hosts[2].ask("network", "scan", network, refused=words)
 
 
 def proxy(lab: Lab) -> None:
@@ -281,7 +280,7 @@ def proxy(lab: Lab) -> None:
     run(router.name, "sysctl", *(f"net.ipv4.{setting}" for setting in settings))
     address, warning = claim(lab, "g", network="proxied")
     check("proxy ARP leaves addresses to give out", router.mac in warning, True)
-    answer = lab.ctl("network", "scan", "proxied")
+    answer = lab.host.ask("network", "scan", "proxied")
     check("a scan leaves it out", (answer["devices"], answer["proxies"]), ([], [router.mac]))
     check("it does not fill the table", len(lab.devices("proxied")) <= 1, True)
     told = lab.notices("too_many_devices")
@@ -303,7 +302,7 @@ def flood(lab: Lab) -> None:
             time.sleep(0 if number % 100 else 0.001)
         return any("flood" in one for one in lab.notices(code))
 
-    wait_for(is_told, "a flood", 0.5)
+    wait("a flood", is_told, pause=0.5)
     time.sleep(HEARING_SECONDS)
     check("a flood is one notice", sum("10.20.0.0/24" in one for one in lab.notices(code)), 1)
     check("it does not fill the log", reports(lab) - before < 12, True)
@@ -311,7 +310,7 @@ def flood(lab: Lab) -> None:
     check("it displaces no device", devices - lab.devices(), set())
     check("it is no duplicate", set(lab.notices("address_used_by_device")) <= set(duplicated), True)
     check("it leaves addresses to give out", claim(lab, "h")[1], "")
-    status = lab.ctl("cluster", "status")
+    status = lab.host.ask("cluster", "status")
     check("the hosts agree", "states_differ" in json.dumps(status), False)
 
 

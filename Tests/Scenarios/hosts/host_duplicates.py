@@ -19,9 +19,9 @@ sys.dont_write_bytecode = True
 import guest_frames  # noqa: E402
 import home_lab  # noqa: E402
 import host_lab  # noqa: E402
-from home_lab import NETWORK, Guest, Home, becomes, stays  # noqa: E402
+from home_lab import NETWORK, Guest, Home  # noqa: E402
 from home_network import GATEWAY  # noqa: E402
-from host_lab import check  # noqa: E402
+from rig.waiting import becomes, check, stays, wait  # noqa: E402
 
 HOST = "192.168.1.2"
 NETWORKS = f"""\
@@ -124,7 +124,19 @@ def guests(home: Home) -> None:
     becomes("it ends when the printer has left", lambda: told(home), set())
     check("nothing was asked in the other network", capture.asked(far), set())
     moving(home)
+    short_life(home)
     capture.check_senders()
+
+
+def short_life(home: Home) -> None:
+    """A guest comes and goes between two polls, so that the API never lists it."""
+    # The next full collection is then far off.
+    home.host.ctl("collect", status=(0, 2))
+    home.put_container(113, "bridge=vmbr0,ip=192.168.1.113/24")
+    wait("g113 is known", lambda: home.host.guest(113))
+    home.host.files.remove(113)
+    home.host.files.tell()
+    becomes("g113 is destroyed", lambda: home.host.guest(113)["is_gone"], seconds=25)
 
 
 def moving(home: Home) -> None:

@@ -8,13 +8,15 @@ systemd-networkd and dhcpcd, the containers udhcpc. Prints a line for each check
 import concurrent.futures
 import sys
 import time
+import traceback
 
 sys.dont_write_bytecode = True
 import host_lab  # noqa: E402
-from cluster_scenario import TIMED_OUT, WaitTimedOut  # noqa: E402
-from home_lab import AAAA, DOMAIN, ULA, Guest, becomes, stays  # noqa: E402
-from host_lab import check  # noqa: E402
+from home_lab import DOMAIN, ULA, Guest  # noqa: E402
 from installed_home import InstalledHome, Machine, installed_home  # noqa: E402
+from rig.commands import ANY_STATUS  # noqa: E402
+from rig.errors import TIMED_OUT, WaitTimedOut  # noqa: E402
+from rig.waiting import becomes, check, stays  # noqa: E402
 
 # The numbers of the bridges. Only the last one's network has no domain.
 DUAL, PLAIN, SLOW, EXPIRING, LATE, UNMAPPED = range(6)
@@ -62,7 +64,7 @@ def container(home: InstalledHome, vmid: int, bridge: int, options: str = "ip=dh
 
 
 def ipv6(guest: Guest):
-    return lambda: guest.answer(AAAA)
+    return lambda: guest.answer("AAAA")
 
 
 def dual(home: InstalledHome, vmid: int, client: str) -> tuple[Machine, str, str]:
@@ -70,7 +72,7 @@ def dual(home: InstalledHome, vmid: int, client: str) -> tuple[Machine, str, str
     machine = Machine(home, vmid, client).boot()
     own, leased = machine.own(GLOBAL), f"{ULA}::{vmid}"
     becomes(f"{client}: SLAAC and DHCPv6 give AAAA records", ipv6(machine), [own, leased])
-    becomes("and the lease a PTR record", lambda: home.dig("-x", leased), [f"g{vmid}.{DOMAIN}."])
+    becomes("and the lease a PTR record", lambda: home.dns.reverse(leased), [f"g{vmid}.{DOMAIN}."])
     return machine, own, leased
 
 
@@ -87,7 +89,7 @@ def switched_off(home: InstalledHome, vmid: int, client: str) -> None:
     machine, _, leased = dual(home, vmid, client)
     machine.boot("off")
     becomes(f"{client}: without IPv6, both records go", ipv6(machine), [])
-    check("and the PTR record", home.dig("-x", leased), [])
+    check("and the PTR record", home.dns.reverse(leased), [])
     check("the A record stays", (machine.answer(), machine.notices()), ([four(DUAL, vmid)], []))
 
 
@@ -109,7 +111,7 @@ def slow_router(home: InstalledHome) -> None:
     wanted = [[one.own(SLOW_PREFIX)] for one in machines]
 
     def answers() -> list:
-        return [one.answer(AAAA) for one in machines]
+        return [one.answer("AAAA") for one in machines]
 
     becomes("two VMs have addresses from radvd", answers, wanted)
     home.routers[SLOW].kill("radvd")
@@ -130,7 +132,7 @@ def expiring_guests(home: InstalledHome) -> list[Guest]:
     )
     for guest in guests:
         guest.lease()
-        becomes(f"{guest.name} has IPv6", lambda guest=guest: len(guest.answer(AAAA)), 1)
+        becomes(f"{guest.name} has IPv6", lambda guest=guest: len(guest.answer("AAAA")), 1)
     guests[0].stop()
     becomes("one is stopped", guests[0].status, "stopped")
     return guests
@@ -138,7 +140,7 @@ def expiring_guests(home: InstalledHome) -> list[Guest]:
 
 def prefix_expires(home: InstalledHome, guests: list[Guest]) -> None:
     def counts() -> list[int]:
-        return [len(guest.answer(AAAA)) for guest in guests]
+        return [len(guest.answer("AAAA")) for guest in guests]
 
     home.host.run("systemctl stop pipam-observer")
     stays("time in which nobody listens ends no prefix", counts, [1, 1, 1], VALID_SECONDS + 5)
@@ -155,7 +157,7 @@ def no_a_record(home: InstalledHome) -> None:
     becomes("a ULA does not hide a missing lease", guest.notices, ["guest_dhcp_unanswered"])
     guest.lease()
     becomes("nor a network without a domain", guest.notices, ["network_unmapped"])
-    becomes("a guest may be IPv6-only", lambda: len(meant.answer(AAAA)), 1)
+    becomes("a guest may be IPv6-only", lambda: len(meant.answer("AAAA")), 1)
     check("without a notice", meant.notices(), [])
     guest.stop()
 
@@ -167,7 +169,7 @@ def full_name(home: InstalledHome) -> None:
     command = home.remedy("guest_name_withheld", r"pipamctl guest set [^;]*")
     check("guest show has the same command", command in guest.show(), True)
     home.type(command)
-    becomes("it gives a VM its full name", lambda: home.dig(name), [four(DUAL, 117)])
+    becomes("it gives a VM its full name", lambda: home.dns.resolve(name), [four(DUAL, 117)])
 
 
 def only_replies(home: InstalledHome, guest: Guest) -> None:
@@ -197,13 +199,13 @@ def many_move(home: InstalledHome) -> None:
     guests = [Guest(home, vmid, "lxc") for vmid in range(120, 136)]
     for guest in guests:
         start(guest, DUAL)
-    becomes("16 containers have IPv6", lambda: all(one.answer(AAAA) for one in guests))
+    becomes("16 containers have IPv6", lambda: all(one.answer("AAAA") for one in guests))
     for guest in guests:
         guest.stop()
         becomes(f"{guest.name} is stopped", guest.status, "stopped")
         start(guest, PLAIN)
     wanted = [([four(PLAIN, one.vmid)], []) for one in guests]
-    becomes("names follow", lambda: [(one.answer(), one.answer(AAAA)) for one in guests], wanted)
+    becomes("names follow", lambda: [(one.answer(), one.answer("AAAA")) for one in guests], wanted)
     check("without the brake", "zone_brake" in home.codes(), False)
 
 
@@ -264,8 +266,9 @@ def main() -> None:
     with installed_home(UNMAPPED + 1) as home:
         try:
             live(home)
-        except (SystemExit, TimeoutError) as error:
-            print(home.host.attempt("pipamctl status").stdout, home.host.log()[-3000:], error)
+        except Exception as error:
+            print(home.host.run("pipamctl status", status=ANY_STATUS), home.host.log()[-3000:])
+            traceback.print_exc()
             sys.exit(TIMED_OUT if isinstance(error, WaitTimedOut) else 1)
 
 

@@ -15,9 +15,9 @@ import time
 
 sys.dont_write_bytecode = True
 import home_lab  # noqa: E402
-from home_lab import NETWORK, Guest, Home, becomes, stays  # noqa: E402
+from home_lab import NETWORK, Guest, Home  # noqa: E402
 from home_network import Router, Stack  # noqa: E402
-from host_lab import DEADLINE, check  # noqa: E402
+from rig.waiting import DEADLINE, becomes, check, stays  # noqa: E402
 
 # An inquiry takes 11.5 seconds.
 INQUIRY_SECONDS = 15

@@ -16,7 +16,8 @@ import time
 
 sys.dont_write_bytecode = True
 import host_lab  # noqa: E402
-from host_lab import ask, ip, wait_for  # noqa: E402
+from host_lab import LOCAL, ip  # noqa: E402
+from rig.waiting import seconds_until, wait  # noqa: E402
 
 CONFIGURATION = """\
 [cluster]
@@ -59,11 +60,11 @@ class Life:
         """From now on only these answers are right."""
         self.watcher.allowed[name(vmid)] = [sorted(answer) for answer in answers]
 
-    def seen(self, what, vmid, *addresses, kind=1):
+    def seen(self, what, vmid, *addresses):
         """Waits until the name leads to these addresses and no others."""
-        taken = wait_for(lambda: ask(name(vmid), kind=kind) == sorted(addresses), what)
-        if kind == 1:
-            self.expect(vmid, addresses)
+        taken = seconds_until(
+            what, lambda: LOCAL.resolve(name(vmid)) == sorted(addresses), pause=0.002)
+        self.expect(vmid, addresses)
         print('{0} ({1:.0f} ms)'.format(what, 1000 * taken), flush=True)
 
     def change(self, vmid, old, new):
@@ -86,7 +87,7 @@ class Life:
         ip('address delete 10.20.1.200/16 dev eth0', 'address add 10.20.2.200/16 dev eth0',
            inside='ct200')
         self.host.start_agent()
-        wait_for(lambda: ask(name(201)) == ['10.20.0.201'], 'names after a restart')
+        wait('names after a restart', lambda: LOCAL.resolve(name(201)) == ['10.20.0.201'])
         self.seen('what changed while the agent was away is answered', 200, '10.20.2.200')
         self.watch()
 
@@ -116,7 +117,7 @@ class Life:
         self.change(200, '10.20.3.200', '10.20.4.200')
         self.seen('without quorum a new address is answered', 200, '10.20.4.200')
         time.sleep(3)
-        if self.host.guest(202).get('is_gone', True):
+        if self.host.guest(202)['is_gone']:
             sys.exit('without quorum a guest was taken for gone')
         files.guests[202], files.quorate = guest, 1
         files.tell()
@@ -183,7 +184,7 @@ def main():
         life = Life(host_lab.Host('pve1', pathlib.Path(folder)))
         try:
             for vmid in (200, 201, 202):
-                wait_for(lambda: ask(name(vmid)), 'names')
+                wait('names', lambda: LOCAL.resolve(name(vmid)))
             life.watch()
             for vmid in (200, 201, 202):
                 life.expect(vmid, ['10.20.0.{0}'.format(vmid)])

@@ -19,8 +19,9 @@ import time
 sys.dont_write_bytecode = True
 import guest_frames as frames  # noqa: E402
 from guest_frames import REPLY, arp, udp  # noqa: E402
-from host_lab import check, mac, wait_for  # noqa: E402
-from host_scenario import AAAA, Lab  # noqa: E402
+from host_lab import mac  # noqa: E402
+from host_scenario import Lab  # noqa: E402
+from rig.waiting import check, wait  # noqa: E402
 
 CONFIGURATION = """\
 [mapping."lab.example"]
@@ -95,9 +96,9 @@ def reboot_host(lab: Lab) -> None:
     host.ip("neighbour flush dev vmbr0")
     host.start_observer()
     host.start_agent()
-    wait_for(lambda: host.guest(LEASED).get("status") == "stopped", "a stop", pause=0.05)
+    wait("a stop", lambda: host.guest(LEASED).get("status") == "stopped")
     start_machines(lab)
-    wait_for(lambda: host.guest(GUESTS[-1]).get("status") == "running", "a start", pause=0.05)
+    wait("a start", lambda: host.guest(GUESTS[-1]).get("status") == "running")
 
 
 def heard(lab: Lab, vmid: int) -> dict[str, str]:
@@ -127,12 +128,12 @@ def sockets() -> int:
 def begin(lab: Lab) -> None:
     host = lab.host
     lab.start_pipam(CONFIGURATION)
-    wait_for(lambda: lab.answer(CONTAINER), "the container's name", pause=0.05)
+    wait("the container's name", lambda: lab.answer(CONTAINER))
     wish = f"listening on their ports would name {len(GUESTS) - 1} VMs"
-    wait_for(lambda: wish in " ".join(host.ctl("status").split()), "the proposal", pause=0.2)
+    wait("the proposal", lambda: wish in " ".join(host.ctl("status").split()), pause=0.2)
     check("nobody listens unasked", sockets(), 0)
     lab.restart_agents(CONFIGURATION + LISTENING)
-    wait_for(lambda: sockets() == LISTENED, "a socket for all but the ignored", pause=0.05)
+    wait("a socket for all but the ignored", lambda: sockets() == LISTENED)
 
 
 def leases(lab: Lab) -> None:
@@ -170,7 +171,7 @@ def misleading(lab: Lab) -> None:
             lab.taps[vmid].send(*some)
         lab.taps["server"].send(frames.lease_grant(SERVER, mac(BOOTING), "10.20.7.7"))
         time.sleep(1)
-    named = [vmid for vmid in sent if lab.answer(vmid) or lab.answer(vmid, AAAA)]
+    named = [vmid for vmid in sent if lab.answer(vmid) or lab.answer(vmid, "AAAA")]
     check("what misleads names nothing", named, [])
     check("guest show has the reason", "ARP replies" in heard(lab, PROXY)["10.20.7.1"], True)
     check("silence is a notice", "no guest agent" in lab.host.ctl("status"), True)
@@ -181,27 +182,27 @@ def misleading(lab: Lab) -> None:
     lab.named("tag 0 is no tag", TRUNK, own(TRUNK))
     lab.taps[TRUNK].send(frames.tagged(arp(mac(TRUNK), "10.20.7.6", GATEWAY), 60))
     both = sorted([own(TRUNK), "10.20.7.6"])
-    wait_for(lambda: sorted(lab.answer(TRUNK)) == both, "a tagged address", pause=0.05)
+    wait("a tagged address", lambda: sorted(lab.answer(TRUNK)) == both)
     check("another MAC address is shown", STRANGER in heard(lab, BRIDGED)["10.20.7.4"], True)
     stable = f"2001:db8::be24:ff:fe00:{PRIVATE:x}"
     lab.taps[PRIVATE].send(frames.duplicate_detection(mac(PRIVATE), stable))
-    lab.named("of IPv6 the address of the card counts", PRIVATE, stable, AAAA)
+    lab.named("of IPv6 the address of the card counts", PRIVATE, stable, "AAAA")
     speak(lab, KEEPALIVED)
     lab.named("a virtual router has a name", KEEPALIVED, own(KEEPALIVED))
     lab.taps[KEEPALIVED].send(arp(mac(KEEPALIVED), "10.20.7.8", "10.20.7.8"))
     # An address on lo, or on another card, is in requests too.
     speak(lab, KEEPALIVED, "10.20.7.9")
-    wait_for(lambda: len(heard(lab, KEEPALIVED)) == 3, "further addresses", pause=0.05)
+    wait("further addresses", lambda: len(heard(lab, KEEPALIVED)) == 3)
     check("further addresses replace nothing", lab.answer(KEEPALIVED), [own(KEEPALIVED)])
 
 
 def forged(lab: Lab) -> None:
-    claim = json.loads(lab.host.ctl("address", "claim", "lab", "--key", "other", "--json"))
+    claim = lab.host.ask("address", "claim", "lab", "--key", "other")
     wanted = [own(CONTAINER), own(PROXY), claim["claim"]["address"], "192.168.1.5"]
     for address in wanted:
         speak(lab, FORGER, address)
     lab.taps[FORGER].send(arp(mac(FORGER), GATEWAY, GATEWAY))
-    wait_for(lambda: len(heard(lab, FORGER)) == 5, "forged addresses", pause=0.05)
+    wait("forged addresses", lambda: len(heard(lab, FORGER)) == 5)
     check("each has a reason", all(heard(lab, FORGER).values()), True)
     answers = [lab.answer(FORGER), lab.answer(PROXY), lab.answer(CONTAINER)]
     check("forged frames take nothing", answers, [[], [own(PROXY)], [own(CONTAINER)]])
@@ -221,7 +222,7 @@ def flood(lab: Lab) -> None:
     try:
         lease(lab, LEASED, "10.20.2.100")
         lab.named("a flood delays no other guest", LEASED, "10.20.2.100")
-        wait_for(lambda: heard(lab, FLOODER), "the flood", pause=0.05)
+        wait("the flood", lambda: heard(lab, FLOODER))
     finally:
         is_over.set()
         flooder.join()
@@ -231,13 +232,13 @@ def flood(lab: Lab) -> None:
 def reboot(lab: Lab) -> None:
     before = [lab.answer(vmid) for vmid in GUESTS]
     reboot_host(lab)
-    wait_for(lambda: sockets() == LISTENED, "sockets after a reboot", pause=0.05)
+    wait("sockets after a reboot", lambda: sockets() == LISTENED)
     lease(lab, BRIDGED, own(BRIDGED))
     lab.named("listening goes on after a reboot", BRIDGED, own(BRIDGED))
     before[GUESTS.index(BRIDGED)] = [own(BRIDGED)]
     check("what was heard stays", [lab.answer(vmid) for vmid in GUESTS], before)
     speak(lab, PROXY, "10.20.3.101")
-    wait_for(lambda: "10.20.3.101" in heard(lab, PROXY), "another address", pause=0.05)
+    wait("another address", lambda: "10.20.3.101" in heard(lab, PROXY))
     check("a new port is no reason to believe it", lab.answer(PROXY), [own(PROXY)])
     check("nothing is sent unasked", [q for tap in lab.taps.values() for q in questions(tap)], [])
 
@@ -275,7 +276,7 @@ def asking(lab: Lab) -> None:
     answerer = threading.Thread(target=answer)
     answerer.start()
     try:
-        wait_for(is_settled, "the answers", pause=0.5)
+        wait("the answers", is_settled, pause=0.5)
     finally:
         is_over.set()
         answerer.join()
@@ -292,7 +293,7 @@ def neighbours(lab: Lab) -> None:
     """Without listening, the host learns of a machine that asks for it."""
     host = lab.host
     lab.restart_agents("neighbour_hints = true\n" + CONFIGURATION)
-    wait_for(lambda: sockets() == 0, "the end of listening", pause=0.05)
+    wait("the end of listening", lambda: sockets() == 0)
     host.ip("address add 10.20.0.2/16 dev vmbr0")
     with socket.socket(type=socket.SOCK_DGRAM) as asker:
 
@@ -302,7 +303,7 @@ def neighbours(lab: Lab) -> None:
             return lab.answer(FORGER) == ["10.20.4.1"]
 
         bridge = json.loads(subprocess.check_output("ip -j link show vmbr0".split()))[0]["address"]
-        wait_for(is_named, "a neighbour's name", pause=0.5)
+        wait("a neighbour's name", is_named, pause=0.5)
     reboot_host(lab)
     check("a neighbour's address outlasts a reboot", lab.answer(FORGER), ["10.20.4.1"])
 
@@ -320,7 +321,7 @@ def vlans(lab: Lab) -> None:
         lab.named(f"machine {vmid} has its lease in VLAN 50", vmid, own(vmid))
     speak(lab, TRUNK)
     both = sorted([own(TRUNK), "10.20.7.6"])
-    wait_for(lambda: sorted(lab.answer(TRUNK)) == both, "a trunk's addresses", pause=0.05)
+    wait("a trunk's addresses", lambda: sorted(lab.answer(TRUNK)) == both)
     check("an access port carries no tag", "VLAN tag 60" in heard(lab, LEASED)["10.20.7.6"], True)
 
 

@@ -18,8 +18,9 @@ import time
 
 sys.dont_write_bytecode = True
 import host_lab  # noqa: E402
-from host_lab import ip, mac, wait_for  # noqa: E402
+from host_lab import ip, mac  # noqa: E402
 from host_scenario import Lab, inside  # noqa: E402
+from rig.waiting import DEADLINE, wait  # noqa: E402
 
 KERNEL = pathlib.Path(__file__).resolve().parents[3] / ".build/servers/kernel"
 BUSYBOX = KERNEL.parent / "busybox/busybox"
@@ -104,26 +105,26 @@ class Machine:
         )
         os.set_blocking(self.process.stdout.fileno(), False)
 
-    def wait(self, text: str) -> None:
+    def expect(self, text: str) -> None:
         def has_said() -> bool:
             self.said += self.process.stdout.read() or b""
             return text.encode() in self.said
 
         try:
-            wait_for(has_said, f"{text} from a machine", pause=0.02)
-        except SystemExit:
+            wait(f"{text} from a machine", has_said)
+        except TimeoutError:
             print(self.said.decode(errors="replace"), file=sys.stderr)
             raise
         self.said = b""
 
     def run(self, command: str) -> None:
         self.process.stdin.write(f"{command} && echo do''ne\n".encode())
-        self.wait("done")
+        self.expect("done")
 
     def tell(self, command: str) -> str:
         """Gives QEMU's monitor a command, and returns its answer."""
         with socket.socket(socket.AF_UNIX) as monitor:
-            monitor.settimeout(host_lab.DEADLINE)
+            monitor.settimeout(DEADLINE)
             monitor.connect(str(self.monitor))
             monitor.sendall(command.encode() + b"\n")
             answer = b""
@@ -170,15 +171,15 @@ def migrate(lab: Lab, machine: Machine, initrd: pathlib.Path) -> Machine:
     source, target = lab.hosts
     channel = lab.directory / "migration"
     moved = Machine(LEASED, target, initrd, "-incoming", f"unix:{channel}")
-    wait_for(channel.exists, "the target of the migration", pause=0.05)
+    wait("the target of the migration", channel.exists)
     machine.tell(f"migrate unix:{channel}")
-    wait_for(lambda: "running" in moved.tell("info status"), "the migration", pause=0.1)
+    wait("the migration", lambda: "running" in moved.tell("info status"))
     for host in lab.hosts:
         host.files.move(LEASED, target.name)
         host.files.tell()
     host_lab.end(machine.process)
     source.stop_machine(LEASED)
-    wait_for(lambda: source.guest(LEASED).get("node") == target.name, "the move", pause=0.1)
+    wait("the move", lambda: source.guest(LEASED).get("node") == target.name)
     return moved
 
 
@@ -187,8 +188,8 @@ def show(lab: Lab) -> None:
     for vmid in (FIXED, LEASED):
         lab.put_vm(vmid, "bridge=vmbr0")
     fixed, leased = (Machine(vmid, lab.hosts[0], initrd) for vmid in (FIXED, LEASED))
-    fixed.wait("booted")
-    leased.wait("booted")
+    fixed.expect("booted")
+    leased.expect("booted")
     # The router never asks for the machine, and TCP keeps the machine from asking.
     ip(f"neighbour add 10.20.0.100 lladdr {mac(FIXED)} dev lan", inside="router")
     listener = subprocess.Popen(

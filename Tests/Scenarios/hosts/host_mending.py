@@ -2,18 +2,19 @@
 """Problems of Proxmox's API end soon after their cause, although the next full collection would be
 in an hour. Needs root; prints a line for each problem."""
 
-import json
 import pathlib
 import tempfile
 
 import host_lab
 from children import ProxmoxServer
+from rig.waiting import seconds_until, wait
 
+# A problem, its cause, and the status and words with which `pipamctl collect` then ends.
 CAUSES = [
-    ('proxmox_no_quorum', {'do': 'quorum', 'quorate': False}),
-    ('proxmox_host_offline', {'do': 'offline', 'node': 'pve2'}),
-    ('token_lacks_privilege', {'do': 'filter', 'vmids': [100]}),
-    ('api_failing', {'do': 'revoke'}),
+    ('proxmox_no_quorum', {'do': 'quorum', 'quorate': False}, 2, 'has no quorum'),
+    ('proxmox_host_offline', {'do': 'offline', 'node': 'pve2'}, 2, 'pve2: offline'),
+    ('token_lacks_privilege', {'do': 'filter', 'vmids': [100]}, 2, 'lacks VM.Audit'),
+    ('api_failing', {'do': 'revoke'}, 1, 'refuses the token'),
 ]
 NETWORK = f'name=eth0,bridge=vmbr0,hwaddr={host_lab.mac(100).upper()},ip=10.0.0.10/24'
 SETTINGS = """
@@ -34,10 +35,7 @@ networks = ["10.0.0.0/24"]
 
 
 def codes(host):
-    """`None` while the agent does not answer."""
-    text = host.ctl('status', '--json')
-    problems = json.loads(text or '{}').get('problems')
-    return None if problems is None else {problem['code'] for problem in problems}
+    return {problem['code'] for problem in host.ask('status')['problems']}
 
 
 def main():
@@ -52,13 +50,13 @@ def main():
         host.start_observer()
         host.configure(SETTINGS.format(**proxmox.ready))
         host.start_agent()
-        host_lab.wait_for(lambda: codes(host) == set(), 'a healthy host', 0.3)
-        for code, command in CAUSES:
+        wait('a healthy host', lambda: codes(host) == set(), pause=0.3)
+        for code, command, status, words in CAUSES:
             proxmox.command(**command)
-            host.ctl('collect')
-            host_lab.wait_for(lambda code=code: code in codes(host), code, 0.3)
+            host.ctl('collect', status=status, refused=words)
+            wait(code, lambda code=code: code in codes(host), pause=0.3)
             proxmox.command(do='heal')
-            seconds = host_lab.wait_for(lambda: codes(host) == set(), f'the end of {code}', 0.3)
+            seconds = seconds_until(f'the end of {code}', lambda: codes(host) == set(), pause=0.3)
             print(f'{code} ended after {seconds:.0f} s', flush=True)
         host_lab.end(host.agent)
         host_lab.end(host.observer)

@@ -19,10 +19,12 @@ import sys
 import threading
 import uuid
 
-from cluster_agents import SocketConnection
 from cluster_history import expect
 from cluster_network import run
-from cluster_scenario import TIMED_OUT, WaitTimedOut, wait
+from rig.control import Control
+from rig.errors import TIMED_OUT, WaitTimedOut
+from rig.name_server import NameServer
+from rig.waiting import wait
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 PVE = pathlib.Path('/etc/pve')
@@ -57,12 +59,13 @@ def set_members(name, cluster):
     write(PVE / '.members', json.dumps({'nodename': name, 'cluster': cluster}))
 
 
-class Host:
+class Host(Control):
     """The agent of one host."""
 
     def __init__(self, program, name, address, settings=''):
         self.program = program
         self.directory = pathlib.Path('/run', name)
+        super().__init__(self.directory / 's', program + 'ctl')
         self.state = self.directory / 'state'
         self.state.mkdir(parents=True)
         run('mount', '-t', 'tmpfs', '-o', 'mode=700,size=64m', 'tmpfs', str(self.state))
@@ -80,16 +83,9 @@ class Host:
             self.process = subprocess.Popen(
                 [self.program, 'run', '--config', self.file], stdout=log, stderr=log)
 
-    def control(self, *words, check=True):
-        return subprocess.run([self.program + 'ctl', *words, '--socket', self.directory / 's'],
-                              check=check, capture_output=True, text=True, timeout=60).stdout
-
     def problems(self):
         """Its problems and notices, by their codes."""
-        connection = SocketConnection(str(self.directory / 's'), 10)
-        connection.request('GET', '/v1/status')
-        answer = json.load(connection.getresponse())
-        connection.close()
+        answer = self.get('/v1/status')
         return {problem['code']: problem for problem in answer['problems'] + answer['notices']}
 
 
@@ -149,13 +145,13 @@ def the_host_joins_a_cluster(host, cluster):
     done = host.enroll()
     expect('the old state is put aside', done.returncode == 0 and 'aside' in done.stdout, done)
     host.start()
-    wait('it is a member', lambda: 'pve1' in host.control('cluster', 'members'))
+    wait('it is a member', lambda: 'pve1' in host.ctl('cluster', 'members'))
     notice = wait('its records are named', lambda: host.problems()['records_left_behind'])
     expect('the notice names one', 'nas.own.example' in notice['message'], notice)
     folder, = (host.state / 'former').iterdir()
     # The status is 2, since the backup's settings differ from the cluster's.
-    wait('the backup has the record', lambda: 1 == json.loads(host.control(
-        'restore', '--dry-run', '--json', folder / 'pipam.backup', check=False))['records'])
+    wait('the backup has the record', lambda: 1 == host.ask(
+        'restore', '--dry-run', folder / 'pipam.backup', status=2)['records'])
     (folder / 'records.txt').unlink()
     wait('the notice ends', lambda: 'records_left_behind' not in host.problems())
 
@@ -190,9 +186,7 @@ def a_full_disk_holds_up_no_start(host):
     done = host.enroll()
     expect('enrolment is put off', done.returncode == 0 and 'No space' in done.stderr, done)
     host.start()
-    wait('DNS is answered', lambda: subprocess.run(
-        ['dig', '@10.0.0.12', '+short', '+time=1', '+tries=1', 'lab.example', 'SOA'],
-        check=True, capture_output=True, timeout=30).stdout)
+    wait('DNS is answered', lambda: NameServer('10.0.0.12').resolve('lab.example', 'SOA'))
 
 
 def carry_out(program):
@@ -217,7 +211,7 @@ def carry_out(program):
                      env=dict(os.environ, RUNTIME_DIRECTORY=str(COPIES)))
     host.enroll()
     host.start()
-    wait('a record is added', lambda: host.control(
+    wait('a record is added', lambda: host.ctl(
         'record', 'add', 'nas.own.example', 'A', '10.0.0.5'))
 
     a_new_certificate_is_followed(host)

@@ -18,8 +18,8 @@ import time
 
 sys.dont_write_bytecode = True
 import host_lab  # noqa: E402
-from host_lab import wait_for  # noqa: E402
 from host_scenario import Lab  # noqa: E402
+from rig.waiting import seconds_until  # noqa: E402
 
 MACHINES = (105, 106, 107)
 CONTAINERS = (205, 206, 207)
@@ -118,9 +118,10 @@ def play(lab, guests, rounds, chance):
             answered.append(guests.move_container(vmid, target, chance, watcher))
         else:
             guests.move_machine(vmid, target, chance)
-        known.append(wait_for(lambda: guests.is_known(vmid), 'where {0} is'.format(vmid), 0.01))
+        known.append(seconds_until(
+            'where {0} is'.format(vmid), lambda: guests.is_known(vmid), pause=0.01))
         for host in lab.agents:
-            if host.guest(vmid).get('is_gone') or host.agent.poll() is not None:
+            if host.guest(vmid)['is_gone'] or host.agent.poll() is not None:
                 sys.exit('{0} has lost guest {1}'.format(host.name, vmid))
     watcher.end()
     print('moves={0}'.format(rounds))

@@ -12,8 +12,9 @@ import sys
 sys.dont_write_bytecode = True
 import guest_frames as frames  # noqa: E402
 import host_lab  # noqa: E402
-from host_lab import ask, check, mac, wait_for  # noqa: E402
+from host_lab import mac  # noqa: E402
 from host_scenario import Lab  # noqa: E402
+from rig.waiting import check, wait  # noqa: E402
 
 CONFIGURATION = """\
 listening.enabled = true
@@ -44,7 +45,7 @@ def start(lab: Lab) -> None:
 
 def restart(lab: Lab, more: str = "") -> None:
     lab.restart_agents(CONFIGURATION.format(more=more))
-    wait_for(lambda: "network" in lab.ctl("network", "show", "lan"), "the network", 0.3)
+    wait("the network", lambda: lab.host.ask("network", "show", "lan"), pause=0.3)
 
 
 def machine(lab: Lab, vmid: int, bridge: str, address: str, tag: int = 0) -> None:
@@ -58,7 +59,7 @@ def machine(lab: Lab, vmid: int, bridge: str, address: str, tag: int = 0) -> Non
         lab.taps[vmid].send(request(mac(vmid), address))
         return lab.answer(vmid) == [address]
 
-    wait_for(is_named, f"the name of {vmid}", 0.5)
+    wait(f"the name of {vmid}", is_named, pause=0.5)
 
 
 def finds(lab: Lab, network: str, address: str, tag: int = 0) -> None:
@@ -66,7 +67,7 @@ def finds(lab: Lab, network: str, address: str, tag: int = 0) -> None:
         speak(lab, address, tag)
         return (address, CAMERA) in lab.devices(network)
 
-    wait_for(is_found, address, 0.5)
+    wait(address, is_found, pause=0.5)
 
 
 def speak(lab: Lab, address: str, tag: int = 0) -> None:
@@ -75,7 +76,7 @@ def speak(lab: Lab, address: str, tag: int = 0) -> None:
 
 
 def place(lab: Lab, network: str) -> str:
-    line = lab.ctl("address", "claim", network, "--key", "new")["guest"]["net"]
+    line = lab.host.ask("address", "claim", network, "--key", "new")["guest"]["net"]
     return ",".join(part for part in line.split(",") if part.startswith(("bridge=", "tag=")))
 
 
@@ -100,16 +101,16 @@ def isolated_copy(lab: Lab) -> None:
     lab.host.ip("link add trial up type bridge")
     lab.put_container(900, "bridge=trial,ip=10.0.1.10/24")
     lab.host.start_container(900, "trial", "10.0.1.10/24")
-    wait_for(lambda: "no uplink" in str(lab.notices("address_contested")), "the copy", 0.3)
-    check("a copy is no error", lab.ctl("status")["problems"], [])
-    check("the original keeps its name", ask("g100.lab.example", seconds=5), ["10.0.1.10"])
+    wait("the copy", lambda: "no uplink" in str(lab.notices("address_contested")), pause=0.3)
+    check("a copy is no error", lab.host.ask("status")["problems"], [])
+    check("the original keeps its name", lab.answer(100), ["10.0.1.10"])
     check("new guests join the original", place(lab, "lan"), "bridge=vmbr0")
     remedy = lab.notices("address_contested", part="remedy")[0]
     check("the remedy", '"trial" = "isolated" to [proxmox.routing_domains]' in remedy, True)
     restart(lab, '[proxmox.routing_domains]\n"trial" = "isolated"')
-    wait_for(lambda: not lab.notices("address_contested"), "the end of the notice", 0.3)
-    wait_for(lambda: not lab.ctl("status")["problems"], "no problem", 0.3)
-    check("also after the remedy", ask("g100.lab.example", seconds=5), ["10.0.1.10"])
+    wait("the end of the notice", lambda: not lab.notices("address_contested"), pause=0.3)
+    wait("no problem", lambda: not lab.host.ask("status")["problems"], pause=0.3)
+    check("also after the remedy", lab.answer(100), ["10.0.1.10"])
 
 
 def stopped_observer(lab: Lab) -> None:
@@ -162,7 +163,7 @@ def vlans(lab: Lab) -> None:
         speak(lab, "10.0.30.10", 30)
         return CAMERA in str(lab.notices("address_used_by_device"))
 
-    wait_for(is_duplicate, "a device at a heard VM's address", 0.5)
+    wait("a device at a heard VM's address", is_duplicate, pause=0.5)
 
 
 def main() -> None:

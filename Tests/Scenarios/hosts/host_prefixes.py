@@ -23,9 +23,9 @@ import guest_frames  # noqa: E402
 import home_lab  # noqa: E402
 import host_lab  # noqa: E402
 import powerdns  # noqa: E402
-from home_lab import AAAA, DOMAIN, LISTENING, ULA, Guest, Home, becomes, stays  # noqa: E402
+from home_lab import DOMAIN, LISTENING, ULA, Guest, Home  # noqa: E402
 from home_network import advertisement  # noqa: E402
-from host_lab import check  # noqa: E402
+from rig.waiting import DEADLINE, becomes, check, stays  # noqa: E402
 
 FIRST, SECOND, THIRD = (f"2001:db8:{night}:1" for night in "abc")
 WITH_AGENT, WITHOUT_AGENT, DHCPV6, CONFIGURED = range(100, 104)
@@ -99,7 +99,7 @@ class Site:
             body and json.dumps(body).encode(),
             {"X-API-Key": powerdns.KEY},
         )
-        with urllib.request.urlopen(request, timeout=host_lab.DEADLINE) as answer:
+        with urllib.request.urlopen(request, timeout=DEADLINE) as answer:
             return json.load(answer)
 
     def wanted(self, guest: Guest, prefix: str) -> set[str]:
@@ -124,7 +124,7 @@ class Site:
             wanted = self.wanted(guest, prefix) | {guest.address}
             own = [one["records"] for one in rrsets if one["name"] == f"{guest.name}.{DOMAIN}."]
             for place, found in (
-                ("pipam", {*(guest.answer() or []), *(guest.answer(AAAA) or [])}),
+                ("pipam", {*guest.answer(), *guest.answer("AAAA")}),
                 ("PowerDNS", {record["content"] for records in own for record in records}),
             ):
                 signed = [f"{'+' if one in found else '-'}{one}" for one in sorted(found ^ wanted)]
@@ -209,7 +209,7 @@ def flood(home: Home) -> None:
     forger = threading.Thread(target=forge, args=[port], daemon=True)
     forger.start()
     configured = site.guests[CONFIGURED]
-    stays("a configured address stays", lambda: configured.answer(AAAA), [FIXED], FLOOD_SECONDS)
+    stays("a configured address stays", lambda: configured.answer("AAAA"), [FIXED], FLOOD_SECONDS)
     forger.join()
     grown = kilobytes(home) - memory
     check(f"the flood took {grown} kB", grown < FLOOD_KILOBYTES, True)

@@ -25,6 +25,10 @@ import cluster_network  # noqa: E402
 import host_lab  # noqa: E402
 import recorded_api  # noqa: E402
 from recorded_host import RecordedHost  # noqa: E402
+from rig.barrier import settled  # noqa: E402
+from rig.errors import NotYet, Refused  # noqa: E402
+from rig.name_server import NameServer  # noqa: E402
+from rig.waiting import has_become, wait  # noqa: E402
 
 RECORDINGS = pathlib.Path(__file__).resolve().parents[2] / 'Recordings'
 DOMAIN = 'homelab.internal'
@@ -51,7 +55,7 @@ directory = "{common}"
 node = "{name}"
 listen = ["{address}:4553"]
 heartbeat_interval = 100
-election_timeout = 1000
+election_timeout = 3000
 [nameserver]
 listen = ["{address}:5300"]
 [mapping."{domain}"]
@@ -161,25 +165,19 @@ class Replay:
             host.start_observer()
             host.enroll()
             host.start_agent()
-            self.wait(f'{host.name} has no problem', lambda host=host: self.problems(host) == [])
-
-    def wait(self, what, condition):
-        deadline = time.monotonic() + PATIENCE_SECONDS
-        while not condition():
-            if time.monotonic() > deadline:
-                problems = [self.problems(host) for host in self.hosts.values() if host.agent]
-                raise Mistake(f'waited in vain until {what}; problems: {problems}')
-            time.sleep(0.2)
+            settled(self.hosts.values())
+            wait(f'{host.name} has no problem',
+                 lambda host=host: has_become(self.problems(host), []), PATIENCE_SECONDS)
 
     def wait_for_answer(self, name, addresses):
-        self.wait(f'{name} is {addresses}', lambda: all(
-            host_lab.ask(name, server) == addresses for server in self.servers))
+        wait(f'{name} is {addresses}', lambda: all(
+            has_become(NameServer(server, host_lab.PORT).resolve(name), addresses)
+            for server in self.servers), PATIENCE_SECONDS)
 
     @staticmethod
     def problems(host):
-        """What status says has to be done; None if the agent does not answer."""
-        problems = host.get('/v1/status').get('problems')
-        return problems and [problem['message'] for problem in problems]
+        """What status says has to be done."""
+        return [problem['message'] for problem in host.get('/v1/status')['problems']]
 
     # What happened before the recording
 
@@ -209,7 +207,7 @@ class Replay:
         host.take_link(link, None)
         host.take_addresses(vmid, None)
         self.api.replies = replies
-        self.wait(f'{vmid} is stopped', lambda: host.guest(vmid).get('status') == 'stopped')
+        wait(f'{vmid} is stopped', lambda: host.guest(vmid).get('status') == 'stopped')
 
     def strain_brake(self):
         """Two containers are renamed and two destroyed, one of them with the recorded name."""
@@ -229,7 +227,7 @@ class Replay:
             self.take_file(host, '/etc/pve/.vmlist', self.lists['pve1'])
             host.take_file('/etc/pve/.version', f'{{"starttime": {step}, "vmlist": 0}}')
             self.wait_for_answer(f'{neighbours["904"][0]}.{DOMAIN}', ['192.168.1.4'])
-        self.wait('901 is destroyed', lambda: host.ctl('collect') and 'destroyed' in host.ctl(
+        wait('901 is destroyed', lambda: host.ctl('collect') and 'destroyed' in host.ctl(
             'guest', 'list'))
 
     # The recording
@@ -259,12 +257,13 @@ class Replay:
         time.sleep(LAG_SECONDS)
         for name, steps in self.answers.items():
             self.wait_for_answer(name, steps[-1][1])
+        settled(self.hosts.values())
         self.check(watcher, last)
         watcher.end()
 
     def check(self, watcher, second):
-        # A busy machine may miss an answer; a wrong one is a list.
-        wrong = [text for text in watcher.wrong if ' answered None ' not in text]
+        # A busy machine may miss an answer.
+        wrong = [text for text in watcher.wrong if ' answered NoAnswer(' not in text]
         if wrong:
             raise Mistake(f'by {second} s: {wrong[0]}')
         for host in self.hosts.values():
@@ -286,7 +285,7 @@ def replay(recording, has_pauses):
             if recording.startswith('brake-'):
                 lab.strain_brake()
             lab.play(has_pauses)
-        except Mistake as mistake:
+        except (Mistake, TimeoutError, NotYet, Refused) as mistake:
             logs = ''.join(host.log()[-1500:] for host in lab.hosts.values() if host.agent)
             sys.exit(f'{mistake}\n{logs}')
         finally:

@@ -11,8 +11,9 @@ import json
 from children import free_port
 from edit_site import Site
 from ipam_people import SharedNetBox, SharedPHPIPAM
-from page_lab import Lab, check, container, is_listening, wait_for
+from page_lab import Lab, container, is_listening
 from proxy_client import Client
+from rig.waiting import check, wait
 
 SETTINGS = """\
 claim_networks = ["10.0.5.0/24", "10.1.0.0/16"]
@@ -59,7 +60,7 @@ def check_orders(server, port):
         check("the server has the address", host.address in server.addresses(), True)
     for order, host in hosts.items():
         check(f"deleted by {order}", {host.remove(part) // 100 for part in order}, {2})
-    wait_for(lambda: list(server.addresses()) == ["10.0.5.250"], "the addresses go", 0.5)
+    wait("the addresses go", lambda: list(server.addresses()) == ["10.0.5.250"], pause=0.5)
 
 
 def check_refused_write(phpipam, port):
@@ -90,33 +91,29 @@ def check_own_groups(site, phpipam, port):
 
 
 def check_sections(phpipam, port):
-    def ask(path, method="GET"):
+    def ipam(path, method="GET"):
         status, text = Host(port, 0).client.ask(method, f"/ipam/{path}")[:2]
         return status, text and json.loads(text)
 
     for prefix in ("10.2.0.0/24", "10.1.0.0/24"):
         phpipam.add_subnet(prefix)
     phpipam.add_address("10.1.0.2")
-    subnets = [one["subnet"] for one in ask("groups/Customers/subnets")[1]]
-    check("a section is a group", ask("groups/Customers")[1]["name"], "Customers")
+    subnets = [one["subnet"] for one in ipam("groups/Customers/subnets")[1]]
+    check("a section is a group", ipam("groups/Customers")[1]["name"], "Customers")
     check("with its subnets in claim_networks", subnets, ["10.0.5.0", "10.1.0.0"])
-    check("and no others", ask("subnet/10.2.0.0/24?group=Customers")[0], 404)
-    offer = ask("subnet/10.1.0.0/24/next_ip?mac=52:54:00:00:01:01&group=Customers")
+    check("and no others", ipam("subnet/10.2.0.0/24?group=Customers")[0], 404)
+    offer = ipam("subnet/10.1.0.0/24/next_ip?mac=52:54:00:00:01:01&group=Customers")
     check("an undeclared subnet gives addresses", offer, (200, {"data": "10.1.0.3"}))
     path = "subnet/10.1.0.0/24/10.1.0.3?group=Customers"
-    check("Foreman saves the host", (ask(path)[1], ask(path, "POST")[0]), (False, 201))
+    check("Foreman saves the host", (ipam(path)[1], ipam(path, "POST")[0]), (False, 201))
     check("phpIPAM has its address", "10.1.0.3" in phpipam.addresses(), True)
-    check("Foreman deletes the host", ask(path, "DELETE")[0], 204)
-    wait_for(lambda: "10.1.0.3" not in phpipam.addresses(), "its address goes", 0.5)
-    status, answer = ask("subnet/10.1.0.0/24?group=Nobody")
+    check("Foreman deletes the host", ipam(path, "DELETE")[0], 204)
+    wait("its address goes", lambda: "10.1.0.3" not in phpipam.addresses(), pause=0.5)
+    status, answer = ipam("subnet/10.1.0.0/24?group=Nobody")
     check("an unknown group is explained", (status, "--group" in answer["error"]), (200, True))
 
 
 def check_nesting(site, phpipam, port):
-    def claim(words):
-        done = site.run(f"address claim lan --key {words}")
-        return done.stdout + done.stderr
-
     parent = phpipam.subnets[0]
     first = site.ask("address claim lan --key old")["claim"]["address"]
     phpipam.add_subnet("10.0.5.0/26", parent)
@@ -125,13 +122,13 @@ def check_nesting(site, phpipam, port):
     check("its row is in the parent", phpipam.addresses()[second]["subnetId"], parent)
     again = site.ask("address claim lan --key old")["claim"]["address"]
     check("the older claim stays", again, first)
-    refusal = claim("named --address 10.0.5.9")
-    assert "nested subnet 10.0.5.0/26" in refusal, refusal
+    site.run(
+        "address claim lan --key named --address 10.0.5.9", refused="nested subnet 10.0.5.0/26"
+    )
     check("Foreman is refused there", Host(port, 9).make("dhcp"), 409)
     for prefix in ("10.0.5.64/26", "10.0.5.128/25"):
         phpipam.add_subnet(prefix, parent)
-    refusal = claim("last")
-    assert "outside its nested subnets" in refusal, refusal
+    site.run("address claim lan --key last", refused="outside its nested subnets")
 
 
 def check_entries(site, server):
@@ -145,8 +142,7 @@ def check_entries(site, server):
     for flag in ("--dry-run", ""):
         chosen = site.ask(f"address add iot --note lamp {flag}")["address"]
         check(f"an entry passes over a colleague's addresses {flag}", chosen, "10.0.6.12")
-    refusal = site.run("address claim iot --key tv --address 10.0.6.10").stderr
-    check("a claim for one says where to free it", "10.0.6.10 at that server" in refusal, True)
+    site.run("address claim iot --key tv --address 10.0.6.10", refused="10.0.6.10 at that server")
     check("a free number has no warning", warnings("add 10.0.6.30 --note fan"), "")
     for words in ("add 10.0.6.10 --note tv", "set 10.0.6.30 --address 10.0.6.20"):
         check(f"{words} warns", "is in use at" in warnings(words), True)
@@ -164,7 +160,7 @@ def run(server):
     if isinstance(server, SharedNetBox):
         lab.nodes[0].run("setup", "netbox", "--yes")
     with lab:
-        wait_for(lambda: is_listening(port) and server.addresses(), "the guest's address", 0.5)
+        wait("the guest's address", lambda: is_listening(port) and server.addresses(), pause=0.5)
         check_orders(server, port)
         check_kept_address(Site(lab), server)
         if isinstance(server, SharedPHPIPAM):

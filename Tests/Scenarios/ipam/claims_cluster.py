@@ -25,9 +25,10 @@ import cluster_network
 import cluster_scenario
 import proxy_client
 from callers import Caller, call_at_once
-from cluster_agents import NotSent
-from cluster_scenario import wait
 from proxy_cluster import NODES, PORT, mac
+from rig.barrier import settled
+from rig.errors import NotSent, Wrong
+from rig.waiting import wait
 
 SUBNET = '10.0.4.0'
 LENGTH = 22
@@ -159,8 +160,10 @@ class Claimant(Caller):
 
     def tell(self, verb, body):
         """Asks a control socket."""
-        return self.each(lambda place: self.agents[place].ask(
-            'POST', '/v1/addresses/' + verb, body, timeout=60))
+        def attempt(place):
+            reply = self.agents[place].exchange('POST', '/v1/addresses/' + verb, body, 60)
+            return reply.status, reply.value
+        return self.each(attempt)
 
 
 def judge(callers, forbidden, netbox, agents):
@@ -170,7 +173,7 @@ def judge(callers, forbidden, netbox, agents):
     if twice or set(addresses) & forbidden:
         raise RuntimeError('given twice: {0}, {1}'.format(twice, set(addresses) & forbidden))
     for agent in agents:
-        claims = agent.ask('GET', '/v1/addresses')[1]['claims']
+        claims = agent.get('/v1/addresses')['claims']
         missing = set(addresses) - {
             claim['address'] for claim in claims if claim['state'] == 'confirmed'}
         if missing:
@@ -186,19 +189,16 @@ def wait_for_netbox(netbox, wanted):
         ours, _ = netbox.addresses()
         if set(ours) == wanted:
             return ours or ['']
-        raise RuntimeError('NetBox lacks {0} and has {1} too many'.format(
+        raise Wrong('NetBox lacks {0} and has {1} too many'.format(
             sorted(wanted - set(ours))[:3], sorted(set(ours) - wanted)[:3]))
     return wait('NetBox has what was given', look, 90)
 
 
 def give_back(callers, agent):
     """Releases all claims."""
-    for claim in agent.ask('GET', '/v1/addresses')[1]['claims']:
+    for claim in agent.get('/v1/addresses')['claims']:
         if claim['subnet'] == '{0}/{1}'.format(SUBNET, LENGTH):
-            status, answer = agent.ask('POST', '/v1/addresses/release', {
-                'subnet': claim['subnet'], 'key': claim['key']}, timeout=30)
-            if status != 200:
-                raise RuntimeError('{0}: {1}'.format(claim, answer))
+            agent.post('/v1/addresses/release', {'subnet': claim['subnet'], 'key': claim['key']})
 
 
 def carry_out(cluster):
@@ -216,6 +216,8 @@ def carry_out(cluster):
             text.write(proxy_client.CONFIGURATION.format(
                 address=address, port=PORT, files=files, name=name, probe='false',
                 more=MORE.format(url=netbox.url, token=netbox.token)))
+        # The row of a request that an election breaks off stays for ten minutes.
+        agent.keep_leader()
         agent.enroll()
         agent.start()
     clients = [proxy_client.Client(cluster_network.address(node), PORT, files) for node in NODES]
@@ -224,7 +226,7 @@ def carry_out(cluster):
     for agent, client in zip(agents, clients):
         wait('the proxy of node {0} answers'.format(agent.node), lambda c=client: c.get('/dhcp'))
         wait('the guest is known', lambda a=agent: '10.0.4.3' in json.dumps(
-            a.ask('GET', '/v1/guests')[1]))
+            a.get('/v1/guests')))
     wait('all vote', lambda: cluster_scenario.have_votes(agents))
     forbidden = others | {'10.0.4.3', '10.0.4.0', '10.0.7.255'}
     few = call_at_once([Claimant(number, clients, agents) for number in range(1, 21)])
@@ -233,7 +235,7 @@ def carry_out(cluster):
         [Claimant(number, clients, agents) for number in range(1000, 1200)], agents[1], after=1.0)
     agents[1].start()
     wait('node 2 is back', lambda: clients[1].get('/dhcp'))
-    wait('and has caught up', lambda: agents[1].ask('GET', '/v1/addresses')[0] == 200)
+    settled(agents)
     judge(few + many, forbidden, netbox, agents)
     give_back(few + many, agents[2])
     wait_for_netbox(netbox, set())

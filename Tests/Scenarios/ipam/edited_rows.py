@@ -15,8 +15,10 @@ import tempfile
 from children import free_port
 from ipam_people import SharedNetBox, SharedPHPIPAM
 from netbox_lab import Agent
-from page_lab import PROGRAMS, check, container, is_listening, wait_for
+from page_lab import PROGRAMS, container, is_listening
 from proxy_client import Client
+from rig.commands import said
+from rig.waiting import check, wait
 
 SETTINGS = """\
 auto_approve = true
@@ -63,14 +65,12 @@ class Office:
 
     def start(self):
         self.agent.start()
-        wait_for(lambda: self.agent.control("collect")[0] == 0, "the guests")
-        wait_for(lambda: is_listening(self.port), "the Smart Proxy")
+        wait("the guests", lambda: self.agent.ctl("collect"))
+        wait("the Smart Proxy", lambda: is_listening(self.port))
         self.reconcile_until(lambda: all(s.addresses() for s in self.servers.values()), "a row")
 
     def type(self, words, *more):
-        status, output = self.agent.control(words, *more)
-        assert status == 0, f"{words}: {output}"
-        return " ".join(output.split())
+        return said(self.agent.pipamctl(*words.split(), *more))
 
     def foreman(self, *request):
         answer = Client("127.0.0.1", self.port, None, is_secure=False).ask(*request)
@@ -81,7 +81,7 @@ class Office:
             self.agent.run("reconcile")
             return condition()
 
-        wait_for(attempt, what, 1)
+        wait(what, attempt, pause=1)
 
     def plans(self):
         answer = json.loads(self.agent.run("reconcile", "--dry-run", "--json")[1])
@@ -160,8 +160,12 @@ class Case:
         if self.edit == "renumber":
             releases = [step for step in steps if step["action"] == "release"]
             assert about(self.other, plan["conflicts"] + releases), f"{self}: it is not reported"
-            words = f"address claim {self.place} --key x --address {self.other} --dry-run"
-            check(f"{self}: no claim gets it", self.office.agent.control(words)[0] != 0, True)
+
+    def check_claim(self):
+        """No claim gets the address to which a person has moved the row."""
+        if self.edit == "renumber":
+            claim = {"subnet": self.place, "key": "x", "strategy": "exact", "address": self.other}
+            self.office.agent.post("/v1/addresses/claim", claim, refused=(409, "held by others"))
 
     def remove(self):
         said = None
@@ -220,6 +224,8 @@ def run(office):
     for case in cases:
         case.check_preview(plans[case.place])
     office.type("publish resume")
+    for case in cases:
+        case.check_claim()
     office.agent.run("reconcile")
     for case, rows in found():
         check(f"{case}: reconcile leaves a row", case.address in {row[0] for row in rows}, True)

@@ -20,7 +20,8 @@ import time
 import urllib.request
 
 from netbox_guests import address, guest
-from netbox_lab import HERE, Agent, NetBox, Relay, wait
+from netbox_lab import HERE, Agent, NetBox, Relay
+from rig.waiting import wait
 
 SECTION = '''
 [ipam.phpipam]
@@ -116,7 +117,7 @@ class Scenario:
         self.show('each has a plan of its own to approve', self.writes() == dict.fromkeys(NAMES, 0))
         for name in NAMES:
             begun = time.monotonic()
-            _, output = agent.control('plan apply', '--provider', name)
+            output = agent.approve(name)
             agent.wait_until('in_step', name)
             self.show('{0} guests came to {1} in {2:.0f} s'.format(
                 len(self.guests), name, time.monotonic() - begun),

@@ -19,7 +19,8 @@ import urllib.error
 import urllib.request
 
 from netbox_guests import ADDRESS, INTERFACE, VM, guest
-from netbox_lab import Agent, NetBox, wait
+from netbox_lab import Agent, NetBox
+from rig.waiting import wait
 
 FILE = pathlib.Path(__file__).resolve().parents[2] / 'NetBox/exchanges.jsonl'
 HOUR = 3600
@@ -102,7 +103,7 @@ def record(program):
         agent.start()
         agent.collect()
         agent.wait_until('awaiting_approval')
-        agent.control('plan apply', '--provider', 'netbox')
+        agent.approve()
         agent.run('reconcile')
         live(agent, colleague, proxmox)
         refuse(colleague)

@@ -16,7 +16,9 @@ import sys
 import tempfile
 import time
 
-from netbox_lab import Agent, NetBox, wait
+from netbox_lab import PATIENCE_SECONDS, Agent, NetBox
+from rig.errors import Refused
+from rig.waiting import wait
 
 VM, INTERFACE, MAC, ADDRESS = ('virtualization/virtual-machines/', 'virtualization/interfaces/',
                                'dcim/mac-addresses/', 'ipam/ip-addresses/')
@@ -194,9 +196,9 @@ class Scenario:
         self.agent.start()
         self.agent.collect()
         self.agent.wait_until('awaiting_approval')
-        status, output = self.agent.control('plan show', '--provider', 'netbox')
+        output = self.agent.ctl('plan', 'show', '--provider', 'netbox')
         self.show('the first plan tells what would be made and what is in the way',
-                  status == 0 and output.count('adopt pve1 takes it over') >= 10, output)
+                  output.count('adopt pve1 takes it over') >= 10, output)
         self.show('nothing was written before it was approved', self.agent.relay.writes == 0)
         (self.directory / 'first-plan').write_text(output)
 
@@ -205,19 +207,21 @@ class Scenario:
         agent, kills = self.agent, 0
         begun = time.monotonic()
         agent.relay.writes_left, agent.relay.then = 2, agent.kill
-        agent.control('plan apply', '--provider', 'netbox')
+        # The outcome is unknown, since the agent is killed before it answers.
+        agent.approve(status=3)
         for writes in (1, 3):
             if not agent.has_ended():
                 break
             kills += 1
             agent.relay.writes_left, agent.relay.then = writes, agent.kill
             agent.start()
-            wait('it goes on or is killed', lambda: agent.has_ended() or self.is_filled())
+            wait('it goes on or is killed', lambda: agent.has_ended() or self.is_filled(),
+                 PATIENCE_SECONDS)
         agent.relay.writes_left = None
         if agent.has_ended():
             kills += 1
             agent.start()
-        wait('all are there', self.is_filled)
+        wait('all are there', self.is_filled, PATIENCE_SECONDS)
         self.show('{0} guests came in {1:.0f} s, with kill -9 between chunks {2} times'.format(
             len(self.guests), time.monotonic() - begun, kills), kills >= 3, kills)
         names = [row['name'] for row in self.ours(VM)]
@@ -375,7 +379,7 @@ class Scenario:
         self.agent.start()
         self.agent.collect()
         self.agent.wait_until('awaiting_approval')
-        _, output = self.agent.control('plan apply', '--provider', 'netbox')
+        output = self.agent.approve()
         self.show('an agent that lost its data knows its objects again and writes nothing',
                   self.agent.relay.count()[1] == 0, output)
         self.show('nor is any of them touched', *self.unchanged(before))
@@ -394,10 +398,10 @@ class Scenario:
         try:
             other.start()
             other.collect()
-            other.control('plan apply', '--provider', 'netbox')
+            other.approve()
             other.wait_until('in_step')
             count = len(self.ours(VM))
-            _, output = other.control('conflicts')
+            output = other.ctl('conflicts')
             theirs = output.count('of the cluster pve1')
             self.show('addresses of both clusters are told of, unless they are in a VRF',
                       theirs == 4 == len(output.splitlines()) - 1, output)
@@ -425,7 +429,7 @@ def main():
     scenario = Scenario(options, directory)
     try:
         scenario.run()
-    except (TimeoutError, RuntimeError, OSError, LookupError, TypeError) as error:
+    except (TimeoutError, Refused, RuntimeError, OSError, LookupError, TypeError) as error:
         scenario.show('all of it was tried', False, repr(error))
     finally:
         if hasattr(scenario, 'agent'):

@@ -148,7 +148,7 @@ class Scenario:
         agent.start()
         agent.collect()
         agent.wait_until('awaiting_approval')
-        _, output = agent.control('plan show', '--provider', 'netbox')
+        output = agent.ctl('plan', 'show', '--provider', 'netbox')
         if self.options.show:
             print(output)
         return output
@@ -179,7 +179,7 @@ class Scenario:
             but = {('virtualization_cluster', str(row['id'])) for row in number}
             self.first_plan(agent)
             self.show('the first plan writes nothing', *self.unchanged(before))
-            _, output = agent.control('plan apply', '--provider', 'netbox')
+            output = agent.approve()
             if self.options.show:
                 print(output)
             agent.run('reconcile')
@@ -188,7 +188,7 @@ class Scenario:
             self.show('{0} of {1} guests are shown, and {2} rows of others are as they were'.format(
                 count, len(guests), len(before)), *self.unchanged(before, but))
             self.write_nothing(agent)
-            _, output = agent.control('conflicts')
+            output = agent.ctl('conflicts')
             if self.options.show:
                 print(output)
         finally:
@@ -269,10 +269,11 @@ class Scenario:
             output = self.first_plan(agent)
             self.show('{0}: the first plan lists {1} VMs to take over'.format(program, count),
                       output.count('takes it over') == count, output)
-            status, output = agent.control('adopt ' + cluster.replace(' ', '-'))
+            done = agent.pipamctl('adopt', cluster.replace(' ', '-'), status=(0, 2))
+            status, output = done.returncode, done.stdout + done.stderr
             if self.options.show:
                 print(output)
-            agent.control('plan apply', '--provider', 'netbox')
+            agent.approve()
             agent.wait_until('in_step')
             found = [row for row in self.netbox.rows(VM) if row['cluster']
                      and row['cluster']['name'] == cluster]
@@ -285,7 +286,7 @@ class Scenario:
                 and all(len(row['mac_addresses']) == 1 and row['count_ipaddresses'] == 1
                         for row in cards), (output, len(found), cards[:1]))
             self.write_nothing(agent)
-            _, output = agent.control('conflicts')
+            output = agent.ctl('conflicts')
             self.show('{0}: nothing is in the way'.format(program), 'No conflicts' in output,
                       output)
         finally:

@@ -197,7 +197,7 @@ def fill(netbox):
 def compare(netbox, wanted, text, vlans):
     """Waits until guests have the right VLANs; prints the outcome, and returns whether it
     failed."""
-    from netbox_lab import wait
+    from rig.waiting import wait
     right = {'ct{0}'.format(number): wanted.get(vlan) for number, vlan in vlans.items()}
 
     def shown():

@@ -6,13 +6,12 @@ colleague made. PIPAM_PROGRAMS names the folder of the programs, and PIPAM_NETBO
 NetBox.
 """
 
-import time
-
 import dns.reversename
 import dns.zone
 from edit_site import Site
 from ipam_people import SharedNetBox, call
-from page_lab import DEADLINE, HERE, Lab, Server, check, container, wait_for
+from page_lab import HERE, Lab, Server, container
+from rig.waiting import becomes, check, wait
 
 SETTINGS = """\
 [mapping."lab.example"]
@@ -56,14 +55,6 @@ EDITS = [
     "network set dmz --domain dmz.example",
     "network remove dmz",
 ]
-
-
-def settle(what, compare):
-    """Waits until `compare` gives two equal values."""
-    end = time.monotonic() + DEADLINE
-    while (pair := compare())[0] != pair[1] and time.monotonic() < end:
-        time.sleep(0.2)
-    check(what, *pair)
 
 
 class PowerDNS(Server):
@@ -146,17 +137,15 @@ class Servers:
             [forward, {name for name in forward if name.endswith(ZONES[0])}],
             {a: pointers.get(f"{dns.reversename.from_address(a)}", "") for _, a in GUESTS.values()},
         )
-        settle(what, lambda: (self.found(), wanted))
+        becomes(what, self.found, wanted)
         # This queues behind pipam's write, so that the colleague's does not find SQLite locked.
         self.site.run("plan show --provider powerdns")
 
     def edit(self, line):
         self.powerdns.save()
-        done = self.site.run(line)
+        done = self.site.run(line, status=(0, 2))
         if done.returncode == 2:
             self.site.text("plan apply --provider settings")
-        else:
-            assert done.returncode == 0, done
         self.expect_first_sync(line)
         return done.stdout
 
@@ -173,7 +162,7 @@ def check_edits(servers):
             check("preview and answer say who loses names", warned, [["webhook.listed"]] * 2)
         servers.edit("undo")
         servers.edit(line)
-    settle("no problem is left", lambda: (servers.problems(), []))
+    becomes("no problem is left", servers.problems, [])
 
 
 def check_vlans(servers):
@@ -190,8 +179,8 @@ def check_vlans(servers):
         servers.lab.proxmox.do("set", vmid=101, config=nic)
         servers.site.text("collect")
         if note:
-            wait_for(lambda: note in servers.site.run("plan show --provider netbox").stdout, note)
-        settle(what, lambda: ((interface()["untagged_vlan"] or {}).get("id"), vlan))
+            wait(note, lambda: note in servers.site.run("plan show --provider netbox").stdout)
+        becomes(what, lambda: (interface()["untagged_vlan"] or {}).get("id"), vlan)
 
     group = netbox.ask("POST", "ipam/vlan-groups/", {"name": "all", "slug": "all"})["id"]
     plain = make(20)
@@ -221,7 +210,7 @@ def main():
     servers.lab.nodes[0].run("setup", "netbox", "--yes")
     with servers.lab:
         servers.site.wait_until_done("collect")
-        wait_for(lambda: len(servers.served()) == 4, "the names of two guests")
+        wait("the names of two guests", lambda: len(servers.served()) == 4)
         servers.expect_first_sync("the first sync")
         servers.powerdns.copy("wiki.lab.example.", "copy.lab.example.", "10.0.5.11")
         vms = "virtualization/virtual-machines/"

@@ -17,7 +17,8 @@ import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
 from children import stop
-from page_lab import DEADLINE, HERE, PROGRAMS, Lab, Node, Server, check, container, wait_for
+from page_lab import HERE, Lab, Node, Server, container
+from rig.waiting import DEADLINE, check, wait
 
 SETTINGS = """\
 [mapping."lab.example"]
@@ -87,7 +88,7 @@ def first_lines(node: Node, connections: list[http.client.HTTPSConnection]) -> l
 
     with ThreadPoolExecutor(len(connections)) as pool:
         lines = [pool.submit(read, connection) for connection in connections]
-        wait_for(have_come, "events")
+        wait("events", have_come)
         return [line.result() for line in lines]
 
 
@@ -99,7 +100,7 @@ def can_follow(node: Node, login: dict[str, str]) -> bool:
 def streams(lab: Lab, node: Node) -> None:
     greedy, other = token(lab, "greedy@pve!a", LOOK), token(lab, "other@pve!a", LOOK)
     follower = subprocess.Popen(
-        [PROGRAMS / "pipamctl", "events", "--follow", "--socket", node.directory / "control"],
+        node.command("events", "--follow"),
         stdout=subprocess.DEVNULL,
     )
     connections = [begin(node, FOLLOW, greedy) for _ in range(70)]
@@ -111,7 +112,7 @@ def streams(lab: Lab, node: Node) -> None:
     stop(follower, 10)
     for connection in connections:
         connection.close()
-    wait_for(lambda: can_follow(node, greedy), "a place")
+    wait("a place", lambda: can_follow(node, greedy))
     print("a stream that was closed gives up its place", flush=True)
 
 
@@ -134,7 +135,7 @@ def waiting_reads(lab: Lab, node: Node) -> None:
                 lab.nodes[1].agent.send_signal(signal.SIGCONT)
 
     # On a busy machine, the first reads may give up before the last is sent.
-    statuses = wait_for(overtakes, "answers while 100 reads wait")
+    statuses = wait("answers while 100 reads wait", overtakes)
     check("100 reads hold up neither another user nor a change", statuses, [200, 400])
 
 
@@ -155,7 +156,7 @@ def main() -> None:
         proxmox = Server(HERE / "recorded_access.py", guests, "--nodes", 2)
         with Lab(proxmox, SETTINGS, count=2) as lab:
             node = lab.nodes[0]
-            wait_for(lambda: "payroll.lab.example" in node.ctl("guest", "list"), "the guests")
+            wait("the guests", lambda: "payroll.lab.example" in node.ctl("guest", "list"))
             for part in (barred_users, logins, streams, waiting_reads, failed_logins):
                 part(lab, node)
 

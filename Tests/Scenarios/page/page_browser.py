@@ -18,9 +18,10 @@ sys.dont_write_bytecode = True
 import page_lab  # noqa: E402
 from axe_playwright_python.sync_playwright import Axe  # noqa: E402
 from children import stop  # noqa: E402
-from page_lab import check, container, wait_for  # noqa: E402
+from page_lab import container  # noqa: E402
 from page_visit import CHANGING, LOOKING, MARKUP, Visit, expect_outcome, press, submit  # noqa: E402
 from playwright.sync_api import Page, expect  # noqa: E402
+from rig.waiting import DEADLINE, check, wait  # noqa: E402
 
 SETTINGS = """\
 [mapping."lab.example"]
@@ -153,7 +154,7 @@ def changes(visit: Visit, page: Page) -> None:
     press(page, "Publish again")
     check("a guest is hidden", "10.0.5.11" in visit.records(), False)
     press(page, "Publish", "dialog")
-    wait_for(lambda: "10.0.5.11" in visit.records(), "the name again")
+    wait("the name again", lambda: "10.0.5.11" in visit.records())
 
 
 def expect_rows(page: Page, *texts: str) -> None:
@@ -287,7 +288,7 @@ def approval(visit: Visit, page: Page, powerdns: dict) -> None:
     press(page, "Approve all zones")
     expect(page.locator("dialog")).to_contain_text("Nothing is removed")
     press(page, "Approve", "dialog")
-    wait_for(lambda: "10.0.5.11" in theirs(), "the approved plan")
+    wait("the approved plan", lambda: "10.0.5.11" in theirs())
     visit.go(page, "guests/102", "Conflict at powerdns: db1.lab.example A")
     print("a plan is approved, and a guest shows its conflict")
 
@@ -397,7 +398,7 @@ def guessing(visit: Visit) -> None:
 
 
 def main() -> None:
-    expect.set_options(timeout=page_lab.DEADLINE * 1000)
+    expect.set_options(timeout=DEADLINE * 1000)
     powerdns = page_lab.Server(page_lab.HERE / "powerdns.py")
     zone = {"name": "lab.example.", "kind": "Native", "nameservers": ["ns1.lab.example."]}
     by_hand = {"name": "db1.lab.example.", "type": "A", "ttl": 60}
@@ -406,7 +407,7 @@ def main() -> None:
     settings = SETTINGS.format(**powerdns.facts)
     with page_lab.Lab(GUESTS, settings) as lab, page_lab.chromium() as browser:
         visit = Visit(lab, browser)
-        wait_for(lambda: "10.0.5.11" in visit.records(), "the first name")
+        wait("the first name", lambda: "10.0.5.11" in visit.records())
         visit.node.ctl("record", "add", "note.lab.example", "TXT", MARKUP)
         ticket = visit.ticket("ann@pve", CHANGING)
         page = visit.open(ticket)

@@ -13,10 +13,11 @@ import sys
 
 sys.dont_write_bytecode = True
 import page_lab  # noqa: E402
-from page_lab import check, container, wait_for  # noqa: E402
+from page_lab import container  # noqa: E402
 from page_tabs import tabs, two_tabs  # noqa: E402
 from page_visit import CHANGING, LOOKING, MARKUP, Visit, expect_outcome, press, submit  # noqa: E402
 from playwright.sync_api import Page, expect  # noqa: E402
+from rig.waiting import DEADLINE, check, wait  # noqa: E402
 
 SETTINGS = """\
 [mapping."lab.example"]
@@ -90,7 +91,7 @@ def finding(visit: Visit, page: Page) -> None:
     page.route("**/v1/search*", lambda route: held.append(route))
     box.fill("db")
     page.keyboard.press("Enter")
-    wait_for(lambda: page.wait_for_timeout(50) or held, "the search")
+    wait("the search", lambda: page.wait_for_timeout(50) or held)
     held[0].continue_()
     page.unroute("**/v1/search*")
     expect(page.locator("h1")).to_have_text("db")
@@ -201,7 +202,7 @@ def updates(visit: Visit, page: Page) -> None:
     lines = [f"server 127.0.0.1 {visit.node.dns_port}", "zone lab.example"]
     lines += [f"update add {name}.lab.example 60 A 10.0.5.240" for name in ("phone", "db")]
     text = "\n".join([*lines, "send", ""]).encode()
-    wait_for(lambda: not subprocess.run(["nsupdate", "-k", key], input=text).returncode, "the key")
+    wait("the key", lambda: not subprocess.run(["nsupdate", "-k", key], input=text).returncode)
     visit.go(page, "records", "phone.lab.example")
     rows = page.locator("main tr", has_text="Key router")
     expect(rows).to_contain_text(["covered by guest", "phone.lab.example"])
@@ -374,7 +375,7 @@ def new_guest(visit: Visit, page: Page) -> None:
     guest = container(106, name, "dhcp")
     guest["config"]["net0"] = net
     visit.lab.proxmox.do("add", guest=guest)
-    wait_for(lambda: name in visit.node.ctl("guest", "list"), "the new guest")
+    wait("the new guest", lambda: name in visit.node.ctl("guest", "list"))
     visit.go(page, "guests/106", "hall")
     expect(opening).to_have_attribute("href", "http://home-assistant.lab.example:8123/")
     conflicts = visit.node.ask("network", "show", "lan")["conflicts"]
@@ -405,7 +406,7 @@ def resolver(visit: Visit, page: Page) -> None:
 
 def proxied(visit: Visit, page: Page) -> None:
     visit.lab.proxmox.do("add", guest=container(110, "cinema", "10.0.5.110/24"))
-    wait_for(lambda: visit.answers("cinema"), "the guest's name")
+    wait("the guest's name", lambda: visit.answers("cinema"))
     visit.go(page, "networks", "lan")
     press(page, "Import")
     submit(page, "Preview", {"Paste rows": "10.0.5.111 gate cinema\n"})
@@ -441,10 +442,10 @@ def reader(visit: Visit) -> None:
 
 
 def main() -> None:
-    expect.set_options(timeout=page_lab.DEADLINE * 1000)
+    expect.set_options(timeout=DEADLINE * 1000)
     with page_lab.Lab(GUESTS, SETTINGS) as lab, page_lab.chromium() as browser:
         visit = Visit(lab, browser)
-        wait_for(lambda: "10.0.5.71" in visit.records(), "the first name")
+        wait("the first name", lambda: "10.0.5.71" in visit.records())
         ticket = visit.ticket("ann@pve", CHANGING)
         page = visit.open(ticket)
         on_a_phone(visit, page)

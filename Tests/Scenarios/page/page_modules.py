@@ -13,7 +13,8 @@ import sys
 
 sys.dont_write_bytecode = True
 import yaml  # noqa: E402
-from page_lab import ROOT, check  # noqa: E402
+from page_lab import ROOT  # noqa: E402
+from rig.waiting import check  # noqa: E402
 
 PAGE = ROOT / "Sources/Serve/WebServing/page"
 DOCUMENT = yaml.safe_load((ROOT / "Sources/Serve/ControlServing/openapi.yaml").read_text())

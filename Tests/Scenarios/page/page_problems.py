@@ -13,8 +13,9 @@ import os
 import sys
 
 sys.dont_write_bytecode = True
-from page_lab import ROOT, check, chromium  # noqa: E402
+from page_lab import ROOT, chromium  # noqa: E402
 from playwright.sync_api import Route  # noqa: E402
+from rig.waiting import check  # noqa: E402
 
 PAGE = ROOT / "Sources/Serve/WebServing/page"
 TRANSCRIPTS = ROOT / "Tests/Transcripts"

@@ -8,13 +8,13 @@ import urllib.parse
 import host_lab
 import page_lab
 from installed_home import installed_lab
-from page_lab import check
 from page_visit import expect_outcome, press
 from playwright.sync_api import Page, expect
 from problem_hosts import Host, write
-from problem_lab import NETWORK, Lab, wait
+from problem_lab import NETWORK, Lab
 from problem_proxmox import certificate
 from reverse_proxy import nginx_settings, printed
+from rig.waiting import DEADLINE, check, wait
 
 PAGE = "https://pipam.home.example"
 
@@ -89,7 +89,7 @@ def main(lab: Lab) -> None:
     names = {"*.home.example": proxy.address, "other-name.example": host.address}
     with page_lab.chromium(names) as browser:
         page = browser.new_page(ignore_https_errors=True)
-        page.set_default_timeout(page_lab.DEADLINE * 1000)
+        page.set_default_timeout(DEADLINE * 1000)
         log_in(page, host)
         work(page, lab)
         foreign_origin(page, proxy)
@@ -100,6 +100,6 @@ if __name__ == "__main__":
     host_lab.enter()
     # Chromium drops its requests when a link gets a link-local address.
     pathlib.Path("/proc/sys/net/ipv6/conf/default/disable_ipv6").write_text("1")
-    expect.set_options(timeout=page_lab.DEADLINE * 1000)
+    expect.set_options(timeout=DEADLINE * 1000)
     with installed_lab() as installed:
         main(installed)

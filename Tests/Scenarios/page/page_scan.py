@@ -7,7 +7,6 @@ The hardware database and a router with dnsmasq tell which device is the printer
 All in network namespaces of its own. Ends with 1 if a check fails.
 """
 
-import json
 import pathlib
 import signal
 import subprocess
@@ -18,12 +17,14 @@ sys.dont_write_bytecode = True
 import host_lab  # noqa: E402
 import page_lab  # noqa: E402
 from host_devices import Device  # noqa: E402
-from host_lab import ip  # noqa: E402
-from page_lab import PROGRAMS, check, wait_for  # noqa: E402
+from host_lab import LOCAL, ip  # noqa: E402
+from page_lab import PROGRAMS  # noqa: E402
 from page_visit import expect_outcome, press, submit  # noqa: E402
 from playwright.sync_api import Page, expect  # noqa: E402
+from rig.waiting import DEADLINE, check, wait  # noqa: E402
 
 PORT = 8053
+PRINTER = "brn30055c123456.lab.example"
 CONFIGURATION = """\
 nameserver.listen = ["127.0.0.1:5300"]
 [cluster]
@@ -66,8 +67,8 @@ def start_host(folder: pathlib.Path) -> tuple[host_lab.Host, subprocess.Popen]:
     host.start_agent()
     page = page_lab.page_folder(PROGRAMS)
     server = host.start("pipam", "web", "serve", *place, "--page", page)
-    wait_for(lambda: "pve1" in host.ctl("search", "10.20.0.2"), "the host's address")
-    wait_for(lambda: page_lab.is_listening(PORT), "the page's server")
+    wait("the host's address", lambda: "pve1" in host.ctl("search", "10.20.0.2"))
+    wait("the page's server", lambda: page_lab.is_listening(PORT))
     return host, server
 
 
@@ -91,27 +92,22 @@ def start_router(folder: pathlib.Path) -> subprocess.Popen:
     )
     (folder / "router.log").touch()
     process = subprocess.Popen(command.split())
-    wait_for(lambda: "started" in (folder / "router.log").read_text(), "the router")
+    wait("the router", lambda: "started" in (folder / "router.log").read_text())
     return process
-
-
-def resolve(name: str) -> str:
-    command = ["dig", "+short", "-p", "5300", "@127.0.0.1", f"{name}.lab.example"]
-    return subprocess.check_output(command, text=True).strip()
 
 
 def name_by_maker(page: Page) -> None:
     expect_outcome(page, "private address", "pixel-8", "<b>bold")
     expect(page.locator("main")).to_contain_text("private address · pixel-8")
-    check("the router's name is not published", resolve("brn30055c123456"), "")
+    check("the router's name is not published", LOCAL.resolve(PRINTER), [])
     page.locator("#outcome tr", has_text="Brother").get_by_role("button", name="Name it").click()
     submit(page, "Add entry", {})
-    wait_for(lambda: resolve("brn30055c123456") == "10.20.0.57", "two clicks name the printer")
+    wait("two clicks name the printer", lambda: LOCAL.resolve(PRINTER) == ["10.20.0.57"])
 
 
 def hints_in_commands(host: host_lab.Host, router: subprocess.Popen) -> None:
     for text, address in (("brother", "10.20.0.57"), ("PIXEL", "10.20.0.133")):
-        rows = json.loads(host.ctl("search", text, "--json"))["addresses"]
+        rows = host.ask("search", text)["addresses"]
         check(f"search finds {text}", [row["address"] for row in rows], [address])
     router.send_signal(signal.SIGSTOP)
     for command in (
@@ -128,14 +124,14 @@ def hints_in_commands(host: host_lab.Host, router: subprocess.Popen) -> None:
 
 def main() -> None:
     host_lab.enter()
-    expect.set_options(timeout=page_lab.DEADLINE * 1000)
+    expect.set_options(timeout=DEADLINE * 1000)
     folder = tempfile.TemporaryDirectory(prefix="pipam-scan-")
     host, server = start_host(pathlib.Path(folder.name))
     printer = Device("10.20.0.180/24")
     router, log = start_router(pathlib.Path(folder.name)), pathlib.Path(folder.name, "router.log")
     with folder, page_lab.chromium() as browser:
         page = browser.new_page(ignore_https_errors=True)
-        page.set_default_timeout(page_lab.DEADLINE * 1000)
+        page.set_default_timeout(DEADLINE * 1000)
         page.goto(host.ctl("web").strip())
         page.get_by_role("link", name="Networks").click()
         page.get_by_role("link", name="10.20.0.0/24").click()

@@ -27,8 +27,8 @@ import traceback
 
 sys.dont_write_bytecode = True
 import host_lab  # noqa: E402
-from cluster_scenario import TIMED_OUT, WaitTimedOut  # noqa: E402
 from problem_lab import CASES, Lab, visible  # noqa: E402
+from rig.errors import TIMED_OUT, WaitTimedOut  # noqa: E402
 
 FOLDER = pathlib.Path(__file__).with_name('problem_cases')
 # A cluster waits most of the time, so several run beside each other.
@@ -57,7 +57,7 @@ def run_inside(cases, options):
             case.function(lab)
             assert lab.ended >= set(case.codes), f'not seen to end: {set(case.codes) - lab.ended}'
             if not case.is_bare:
-                lab.settle()
+                lab.await_health()
             print(f'ok {case.name} ({time.monotonic() - begun:.0f} s)', flush=True)
     except Exception as error:
         for host in lab.machines:
@@ -123,7 +123,8 @@ def main():
     parser.add_argument('names', nargs='*')
     parser.add_argument('--slow', action='store_true')
     parser.add_argument('--old', help='the folder of the programs of release 0.2.0')
-    parser.add_argument('--once', action='store_true', help='repeat no case')
+    parser.add_argument('--once', action='store_true', help='repeat no case',
+                        default=bool(os.environ.get('PIPAM_NO_RETRIES')))
     parser.add_argument('--inside', help=argparse.SUPPRESS)
     options = parser.parse_args()
     for path in sorted(FOLDER.glob('*.py')):

@@ -13,27 +13,21 @@ import ssl
 import subprocess
 import sys
 import threading
-import time
 import unittest.mock
 import urllib.error
 import urllib.request
 
 import proxmox_host as host
+from rig.barrier import settled
+from rig.control import Control
+from rig.waiting import wait
 
 PROGRAMS = os.path.abspath(sys.argv[1])
+AGENT = Control(pathlib.Path("/run/pipam/control.sock"), f"{PROGRAMS}/pipamctl")
 ROOT = host.HERE.parents[2]
 PVE = pathlib.Path("/etc/pve")
 PAGE_USER = 991
 CA = pathlib.Path("/var/lib/pipam-web/ca.crt")
-
-
-def until(what: str, condition):
-    end = time.monotonic() + host.PATIENCE
-    while not (found := condition()):
-        assert time.monotonic() < end, what
-        time.sleep(0.2)
-    print(what, flush=True)
-    return found
 
 
 def setup(*words: str) -> str:
@@ -43,7 +37,7 @@ def setup(*words: str) -> str:
 
 
 def blocked() -> dict | None:
-    status = json.loads(host.run(f"{PROGRAMS}/pipamctl", "status", "--json"))
+    status = AGENT.ask("status")
     return next((one for one in status["problems"] if one["code"] == "firewall_blocks"), None)
 
 
@@ -58,7 +52,7 @@ def firewall() -> None:
     rules = "[OPTIONS]\n\nenable: 1\n\n[RULES]\nIN SSH(ACCEPT) -log nolog\n"
     write("firewall/cluster.fw", rules)
     # The agent has just started, and names the port of DNS once it listens there.
-    until("status names the firewall", lambda: "53/udp" in str(blocked()))
+    wait("status names the firewall", lambda: "53/udp" in str(blocked()))
     message = blocked()["message"]
     assert all(port in message for port in ("53/udp", " 53/tcp", "8053/tcp", "8553/tcp")), message
     text = setup()
@@ -66,16 +60,16 @@ def firewall() -> None:
     for line in text.splitlines():
         if line.startswith("  pvesh "):
             host.run("sh", "-c", line)
-    until("the commands that setup prints open the ports", lambda: not blocked())
+    wait("the commands that setup prints open the ports", lambda: not blocked())
     opened = "IN ACCEPT -source 10.0.5.0/24,10.0.6.0/24 -p udp -dport 53\n"
     assert opened in (PVE / "firewall/cluster.fw").read_text()
     assert "-source 10.0.5.0/24 -p tcp -dport 8053\n" in (PVE / "firewall/cluster.fw").read_text()
 
     write("local/host.fw", "[RULES]\nIN DROP -p tcp -dport 8000:8100\n")
-    problem = until("a rule of the host counts", blocked)
+    problem = wait("a rule of the host counts", blocked)
     assert problem["message"].endswith("blocks 8053/tcp (the page)"), problem
     host.run("sh", "-c", problem["remedy"].removeprefix("run "))
-    until("and the remedy of status goes before it", lambda: not blocked())
+    wait("and the remedy of status goes before it", lambda: not blocked())
     assert "firewall" not in setup()
 
 
@@ -160,25 +154,25 @@ def proxmox_certificate(api: API) -> None:
     write("local/pve-ssl.key", pathlib.Path("/run/api/fakepve.key").read_text())
     setup("--proxmox-certificate")
     with Page():
-        until("the page has the installer's certificate", lambda: shown() == in_file("pve-ssl.pem"))
+        wait("the page has the installer's certificate", lambda: shown() == in_file("pve-ssl.pem"))
         statuses, is_over = [], threading.Event()
 
-        def ask() -> None:
+        def log_in() -> None:
             while not is_over.wait(0.1):
                 statuses.append(login_status(len(statuses)))
 
-        client = threading.Thread(target=ask, daemon=True)
+        client = threading.Thread(target=log_in, daemon=True)
         client.start()
         for name in ("ordered", "renewed"):
             certificate, key, _ = make_cert("/run/api", name)
             write("local/pveproxy-ssl.key", pathlib.Path(key).read_text())
             write("local/pveproxy-ssl.pem", pathlib.Path(certificate).read_text())
             api.show(certificate, key)
-            until(f"then one that was {name}", lambda: shown() == in_file("pveproxy-ssl.pem"))
+            wait(f"then one that was {name}", lambda: shown() == in_file("pveproxy-ssl.pem"))
         for ending in ("pem", "key"):
             (PVE / f"local/pveproxy-ssl.{ending}").unlink()
         api.show(PVE / "local/pve-ssl.pem", PVE / "local/pve-ssl.key")
-        until("and the first once these are deleted", lambda: shown() == in_file("pve-ssl.pem"))
+        wait("and the first once these are deleted", lambda: shown() == in_file("pve-ssl.pem"))
         is_over.set()
         client.join()
         assert set(statuses) == {200}, statuses
@@ -187,7 +181,7 @@ def proxmox_certificate(api: API) -> None:
         write("local/pveproxy-ssl.pem", pathlib.Path(certificate).read_text())
         os.mkdir("/etc/default")
         pathlib.Path("/etc/default/pveproxy").write_text(f'TLS_KEY_FILE="{key}"\n')
-        until("a key may be in TLS_KEY_FILE", lambda: shown() == in_file("pveproxy-ssl.pem"))
+        wait("a key may be in TLS_KEY_FILE", lambda: shown() == in_file("pveproxy-ssl.pem"))
 
 
 def links() -> None:
@@ -201,7 +195,7 @@ def links() -> None:
         files = f"-keyout {PVE}/local/pveproxy-ssl.key -out {PVE}/local/pveproxy-ssl.pem"
         host.run(*f"{order} {files} -addext subjectAltName={names}".split())
         host.run(f"{PROGRAMS}/pipam", "web", "prepare")
-        for text in (setup(), host.run(f"{PROGRAMS}/pipamctl", "web")):
+        for text in (setup(), AGENT.ctl("web")):
             assert f"https://{wanted}:8053/" in text, text
     assert "example.net" not in setup("--no-proxmox-certificate")
 
@@ -210,13 +204,13 @@ def another_cluster() -> None:
     """pvecm add replaces /etc/pve with that of another cluster."""
     setup("--no-proxmox-certificate")
     with Page():
-        until("by default the page has a certificate of the cluster's CA", is_issued_by_ca)
+        wait("by default the page has a certificate of the cluster's CA", is_issued_by_ca)
         former = CA.read_text()
         shutil.rmtree(PVE / "priv/pipam")
         pathlib.Path("/run/other.toml").write_text('data_dir = "/run/other"\n')
         host.run(f"{PROGRAMS}/pipam", "enroll", "--config", "/run/other.toml")
-        until("after pvecm add, ca.crt is the new cluster's", lambda: CA.read_text() != former)
-        until("and so is the page's certificate", is_issued_by_ca)
+        wait("after pvecm add, ca.crt is the new cluster's", lambda: CA.read_text() != former)
+        wait("and so is the page's certificate", is_issued_by_ca)
 
 
 def main() -> None:
@@ -239,7 +233,7 @@ def main() -> None:
     setup("--web")
     agent.stop()
     host.Agent(PROGRAMS)
-    until("the agent is back", lambda: os.path.exists("/run/pipam/control.sock"))
+    settled([AGENT])
     try:
         firewall()
         proxmox_certificate(api)

@@ -9,12 +9,15 @@ import os
 import pathlib
 import subprocess
 import sys
-import time
 
 import proxmox_host
-from proxmox_host import AGENT, COMMANDS, HERE, PATIENCE, STATE
+from proxmox_host import AGENT, COMMANDS, HERE, STATE
+from rig.commands import run_command
+from rig.errors import Refused
+from rig.waiting import wait
 
 # Does what the unit does at a reload. Proxmox's file system gives every file this mode.
+LOG = pathlib.Path('/run/agent.log')
 SYSTEMCTL = """#!/bin/sh
 case "$*" in reload*pipam.service) ;; *) exit 0 ;; esac
 chmod 0640 /etc/pve/pipam/cluster.toml
@@ -26,11 +29,8 @@ HOME=/ setpriv --reuid={user} --regid={user} --clear-groups {programs}/pipam che
 
 
 def wait_for_log(text):
-    log, deadline = pathlib.Path('/run/agent.log'), time.monotonic() + PATIENCE
-    while text not in log.read_text():
-        assert time.monotonic() < deadline, f'{text} is missing in:\n{log.read_text()}'
-        time.sleep(0.2)
-    return log.read_text()
+    wait(f'the log has "{text}"', lambda: text in LOG.read_text())
+    return LOG.read_text()
 
 
 def main():
@@ -51,9 +51,7 @@ def main():
         PATH=f'/run/bin:{COMMANDS}:{os.environ["PATH"]}', PVEUM_STATE=str(STATE), HOME='/root')
     proxmox_host.serve_api()
     subprocess.Popen([programs + '/pipam-observer'], group=AGENT, stderr=subprocess.DEVNULL)
-    deadline = time.monotonic() + PATIENCE
-    while not os.path.exists('/run/pipam-observer/socket') and time.monotonic() < deadline:
-        time.sleep(0.1)
+    wait('the observer listens', pathlib.Path('/run/pipam-observer/socket').exists)
     agent = proxmox_host.Agent(programs)
     wait_for_log('the cluster has a new secret')
     systemctl = pathlib.Path('/run/bin/systemctl')
@@ -61,8 +59,7 @@ def main():
         copy=HERE.parents[2] / 'systemd/copy-files', agent=agent.process.pid, user=AGENT,
         programs=programs))
     systemctl.chmod(0o755)
-    done = subprocess.run([programs + '/pipamctl', 'setup', '--yes'], check=False)
-    assert done.returncode == 0, wait_for_log('')
+    run_command([programs + '/pipamctl', 'setup', '--yes'])
     log = wait_for_log('guests changed')
     assert not [line for line in log.splitlines() if line.startswith(('warning', 'error'))], log
     check = pathlib.Path('/run/check.log').read_text()
@@ -70,4 +67,8 @@ def main():
 
 
 if __name__ == '__main__':
-    main()
+    try:
+        main()
+    except (Refused, TimeoutError):
+        print(LOG.read_text())
+        raise

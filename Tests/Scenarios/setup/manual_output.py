@@ -13,9 +13,10 @@ import tempfile
 
 import cluster_network
 import host_lab
-from cluster_scenario import TIMED_OUT, NotYet, WaitTimedOut
 from problem_hosts import ROOT, Host
-from problem_lab import UNITS, Lab, visible, wait
+from problem_lab import UNITS, Lab, visible
+from rig.errors import TIMED_OUT, NotYet, WaitTimedOut
+from rig.waiting import check, wait
 
 # Each page builds on what the earlier ones have done.
 PAGES = ("start/getting-started.md", "guides/networks.md", "guides/names-and-entries.md")
@@ -40,18 +41,18 @@ def compare(host: Host, command: str, shown: str) -> bool:
 
 def try_everyday_commands(host: Host) -> None:
     asked = re.findall(r"(?m)^(.*) \[.*\]:? ", host.type("pipamctl setup --proxmox-access-list"))
-    host_lab.check("one switch asks one question", asked, ["Do this?"])
+    check("one switch asks one question", asked, ["Do this?"])
     host.run("pipamctl record add note.lab.example TXT hello")
     host.run("pipamctl record remove note.lab.example TXT")
     left = host.run("pipamctl record list")
-    host_lab.check("a TXT record is removed without its text", "hello" in left, False)
+    check("a TXT record is removed without its text", "hello" in left, False)
     host.run("pipamctl address add 10.0.5.31 --name scanner")
     for command, start, word in (
         ("network show", "l", "lan"),
         ("address remove", "s", "scanner.lab.example"),
     ):
         request = f"---completion {command} -- positional@0 3 1 pipamctl {command} {start}"
-        host_lab.check(f"{command} is completed", host.run(f"pipamctl {request}").split(), [word])
+        check(f"{command} is completed", host.run(f"pipamctl {request}").split(), [word])
 
 
 def main(directory: pathlib.Path) -> None:
@@ -62,7 +63,7 @@ def main(directory: pathlib.Path) -> None:
     lab.proxmox.add_container(host, 102, "db1", "10.0.5.12")
     host.run(f"systemctl start {UNITS}")
     lab.lead()
-    wait("the guests are known", lambda: len(host.ask("/v1/guests")["guests"]) == 2)
+    wait("the guests are known", lambda: len(host.get("/v1/guests")["guests"]) == 2)
     for page in PAGES:
         examples = EXAMPLE.findall((ROOT / "docs" / page).read_text())
         assert examples, f"{page} shows no output"

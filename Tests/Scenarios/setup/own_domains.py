@@ -5,15 +5,16 @@ root."""
 import host_lab
 from home_lab import DOMAIN
 from installed_home import installed_home
-from page_lab import check, wait_for
+from rig.commands import said
+from rig.waiting import check, wait
 
 
 def take_turns(home) -> None:
     def is_named(name: str, address: str) -> None:
-        wait_for(lambda: home.dig(name) == [address], name)
+        wait(name, lambda: home.dns.resolve(name) == [address])
 
     def waits(command: str) -> None:
-        check(f"{command} waits for approval", home.host.attempt(command).returncode, 2)
+        check(f"{command} waits", "plan apply" in said(home.host.shell(command, status=2)), True)
 
     home.lab.proxmox.add_container(home.host, 201, "films", "10.0.5.12")
     home.lab.proxmox.add_container(home.host, 202, "hub", "10.0.6.12")
@@ -25,7 +26,7 @@ def take_turns(home) -> None:
     home.type("pipamctl plan apply")
     is_named("films.own.example", "10.0.5.12")
     is_named("printer.own.example", "10.0.5.30")
-    check("an own record stays in the old domain", home.dig(f"www.{DOMAIN}"), ["192.0.2.1"])
+    check("an own record stays in the old domain", home.dns.resolve(f"www.{DOMAIN}"), ["192.0.2.1"])
 
     home.type(f"pipamctl network add iot 10.0.6.0/24 --domain {DOMAIN}")
     text = home.type("pipamctl setup --yes --domain new.example")
@@ -37,7 +38,7 @@ def take_turns(home) -> None:
     waits("pipamctl network set lan --domain none")
     home.type("pipamctl plan apply")
     is_named("films.new.example", "10.0.5.12")
-    check("the entry follows too", home.dig("-x", "10.0.5.30"), ["printer.new.example."])
+    check("the entry follows too", home.dns.reverse("10.0.5.30"), ["printer.new.example."])
 
 
 if __name__ == "__main__":

@@ -22,11 +22,15 @@ import sys
 import threading
 import time
 
+from rig.commands import ANY_STATUS, run_command
+from rig.name_server import NameServer
+
 HERE = pathlib.Path(__file__).resolve().parent
 COMMANDS = HERE.parents[1] / 'Servers/pve_commands'
 STATE = pathlib.Path('/run/pveum.json')
 AGENT = 990
 PATIENCE = 90
+DNS = NameServer('10.0.5.2', tries=3)
 GUESTS = [('web1', 101, '10.0.5.11'), ('db1', 102, '10.0.6.12')]
 # So many guests that the brake would hold back a change of all of them.
 GUESTS += [(f'app{number}', 100 + number, f'10.0.6.{number}') for number in range(20, 40)]
@@ -165,8 +169,7 @@ class Checks:
         self.setup = [programs + '/pipamctl', 'setup']
 
     def in_script(self, *words):
-        result = subprocess.run(self.setup + list(words), text=True, capture_output=True,
-                                stdin=subprocess.DEVNULL, check=False)
+        result = run_command(self.setup + list(words), ANY_STATUS)
         return result.returncode, result.stdout + result.stderr
 
     def secrets(self):
@@ -192,8 +195,8 @@ class Checks:
             ('Do this? [Y/n] ', 'yse'), ('Do this? [Y/n] ', '')])
         assert status == 0, text
         assert 'at 10.0.5.2:53 answers: web1.lab-1.internal is 10.0.5.11.' in text, text
-        answer = run('dig', '+short', '@10.0.5.2', 'web1.lab-1.internal', 'A')
-        assert answer == '10.0.5.11\n', answer
+        answer = DNS.resolve('web1.lab-1.internal', 'A')
+        assert answer == ['10.0.5.11'], answer
         listening = '[listening]\nenabled = true\nask = true\ndevices = true'
         assert listening in pathlib.Path('/etc/pve/pipam/cluster.toml').read_text()
         assert '[notify]\nenabled = true' in pathlib.Path('/etc/pve/pipam/cluster.toml').read_text()
@@ -253,26 +256,26 @@ class Checks:
         assert 'networks, run pipamctl setup again.' in text, text
 
     def former_names_go_on_after_a_change_of_domain(self):
-        before = [run('dig', '+short', '@10.0.5.2', '-x', address) for _, _, address in GUESTS]
-        assert all(name.endswith('.lab-1.internal.\n') for name in before), before
+        before = [DNS.reverse(address) for _, _, address in GUESTS]
+        assert all(name.endswith('.lab-1.internal.') for (name,) in before), before
         status, text = self.in_script('--domain', 'example.test', '--yes')
         assert status == 0 and 'web1.example.test is 10.0.5.11' in text, text
         for name, _, address in GUESTS:
-            assert run('dig', '+short', '@10.0.5.2', '-x', address) == f'{name}.example.test.\n'
-            answer = run('dig', '+short', '@10.0.5.2', f'{name}.lab-1.internal')
-            assert answer.endswith(f'{name}.example.test.\n{address}\n'), answer
+            assert DNS.reverse(address) == [f'{name}.example.test.']
+            answer = DNS.resolve(f'{name}.lab-1.internal')
+            assert answer[-2:] == [f'{name}.example.test.', address], answer
 
     def a_change_back_makes_them_the_first_again(self):
         status, text = self.in_script('--domain', 'lab-1.internal', '--yes')
         assert status == 0 and 'web1.lab-1.internal is 10.0.5.11' in text, text
-        assert run('dig', '+short', '@10.0.5.2', 'web1.lab-1.internal') == '10.0.5.11\n'
+        assert DNS.resolve('web1.lab-1.internal') == ['10.0.5.11']
 
     def names_go_only_where_somebody_agrees(self):
         words = self.setup + ['--domain', 'lab-1.internal', '--network', '10.0.5.0/24']
         prompts = [('Do this? [y/N] ', 'y')]
         status, text = on_terminal(words, prompts + [('Do this? [y/N] ', 'n')])
         assert status == 2 and 'and others, 42 in all' in text, text
-        assert run('dig', '+short', '@10.0.5.2', 'db1.lab-1.internal') == '10.0.6.12\n'
+        assert DNS.resolve('db1.lab-1.internal') == ['10.0.6.12']
 
     def run(self):
         for name in ('a_script_without_yes_changes_nothing', 'without_quorum_nothing_begins',

@@ -8,9 +8,9 @@ import host_lab
 from home_lab import Guest
 from home_network import GATEWAY, Stack
 from installed_home import InstalledHome, installed_home
-from page_lab import check
 from problem_hosts import ROOT, write
-from problem_lab import wait
+from rig.name_server import NameServer
+from rig.waiting import check, wait
 
 MANUAL = (ROOT / "docs/integrations/reverse-proxy.md").read_text()
 HOST, PROXY, SITE = "192.168.1.2", "192.168.1.80", "203.0.113.7"
@@ -43,13 +43,14 @@ class Services:
         path = self.router.directory / "resolver.conf"
         path.write_text("\n".join(["no-resolv", "no-hosts", "local=/#/", *lines, ""]))
         self.router.spawn("resolver", f"dnsmasq --no-daemon --conf-file={path}")
-        wait("dnsmasq answers", lambda: self.home.host.run("dig +tries=1 version.bind CH TXT"))
+        wait("dnsmasq answers", lambda: NameServer(GATEWAY).query("nothing.invalid"))
 
     def start_proxy(self, server: str) -> None:
         start_nginx(self.proxy, server)
 
     def fetch(self) -> str:
-        return self.home.host.attempt("curl -s -m 5 http://films.home.example/").stdout
+        """What the proxy answers; nothing if it takes too long (status 28)."""
+        return self.home.host.run("curl -s -m 5 http://films.home.example/", status=(0, 28))
 
     def await_films(self, what: str) -> None:
         wait(what, lambda: self.fetch() == "the films")
@@ -107,7 +108,7 @@ def moving_in(services: Services) -> None:
         "network add a 10.9.0.0/24 --domain",
         "network set 192.168.1.0/24 --domain",
     ):
-        text = " ".join(home.host.attempt(f"pipamctl {edit} home.example --dry-run").stdout.split())
+        text = home.type(f"pipamctl {edit} home.example --dry-run")
         has(f"{edit} warns", text, *lost)
     services.router.programs["resolver"].send_signal(signal.SIGSTOP)
     check("a silent resolver", "in use" in services.warning("zone add home.example"), False)
@@ -118,7 +119,7 @@ def upstream_by_name(services: Services) -> None:
     home = services.home
     # The resolver keeps an address for its TTL.
     home.type("printf '[dns]\\nttl_guest = 2\\n' >> /etc/pve/pipam/cluster.toml")
-    wait("the TTL", lambda: " 2 IN A " in home.type(f"dig @{HOST} films.vm.home.example"))
+    wait("the TTL", lambda: NameServer(HOST).query("films.vm.home.example").answer[0].ttl == 2)
     recipe = home.host.run("pipamctl resolver dnsmasq")
     home.type("systemctl stop pipam")
     services.start_resolver(printed("address="), recipe)

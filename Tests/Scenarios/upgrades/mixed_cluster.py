@@ -21,20 +21,22 @@ made after 10,000 entries. `make mixed-test` runs it; docs/operating/upgrading.m
 
 import argparse
 import concurrent.futures
-import http.client
 import itertools
 import json
 import os
 import pathlib
 import shlex
 import shutil
-import socket
 import subprocess
 import sys
 import tempfile
 import time
 
 from children import free_port
+from rig.barrier import settled
+from rig.control import Control
+from rig.errors import Refused
+from rig.waiting import LATE, wait
 
 HERE = pathlib.Path(__file__).resolve().parent
 PYTHON = HERE.parents[2] / '.build/servers/bin/python'
@@ -46,7 +48,6 @@ ENTRIES = 16_000
 # Far below the defaults of 500 ms and 5 s, and above what a loaded machine needs.
 HEARTBEAT_MILLISECONDS = 200
 ELECTION_MILLISECONDS = 3000
-PATIENCE_SECONDS = 120.0
 OLD, NEW = 'etcd 3.4', 'etcd 3.5'
 # Names of the engine's packages, which the program contains.
 PACKAGES = {OLD: b'go.etcd.io/etcd/wal.', NEW: b'go.etcd.io/etcd/server/v3/wal.'}
@@ -80,24 +81,7 @@ reverse_zones = ["10.0.0.0/16"]
 '''
 
 
-class Connection(http.client.HTTPConnection):
-    """HTTP over a unix socket."""
-
-    def __init__(self, path):
-        super().__init__('localhost', timeout=30)
-        self.path = path
-
-    def connect(self):
-        self.sock = socket.socket(socket.AF_UNIX)
-        self.sock.settimeout(self.timeout)
-        self.sock.connect(self.path)
-
-
-class Refused(Exception):
-    """An answer other than 200."""
-
-
-class Agent:
+class Agent(Control):
     """An agent, whose program can change while it is stopped."""
 
     def __init__(self, name, lab):
@@ -105,6 +89,8 @@ class Agent:
         self.lab = lab
         self.directory = lab.directory / name
         self.directory.mkdir()
+        older, _ = lab.programs.values()
+        super().__init__(self.directory / 's', older[-1] + 'ctl')
         self.dns_port = free_port()
         self.configuration = self.directory / 'pipam.toml'
         self.configuration.write_text(CONFIGURATION.format(
@@ -137,24 +123,8 @@ class Agent:
         self.process.kill() if is_killed else self.process.terminate()
         return self.process.wait(60)
 
-    def ask(self, method, path, body=None, connection=None):
-        connection = connection or Connection(str(self.directory / 's'))
-        headers = {'Content-Type': 'application/json'} if body is not None else {}
-        connection.request(method, path, None if body is None else json.dumps(body), headers)
-        response = connection.getresponse()
-        data = response.read()
-        if response.status != 200:
-            raise Refused('{0} {1}: {2} {3}'.format(self, path, response.status, data[:300]))
-        if response.getheader('Content-Type', '').startswith('application/json'):
-            return json.loads(data)
-        return data.decode()
-
     def status(self):
-        return self.ask('GET', '/v1/cluster')
-
-    def is_caught_up(self, index):
-        status = self.status()
-        return status['standing'] == 'member' and status['applied_index'] >= index
+        return self.get('/v1/cluster')
 
     def snapshots(self):
         """Octets of the states on its disk, the newest last: their names begin with the term."""
@@ -201,37 +171,33 @@ class Lab:
     def say(self, text):
         print('{0:6.1f} s  {1}'.format(time.monotonic() - self.started, text), flush=True)
 
-    def wait(self, what, look):
-        """Calls `look` until it returns something true, also after errors."""
-        started = time.monotonic()
-        failure = None
-        while time.monotonic() - started < PATIENCE_SECONDS:
-            ended = [agent for agent in self.running if agent.process.poll() is not None]
-            if ended:
-                fail('{0} ended with {1}'.format(ended[0], ended[0].process.returncode), self)
-            try:
-                if seen := look():
-                    return seen
-            except (OSError, http.client.HTTPException, Refused) as error:
-                failure = error
-            time.sleep(0.1)
-        fail('{0}: not within {1:.0f} s; {2}'.format(what, PATIENCE_SECONDS, failure), self)
+    def until(self, what, look):
+        """Waits, and fails at once if an agent ends."""
+        def look_at_all():
+            for agent in self.running:
+                if agent.process.poll() is not None:
+                    fail('{0} ended with {1}'.format(agent, agent.process.returncode), self)
+            return look()
+        try:
+            return wait(what, look_at_all)
+        except TimeoutError as error:
+            fail(str(error), self)
 
     # What is done to the cluster.
 
     def members(self):
         return {member['name']: member for member in
-                self.leader().ask('GET', '/v1/cluster/members')['members']}
+                self.leader().get('/v1/cluster/members')['members']}
 
     def find_leader(self):
         leaders = [agent for agent in self.running if agent.status().get('role') == 'leader']
         return leaders[0] if len(leaders) == 1 else None
 
     def leader(self):
-        return self.wait('a leader', self.find_leader)
+        return self.until('a leader', self.find_leader)
 
     def wait_for_member(self, name, is_voter):
-        self.wait('{0} as a member'.format(name), lambda: (
+        self.until('{0} as a member'.format(name), lambda: (
             self.members().get(name, {}).get('is_voter') is is_voter))
 
     def join(self, name, engine, is_voter):
@@ -246,26 +212,24 @@ class Lab:
             'voter' if is_voter else 'learner', time.monotonic() - started))
 
     def catch_up(self, name):
-        def index():
-            return self.leader().status()['commit_index']
-        target = self.wait('the index', index)
-        self.wait('{0} at index {1}'.format(name, target),
-                  lambda: self.agents[name].is_caught_up(target))
+        agent = self.agents[name]
+        self.until('{0} as a member'.format(name), lambda: agent.status()['standing'] == 'member')
+        settled([agent])
 
     def lead(self, name):
         """Hands leadership over; it may take more than one attempt."""
         def transfer():
             if self.agents[name].status().get('role') == 'leader':
                 return True
-            self.running[0].ask('POST', '/v1/cluster/transfer', {'node': name})
+            self.running[0].post('/v1/cluster/transfer', {'node': name})
             return False
         started = time.monotonic()
-        self.wait('{0} as leader'.format(name), transfer)
+        self.until('{0} as leader'.format(name), transfer)
         self.say('lead: {0}, {1:.1f} s'.format(self.agents[name], time.monotonic() - started))
         for agent in self.running:
             self.claim(agent, next(self.numbers))
 
-    def claim(self, agent, number, connection=None):
+    def claim(self, agent, number):
         """Claims an address, which takes one entry of the log. The same key gets the same
         address."""
         key = 'key-{0}'.format(number)
@@ -274,12 +238,11 @@ class Lab:
                 'address': '10.{0}.{1}.{2}'.format(*octets), 'ttl_seconds': 2_592_000}
 
         def granted():
-            return agent.ask('POST', '/v1/addresses/claim', body, connection)['claim']
+            return agent.post('/v1/addresses/claim', body)['claim']
         try:
             claim = granted()
-        except (OSError, http.client.HTTPException, Refused):
-            connection = None
-            claim = self.wait('a claim by {0}'.format(agent), granted)
+        except (*LATE, Refused):
+            claim = self.until('a claim by {0}'.format(agent), granted)
         self.granted[key] = claim['address']
 
     def fill(self):
@@ -290,14 +253,13 @@ class Lab:
 
         def client(number):
             agent = agents[number % len(agents)]
-            connection = Connection(str(agent.directory / 's'))
             for _ in range(self.entries // CLIENTS):
-                self.claim(agent, next(self.numbers), connection)
+                self.claim(agent, next(self.numbers))
         with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
             for done in [pool.submit(client, number) for number in range(CLIENTS)]:
                 done.result()
         leader = self.leader()
-        self.wait('compaction', lambda: leader.status()['log']['first_index'] > before)
+        self.until('compaction', lambda: leader.status()['log']['first_index'] > before)
         seconds = time.monotonic() - started
         status = leader.status()
         self.say('fill: {0:,} claims in {1:.0f} s ({2:.0f}/s) led by {3}: commit {4:,}, '
@@ -328,9 +290,9 @@ class Lab:
         leader = self.leader()
         self.agents[name].stop()
         # The leader refuses this while the member still seems to run.
-        self.wait('{0} removed'.format(name), lambda: (
-            leader.ask('POST', '/v1/cluster/remove', {'node': name, 'force': True})))
-        self.wait('{0} gone'.format(name), lambda: name not in self.members())
+        self.until('{0} removed'.format(name), lambda: (
+            leader.post('/v1/cluster/remove', {'node': name, 'force': True})))
+        self.until('{0} gone'.format(name), lambda: name not in self.members())
         self.say('remove: {0} by {1}'.format(self.agents[name], leader))
 
     def replace_program(self, name, engine, word):
@@ -352,9 +314,9 @@ class Lab:
         """Checks that all agents have the same zones and claims, and every claim that was
         granted."""
         def seen():
-            answers = [agent.ask('GET', '/v1/addresses?stale=true') for agent in self.running]
+            answers = [agent.get('/v1/addresses?stale=true') for agent in self.running]
             return answers if len({answer['index'] for answer in answers}) == 1 else None
-        answers = self.wait('one index on all nodes', seen)
+        answers = self.until('one index on all nodes', seen)
         if any(answer['claims'] != answers[0]['claims'] for answer in answers):
             fail('claims differ at index {0}'.format(answers[0]['index']), self)
         held = {claim['key']: claim['address'] for claim in answers[0]['claims']}
@@ -363,13 +325,13 @@ class Lab:
             fail('granted and not there: {0}'.format(missing[:5]), self)
 
         def zones():
-            found = [agent.ask('GET', '/v1/zones') for agent in self.running]
+            found = [agent.get('/v1/zones') for agent in self.running]
             names = [zone['name'] for zone in found[0]['zones']]
-            files = [[agent.ask('GET', '/v1/zones/{0}/file'.format(zone)) for zone in names]
+            files = [[agent.get('/v1/zones/{0}/file'.format(zone)) for zone in names]
                      for agent in self.running]
             # A zone can have changed between two questions.
             return files if all(file == files[0] for file in files) else None
-        files = self.wait('equal zones', zones)
+        files = self.until('equal zones', zones)
         if not any('vm100' in file for file in files[0]):
             fail('no guest in any zone', self)
         self.say('compare: {0} hold the same {1:,} claims at index {2:,} and the same {3} zones '

@@ -16,10 +16,8 @@ The lines of the recording, with paths below /v1:
 
 import argparse
 import contextlib
-import http.client
 import json
 import re
-import socket
 import subprocess
 import sys
 import time
@@ -27,7 +25,9 @@ import urllib.request
 from collections.abc import Iterator
 
 from accepted.exchanges import EXCHANGES
-from page_lab import DEADLINE, HERE, PROGRAMS, ROOT, Lab, Server, check, container, wait_for
+from page_lab import HERE, PROGRAMS, ROOT, Lab, Server, container
+from rig.control import Reply
+from rig.waiting import DEADLINE, check, wait
 
 RELEASE = "0.4.0"
 RECORDING = ROOT / f"Tests/Recordings/control-{RELEASE}.txt"
@@ -106,9 +106,9 @@ def operations(document: str) -> list[str]:
     return sorted(re.findall(r"^  /v1/(\S+):$", document, re.MULTILINE))
 
 
-def unless_early(answer: tuple[int, str, str]) -> tuple[int, str, str] | None:
+def unless_early(answer: Reply) -> Reply | None:
     """A new cluster makes its secret a moment after it has a leader."""
-    return None if answer[0] == 503 and "secret yet" in answer[2] else answer
+    return None if answer.status == 503 and "secret yet" in answer.text else answer
 
 
 class Client:
@@ -117,21 +117,15 @@ class Client:
     def __init__(self, lab: Lab, remembered: dict):
         self.lab, self.remembered = lab, remembered
 
-    def send(self, method: str, target: str, body: str = "") -> tuple[int, str, str]:
-        with contextlib.closing(http.client.HTTPConnection("pipam")) as connection:
-            connection.sock = socket.socket(socket.AF_UNIX)
-            connection.sock.settimeout(DEADLINE)
-            connection.sock.connect(str(self.lab.nodes[0].directory / "control"))
-            text = json.loads(body, strict=False) if body.startswith('"') else body
-            connection.request(method, f"/v1/{target}", text.encode())
-            answer = connection.getresponse()
-            return answer.status, answer.headers.get_content_type(), answer.read().decode()
+    def send(self, method: str, target: str, body: str = "") -> Reply:
+        text = json.loads(body, strict=False) if body.startswith('"') else body
+        return self.lab.nodes[0].exchange(method, f"/v1/{target}", text.encode())
 
-    def ask(self, request: str) -> str:
+    def transcribe(self, request: str) -> str:
         request = re.sub(r"<(\w+)>", lambda key: str(self.remembered.get(key[1])), expand(request))
         words = request.split(" ", 2)
         path = words[1].partition("?")[0]
-        status, kind, text = wait_for(lambda: unless_early(self.send(*words)), path)
+        status, kind, text = wait(path, lambda: unless_early(self.send(*words)))
         value = json.loads(text) if kind == "application/json" else {kind: self.gist(path, text)}
         if status >= 400 and "error" in value:
             parts = (self.mask(value.get(key), "") for key in ("code", "error", "remedy"))
@@ -176,9 +170,9 @@ def agent(name: str, remembered: dict) -> Iterator[Client]:
                 request = urllib.request.Request(url, body, {"X-API-Key": powerdns.facts["key"]})
                 urllib.request.urlopen(request, None, DEADLINE).close()
         client = Client(stack.enter_context(Lab(AGENTS[name], settings)), remembered)
-        wait_for(lambda: client.send("POST", "collect")[0] == 200, "the guests")
-        wait_for(lambda: "10.0.5.11" in client.ask("GET records"), "their records")
-        wait_for(lambda: "pve1.lab" in client.ask("GET records"), "the host's name")
+        wait("the guests", lambda: client.send("POST", "collect")[0] == 200)
+        wait("their records", lambda: "10.0.5.11" in client.transcribe("GET records"))
+        wait("the host's name", lambda: "pve1.lab" in client.transcribe("GET records"))
         yield client
 
 
@@ -229,7 +223,7 @@ def record(lines: list[str]) -> None:
     for number, client, request, _ in exchanges(lines):
         if request.startswith("GET"):
             time.sleep(max(0, settled - time.monotonic()))
-        answer = client.ask(request)
+        answer = client.transcribe(request)
         if request.startswith("POST") and answer.startswith("200"):
             settled = time.monotonic() + SETTLING_SECONDS
         lines[number] = f"{request} => {shorten(answer)}"
@@ -241,7 +235,7 @@ def replay(lines: list[str]) -> None:
     for number, client, request, recorded in exchanges(lines):
         # A question may be ahead of what the agent does in the background.
         waits = request.startswith("GET") and recorded.startswith("200")
-        while (found := differences(request, recorded, client.ask(request))) and waits:
+        while (found := differences(request, recorded, client.transcribe(request))) and waits:
             if (patience := patience - 0.1) < 0:
                 break
             time.sleep(0.1)

@@ -19,8 +19,10 @@ from collections.abc import Iterator
 
 from comparing.results import differences, promised
 from comparing.set_up_host import Answers, SetUpHost, changes
-from page_lab import DEADLINE, PROGRAMS, ROOT, Lab, container, wait_for
+from page_lab import PROGRAMS, ROOT, Lab, container
 from released_answers import Client, compact, isolate
+from rig.commands import ANY_STATUS, run_command
+from rig.waiting import wait
 
 ACCEPTED = pathlib.Path(__file__).parent / "accepted/commands.toml"
 FOLDER = ROOT / "Tests/Recordings/commands"
@@ -54,10 +56,10 @@ class Terminal:
 
     def __init__(self, lab: Lab):
         self.node, self.client = lab.nodes[0], Client(lab, {})
-        self.answers, self.seen = Answers("127.0.0.1", self.node.dns_port), set()
-        wait_for(lambda: self.client.send("POST", "collect")[0] == 200, "the guests")
+        self.answers, self.seen = Answers(self.node.dns), set()
+        wait("the guests", lambda: self.client.send("POST", "collect")[0] == 200)
         for name in ("db", "web", "dh", "pve1"):
-            wait_for(lambda n=name: f'"{n}.lab' in self.client.ask("GET records"), name)
+            wait(name, lambda n=name: f'"{n}.lab' in self.client.transcribe("GET records"))
         self.dns_changes()
 
     def type(self, line: str) -> dict:
@@ -72,17 +74,16 @@ class Terminal:
 
     def run(self, words: list[str]) -> subprocess.CompletedProcess:
         def unless_early() -> subprocess.CompletedProcess | None:
-            done = start([PROGRAMS / "pipamctl", *words, "--socket", socket])
+            done = self.node.pipamctl(*words, status=ANY_STATUS, cwd=FOLDER / "files")
             return None if "secret yet" in done.stdout + done.stderr else done
 
-        socket = self.node.directory / "control"
-        return wait_for(unless_early, "the cluster's secret")
+        return wait("the cluster's secret", unless_early)
 
     def update(self, line: str) -> subprocess.CompletedProcess:
         key = self.node.directory / "key"
         key.write_text(self.node.ctl("key", "set", "k", "--for", "nsupdate"))
         script = f"server 127.0.0.1 {self.node.dns_port}\nzone lab.example\n{line}\nsend\n"
-        return start(["nsupdate", "-v", "-k", key], script)
+        return run_command(["nsupdate", "-v", "-k", key], (0, 2), input=script, stdin=None)
 
     def dns_changes(self) -> list[str]:
         listed = json.loads(self.client.send("GET", "records?stale=false")[2])["records"]
@@ -100,18 +101,6 @@ def terminal_for(title: str) -> Iterator[Terminal | SetUpHost]:
             yield Terminal(lab)
 
 
-def start(command: list, text: str = "") -> subprocess.CompletedProcess:
-    return subprocess.run(
-        command,
-        input=text,
-        cwd=FOLDER / "files",
-        capture_output=True,
-        text=True,
-        timeout=DEADLINE,
-        check=False,
-    )
-
-
 def sections(name: str) -> dict[str, list[str]]:
     """The lines of a file below each [title]."""
     file = FOLDER / f"{name}.txt"
@@ -122,7 +111,7 @@ def sections(name: str) -> dict[str, list[str]]:
 
 def record() -> None:
     """Appends the sections that this release's recording lacks."""
-    release = start([PROGRAMS / "pipam", "--version"]).stdout.strip()
+    release = run_command([PROGRAMS / "pipam", "--version"]).stdout.strip()
     for title, lines in sections("script").items():
         if title in sections(release):
             continue

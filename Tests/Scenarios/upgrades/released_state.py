@@ -16,12 +16,13 @@ import urllib.request
 from collections.abc import Iterable
 from unittest import mock
 
-import dns.message
-import dns.query
+import dns.rdata
 import dns.tsig
 import host_lab
-from page_lab import ROOT, wait_for
+from page_lab import ROOT
 from released_agent import ReleasedAgent
+from rig.barrier import settled
+from rig.waiting import wait
 
 # The data directories and backups of each archive.
 STORED = {
@@ -127,27 +128,28 @@ def check_tables(agent: ReleasedAgent, expected: dict, names: set[str]) -> None:
 
 def check_zones(agent: ReleasedAgent, expected: dict) -> None:
     for zone, lines in expected["zones"].items():
-        expect_all(zone, lines, records(agent.zone_file(zone)))
+        expect_all(zone, lines, records(agent.get(f"/v1/zones/{zone}/file")))
     for zone, keys in expected["dnskey"].items():
-        assert wait_for(lambda zone=zone: agent.dig(zone, "DNSKEY"), zone) == sorted(keys), zone
+        served = wait(zone, lambda zone=zone: agent.dns.resolve(zone, "DNSKEY"))
+        assert served == sorted(str(dns.rdata.from_text("IN", "DNSKEY", key)) for key in keys), zone
     for zone, serial in expected["serials"].items():
-        assert int(agent.dig(zone, "SOA")[0].split()[2]) >= serial, f"{zone}: a lower serial"
+        assert agent.dns.serial(zone) >= serial, f"{zone}: a lower serial"
 
 
 def check_secrets(agent: ReleasedAgent, expected: dict, label: str) -> None:
     """The agent can still sign: a new record in each signed zone, and an answer to each key."""
     for zone in expected["dnskey"]:
         name = f"{label}.{zone}"
-        agent.run("record", "add", name, "TXT", "new").check_returncode()
-        wait_for(lambda name=name: len(agent.dig("+dnssec", name, "TXT")) > 1, f"signed {name}")
+        agent.ctl("record", "add", name, "TXT", "new")
+        settled([agent])
+        assert len(agent.dns.resolve(name, "TXT", dnssec=True)) > 1, f"{name} is not signed"
     # The archive of 0.5.0 lacks the secrets of keys that only got imported leases.
     for name, _, algorithm, *_ in expected.get("keys", []):
         if name.startswith("dhcp") and name not in expected["secrets"]:
             continue
-        query = dns.message.make_query("lab.example", "SOA")
-        query.use_tsig(dns.tsig.Key(name, expected["secrets"][name], algorithm))
+        key = dns.tsig.Key(name, expected["secrets"][name], algorithm)
         with mock.patch("time.time", return_value=time.time() + agent.offset):
-            assert dns.query.tcp(query, "127.0.0.1", 30, agent.dns_port).had_tsig, name
+            assert agent.dns.query("lab.example", "SOA", key=key, tcp=True).had_tsig, name
 
 
 def check_edits(agent: ReleasedAgent, expected: dict) -> None:
@@ -155,7 +157,7 @@ def check_edits(agent: ReleasedAgent, expected: dict) -> None:
     hidden = [str(guest["vmid"]) for guest in guests if guest.get("is_hidden")]
     expect_all("hidden guests", expected.get("hidden", {}), hidden)
     for vmid, *wanted in expected.get("set", []):
-        found = agent.get(f"guests/{vmid}")["overrides"]
+        found = agent.get(f"/v1/guests/{vmid}")["overrides"]
         values = [found.get(key) for key in ("name", "aliases", "addresses", "link")]
         assert values[: len(wanted)] == wanted, found
     mutes = agent.ask("problem", "list")["mutes"]
@@ -186,15 +188,15 @@ def check_past(agent: ReleasedAgent, expected: dict) -> None:
 
 def check_heard(agent: ReleasedAgent, expected: dict, is_restored: bool) -> None:
     for vmid, (evidence, addresses) in expected["heard"].items():
-        (interface,) = agent.get(f"guests/{vmid}")["interfaces"]
+        (interface,) = agent.get(f"/v1/guests/{vmid}")["interfaces"]
         found = [[heard["address"], heard["evidence"]] for heard in interface["heard"]]
         expect_all(f"what was heard of {vmid}", evidence, found)
-        assert agent.dig(f"g{vmid}.heard.example") == addresses, vmid
+        assert agent.dns.resolve(f"g{vmid}.heard.example") == addresses, vmid
     for vmid, (published, known, notices) in expected.get("endings", {}).items():
-        guest = agent.get(f"guests/{vmid}")
+        guest = agent.get(f"/v1/guests/{vmid}")
         expect_all(f"the addresses of {vmid}", known, [one["value"] for one in guest["addresses"]])
         name = f"g{vmid}.heard.example"
-        assert agent.dig(name) + agent.dig(name, "AAAA") == published, vmid
+        assert agent.dns.resolve(name) + agent.dns.resolve(name, "AAAA") == published, vmid
         # A backup's prefixes go to the host that reports its links, and here none does.
         for words in (one for one in notices if not is_restored or one != ["guest_prefix_ended"]):
             assert all(word in json.dumps(guest["problem"]) for word in words), guest
@@ -204,7 +206,7 @@ def check_heard(agent: ReleasedAgent, expected: dict, is_restored: bool) -> None
 def check_aged(agent: ReleasedAgent, expected: dict) -> None:
     check_tables(agent, expected, {"keyed", "keys"})
     assert expected["waiting"] in agent.ask("history")["undoable"]
-    assert "settings_waiting" in agent.run("status", "--json").stdout
+    assert "settings_waiting" in agent.ctl("status", "--json")
 
 
 def check_daily(agent: ReleasedAgent, expected: dict, is_restored: bool) -> None:
@@ -218,7 +220,7 @@ def check_daily(agent: ReleasedAgent, expected: dict, is_restored: bool) -> None
     status = agent.ask("status")
     assert [one["address"] for one in status["resolvers"]] == shown["resolvers"], status
     for name, targets in shown["ceded"]:
-        assert agent.dig(name, "CNAME") == targets, name
+        assert agent.dns.resolve(name, "CNAME") == targets, name
     guests = agent.ask("guest", "list")["guests"]
     assert [guest["link"] for guest in guests if "link" in guest] == shown["links"]
     expect_all("offered aliases", shown["offered"], re.findall(r"\w+", json.dumps(status)))
@@ -227,16 +229,15 @@ def check_daily(agent: ReleasedAgent, expected: dict, is_restored: bool) -> None
         # 0.6.0 itself does not list the first dismissal.
         steps = [index for step, index in expected["steps"].items() if step != "dismiss1"]
         expect_all("changes to undo", steps, undoable)
-        stopped = agent.run("undo", "--dry-run")
-        assert stopped.returncode == 1 and f"pipamctl undo {steps[-1]}" in stopped.stderr, stopped
+        agent.ctl("undo", "--dry-run", refused=f"pipamctl undo {steps[-1]}")
 
 
 def check_sixes(agent: ReleasedAgent, expected: dict) -> None:
     for vmid, (published, known) in expected["shown"].items():
-        guest = agent.get(f"guests/{vmid}")
+        guest = agent.get(f"/v1/guests/{vmid}")
         expect_all(f"the addresses of {vmid}", known, [one["value"] for one in guest["addresses"]])
         name = f"{guest['name']}.six.example"
-        assert agent.dig(name) + agent.dig(name, "AAAA") == published, vmid
+        assert agent.dns.resolve(name) + agent.dns.resolve(name, "AAAA") == published, vmid
 
 
 def check(agent: ReleasedAgent, stored: str, label: str) -> None:
@@ -259,7 +260,7 @@ def check(agent: ReleasedAgent, stored: str, label: str) -> None:
     check_tables(agent, expected, TABLES.keys() - {"history", "devices"})
     check_edits(agent, expected)
     if expected.get("former_provider"):
-        assert "provider_abandoned" in agent.run("status", "--json").stdout
+        assert "provider_abandoned" in agent.ctl("status", "--json")
     if stored == "state":
         check_past(agent, expected)
     check_secrets(agent, expected, label)

@@ -18,14 +18,13 @@ name server is asked all the time. The script checks what follows, and ends with
 import argparse
 import os
 import shutil
-import socket
-import subprocess
 import threading
 import time
 
 import mixed_cluster
-from cluster_dns import question
-from mixed_cluster import Agent, Lab, Refused, fail
+from mixed_cluster import Lab, fail
+from rig.errors import NoAnswer, Refused
+from rig.name_server import NameServer
 
 OLD, NEW = 'the older', 'the newer'
 NAMES = ('pve1', 'pve2', 'pve3')
@@ -46,7 +45,7 @@ class Questions(threading.Thread):
     def __init__(self, agent):
         super().__init__(daemon=True)
         self.agent = agent
-        self.message = question('vm101.example.com', 'A')
+        self.server = NameServer('127.0.0.1', agent.dns_port, seconds=0.2)
         self.has_ended = False
         self.right = self.wrong = 0
         self.longest = 0.0
@@ -54,11 +53,15 @@ class Questions(threading.Thread):
     def run(self):
         last = time.monotonic()
         while not self.has_ended:
-            answer = self.ask()
-            now = time.monotonic()
-            if answer is None:
+            try:
+                is_right = self.server.resolve('vm101.example.com') == ['10.0.0.101']
+            except NoAnswer:
+                time.sleep(0.02)
                 continue
-            if answer.endswith(socket.inet_aton('10.0.0.101')):
+            except Refused:
+                is_right = False
+            now = time.monotonic()
+            if is_right:
                 self.right += 1
                 self.longest = max(self.longest, now - last)
                 last = now
@@ -66,41 +69,28 @@ class Questions(threading.Thread):
                 self.wrong += 1
             time.sleep(0.1)
 
-    def ask(self):
-        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as channel:
-            channel.settimeout(0.2)
-            try:
-                channel.connect(('127.0.0.1', self.agent.dns_port))
-                channel.send(self.message)
-                return channel.recv(4096)
-            except OSError:
-                time.sleep(0.02)
-                return None
-
 
 def zones(agent):
     """The text of every zone, serials included, once nothing changes any more."""
-    names = [zone['name'] for zone in agent.ask('GET', '/v1/zones')['zones']]
-    return {name: agent.ask('GET', '/v1/zones/{0}/file'.format(name)) for name in names}
+    names = [zone['name'] for zone in agent.get('/v1/zones')['zones']]
+    return {name: agent.get('/v1/zones/{0}/file'.format(name)) for name in names}
 
 
-def operate(lab, program):
+def operate(lab):
     """Makes what an operator would make: records, a zone, claims."""
     agent = lab.agents['pve1']
-    environment = dict(os.environ, PIPAM_SOCKET=str(agent.directory / 's'))
     file = lab.directory / 'corp.zone'
     file.write_text(ZONE_FILE)
     for words in (['record', 'add', 'mail.example.com', 'A', '10.0.9.9'],
                   ['record', 'add', 'example.com', 'MX', '10 mail.example.com.'],
                   ['zone', 'import', str(file)]):
-        subprocess.run([program + 'ctl', *words], env=environment, check=True, timeout=60,
-                       stdout=subprocess.DEVNULL)
+        agent.ctl(*words)
     for name in NAMES:
         lab.claim(lab.agents[name], next(lab.numbers))
 
 
 def levels(lab):
-    return {agent.ask('GET', '/v1/cluster')['level'] for agent in lab.running}
+    return {agent.get('/v1/cluster')['level'] for agent in lab.running}
 
 
 def upgrade(lab, name, first_levels, last):
@@ -112,23 +102,19 @@ def upgrade(lab, name, first_levels, last):
         if levels(lab) != first_levels:
             fail('the level rose before {0} hosts could follow'.format(len(NAMES)), lab)
         lab.lead(name)
-        try:
-            answer = agent.ask('POST', '/v1/addresses/add', {'address': '10.0.9.30'})
-        except Refused as refusal:
-            answer = refusal
-        if max(first_levels) < 4 and 'wait for the upgrade' not in str(answer):
-            fail('an entry did not wait for the upgrade: {0}'.format(answer), lab)
+        refusal = (503, 'wait for the upgrade') if max(first_levels) < 4 else None
+        agent.post('/v1/addresses/add', {'address': '10.0.9.30'}, refused=refusal)
         lab.compare()
         lab.lead(NAMES[-1])
         lab.compare()
 
 
-def run(lab, program):
+def run(lab):
     lab.begin()
     for name in NAMES:
         lab.join(name, OLD, is_voter=True)
-    lab.wait('the guests', lambda: 'vm119' in zones(lab.agents['pve3']).get('example.com.', ''))
-    operate(lab, program)
+    lab.until('the guests', lambda: 'vm119' in zones(lab.agents['pve3']).get('example.com.', ''))
+    operate(lab)
     lab.compare()
     before = zones(lab.leader())
     questions = [Questions(lab.agents[name]) for name in NAMES]
@@ -137,8 +123,9 @@ def run(lab, program):
     first_levels = levels(lab)
     for name in NAMES:
         upgrade(lab, name, first_levels, last=name == NAMES[-1])
-    level = lab.wait('a higher level', lambda: max(levels(lab)) > max(first_levels) and levels(lab))
-    lab.wait('one level', lambda: len(levels(lab)) == 1)
+    level = lab.until(
+        'a higher level', lambda: max(levels(lab)) > max(first_levels) and levels(lab))
+    lab.until('one level', lambda: len(levels(lab)) == 1)
     lab.say('level: {0} on all hosts'.format(max(level)))
     lab.compare()
     for agent in lab.running:
@@ -167,7 +154,7 @@ def main():
     mixed_cluster.NODES = len(NAMES)
     lab = Lab({OLD: options.old, NEW: options.new}, options.directory)
     try:
-        run(lab, options.old)
+        run(lab)
         lab.say('all of it is so')
     finally:
         lab.end()

@@ -1,6 +1,7 @@
 """Wrong clocks, and what ends with time: certificates, keys and signatures."""
 
-from problem_lab import DOMAIN, case, wait
+from problem_lab import DOMAIN, case
+from rig.waiting import wait
 
 DAY = 86400
 
@@ -28,7 +29,7 @@ def a_clock_is_set(lab):
         problem.says('set the clocks')
         host.set_clock(0)
         problem.ends()
-        lab.settle()
+        lab.await_health()
 
 
 @case('join_refused', bare=True, slow=True)
@@ -48,7 +49,7 @@ def a_host_that_slept_for_months_is_enrolled_again(lab):
         host.set_clock(now)
         problem.type('pipam enroll', host)
         problem.ends()
-        lab.settle()
+        lab.await_health()
 
 
 @case('member_certificate_ending', 'member_certificate_ended', bare=True, slow=True)
@@ -60,7 +61,7 @@ def member_certificates_are_renewed(lab):
         problem.type('pipam enroll', host)
         problem.type('systemctl status pipam-enroll.timer', host)
     problem.ends()
-    lab.settle()
+    lab.await_health()
     set_clocks(lab, 180 * DAY)
     problem = lab.see('member_certificate_ended', on=lab.both)
     for host in lab.hosts:
@@ -79,7 +80,7 @@ def keys_are_changed_and_signatures_renewed(lab):
     problem.type(problem.find(r'pipamctl zone dnssec ds-seen \S+ \d+'), lab.follower)
     problem.ends()
     for weeks, host in enumerate(lab.both, 1):
-        lab.settle()
+        lab.await_health()
         others = [other for other in lab.hosts if other is not host]
         lab.each('systemctl crash pipam', others)
         set_clocks(lab, 14 * weeks * DAY)
@@ -97,8 +98,8 @@ def keys_are_handed_over(lab):
     lab.start()
     lab.set_up()
     lab.leader.run(f'pipamctl zone dnssec enable {DOMAIN}')
-    wait('it is signed', lambda: 'A 13 ' in lab.leader.run(
-        f'dig +short +dnssec @{lab.hosts[2].address} web1.{DOMAIN}'))
+    wait('it is signed', lambda: lab.hosts[2].dns.resolve(
+        f'web1.{DOMAIN}', dnssec=True)[1].startswith('A 13 '))
     lab.each('systemctl stop pipam', lab.hosts)
     lab.each('rm /var/lib/pipam/sealing.key && systemctl start pipam')
     few = lab.see('keys_on_too_few_hosts')
@@ -109,11 +110,11 @@ def keys_are_handed_over(lab):
     lab.hosts[2].run('systemctl start pipam')
     few.ends()
     unsigned.ends()
-    lab.settle()
+    lab.await_health()
     for host in lab.both:
         lab.each('systemctl stop pipam', lab.hosts)
         host.run('rm /var/lib/pipam/sealing.key && systemctl start pipam')
         problem = lab.see('keys_not_readable', on=[host])
         lab.each('systemctl start pipam', lab.hosts)
         problem.ends()
-        lab.settle()
+        lab.await_health()

@@ -4,7 +4,8 @@ import socket
 
 import cluster_network
 import guest_frames
-from problem_lab import case, shown, wait
+from problem_lab import case, shown
+from rig.waiting import wait
 
 DEVICE = '02:00:00:00:01:01'
 SCAN = 'pipamctl network scan 10.77.0.0/24'

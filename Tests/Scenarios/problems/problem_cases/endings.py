@@ -7,7 +7,8 @@ import host_lab
 from home_network import advertisement
 from problem_cases.guests import BOOT_SECONDS
 from problem_cases.hearing import Machine
-from problem_lab import DOMAIN, PATIENCE_SECONDS, case, shown, wait
+from problem_lab import DOMAIN, case, shown
+from rig.waiting import DEADLINE, wait
 
 ROUTER, PHONE = '02:00:00:00:02:01', '3a:00:00:00:02:02'
 LISTENING = {'listening': {'enabled': True, 'ask': True, 'devices': True}}
@@ -49,7 +50,7 @@ def a_vm_renews_its_lease_again(lab):
 def a_vm_takes_the_address_of_cloud_init(lab):
     lab.proxmox.configure(LISTENING)
     machine = Machine(lab, 161, ipconfig0='ip=10.0.5.161/24', ide2='local:vm-161-cloudinit')
-    wait('it has had two minutes to boot', lab.leader.problems, BOOT_SECONDS + PATIENCE_SECONDS)
+    wait('it has had two minutes to boot', lab.leader.problems, BOOT_SECONDS + DEADLINE)
     problem = lab.see('guest_address_silent', words='from cloud-init')
     assert machine.answer() == ['10.0.5.161'] and not shown(lab.leader, 'guest_no_agent')
     problem.says('install cloud-init in it')
@@ -96,7 +97,7 @@ def a_container_gets_an_address_in_the_new_prefix(lab):
         wait(f'it has {address}', lambda: address in answer())
 
     def answer():
-        return lab.leader.run(f'dig +short @{lab.leader.address} fixed.{DOMAIN} AAAA').split()
+        return lab.leader.dns.resolve(f'fixed.{DOMAIN}', 'AAAA')
 
     old, new = '2001:db8:a:1', '2001:db8:b:1'
     lab.proxmox.configure(LISTENING)

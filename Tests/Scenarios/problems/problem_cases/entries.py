@@ -1,6 +1,7 @@
 """Entries and own records that come apart from what they belong to."""
 
-from problem_lab import case, wait
+from problem_lab import case
+from rig.waiting import wait
 
 
 @case('entry_split')

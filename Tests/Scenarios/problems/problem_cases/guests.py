@@ -3,13 +3,14 @@
 import time
 
 from problem_hosts import write
-from problem_lab import DOMAIN, PATIENCE_SECONDS, case, wait
+from problem_lab import DOMAIN, case
+from rig.waiting import DEADLINE, wait
 
 BOOT_SECONDS = 120
 
 
 def is_named(lab, name, address):
-    wait(f'{name} is answered', lambda: lab.leader.resolve(f'{name}.{DOMAIN}') == [address])
+    wait(f'{name} is answered', lambda: lab.leader.dns.resolve(f'{name}.{DOMAIN}') == [address])
 
 
 def skip_boot(host, vmid):
@@ -24,7 +25,7 @@ def a_vm_has_two_minutes_to_start_its_guest_agent(lab):
     lab.proxmox.add_vm(lab.follower, 201, 'late', agent='1')
     wait('the VM runs', lambda: 'running on' in lab.follower.run('pipamctl guest show 201'))
     lab.follower.run('systemctl reload pipam')
-    first = wait('a notice', lab.leader.problems, BOOT_SECONDS + PATIENCE_SECONDS)
+    first = wait('a notice', lab.leader.problems, BOOT_SECONDS + DEADLINE)
     assert time.monotonic() >= end, f'while it boots: {first}'
     problem = lab.see('guest_agent_not_running')
     lab.proxmox.start_guest_agent(201, '10.0.5.201')
@@ -207,7 +208,7 @@ def settings_that_remove_names_are_withdrawn_or_approved(lab):
     problem = lab.see('settings_waiting')
     problem.type('pipamctl plan apply --provider settings', lab.follower)
     problem.ends()
-    wait('the name goes', lambda: not lab.leader.resolve(f'old.{DOMAIN}'))
+    wait('the name goes', lambda: not lab.leader.dns.resolve(f'old.{DOMAIN}'))
 
 
 @case('zone_brake')
@@ -224,5 +225,5 @@ def the_brake_is_released(lab):
     assert 'app157' in problem.type('pipamctl plan show', lab.follower)
     problem.type('pipamctl plan apply --force', lab.follower)
     problem.ends()
-    wait('the name goes', lambda: not lab.leader.resolve(f'app157.{DOMAIN}'))
+    wait('the name goes', lambda: not lab.leader.dns.resolve(f'app157.{DOMAIN}'))
     lab.proxmox.destroy(*vmids)

@@ -6,7 +6,8 @@ import threading
 import cluster_network
 import guest_frames
 import host_lab
-from problem_lab import DOMAIN, case, wait
+from problem_lab import DOMAIN, case
+from rig.waiting import wait
 
 NETWORK_NAMESPACE = 0x40000000
 
@@ -42,7 +43,7 @@ class Machine:
         return address in self.lab.leader.run(f'pipamctl guest show {self.vmid}')
 
     def answer(self):
-        return self.lab.leader.resolve(f'vm{self.vmid}.{DOMAIN}')
+        return self.lab.leader.dns.resolve(f'vm{self.vmid}.{DOMAIN}')
 
 
 @case('guest_address_doubted')
@@ -78,8 +79,8 @@ def networks_get_a_domain_or_none(lab):
         problem = lab.see('network_unmapped', words=f'{network}.0/24')
         problem.type(problem.find(rf'pipamctl network set \S+ {option}'), lab.follower)
         problem.ends()
-    wait('it has a name', lambda: lab.leader.resolve(f'far253.{DOMAIN}') == ['10.0.6.9'])
-    assert not lab.leader.resolve(f'far254.{DOMAIN}')
+    wait('it has a name', lambda: lab.leader.dns.resolve(f'far253.{DOMAIN}') == ['10.0.6.9'])
+    assert not lab.leader.dns.resolve(f'far254.{DOMAIN}')
 
 
 @case('network_split')
@@ -88,9 +89,9 @@ def an_ipv6_prefix_follows_to_the_new_domain(lab):
     lab.leader.run(f'pipamctl network add six fd00:8::/64 --domain {DOMAIN}')
     lab.proxmox.add_vm(lab.follower, 255, 'both', ide2='local:vm-255-cloudinit',
                        ipconfig0='ip=10.0.8.9/24,ip6=fd00:8::9/64')
-    wait('it has a name', lambda: lab.leader.resolve(f'both.{DOMAIN}') == ['10.0.8.9'])
+    wait('it has a name', lambda: lab.leader.dns.resolve(f'both.{DOMAIN}') == ['10.0.8.9'])
     lab.leader.run(f'pipamctl network set four --domain media.{DOMAIN}')
     problem = lab.see('network_split', words='fd00:8::/64')
-    problem.type(f'pipamctl network set six --domain media.{DOMAIN}', lab.leader, status=(2,))
+    problem.type(f'pipamctl network set six --domain media.{DOMAIN}', lab.leader, status=2)
     lab.leader.run('pipamctl plan apply --provider settings')
     problem.ends()

@@ -7,8 +7,10 @@ import ssl
 import problem_services as services
 from cluster_network import HUB
 from problem_hosts import write
-from problem_lab import DOMAIN, NETWORK, SETUP, UNITS, case, wait
+from problem_lab import DOMAIN, NETWORK, SETUP, UNITS, case
 from problem_proxmox import Files
+from rig.name_server import NameServer
+from rig.waiting import wait
 
 
 def token(member, *options):
@@ -28,14 +30,14 @@ def setup_is_run_for_the_first_time(lab):
     lab.proxmox.add_vm(lab.follower, 200, 'vm', agent='1')
     lab.proxmox.start_guest_agent(200, '10.0.5.200')
     problems = [lab.see('no_domain'), lab.see('token_missing')]
-    said = lab.leader.type('pipamctl status --exit-code', status=[2])
+    said = lab.leader.type('pipamctl status --exit-code', status=2)
     assert said.strip() == 'pipam is not set up yet. Run pipamctl setup', said
     problems[0].type('pipamctl setup', lab.follower, answers={
         'names [': DOMAIN, 'other networks': NETWORK})
     problems[1].type('pipamctl setup', lab.leader)
     for problem in problems:
         problem.ends()
-    lab.settle()
+    lab.await_health()
 
 
 @case('api_not_configured', 'no_cluster', hosts=1, bare=True, slow=True)
@@ -57,20 +59,20 @@ def hosts_outside_proxmox_are_set_up_and_joined(lab):
     assert 'enroll' not in problem.text, problem.text
     problem.type('pipamctl cluster join -', second, paste=token(first))
     problem.ends()
-    wait('a guest has its name', lambda: second.resolve(f'web1.{DOMAIN}') == ['10.0.5.1'])
+    wait('a guest has its name', lambda: second.dns.resolve(f'web1.{DOMAIN}') == ['10.0.5.1'])
 
     steps = lab.manual('Settings')
     second.configure({'dns': {'ttl_guest': 120}})
     steps.type('systemctl reload pipam', second)
     wait('the file differs', lambda: 'dns.ttl_guest' in steps.type('pipamctl config diff', second))
     steps.type('pipamctl config apply', second)
-    wait('it is in force', lambda: '\t120\t' in first.run(f'dig @{first.address} web1.{DOMAIN}'))
+    wait('it is in force', lambda: first.dns.query(f'web1.{DOMAIN}').answer[0].ttl == 120)
 
 
 @case(hosts=2, bare=True, slow=True)
 def a_muted_host_is_off_at_night(lab):
     def is_quiet(*codes):
-        status = first.ask('/v1/status')
+        status = first.get('/v1/status')
         assert all(one.get('is_muted') for one in status['problems'] + status['notices']), status
         return {one['code'] for one in status['muted']} >= set(codes)
 
@@ -88,7 +90,7 @@ def a_muted_host_is_off_at_night(lab):
     lab.proxmox.add_container(first, 120, 'late', '10.0.5.120')
     wait('all of it is muted', lambda: is_quiet('proxmox_no_quorum', 'guests_not_recorded'))
     for command in ('pipam health', 'pipamctl status --exit-code'):
-        assert first.attempt(command).returncode == 2, command
+        first.run(command, status=2)
     lab.proxmox.set_quorum(True)
     lab.proxmox.set_offline()
     second.run('systemctl start pipam')
@@ -108,13 +110,13 @@ def two_hosts_get_a_witness(lab):
     steps.says('role = "witness"')
     give_up_own_cluster(steps, witness, role='witness')
     secret = token(lab.leader, '--witness')
-    refusal = steps.type('pipamctl cluster join -', witness, paste=secret, status=[1])
+    refusal = steps.type('pipamctl cluster join -', witness, paste=secret, refused='pipam enroll')
     signer = re.search(r'run pipam enroll as root on pve(\d)', refusal)
     assert signer, refusal
     steps.type('pipam enroll', lab.hosts[int(signer[1]) - 1])
     steps.type('pipamctl cluster join -', witness, paste=secret)
     problem.ends()
-    lab.settle([*lab.hosts, witness])
+    lab.await_health([*lab.hosts, witness])
     lab.leader.run('systemctl crash pipam')
     lab.change(lab.follower, 'after')
 
@@ -138,8 +140,8 @@ def a_host_brings_its_records_into_a_cluster(lab):
     problem.type(problem.find(r'pipamctl zone import \S+ --zone ZONE'), host, ZONE=DOMAIN)
     problem.type(problem.find(r'rm \S+/records.txt'), host)
     problem.ends()
-    wait('the record is there', lambda: lab.leader.resolve(f'nas.{DOMAIN}') == ['10.0.9.1'])
-    lab.settle()
+    wait('the record is there', lambda: lab.leader.dns.resolve(f'nas.{DOMAIN}') == ['10.0.9.1'])
+    lab.await_health()
 
 
 @case(bare=True)
@@ -152,7 +154,7 @@ def a_cluster_with_every_feature_has_nothing_to_say(lab):
     lab.start()
     for host in lab.hosts:
         host.run(f'{SETUP} --web --listen-to-guests')
-    lab.settle()
+    lab.await_health()
     netbox = services.NetBox(lab)
     lab.proxmox.configure(netbox.settings)
     server = services.PowerDNS.of(lab, auto_approve=True)
@@ -162,9 +164,9 @@ def a_cluster_with_every_feature_has_nothing_to_say(lab):
     lab.follower.run(f'pipamctl address claim {NETWORK} --key next')
     wait('PowerDNS has the VM', lambda: server.addresses('vm'))
     wait('NetBox has the VM', lambda: '10.0.5.200' in netbox.addresses())
-    wait('the secondary has the VM, signed', lambda: '\nA 13 ' in lab.leader.run(
-        f'dig +short +dnssec @{HUB} vm.{DOMAIN}'))
-    lab.settle()
+    wait('the secondary has the VM, signed', lambda: NameServer(HUB).resolve(
+        f'vm.{DOMAIN}', dnssec=True)[1].startswith('A 13 '))
+    lab.await_health()
     for host in lab.hosts:
         host.run(f'curl --fail --silent --insecure https://{host.address}:8053/')
         for command in ('pipam health', 'pipamctl status --exit-code', 'pipam check-config',

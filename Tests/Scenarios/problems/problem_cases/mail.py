@@ -8,7 +8,8 @@ import time
 
 from home_resolvers import Dnsmasq
 from problem_hosts import ROOT, write
-from problem_lab import SETUP, case, shown, wait
+from problem_lab import SETUP, case, shown
+from rig.waiting import wait
 
 # An agent decides every ten seconds.
 ROUND_SECONDS = 11
@@ -95,8 +96,7 @@ def parse(path):
 @case(hosts=1, bare=True)
 def a_mail_server_that_is_absent_or_hangs_holds_up_nothing(lab):
     mail, host = Mailbox(lab), lab.leader
-    absent = host.attempt('pipamctl notify test')
-    assert absent.returncode == 1 and 'localhost:25' in absent.stderr, absent
+    host.run('pipamctl notify test', refused='localhost:25')
     host.run('pipamctl publish pause')
     lab.proxmox.add_container(host, 120, 'küche', '10.0.8.1')
     wait('it has no name', lambda: 'küche' in host.run('pipamctl status'))
@@ -108,7 +108,7 @@ def a_mail_server_that_is_absent_or_hangs_holds_up_nothing(lab):
     with mail.hanging(host):
         wait('an attempt hangs', lambda: mail.skip(6) or host.run('ss -Ht dport = 25'))
         lab.change(host, 'meanwhile')
-        assert 'Timeout' in host.attempt('pipamctl notify test').stderr
+        host.run('pipamctl notify test', refused='Timeout')
     mail.expect('Run pipamctl publish resume', 'küche', f'https://{host.address}:8053/')
     host.run(f'{SETUP} --no-notify')
     said = host.run('pipamctl notify test')
@@ -142,7 +142,7 @@ def a_killed_leader_is_reported_and_nothing_is_repeated(lab):
     for host in lab.hosts:
         mail.serve(host)
     third.run(f'{SETUP} --notify --web')
-    lab.settle()
+    lab.await_health()
     first.run('pipamctl publish pause')
     assert mail.expect('(publishing_paused)', f'https://{third.address}:8053/') is first
     wait('the others know', lambda: all((host.state / 'mail.json').exists() for host in lab.hosts))

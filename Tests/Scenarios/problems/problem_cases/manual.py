@@ -1,7 +1,8 @@
 """The procedures of docs/operating/cluster.md, in clusters of one, two and three hosts."""
 
 from problem_hosts import write
-from problem_lab import ANEW, DOMAIN, Text, case, shown, wait
+from problem_lab import ANEW, DOMAIN, Text, case, shown
+from rig.waiting import wait
 
 UUID = r'[0-9a-f]{8}-[0-9a-f-]{27}'
 RECOVER = 'pipamctl cluster recover --yes-i-lost-the-majority'
@@ -14,15 +15,15 @@ def begin(lab):
 
 
 def identity(host):
-    return host.ask('/v1/cluster')['node']['id']
+    return host.get('/v1/cluster')['node']['id']
 
 
 def is_whole(lab):
     """Checks that all hosts work together, and have lost nothing."""
-    lab.settle()
+    lab.await_health()
     lab.change(lab.hosts[-1], 'after')
     for host in lab.hosts:
-        assert host.resolve(f'before.{DOMAIN}') == ['10.0.9.1'], host
+        assert host.dns.resolve(f'before.{DOMAIN}') == ['10.0.9.1'], host
 
 
 def forget(steps, host, node):
@@ -56,7 +57,7 @@ def the_only_host_loses_its_disk(lab):
     begin(lab)
     lab.leader.run('pipamctl backup /run/backup')
     lab.leader.run(ANEW)
-    lab.settle()
+    lab.await_health()
     lab.manual('The log is damaged', 'operating/troubleshooting.md').type(
         'pipamctl restore FILE', lab.leader, FILE='/run/backup')
     is_whole(lab)
@@ -67,21 +68,21 @@ def guests_of_a_backup_come_back_or_are_forgotten(lab):
     begin(lab)
     for vmid in (228, 229):
         lab.proxmox.add_container(lab.leader, vmid, f'lost{vmid}', f'10.0.5.{vmid}')
-        wait('it has a name', lambda vmid=vmid: lab.leader.resolve(f'lost{vmid}.{DOMAIN}'))
+        wait('it has a name', lambda vmid=vmid: lab.leader.dns.resolve(f'lost{vmid}.{DOMAIN}'))
     lab.leader.run('pipamctl backup /run/backup')
     lab.proxmox.destroy(228, 229)
     # Otherwise the new cluster hears of them from the observer, and sees them being destroyed.
     wait('both are gone', lambda: lab.leader.run('pipamctl guest list').count(' destroyed ') == 2)
     lab.leader.run(ANEW)
-    lab.settle()
+    lab.await_health()
     lab.leader.run('pipamctl restore /run/backup')
     wait('both are missed', lambda: shown(lab.leader, 'guests_not_back', '2 guests'))
     lab.proxmox.add_container(lab.leader, 228, 'lost228', '10.0.5.228')
     problem = lab.see('guests_not_back', words='1 guest')
     problem.type('pipamctl guest forget', lab.leader)
     problem.ends()
-    assert lab.leader.resolve(f'lost228.{DOMAIN}') == ['10.0.5.228']
-    assert not lab.leader.resolve(f'lost229.{DOMAIN}')
+    assert lab.leader.dns.resolve(f'lost228.{DOMAIN}') == ['10.0.5.228']
+    assert not lab.leader.dns.resolve(f'lost229.{DOMAIN}')
 
 
 @case(hosts=(2, 3), bare=True, slow=True)
@@ -129,7 +130,7 @@ def a_host_gets_another_name(lab):
     host.run('systemctl stop pipam')
     lab.proxmox.rename(host, 'pve9')
     if host is lab.leader:
-        assert host.attempt('systemctl start pipam').returncode
+        host.fail_unit('systemctl start pipam', 'pipam enroll --forget')
         log = Text(lab, host.log())
         log.type(log.find(f'pipam enroll --forget {UUID}'), host)
         host.run('systemctl start pipam')
@@ -155,9 +156,9 @@ def the_founder_leaves_and_joins_again(lab):
 def a_cluster_is_ended(lab):
     begin(lab)
     steps = lab.manual('Before maintenance, and for good')
-    steps.type('pipamctl cluster leave', lab.leader, status=[1])
+    steps.type('pipamctl cluster leave', lab.leader, refused='is the last member')
     steps.type('pipam clean', lab.leader)
     lab.leader.run('systemctl stop pipam && rm -r /var/lib/pipam /etc/pve/priv/pipam')
     lab.leader.run('systemctl start pipam')
     lab.set_up()
-    assert not lab.leader.resolve(f'before.{DOMAIN}')
+    assert not lab.leader.dns.resolve(f'before.{DOMAIN}')

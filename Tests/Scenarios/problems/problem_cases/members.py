@@ -6,7 +6,8 @@ import threading
 
 import cluster_agents
 import problem_services as services
-from problem_lab import ANEW, DOMAIN, UNITS, Text, case, wait
+from problem_lab import ANEW, DOMAIN, UNITS, Text, case
+from rig.waiting import wait
 
 
 @case('no_quorum', 'guests_not_recorded', slow=True)
@@ -24,7 +25,8 @@ def the_other_voters_are_started(lab):
             problem.type('systemctl start pipam', other)
         problem.ends()
         waiting.ends()
-        wait('the guest has its name', lambda host=host: host.resolve(f'new{host.node}.{DOMAIN}'))
+        wait('the guest has its name',
+             lambda host=host: host.dns.resolve(f'new{host.node}.{DOMAIN}'))
 
 
 @case('member_port_closed')
@@ -37,7 +39,7 @@ def another_program_gives_up_the_port_of_the_members(lab):
         problem.says('stop ')
         program.kill()
         problem.ends()
-        lab.settle()
+        lab.await_health()
 
 
 @case('log_not_writable', slow=True)
@@ -54,13 +56,13 @@ def room_is_made_on_the_disk(lab):
         problem = lab.see('log_not_writable', on=[host])
         (host.directory / 'lib/ballast').unlink()
         problem.ends()
-        lab.settle()
+        lab.await_health()
 
 
 @case('join_waiting')
 def a_reinstalled_host_takes_its_place(lab):
     lost = lab.hosts[2]
-    former = lost.ask('/v1/cluster')['node']['id']
+    former = lost.get('/v1/cluster')['node']['id']
     lost.run(ANEW)
     problem = lab.see('join_waiting')
     assert former in problem.type('pipamctl cluster replace pve3', lab.follower)
@@ -74,10 +76,11 @@ def one_of_two_hosts_is_reinstalled(lab):
     lab.follower.run(f'systemctl crash pipam; {ANEW}')
     lab.see('no_quorum', on=[lab.leader])
     for verb in ('remove', 'replace'):
-        refusal = Text(lab, lab.leader.type(f'pipamctl cluster {verb} pve2', status=[1]))
+        refusal = Text(lab, lab.leader.type(
+            f'pipamctl cluster {verb} pve2', refused='start pve2 if it is only down'))
         refusal.says('pipamctl cluster recover')
     refusal.type('pipamctl cluster recover --yes-i-lost-the-majority', lab.leader)
-    lab.settle()
+    lab.await_health()
 
 
 @case('host_removed')
@@ -87,7 +90,7 @@ def a_removed_host_joins_again(lab):
         problem = lab.see('host_removed', on=[host])
         problem.type(ANEW, host)
         problem.ends()
-        lab.settle()
+        lab.await_health()
 
 
 @case()
@@ -95,11 +98,10 @@ def a_new_leader_tells_a_late_voter_from_a_dead_one(lab):
     third = lab.hosts[2]
     third.signal(signal.SIGSTOP)
     # By then no other host remembers its last answer.
-    wait('it is missed', lambda: lab.leader.ask('/v1/cluster')['quorum']['reachable'] == 2)
-    refusal = lab.leader.attempt('pipamctl cluster leave')
-    assert refusal.returncode == 1 and 'would lose its quorum' in refusal.stderr, refusal
+    wait('it is missed', lambda: lab.leader.get('/v1/cluster')['quorum']['reachable'] == 2)
+    lab.leader.run('pipamctl cluster leave', refused='would lose its quorum')
     third.signal(signal.SIGCONT)
-    lab.settle()
+    lab.await_health()
     lab.change(third, 'back')
 
     lab.follower.signal(signal.SIGSTOP)
@@ -112,7 +114,7 @@ def a_new_leader_tells_a_late_voter_from_a_dead_one(lab):
 @case('leader_silent', slow=True)
 def a_leader_answers_again(lab):
     lab.reconfigure({'cluster': {'election_timeout': 60000}}, lab.hosts[1:])
-    lab.settle()
+    lab.await_health()
     lab.leader.signal(signal.SIGSTOP)
     problem = lab.see('leader_silent', on=[lab.follower])
     lab.leader.signal(signal.SIGCONT)

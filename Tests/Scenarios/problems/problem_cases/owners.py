@@ -6,7 +6,9 @@ import time
 import problem_services as services
 from problem_cases.guests import skip_boot
 from problem_hosts import ROOT, write
-from problem_lab import DOMAIN, NETWORK, SETUP, case, shown, wait
+from problem_lab import DOMAIN, NETWORK, SETUP, case, shown
+from rig.name_server import NameServer
+from rig.waiting import wait
 
 DNSMASQ = 'dnsmasq --keep-in-foreground --no-resolv --user=root --pid-file= --conf-file=/run/lan'
 # Longer than the agent waits between two attempts to listen.
@@ -18,7 +20,8 @@ ANSWERS = {'names [': DOMAIN, 'other networks': NETWORK, 'Serve it': 'no'}
 def start_dnsmasq(host, lines=''):
     write(host.path('/run/lan'), 'host-record=printer.lan,10.77.0.50\n' + lines)
     process = host.spawn(DNSMASQ)
-    wait('dnsmasq answers', lambda: process.poll() or host.resolve('printer.lan') == ['10.77.0.50'])
+    wait('dnsmasq answers',
+         lambda: process.poll() or host.dns.resolve('printer.lan') == ['10.77.0.50'])
     assert process.poll() is None, 'dnsmasq has lost its port'
     return process
 
@@ -45,14 +48,14 @@ def a_resolver_keeps_its_port_until_the_operator_takes_it(lab):
     problem.ends()
     stop(dnsmasq)
     dnsmasq = start_dnsmasq(host, said[said.index('# dnsmasq: '):])
-    assert host.resolve(f'web1.{DOMAIN}') == ['10.0.5.1']
+    assert host.dns.resolve(f'web1.{DOMAIN}') == ['10.0.5.1']
 
     stop(dnsmasq)
     lab.reconfigure({'nameserver': None})
     problem = lab.see('name_server_down', words='leaves it alone')
     problem.type('rm /var/lib/pipam/port-53-in-use', host)
     problem.ends()
-    lab.settle()
+    lab.await_health()
 
 
 @case('name_server_down', 'member_port_closed', hosts=2, bare=True)
@@ -65,12 +68,12 @@ def a_host_is_renumbered_while_it_runs(lab):
     problem = lab.see('name_server_down', on=[host], words='into /etc/hosts')
     write(host.path('/etc/hosts'), f'127.0.0.1 localhost\n{host.address} {host}\n')
     problem.ends()
-    assert host.resolve(f'web1.{DOMAIN}') == ['10.0.5.1']
+    assert host.dns.resolve(f'web1.{DOMAIN}') == ['10.0.5.1']
     lab.proxmox.tell_members()
     problem = lab.see('member_port_closed', on=[host])
     problem.type('systemctl restart pipam', host)
     problem.ends()
-    lab.settle()
+    lab.await_health()
 
 
 def set_pveproxy(host, **values):
@@ -82,8 +85,9 @@ def set_pveproxy(host, **values):
 
 def page(host, source, options=''):
     """The status and body of the page's answer about the session; status 000 without one."""
-    answer = host.attempt(f'curl -sk --interface {source} -w "%{{http_code}}" {options} '
-                          f'https://{host.address}:8053/session').stdout
+    # curl's statuses for a connection that is refused, or closed before an answer.
+    answer = host.run(f'curl -sk --interface {source} -w "%{{http_code}}" {options} '
+                      f'https://{host.address}:8053/session', status=(0, 7, 35, 52, 55, 56))
     return answer[-3:], answer[:-3]
 
 
@@ -100,8 +104,10 @@ def the_page_follows_the_settings_of_pveproxy(lab):
 
     set_pveproxy(host, LISTEN_IP=OUTSIDE, ALLOW_FROM='10.77.0.0/24', DENY_FROM='all')
     wait('the page is closed', lambda: page(host, OUTSIDE)[0] == '000')
-    assert host.run(f'dig +short -b {OUTSIDE} @{host.address} web1.{DOMAIN}') == '10.0.5.1\n'
-    host.attempt('pipamctl collect')
+    from_outside = NameServer(host.address, namespace=host.namespace, source=OUTSIDE)
+    assert from_outside.resolve(f'web1.{DOMAIN}') == ['10.0.5.1']
+    # The agent reads that file again, which breaks off a collection.
+    wait('the agent is barred', lambda: host.shell('pipamctl collect', refused='bars this host'))
     problem = lab.see('api_failing', words='/etc/default/pveproxy bars this host itself')
     problem.says(f'allow {OUTSIDE} there')
     login = '-H "Authorization: PVEAPIToken=$(cat /etc/pve/priv/pipam/proxmox-token)"'
@@ -144,8 +150,8 @@ def the_page_gets_its_missing_certificate(lab):
         host.run(f'mkdir -m {mode} {folder}')
         lab.reconfigure({'web': {
             'enabled': True, 'certificate_file': f'{folder}/page.pem', 'key_file': services.KEY}})
-        assert host.attempt('systemctl restart pipam-web').returncode
-        assert f'{folder}/page.pem' in host.attempt('pipam check-config').stderr
+        host.fail_unit('systemctl restart pipam-web', f'{folder}/page.pem')
+        assert f'{folder}/page.pem' in host.shell('pipam check-config').stderr
         problem = lab.see('page_unusable', words=f'there is no {folder}/page.pem')
         host.run(f'cp {services.CERTIFICATE} {folder}/page.pem')
         problem.type('systemctl restart pipam pipam-web', host)
@@ -160,7 +166,7 @@ def version_8_does_without_commands_in_guests(lab):
     said = lab.leader.type('pipamctl setup', answers=ANSWERS)
     assert 'get their names from listening' in said, said
     assert 'VM.Monitor' not in json.loads(lab.proxmox.accounts.read_text())['roles']['Pipam']
-    lab.settle()
+    lab.await_health()
     lab.proxmox.add_vm(lab.leader, 200, 'silent', agent='1')
     lab.proxmox.start_guest_agent(200, '10.0.5.200')
     skip_boot(lab.leader, 200)
@@ -179,7 +185,7 @@ def package_script(host, name, action):
 def hosts_without_pipam_are_neither_advertised_nor_counted(lab):
     def expect_servers(*hosts):
         wait(f'the NS records name {hosts}', lambda: sorted(
-            lab.leader.resolve(f'{DOMAIN} NS')) == [f'{host}.{DOMAIN}.' for host in hosts])
+            lab.leader.dns.resolve(DOMAIN, 'NS')) == [f'{host}.{DOMAIN}.' for host in hosts])
 
     lab.start()
     lab.set_up()
@@ -192,7 +198,7 @@ def hosts_without_pipam_are_neither_advertised_nor_counted(lab):
     third.run('systemctl crash pipam')
     wait('it is removed', lambda: first.run('pipamctl cluster remove pve3'))
     expect_servers(first, second)
-    assert first.resolve(f'pve3.{DOMAIN}') == [third.address]
+    assert first.dns.resolve(f'pve3.{DOMAIN}') == [third.address]
 
     package_script(second, 'prerm', 'remove')
     assert 'others still count pve2' in package_script(second, 'postrm', 'purge')

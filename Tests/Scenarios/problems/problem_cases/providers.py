@@ -1,7 +1,8 @@
 """Servers that pipam writes to."""
 
-from problem_lab import DOMAIN, case, shown, wait
+from problem_lab import DOMAIN, case, shown
 from problem_services import NetBox, PowerDNS
+from rig.waiting import wait
 
 OTHER = 'example.org'
 

@@ -3,7 +3,9 @@
 import problem_services as services
 from cluster_network import HUB
 from problem_hosts import write
-from problem_lab import DOMAIN, case, wait
+from problem_lab import DOMAIN, case
+from rig.name_server import NameServer
+from rig.waiting import wait
 
 
 @case('agent_stopped')
@@ -94,7 +96,7 @@ def the_name_server_leaves_a_gateway_to_sdn(lab):
 def a_mistake_in_the_own_file_is_corrected(lab):
     for host in lab.both:
         host.configure({'colect_interval': 5})
-        assert host.attempt('systemctl reload pipam').returncode
+        host.fail_unit('systemctl reload pipam', 'colect_interval')
     problem = lab.see('configuration_unusable', words='colect_interval')
     for host in lab.both:
         host.configure({'colect_interval': None})
@@ -106,7 +108,7 @@ def a_mistake_in_the_own_file_is_corrected(lab):
 def a_mistake_in_the_shared_file_is_corrected(lab):
     lab.proxmox.configure({'dns': {'ttl_guest': 'long'}})
     problem = lab.see('shared_settings_unusable')
-    assert 'dns.ttl_guest' in problem.type('pipam check-config', lab.follower, status=[1, 2, 78])
+    problem.type('pipam check-config', lab.follower, refused='dns.ttl_guest')
     lab.proxmox.configure({'dns': {'ttl_guest': None}})
     problem.ends()
 
@@ -117,7 +119,7 @@ def proxmox_files_are_mounted_again(lab):
     problem = lab.see('shared_settings_unusable', words='not mounted')
     entry = lab.manual('The shared settings cannot be seen', 'operating/troubleshooting.md')
     for host in lab.both:
-        problem.type('systemctl status pve-cluster', host, status=[3])
+        problem.type('systemctl status pve-cluster', host, status=3)
         entry.type('systemctl restart pve-cluster', host)
     problem.ends()
 
@@ -130,30 +132,29 @@ def a_secondary_is_started(lab):
     problem.says('check that it runs')
     services.start_secondary(lab)
     problem.ends()
-    wait('it has the record', lambda: '10.0.9.1' in lab.leader.run(
-        f'dig +short @{HUB} notified.{DOMAIN}'))
+    wait('it has the record', lambda: '10.0.9.1' in NameServer(HUB).resolve(f'notified.{DOMAIN}'))
 
 
 @case('update_refused', 'signature_refused')
 def a_key_gets_the_rights_and_secret_that_its_client_needs(lab):
     settings = lab.leader.run(f'pipamctl key add script --for nsupdate --zone apps.{DOMAIN}')
 
-    def update(host):
+    def update(host, refused=''):
         write(host.path('/run/script.key'), settings, 0o600)
-        return host.attempt(
+        host.run(
             f"printf '%s\\n' 'server {host.address}' 'update add nas.{DOMAIN} 60 TXT here' send"
-            ' | nsupdate -k /run/script.key')
-    assert 'failed: REFUSED' in update(lab.follower).stderr
+            ' | nsupdate -k /run/script.key', status=2 if refused else 0, refused=refused)
+    update(lab.follower, refused='failed: REFUSED')
     problem = lab.see('update_refused')
     problem.says(f'nas.{DOMAIN}')
     problem.type(f'pipamctl key set script --add --zone nas.{DOMAIN}', lab.follower)
     problem.ends()
-    assert update(lab.follower).returncode == 0
+    update(lab.follower)
     lab.leader.run('pipamctl key set script --new-secret')
-    assert update(lab.follower).returncode != 0
+    update(lab.follower, refused='BADSIG')
     problem = lab.see('signature_refused', words='secret')
     settings = problem.type('pipamctl key set script', lab.leader)
-    assert update(lab.follower).returncode == 0
+    update(lab.follower)
     problem.ends()
     lab.leader.run('pipamctl key remove script')
 

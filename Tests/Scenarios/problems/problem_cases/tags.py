@@ -10,7 +10,8 @@ import time
 
 import host_lab
 from problem_hosts import ROOT, write
-from problem_lab import case, wait
+from problem_lab import case
+from rig.waiting import wait
 
 SEED = 84
 # What keeps pipam from writing, and a word of its reason.
@@ -79,7 +80,7 @@ class Guest:
             return tags if tags == tags_in(file.read()) else None
 
     def seen_tags(self):
-        answer = self.lab.leader.ask(f"/v1/guests/{self.vmid}")
+        answer = self.lab.leader.get(f"/v1/guests/{self.vmid}")
         return set(answer.get("address_tags", {}).get("tags", []))
 
     def says(self, words):
@@ -122,8 +123,8 @@ def turn_on(lab, first, second):
     second.gets("web", "10.0.5.9", "ip-10.0.5.2")
     problem.ends()
     second.says("Address tags: ip-10.0.5.2\n")
-    assert lab.leader.ask("/v1/guests/102")["tags"] == ["10.0.5.9", "web"]
-    assert "tag_ip" not in str(lab.leader.ask("/v1/inventory"))
+    assert lab.leader.get("/v1/guests/102")["tags"] == ["10.0.5.9", "web"]
+    assert "tag_ip" not in str(lab.leader.get("/v1/inventory"))
     assert lab.leader.run("pipamctl history") == history
 
 
@@ -250,8 +251,7 @@ def replay_recording(lab):
         write(lab.proxmox.files.root / "datacenter.cfg", f"tag-style: {style}\n")
         # As with PrivateDevices.
         hidden = f"unshare --mount sh -c 'mount -t tmpfs tmpfs /dev; {recorded['command']}'"
-        done = lab.leader.attempt(hidden)
-        assert done.returncode == recorded["exit"], done
+        done = lab.leader.shell(hidden, status=(recorded["exit"],))
         assert set(done.stderr.splitlines()) == set(recorded["stderr"].splitlines()), done
         assert path.read_text().splitlines() == recorded["after"], path.read_text()
         path.unlink()

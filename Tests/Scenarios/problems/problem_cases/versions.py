@@ -29,4 +29,4 @@ def the_last_host_is_upgraded(lab):
     last.install(lab.programs)
     last.run(f'systemctl restart {UNITS}')
     versions.ends()
-    lab.settle()
+    lab.await_health()

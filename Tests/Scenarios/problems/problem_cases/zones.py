@@ -1,7 +1,8 @@
 """A disk that has changed a record without anybody noticing."""
 
 import cluster_runbook
-from problem_lab import ANEW, DOMAIN, case, wait
+from problem_lab import ANEW, DOMAIN, case
+from rig.waiting import wait
 
 
 def falsify(lab, host):
@@ -49,7 +50,7 @@ def a_host_with_a_wrong_zone_joins_anew(lab):
         join_anew(lab, withheld, host)
         for problem in (withheld, elsewhere, states):
             problem.ends()
-        lab.settle()
+        lab.await_health()
 
 
 @case('zone_disputed', hosts=2, slow=True)

@@ -3,7 +3,6 @@
 Each host is a process with namespaces of its own, so that two versions can have the same addresses.
 """
 
-import contextlib
 import json
 import os
 import pathlib
@@ -12,14 +11,16 @@ import subprocess
 import sys
 
 import dns.message
-import dns.query
 import host_lab
-from cluster_agents import SocketConnection
 from comparing.results import VERBATIM, read_metrics, read_text
+from dns.rcode import Rcode
 from installed_home import installed_lab
-from page_lab import DEADLINE, Server, wait_for
+from page_lab import Server
 from problem_lab import UNITS, Lab
 from released_answers import mask
+from rig.commands import ANY_STATUS
+from rig.name_server import NameServer
+from rig.waiting import wait
 
 DOMAIN = "lab.example"
 NETWORKS = ("10.0.5.0/24", "10.0.6.0/24")
@@ -56,15 +57,17 @@ class SetUpHost(Server):
 class Answers:
     """Asks a name server for every name and type that its zones have or had."""
 
-    def __init__(self, address: str, port: int):
-        self.address, self.port, self.questions = address, port, set()
+    def __init__(self, server: NameServer):
+        self.server, self.questions = server, set()
 
     def to(self, records: list[dict]) -> set[str]:
         self.questions |= {(one["name"], one["type"]) for one in records if one["type"] != "SOA"}
         found = set()
         for name, kind in self.questions:
-            query = dns.message.make_query(name, kind)
-            for answer in dns.query.udp(query, self.address, DEADLINE, self.port).answer:
+            reply = self.server.exchange(dns.message.make_query(name, kind))
+            # A name whose zone is gone is refused.
+            assert reply.rcode() in (Rcode.NOERROR, Rcode.NXDOMAIN, Rcode.REFUSED), reply
+            for answer in reply.answer:
                 found.update(answer.to_text().replace(" IN ", " ").splitlines())
         return found
 
@@ -94,15 +97,15 @@ class Shell:
             "&& systemctl start pipam"
         )
         self.await_agent()
-        self.answers = Answers(self.host.address, 53)
+        self.answers = Answers(self.host.dns)
         self.seen = self.look()
 
     def await_agent(self) -> None:
-        wait_for(lambda: self.post("collect", {}) == 200, "the guests")
-        wait_for(lambda: not self.host.ask("/v1/status")["problems"], "a healthy agent")
+        wait("the guests", lambda: self.host.post("/v1/collect", {}))
+        wait("a healthy agent", lambda: not self.host.get("/v1/status")["problems"])
 
     def type(self, line: str) -> dict:
-        done = self.host.attempt(f"cd && {line}")
+        done = self.host.shell(f"cd && {line}", status=ANY_STATUS)
         if done.stdout.startswith("{"):
             output = json.loads(done.stdout)
         elif done.stdout.startswith("# HELP"):
@@ -120,9 +123,9 @@ class Shell:
         return {"status": done.returncode, "output": mask(output, subject), **effects}
 
     def look(self) -> dict[str, set[str]]:
-        claims = self.host.ask("/v1/addresses")["claims"]
+        claims = self.host.get("/v1/addresses")["claims"]
         return {
-            "dns": self.answers.to(self.host.ask("/v1/records?stale=false")["records"]),
+            "dns": self.answers.to(self.host.get("/v1/records?stale=false")["records"]),
             "taken": {address for address in ADDRESSES if not self.is_free(address)},
             "claims": {"{key} {address} {state}".format(**claim) for claim in claims},
         }
@@ -130,15 +133,9 @@ class Shell:
     def is_free(self, address: str) -> bool:
         network = address.rpartition(".")[0] + ".0/24"
         claim = {"subnet": network, "key": "trial", "strategy": "exact", "address": address}
-        status = self.post("addresses/claim", {**claim, "dry_run": True})
+        status = self.host.exchange("POST", "/v1/addresses/claim", claim | {"dry_run": True}).status
         assert status in (200, 409), f"the trial claim of {address} has the status {status}"
         return status == 200
-
-    def post(self, path: str, body: dict) -> int:
-        socket = str(self.host.directory / "run/pipam/control.sock")
-        with contextlib.closing(SocketConnection(socket, DEADLINE)) as connection:
-            connection.request("POST", f"/v1/{path}", json.dumps(body))
-            return connection.getresponse().status
 
 
 def serve(programs: str) -> None:
