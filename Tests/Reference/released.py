@@ -1,4 +1,4 @@
-"""What a released OpenAPI document, which was written by hand, says and the present one lacks."""
+"""What a released OpenAPI document says and the present one lacks."""
 
 from collections.abc import Iterator
 

@@ -187,6 +187,7 @@ SCENARIOS = [
     script("release_notes", before=ISOLATED, needs=("servers",)),
     script("released_answers", before=ISOLATED),
     script("released_commands", before=ISOLATED, seconds=200),
+    script("released_marks"),
     script("released_state", seconds=400),
     # Outside Tests/Scenarios
     shell("lint", "make lint", (), tiers=QUICK, computes=True, builds=True),

@@ -1,4 +1,4 @@
-"""Today's agent on an archive of Tests/Released, with no Proxmox and no provider to ask."""
+"""Today's agent on an archive of Tests/Released, with no Proxmox to ask."""
 
 import json
 import os
@@ -46,6 +46,12 @@ class ReleasedAgent(Control):
         self.dns = NameServer("127.0.0.1", port, tries=3)
         for server in ("netbox", "phpipam"):
             shutil.copy(self.folder / "token", self.folder / f"{server}-token")
+
+    def connect(self, provider: str, url: str, token: str) -> None:
+        """Leads an IPAM server of the settings to one that runs. Call it before the start."""
+        former = self.settings["ipam"][provider]["url"]
+        self.configuration.write_text(self.configuration.read_text().replace(former, url))
+        (self.folder / f"{provider}-token").write_text(token)
 
     def __enter__(self) -> "ReleasedAgent":
         self.start()

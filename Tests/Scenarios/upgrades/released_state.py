@@ -35,8 +35,9 @@ STORED = {
         *("state", "plain.backup", "restored", "heard", "heard.backup", "aged"),
         *("daily", "daily.backup", "sixes", "sixes.backup"),
     ],
+    "896ec09e": ["sevens", "sevens.backup", "behind", "behind.backup"],
 }
-OWN_SETTINGS = ("heard", "aged", "daily", "sixes")
+OWN_SETTINGS = ("heard", "aged", "daily", "sixes", "sevens", "behind")
 # A table of expected.json: the command that lists it, the list's key, and the table's columns, of
 # which earlier releases have only the first.
 TABLES = {
@@ -69,6 +70,8 @@ TABLES = {
         "addresses",
         "address routing_domain name mac note aliases link",
     ),
+    "own_domains": ("network list", "networks", "prefix is_declared domain"),
+    "behind": ("network show lan", "rows", "address routing_domain vmid mac since last_seen"),
     "history": ("history --limit 1000", "items", "index time subject from to cause user"),
 }
 
@@ -240,7 +243,45 @@ def check_sixes(agent: ReleasedAgent, expected: dict) -> None:
         assert agent.dns.resolve(name) + agent.dns.resolve(name, "AAAA") == published, vmid
 
 
+def check_sevens(agent: ReleasedAgent, expected: dict, is_restored: bool) -> None:
+    shown = expected["shown"]
+    tables = shown | {"own_domains": shown["networks"]}
+    check_tables(agent, tables, {"own_domains", "entries", "claims", "own"})
+    for name, targets in shown["ceded"]:
+        assert agent.dns.resolve(name, "CNAME") == targets, name
+    names = "films.plain music.plain late.plain mover.own nas.plain meant{0}.plain losing{0}.plain"
+    questions = [f"{name.format(n)}{n}.example" for n in (1, 2) for name in names.split()]
+    answers = sorted(data for name in questions for data in agent.dns.resolve(name))
+    assert answers == shown["answers"], answers
+    mutes = agent.get("/v1/problems")["mutes"]
+    muted = [[mute["code"], subject] for mute in mutes for subject in mute["subjects"]]
+    expect_all("mutes", shown["mutes"], muted)
+    notices = " ".join(one["message"] for one in agent.get("/v1/status")["notices"])
+    expect_all("lost addresses", shown["lost"], re.findall(r"has lost ([\d.]+),", notices))
+    assert not re.search("films|music|mover", notices), f"they gave their names away: {notices}"
+    if not is_restored:
+        history = agent.ask("history", "--limit", 1000)
+        named = [[item["index"], item.get("guest_name")] for item in history["items"]]
+        expect_all("guests' names in the history", expected["history"], named)
+        expect_all("changes to undo", expected["steps"].values(), history["undoable"])
+        # A repeated claim came after it.
+        assert f"Undo change {expected['steps']['last2']} " in agent.ctl("undo", "--dry-run")
+
+
+def check_behind(agent: ReleasedAgent, shown: dict) -> None:
+    check_tables(agent, shown, {"behind"})
+    names = [f"{guest['name']}.behind.example" for guest in agent.get("/v1/guests")["guests"]]
+    answers = [agent.dns.resolve(name, kind) for name in names for kind in ("A", "AAAA")]
+    assert sorted(data for answer in answers for data in answer) == shown["answers"], answers
+
+
 def check(agent: ReleasedAgent, stored: str, label: str) -> None:
+    if stored.startswith("sevens"):
+        check_sevens(agent, agent.expected["sevens"], stored.endswith(".backup"))
+        return
+    if stored.startswith("behind"):
+        check_behind(agent, agent.expected["behind"]["shown"])
+        return
     expected = agent.expected if "level" in agent.expected else in_later_form(agent.expected)
     if stored.startswith("heard"):
         check_heard(agent, expected, stored.endswith(".backup"))
