@@ -172,6 +172,7 @@ SCENARIOS = [
     script("problems", seconds=400, computes=True),
     script("problems-slow", "--slow", tiers=LONG, seconds=900),
     # setup
+    script("apt_sources", needs=("servers",)),
     script("own_domains"),
     script("reverse_proxy", seconds=80),
     script("laptop_names-check", "check", seconds=90),
