@@ -10,7 +10,8 @@ BUILD_PACKAGES := $(SOURCE_PACKAGES) ca-certificates git libncurses6 libsqlite3-
 # SwiftPM recompiles all manifests when any environment variable changes, so make's variables are unset.
 # TMPDIR is below .build, because SwiftPM leaves folders behind in it.
 SWIFT := env $(addprefix -u ,MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES MAKE_TERMOUT MAKE_TERMERR SHLVL \
-    OLDPWD ARGS DEMO FINAL JOBS OLD ONCE ONLY PRODUCTS STAGES PIPAM_NO_SKIPS PIPAM_PROGRAMS PIPAM_SEEDS) \
+    OLDPWD ARGS DEMO FINAL JOBS OLD ONCE ONLY PRODUCTS REPEAT STAGES \
+    PIPAM_NO_RETRIES PIPAM_NO_SKIPS PIPAM_PROGRAMS PIPAM_SEEDS) \
     LD_PRELOAD=libtcmalloc_minimal.so.4 \
     TMPDIR="$(CURDIR)/.build/tmp" GLIBC_TUNABLES=glibc.malloc.hugetlb=1 swift
 # ONCE=1 compiles whole modules without debug information: quicker in a fresh clone, slower after an edit.

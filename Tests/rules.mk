@@ -7,7 +7,7 @@ tools/check-swift --early
 tools/phase packages "Installing what is missing from Debian, with no service enabled" \
     tools/install-packages $(BUILD_PACKAGES) python3
 exec /usr/bin/python3 -B Tests/Runner/main.py $@ $(ONLY) $(if $(JOBS),--jobs $(JOBS)) \
-    $(if $(ARGS),-- $(ARGS))
+    $(if $(REPEAT),--repeat $(REPEAT)) $(if $(ARGS),-- $(ARGS))
 endef
 
 # These share one debug build, unless the caller names other programs.
@@ -17,7 +17,7 @@ check test: BUILD_PACKAGES += $(LINTERS)
 test-system test-shipped: BUILD_PACKAGES += debhelper mmdebstrap
 
 .PHONY: check
-check: ## Lint, and the quickest suites; ONLY=name runs any suite or scenario
+check: ## Lint, and the quickest suites; ONLY=name runs any suite or scenario, REPEAT=n so often
 	@$(run_tests)
 
 .PHONY: test

@@ -1,6 +1,6 @@
 """Builds what the chosen tests need, and runs them. The targets of Tests/rules.mk call it.
 
-main.py TIER [NAME ...] [--jobs N] [-- ARGUMENTS OF THE SCENARIOS]
+main.py TIER [NAME ...] [--jobs N] [--repeat N] [-- ARGUMENTS OF THE SCENARIOS]
 """
 
 import argparse
@@ -12,13 +12,13 @@ import subprocess
 import sys
 from dataclasses import replace
 
-import progress
 import report
 import schedule
 from parts import IS_DEBUG, IS_SHIPPED, LOGS, LONG, ROOT, SYSTEM, Part, Scenario, Suite
+from progress import Progress
 from scenarios import SCENARIOS
 from schedule import CORES, Phase
-from suites import SUITES, TARGETS, shards, suite
+from suites import QUICK_WITHIN, SUITES, TARGETS, shards, suite
 
 PARTS = [*SUITES, *SCENARIOS]
 TIERS = ("check", "test", "test-system", "test-shipped", "test-long")
@@ -32,7 +32,7 @@ def of_tier(tier: str) -> list[Part]:
 
 def named(name: str) -> list[Part]:
     """A part, all variants of a script, a folder of scenarios, or some tests of a suite."""
-    if name in TARGETS:
+    if name in TARGETS or name in QUICK_WITHIN:
         return shards(suite(name))
     if name == "seeds":
         return [part for part in PARTS if isinstance(part, Suite) and part.all_seeds]
@@ -56,6 +56,11 @@ def with_arguments(part: Part, arguments: list[str]) -> Part:
     if not (isinstance(part, Scenario) and part.subject):
         sys.exit(f"{part.name} takes no ARGS; name a script of Tests/Scenarios with ONLY")
     return replace(part, command=(*part.command, *arguments), expect=None, seconds=20_000)
+
+
+def repeated(parts: list[Part], count: int) -> list[Part]:
+    """Each run has a name, and so a log, of its own."""
+    return [replace(part, name=f"{part.name}-run{n + 1}") for part in parts for n in range(count)]
 
 
 def phases_for(parts: list[Part], builds_all: bool) -> list[Phase]:
@@ -111,17 +116,24 @@ def main(words: list[str]) -> bool:
     parser.add_argument("tier", choices=TIERS)
     parser.add_argument("names", nargs="*")
     parser.add_argument("--jobs", type=int, help="how many parts run at a time")
+    parser.add_argument("--repeat", type=int, help="how often each part runs, without retries")
     options = parser.parse_args(words[:end])
     names = " ".join(options.names).replace(",", " ").split()
     parts = list(dict.fromkeys(part for name in names for part in named(name)))
     parts = parts or of_tier(options.tier)
     if arguments := words[end + 1 :]:
         parts = [with_arguments(part, arguments) for part in parts]
+    if options.repeat is not None:
+        if options.repeat < 1 or not names:
+            sys.exit("REPEAT needs a number above 0, and ONLY: make check ONLY=NAME REPEAT=20")
+        os.environ["PIPAM_NO_RETRIES"] = "1"
+        parts = repeated(parts, options.repeat)
 
     LOGS.mkdir(parents=True, exist_ok=True)
     print(f"Building and testing. All output goes to {LOGS.relative_to(ROOT)}.")
     jobs = options.jobs or (CORES if options.tier == "test-long" else 3 * CORES)
     outcomes = []
+    progress = Progress()
     phases = phases_for(parts, builds_all=not names and options.tier != "check")
     with contextlib.closing(schedule.run(phases, parts, jobs, progress.show)) as run:
         for outcome in run:

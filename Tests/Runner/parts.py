@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 from collections.abc import Callable
 from dataclasses import dataclass
 
@@ -16,6 +17,7 @@ QUICK = ("check", "test")
 PLAIN = ("test",)
 SYSTEM = ("test-system",)
 LONG = ("test-long",)
+SLOW_TESTS = re.findall(r"^\w\S+", (ROOT / "Tests/Runner/slow-tests").read_text(), re.MULTILINE)
 # Lines of a log that begin so are printed again at the end of the run.
 REPEATED = "repeated, since a wait ran out of time: "
 SKIPPED = "skipped: "
@@ -62,6 +64,8 @@ class Suite(Part):
     is_plain: bool = False
     # It leaves out the tests that a plain run of this build has run.
     is_rest: bool = False
+    # It runs only the SLOW_TESTS if True, and only the others if False.
+    slow: bool | None = None
 
     @property
     def target(self) -> str:
@@ -81,6 +85,10 @@ class Scenario(Part):
     requires: str = ""
     # It fetches or compiles, for which it needs the caller's environment.
     builds: bool = False
+
+
+def allows_retries() -> bool:
+    return not os.environ.get("PIPAM_NO_RETRIES")
 
 
 def log_of(name: str) -> pathlib.Path:

@@ -121,5 +121,5 @@ def print_left(outcomes: list[Outcome], scenarios: int) -> None:
     if left := swift_tests(outcomes)[1]:
         print(
             f"Left to make test-system: {left} Swift tests and {scenarios} scenarios, "
-            "which start servers or need root."
+            "which are slow, start servers or need root."
         )

@@ -2,6 +2,7 @@
 
 import contextlib
 import io
+import os
 import pathlib
 import re
 import shutil
@@ -9,13 +10,16 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from unittest import mock
 
 import ledger
+import main
 import parts
 import report
 import schedule
 from expectations import says
 from processes import children, finish
+from progress import Progress
 from scenarios import SCENARIOS, SCRIPTS, shell
 from suites import SUITES, TARGETS
 
@@ -27,6 +31,7 @@ from rig.waiting import wait  # noqa: E402
 class RunnerTests(unittest.TestCase):
     def setUp(self):
         parts.LOGS = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.enterContext(mock.patch.dict(os.environ, PIPAM_NO_RETRIES=""))
 
     def run_one(self, line, **fields):
         (outcome,) = schedule.run([], [shell("one", line, (), **fields)], 1)
@@ -47,6 +52,28 @@ class RunnerTests(unittest.TestCase):
     def test_a_wait_is_repeated_once(self):
         has_passed, log = self.run_one("echo try; exit 75")
         self.assertEqual((has_passed, log.count("try")), (False, 2))
+
+    def test_a_repetition_names_the_wait(self):
+        log = self.run_one("echo 'rig.errors.WaitTimedOut: a leader: not within 9 s'; exit 75")[1]
+        self.assertIn(f"{parts.REPEATED}one: a leader: not within 9 s\n", log)
+
+    def test_a_hunt_runs_a_part_so_often_and_retries_none(self):
+        racy = shell("racy", "echo try; ! mkdir $TMPDIR/tried || exit 75", ())
+        with mock.patch.object(main, "PARTS", [racy]), contextlib.redirect_stdout(io.StringIO()):
+            self.assertTrue(main.main(["check", "racy"]))
+            self.assertFalse(main.main(["check", "racy", "--repeat", "3"]))
+        tries = [log.read_text().count("try") for log in parts.LOGS.glob("racy-run*")]
+        self.assertEqual(tries, [1, 1, 1])
+
+    def test_without_a_terminal_each_minute_has_a_line(self):
+        building = schedule.Phase("tests", "compiling", ("true",))
+        parts.log_of("tests").write_text("[1/9] Compiling Records\n[2/9] Compiling Zones\n")
+        progress = Progress(now=iter(range(151)).__next__)
+        with contextlib.redirect_stderr(io.StringIO()) as output:
+            for _ in range(150):
+                progress.show([(building, 0)])
+        lines = [f"...     compiling {minute}:00 [2/9] Compiling Zones" for minute in (1, 2)]
+        self.assertEqual(output.getvalue().splitlines(), lines)
 
     def test_many_repetitions_fail_the_run(self):
         line = "! mkdir $TMPDIR/tried || exit 75"
@@ -100,6 +127,10 @@ class RunnerTests(unittest.TestCase):
         self.assertEqual(sorted(re.findall(r'suite\(\s*"(?:\w+/)?(\w+)"', manifest)), TARGETS)
         in_ci = [suite for suite in SUITES if {"test", "test-system"} & set(suite.tiers)]
         self.assertEqual({suite.tests for suite in in_ci if not suite.is_plain}, set(TARGETS))
+
+    def test_every_slow_test_is_in_the_second_tier(self):
+        second = {suite.tests for suite in SUITES if suite.tiers == parts.SYSTEM}
+        self.assertLessEqual({test.partition(".")[0] for test in parts.SLOW_TESTS}, second)
 
     def test_every_script_is_in_a_tier_or_has_its_command_in_the_manual(self):
         listed = {scenario.name.partition("-")[0] for scenario in SCENARIOS}

@@ -3,17 +3,30 @@
 import ctypes
 import os
 import pathlib
+import re
 import resource
 import signal
 import subprocess
 import tempfile
 
 import swift_tests
-from parts import PROGRAMS, REPEATED, SERVERS, SKIPPED, Failure, Part, Scenario, Suite, log_of
+from parts import (
+    PROGRAMS,
+    REPEATED,
+    SERVERS,
+    SKIPPED,
+    Failure,
+    Part,
+    Scenario,
+    Suite,
+    allows_retries,
+    log_of,
+)
 from processes import finish, kill_children
 
 # The status of a scenario after a wait that ran out of time (EX_TEMPFAIL).
 TIMED_OUT = 75
+WAIT_IN_VAIN = re.compile(r"^(?:\S*WaitTimedOut: )?(.*: not within .{0,200})", re.MULTILINE)
 # The status of a scenario that cannot run on this machine, as in Automake.
 CANNOT_RUN = 77
 CLONE_NEWNS = 0x20000
@@ -91,8 +104,9 @@ def run_scenario(scenario: Scenario) -> None:
         print(f"{SKIPPED}{scenario.name}: this machine lacks .build/servers/{scenario.requires}")
         return
     status, output = attempt(scenario)
-    if status == TIMED_OUT:
-        print(REPEATED + scenario.name, flush=True)
+    if status == TIMED_OUT and allows_retries():
+        waits = WAIT_IN_VAIN.findall(log_of(scenario.name).read_text(errors="replace"))
+        print(": ".join([REPEATED + scenario.name, *waits[:1]]), flush=True)
         status, output = attempt(scenario)
     if status == CANNOT_RUN:
         reason = log_of(scenario.name).read_text(errors="replace").strip().rpartition("\n")[2]

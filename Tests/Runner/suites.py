@@ -3,7 +3,7 @@
 import re
 from dataclasses import replace
 
-from parts import LONG, PLAIN, QUICK, ROOT, SYSTEM, Suite
+from parts import LONG, PLAIN, QUICK, ROOT, SLOW_TESTS, SYSTEM, Suite
 
 # These start no server and do not sleep.
 QUICK_TARGETS = """
@@ -60,9 +60,18 @@ def suite(tests: str) -> Suite:
     )
 
 
+def quick(tests: str) -> Suite:
+    return replace(suite(tests), slow=False)
+
+
+def slow(target: str) -> Suite:
+    """What `quick` leaves out of a target that starts no server."""
+    return replace(suite(target), name=f"{target}-slow", tiers=SYSTEM, slow=True)
+
+
 def plain(target: str) -> Suite:
-    """The tests of a target that start no program and need no root."""
-    return replace(suite(target), tiers=PLAIN, needs=("tests",), seconds=40, is_plain=True)
+    """The quick tests of a target that start no program and need no root."""
+    return replace(quick(target), tiers=PLAIN, needs=("tests",), seconds=40, is_plain=True)
 
 
 def rest(target: str) -> Suite:
@@ -78,11 +87,13 @@ def shards(whole: Suite) -> list[Suite]:
 
 
 MIXED_TARGETS = [target for target in TARGETS if target not in QUICK_TARGETS]
+WITH_SLOW = {test.partition(".")[0] for test in SLOW_TESTS}
 SUITES = [
-    *(shard for target in QUICK_TARGETS for shard in shards(suite(target))),
+    *(shard for target in QUICK_TARGETS for shard in shards(quick(target))),
+    *(shard for target in QUICK_TARGETS if target in WITH_SLOW for shard in shards(slow(target))),
     *(plain(target) for target in MIXED_TARGETS),
     *(shard for target in MIXED_TARGETS for shard in shards(rest(target))),
-    *(replace(suite(tests), tiers=("check",)) for tests in QUICK_WITHIN),
+    *(replace(quick(tests), tiers=("check",)) for tests in QUICK_WITHIN),
     replace(suite(LONG_SIMULATIONS), tiers=LONG, seconds=900),
     *(
         replace(suite(target), name=f"{target}-seeds", tiers=LONG, seconds=900, all_seeds=True)

@@ -13,7 +13,18 @@ import subprocess
 import tempfile
 
 import ledger
-from parts import COUNTED, MAXIMUM_REPEATED, REPEATED, ROOT, SKIPPED, Failure, Suite, log_of
+from parts import (
+    COUNTED,
+    MAXIMUM_REPEATED,
+    REPEATED,
+    ROOT,
+    SKIPPED,
+    SLOW_TESTS,
+    Failure,
+    Suite,
+    allows_retries,
+    log_of,
+)
 from processes import finish
 
 PROGRAM = ROOT / ".build/debug/pipamPackageTests.xctest"
@@ -109,8 +120,12 @@ def listed(names):
     return ", ".join(sorted(names)) or "no test"
 
 
+def is_slow(name: str) -> bool:
+    return name.partition("(")[0] in SLOW_TESTS
+
+
 def chosen(suite: Suite) -> list[str]:
-    """The names of a suite's tests."""
+    """The names of a suite's tests, with the slow ones that it leaves to a later tier."""
 
     def is_in(tests, name):
         return re.match(re.escape(tests) + "([./(]|$)", name)
@@ -121,6 +136,12 @@ def chosen(suite: Suite) -> list[str]:
     names = [name for name in known if is_in(suite.tests, name) and not is_in(suite.skipped, name)]
     if not names:
         raise Failure(f"there is no test in {suite.tests}")
+    if suite.tests == suite.target:
+        listed_slow = {name for name in SLOW_TESTS if is_in(suite.target, name)}
+        if gone := listed_slow - {name.partition("(")[0] for name in names}:
+            raise Failure(f"Tests/Runner/slow-tests names tests that are gone: {listed(gone)}")
+    if suite.slow:
+        names = filter(is_slow, names)
     if suite.is_rest:
         names = set(names) - ledger.noted(PROGRAM, suite.target)
     first, step = suite.shard
@@ -138,11 +159,12 @@ def run(suite: Suite) -> None:
     if not (names := chosen(suite)):
         print("make test has run all of these tests")
         return
-    first = Run(names)
+    later = set(filter(is_slow, names)) if suite.slow is False else set()
+    first = Run([name for name in names if name not in later])
     log = log_of(suite.name).read_text(errors="replace")
     left = {name for name in first.cancelled if SKIPPED + name.rpartition("/")[2] not in log}
     done = first.names - first.cancelled
-    print(f"{COUNTED}{len(done)} {len(left)}")
+    print(f"{COUNTED}{len(done)} {len(left | later)}")
     if failure := first.failure():
         raise Failure(failure)
     if left and not suite.is_plain:
@@ -154,6 +176,8 @@ def run(suite: Suite) -> None:
 
 
 def repeat(names: set[str]) -> None:
+    if not allows_retries():
+        raise Failure(f"a wait ran out of time: {listed(names)}")
     for name in sorted(names):
         print(REPEATED + name, flush=True)
     second = Run(names)
