@@ -16,6 +16,12 @@ SWIFT := env $(addprefix -u ,MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES MAKE_TERMO
     TMPDIR="$(CURDIR)/.build/tmp" GLIBC_TUNABLES=glibc.malloc.hugetlb=1 swift
 # ONCE=1 compiles whole modules without debug information: quicker in a fresh clone, slower after an edit.
 # Switching recompiles everything, so .build/once remembers the choice until ONCE= is given.
+# If nothing was built or chosen yet, the demo and the tiers of CI choose it.
+ifeq ($(wildcard .build/once .build/debug),)
+ifneq ($(filter demo test test-system,$(MAKECMDGOALS)),)
+export ONCE ?= 1
+endif
+endif
 ONCE ?= $(file < .build/once)
 DEBUG := $(SWIFT) build $(if $(ONCE),-debug-info-format none $(addprefix -Xswiftc ,\
     -whole-module-optimization -disable-batch-mode -num-threads 2 -no-emit-module-separately-wmo \
@@ -48,7 +54,7 @@ dependencies: ## Install Debian's packages that swift build needs (asks sudo)
 	@tools/install-packages $(BUILD_PACKAGES)
 	@tools/check-swift
 	@mkdir -p .build/tmp
-	@[ '$(ONCE)' = '$(file < .build/once)' ] || echo '$(ONCE)' > .build/once
+	@[ '$(origin ONCE)' = file ] || echo '$(ONCE)' > .build/once
 
 .PHONY: libraries
 libraries:

@@ -9,9 +9,12 @@ import PackageDescription
 
 // MARK: - Compiler settings
 
-/// The settings of all Swift that we write: warnings are errors, and imports are explicit.
+/// CI sets this. Elsewhere, a warning that a newer compiler has learnt must not stop the build.
+let warningsAreErrors = Context.environment["PIPAM_NO_WARNINGS"]?.isEmpty == false
+
+/// The settings of all Swift that we write: imports are explicit.
 let strict: [SwiftSetting] = [
-    .treatAllWarnings(as: .error),
+    .treatAllWarnings(as: warningsAreErrors ? .error : .warning),
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("InternalImportsByDefault"),
     .enableUpcomingFeature("MemberImportVisibility"),

@@ -6,6 +6,11 @@ on:
     branches: ["**"]
   pull_request:
   workflow_call:
+    inputs:
+      no-retries:
+        description: Repeat no test whose wait ran out of time.
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -13,6 +18,9 @@ permissions:
 concurrency:
   group: check-${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
+
+env:
+  PIPAM_NO_RETRIES: ${{ inputs.no-retries && '1' || '' }}
 
 jobs:
   check:

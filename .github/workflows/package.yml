@@ -17,6 +17,9 @@ on:
 permissions:
   contents: read
 
+env:
+  PIPAM_NO_WARNINGS: "1"
+
 jobs:
   build:
     runs-on: ${{ inputs.runner }}

@@ -3,9 +3,18 @@ name: Test a release
 
 on:
   workflow_call:
+    inputs:
+      no-retries:
+        description: Repeat no test whose wait ran out of time.
+        type: boolean
+        default: false
 
 permissions:
   contents: read
+
+env:
+  PIPAM_NO_RETRIES: ${{ inputs.no-retries && '1' || '' }}
+  PIPAM_NO_WARNINGS: "1"
 
 jobs:
   stages:

@@ -1,4 +1,4 @@
-# Once a week: all three tiers, the mutants, and seeds that no run has had.
+# Once a week: all three tiers, the mutants, and seeds that no run has had. No test is repeated.
 name: Weekly
 
 on:
@@ -9,12 +9,20 @@ on:
 permissions:
   contents: read
 
+env:
+  PIPAM_NO_RETRIES: "1"
+  PIPAM_NO_WARNINGS: "1"
+
 jobs:
   check:
     uses: ./.github/workflows/check.yml
+    with:
+      no-retries: true
 
   test-release:
     uses: ./.github/workflows/test-release.yml
+    with:
+      no-retries: true
 
   mutants:
     runs-on: ubuntu-24.04
