@@ -154,7 +154,8 @@ class Relay(Proxy):
         if self.is_away:
             return None
         if method == 'GET':
-            self.reads += 1
+            # The agent checks on a timer that NetBox is there, which belongs to no comparison.
+            self.reads += not head.startswith(b'GET /api/status/')
             return await self.forward(head, body)
         self.writes += 1
         answer = await self.forward(head, body)
