@@ -7,6 +7,8 @@ import TerminalText
 enum BackupFiles {
     private static let prefix = "pipam-"
     private static let suffix = ".backup"
+    /// What a file's name ends with while it is being written.
+    private static let unfinished = ".tmp"
 
     /// A file name with the current time, such as "pipam-20261224T030000Z.backup". Such names sort
     /// chronologically.
@@ -29,7 +31,7 @@ enum BackupFiles {
                 "\(path) is not a file",
                 remedy: "name a file or a directory, or - for standard output")
         }
-        let temporary = "\(path).tmp"
+        let temporary = path + unfinished
         unlink(temporary)
         let file = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         guard file >= 0 else { throw failure("writing", temporary) }
@@ -79,11 +81,11 @@ enum BackupFiles {
         }
     }
 
-    /// Whether a file name starts with the timestamped pattern of `name()`. Backups that users
-    /// named themselves, such as "pipam-0.1-last.backup", do not match and are never pruned.
+    /// Whether the whole name is one that `name()` makes, or that of its unfinished file. A backup
+    /// that somebody has renamed or compressed is theirs.
     private static func isDated(_ name: String) -> Bool {
-        let form = Array(Self.name().utf8)
-        let octets = Array(name.utf8.prefix(form.count))
+        let form = Array((Self.name() + (name.hasSuffix(unfinished) ? unfinished : "")).utf8)
+        let octets = Array(name.utf8)
         let isDigit = { (octet: UInt8) in (0x30...0x39).contains(octet) }
         return octets.count == form.count
             && zip(octets, form).allSatisfy { $0 == $1 || isDigit($0) && isDigit($1) }
