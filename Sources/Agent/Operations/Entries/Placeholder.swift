@@ -1,11 +1,9 @@
 import ClusterState
 import Inventory
-import Records
-import Zones
 
 /// A nameless entry that reserves an address for a device that may have moved there. An import
 /// makes one if a row's name already has an entry at another address, and puts the name in its
-/// note. It is merged into that entry if the entry moves there.
+/// note. It is merged into that entry if `address set` or an import moves the entry there.
 struct Placeholder {
     private let entry: OwnEntry
     /// The parts of its note that are no names of the device.
@@ -23,23 +21,6 @@ struct Placeholder {
         guard entry.noteParts.contains(where: { meaning($0) == name }) else { return nil }
         self.entry = entry
         remarks = entry.noteParts.filter { !([name] + device.aliases).contains(meaning($0)) }
-    }
-
-    /// Converts an edit that only points an entry's record at its placeholder into a move of the
-    /// entry; `nil` for any other edit. Otherwise the entry would not follow its record, since the
-    /// placeholder occupies the address.
-    static func move(by edit: RecordEdit, in state: ReplicatedState) -> EntryEdit? {
-        guard edit.changes.count == 1, let set = edit.changes[0].set,
-            set.ttlSeconds == state.zones.statics.sets[set.key]?.ttlSeconds,
-            let move = edit.moves(in: state).first,
-            let former = state.ownEntry(at: move.entry.address),
-            let placeholder = Placeholder(at: move.target, for: former, in: state)
-        else { return nil }
-        var moved = placeholder.merged(into: former)
-        moved.address = move.target
-        guard state.objection(toSuccessor: moved) == nil else { return nil }
-        let changes = [EntryEdit.Change(from: former.address, to: moved), placeholder.removal]
-        return EntryEdit(changes, replaces: edit.takesNames).expecting(state)
     }
 
     /// The change that removes the placeholder. It belongs in the same edit as the move.

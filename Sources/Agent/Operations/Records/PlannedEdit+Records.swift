@@ -54,10 +54,6 @@ extension PlannedEdit<RecordChangeAnswer> {
             self.init(nil, review, remarks: remarks)
             return
         }
-        if !changesComment, let move = Placeholder.move(by: edit, in: state) {
-            self.init(.edit(.entries(move)), review)
-            return
-        }
         let staying = edit.moves(in: state).compactMap { $0.warning(in: state) }
         let takesNames = try review.takesNames(replace: edit.takesNames, isDryRun: isDryRun)
         self.init(
