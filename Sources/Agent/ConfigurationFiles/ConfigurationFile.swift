@@ -78,6 +78,26 @@ package enum ConfigurationFile {
         return try load(source, beside: shared, for: purpose)
     }
 
+    /// Loads the configuration at `path` as it would be if its own or its shared file had other
+    /// content. The draft of any other file has no effect.
+    package static func load(
+        path: String, environment: [String: String], with draft: (path: String, text: [UInt8])
+    ) throws(ConfigurationError) -> Loaded {
+        let root = Configuration.Cluster.proxmoxRoot
+        let file = try content(of: path)
+        let own = draft.path == path ? draft.text : file.octets
+        let source = Source(
+            document: try read(own, DocumentFormat(path: path), path: path),
+            surroundings: .init(
+                path: path, mode: file.mode, environment: environment,
+                isProxmoxHost: FileContent.exists(root)))
+        guard let shared = SharedSettingsFile(in: source.document, proxmoxRoot: root) else {
+            return try source.decoded()
+        }
+        guard draft.path == shared.path else { return try load(source, beside: shared, for: .use) }
+        return try source.decoded(draft.text, of: shared, seen: .content(draft.text))
+    }
+
     /// Reads `address_tags.enabled` alone. Unlike `load`, it opens no file that the agent's user
     /// can replace, so root may rely on it.
     package static func writesAddressTags() throws(ConfigurationError) -> Bool? {

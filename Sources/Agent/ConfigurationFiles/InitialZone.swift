@@ -1,10 +1,10 @@
 import FoundationEssentials
 import GuardedFiles
-import Inventory
+package import Inventory
 
 /// The zone that hosts have before anybody wrote a configuration: named after the cluster, below
 /// `internal`, which is reserved for private use.
-enum InitialZone {
+package enum InitialZone {
     private static let maximumOctets = 1 << 20
 
     /// Returns `<cluster>.internal`, with the cluster's name that `pipam enroll` left in

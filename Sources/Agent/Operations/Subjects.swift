@@ -19,6 +19,8 @@ package struct Subjects: Sendable {
     package var cluster: ClusterRuntime?
     /// The settings in this host's file; `nil` in a command that runs without an agent.
     package var files: SettingsProposer?
+    /// The environment in which the agent reads its settings.
+    package var environment: [String: String] = [:]
     /// Reads all guests now. Returns the reason if that failed.
     package var collectNow: @Sendable () async -> String? = { nil }
     package var reconcilers = Reconcilers()
@@ -111,7 +113,7 @@ package struct Subjects: Sendable {
     var collection: CollectOperations {
         .init(store: store, peers: peers, cluster: cluster, parts: parts, collectNow: collectNow)
     }
-    var settings: SettingsOperations { .init(store: store, files: files) }
+    var settings: SettingsOperations { .init(store: store, files: files, environment: environment) }
     var history: HistoryOperations { .init(store: store, peers: peers, cluster: cluster) }
     var muting: MuteOperations { .init(editor: editor, survey: survey) }
     var undo: UndoOperations { .init(editor: editor) }

@@ -35,6 +35,7 @@ extension Agent {
         subjects.events = feed.events
         subjects.cluster = cluster
         subjects.files = files
+        subjects.environment = environment
         subjects.reconcilers = reconcilers
         subjects.addressServers = addressServers
         subjects.signing = signing

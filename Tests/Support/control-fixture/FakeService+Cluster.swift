@@ -118,6 +118,13 @@ extension FakeService {
             held: SampleCluster.held(time: time))
     }
 
+    package func previewSetup(_ draft: SetupDraft) async throws(ControlError) -> SetupPreview {
+        var preview = SetupPreview(arrival: .absent)
+        preview.removals = SampleCluster.held(time: time)
+        preview.formerDomain = draft.choosesDomain ? FormerDomain(name: "old.example") : nil
+        return preview
+    }
+
     package func withdrawConfig() async throws(ControlError) -> ConfigWithdrawAnswer {
         ConfigWithdrawAnswer(index: 44, withdrawn: SampleCluster.held(time: time))
     }

@@ -98,6 +98,7 @@ extension FakeService {
             Route(ClusterAPI.recover, recover),
             Route(SettingsAPI.difference, configDifference),
             Route(SettingsAPI.apply, applyConfig),
+            Route(SettingsAPI.previewSetup, previewSetup),
             Route(SettingsAPI.withdraw, withdrawConfig),
             Route(LinkAPI.make, makeLink),
             Route(LinkAPI.redeem, redeemLink),

@@ -10,11 +10,13 @@ import StateStorage
 struct SettingsOperations: Sendable {
     let store: ControlStore
     let files: SettingsProposer?
+    let environment: [String: String]
 
     var routes: [Route] {
         [
             Route(SettingsAPI.difference, difference),
             Route(SettingsAPI.apply, apply),
+            Route(SettingsAPI.previewSetup, previewSetup),
             Route(SettingsAPI.withdraw, withdraw),
         ]
     }
@@ -67,6 +69,24 @@ struct SettingsOperations: Sendable {
         keys.isEmpty
             ? nil
             : "\(keys.joined(separator: ", ")): takes effect when all members run this version"
+    }
+
+    func previewSetup(_ draft: SetupDraft) async throws(ControlError) -> SetupPreview {
+        let path = try ownSettings().file
+        let configuration: Configuration
+        do {
+            configuration = try ConfigurationFile.load(
+                path: path, environment: environment, with: (draft.path, draft.text)
+            ).configuration
+        } catch {
+            throw .invalid("\(error)", remedy: "correct the file")
+        }
+        let state = await store.state
+        let change = SetupChange(
+            draft, from: state.fileSettings,
+            to: state.rules.readable(ClusterSettings(configuration)),
+            initialZone: InitialZone.name(dataDirectory: configuration.dataDirectory))
+        return SetupPreview(of: change, in: state)
     }
 
     func withdraw() async throws(ControlError) -> ConfigWithdrawAnswer {

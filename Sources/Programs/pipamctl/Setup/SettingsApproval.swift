@@ -1,53 +1,17 @@
 import Control
 import ControlText
-import Glibc
 import TerminalText
 
-/// A change of the domain of existing names.
-struct DomainChange: Hashable {
-    let former: String
-    let domain: String
-    /// Other networks keep the former domain.
-    var isFormerInUse = false
-
-    /// How long the former names still work.
-    static let days: UInt32 = 30
-
-    /// Whether the former names can still work, by a DNAME record in a zone of its own (RFC 6672).
-    /// Neither domain may be below the other.
-    var keepsNames: Bool {
-        !isFormerInUse && !domain.hasSuffix(".\(former)") && !former.hasSuffix(".\(domain)")
-    }
-
-    /// The date on which the former names end.
-    var end: String { Wording.day(UInt64(clamping: time(nil)) + UInt64(Self.days) * 86_400) }
-
-    /// The explanation that is shown before the change.
-    var text: String {
-        let again = "Afterwards, your resolver needs its configuration again: pipamctl resolver\n"
-        if isFormerInUse { return "\nOnly their guests keep names under \(former).\n" + again }
-        guard keepsNames else {
-            return "\nNames under \(former) will no longer be answered.\n" + again
-        }
-        return """
-
-            Names under \(former) work until \(end): a DNAME record redirects them to \(domain).
-            \(again)Until it has that, the new names fail there, and the old ones can fail too.
-
-            """
-    }
-}
-
-/// Waits until the new settings are in force. Settings that would remove published names need a
-/// person's approval, which is asked for here.
+/// Sees the settings that setup writes into force. If they remove published names, it asks for
+/// approval, unless some of these names go for a reason that setup was not asked for.
 struct SettingsApproval {
-    let client: ControlClient
-    let change: DomainChange?
+    private let client: ControlClient
+    private let settings: SetupSettings
+    private let draft: SetupDraft
     /// This host's DNS name in the provisional domain; `nil` if a domain is already configured.
     private let initialName: String?
-    /// The newest version of the cluster's settings, active or awaiting approval, before setup
-    /// wrote anything; `nil` if the files do not change or the agent did not answer.
-    private let earlier: UInt64?
+    /// What the agent said before anything was written; `nil` if it did not answer.
+    private let forecast: SetupPreview?
 
     private static let interval = Duration.milliseconds(500)
     /// How long to allow for the agent to notice changed files. It reads them every five seconds,
@@ -55,62 +19,104 @@ struct SettingsApproval {
     private static let checkInterval = Duration.seconds(10)
     private static let timeout = Duration.seconds(30)
 
-    /// Reads the present version. This has to happen before any file is written.
-    init(_ client: ControlClient, _ settings: SetupSettings, on host: SetupHost) async {
+    /// Asks the agent what the settings would do. This has to happen before any file is written.
+    init(
+        of draft: SetupDraft, _ settings: SetupSettings, on host: SetupHost, _ client: ControlClient
+    ) async {
         self.client = client
-        change = settings.domainChange
+        self.settings = settings
+        self.draft = draft
         let isFirst = (try? SetupSettings(host))?.domains.isEmpty ?? false
         initialName = isFirst ? "\(host.name.lowercased()).\(host.initialDomain)." : nil
-        let answer = try? await client.answer(to: SettingsAPI.difference())
-        earlier = settings.changed.isEmpty ? nil : answer.map { $0.held?.version ?? $0.version }
+        forecast = try? await client.answer(to: SettingsAPI.previewSetup(draft))
     }
 
-    /// Returns once the settings are in force, or if no leader answers in time; `false` if they
-    /// still wait for approval.
+    /// What happens to published names, to be shown before anything changes.
+    ///
+    /// - `isDryRun`: also list the removals about which a real run asks later.
+    func text(isDryRun: Bool) -> String {
+        guard let forecast else { return settings.domainChange?.text ?? "" }
+        if let others = forecast.otherRemovals { return others.textOfOthers }
+        let removals = forecast.removals.flatMap { isAnnounced($0, forecast) ? nil : $0.textOfOwn }
+        return (domainChange(in: forecast)?.text ?? "") + (isDryRun ? removals ?? "" : "")
+    }
+
+    /// Whether the settings would remove or rename names, even if no file changes.
+    var removesNames: Bool { forecast?.removals ?? forecast?.otherRemovals != nil }
+
+    /// Returns once the settings are in force, or if they do not reach the cluster in time; `false`
+    /// if settings still wait for approval.
     ///
     /// - `agrees`: shows a text, and asks whether to continue.
     func run(agrees: (String) throws -> Bool) async throws -> Bool {
-        // After an earlier change, a DNAME record leads away from this domain: remove it.
-        if let change, change.keepsNames {
-            let request = RecordRemoveRequest(
-                name: change.domain, type: "DNAME", data: ["\(change.former)."],
-                zone: change.domain)
-            _ = try? await client.answer(to: RecordAPI.remove(request))
-            // Its zone would expire later; it is empty now, unless somebody added records.
-            _ = try? await client.answer(to: ZoneAPI.remove(.init(zone: change.domain)))
-        }
-        guard let held = await waiting() else {
-            try await keepFormerNames()
-            return true
-        }
-        let isExpected = held.first.allSatisfy { name in
-            name.name == initialName
-                || change.map { name.name.hasSuffix(".\($0.former).") } == true
-        }
-        guard try isExpected || agrees(text(held)) else {
+        guard let preview = await arrival() else {
             StandardStreams.complain(
-                "pipamctl: the settings are written, but wait for approval, since they would "
-                    + "remove published names; see pipamctl plan show, then run pipamctl plan "
-                    + "apply --provider settings")
-            return false
+                "pipamctl: the cluster does not have these settings yet; see pipamctl config diff, "
+                    + "then run this again")
+            return (try? await client.answer(to: SettingsAPI.difference()))?.held == nil
         }
-        _ = try await client.answer(
-            to: ProviderAPI.apply(.init(provider: PlanQuery.settingsProvider)))
-        // All addresses get other names, and the brake would hold back so many changes.
-        _ = try await client.answer(to: ProviderAPI.apply(.init(force: true, provider: "pipam")))
-        try await keepFormerNames()
+        let foreseen = forecast.flatMap(domainChange)
+        let change = preview.held == nil ? foreseen : domainChange(in: preview)
+        if let others = preview.otherRemovals {
+            if others.first != forecast?.otherRemovals?.first {
+                try StandardStreams.emit(others.textOfOthers)
+            }
+            return keepWaiting(change)
+        }
+        if let held = preview.held, !isAnnounced(held, preview) {
+            let isTold = change == foreseen && forecast?.otherRemovals == nil
+            guard try agrees((isTold ? "" : change?.text ?? "") + held.textOfOwn) else {
+                return keepWaiting(change)
+            }
+        }
+        let approval = try await approval(of: preview.held)
+        guard preview.held == nil || approval != nil else { return keepWaiting(change) }
+        try await change?.endEarlierRedirection(client)
+        if let approval { _ = try await client.answer(to: ProviderAPI.apply(approval)) }
+        if preview.isBraked {
+            _ = try await client.answer(
+                to: ProviderAPI.apply(.init(force: true, provider: PlanQuery.ownProvider)))
+        }
+        try await change?.keepFormerNames(client)
         return true
     }
 
-    /// Polls until the agent has read the new settings. Returns them if they await approval; `nil`
-    /// if they are in force, or on timeout.
-    private func waiting() async -> HeldSettings? {
+    private func domainChange(in preview: SetupPreview) -> DomainChange? {
+        preview.formerDomain.map {
+            DomainChange(
+                former: $0.name, domain: draft.domain,
+                isFormerInUse: settings.ownDomains.use($0.name), remains: $0)
+        }
+    }
+
+    /// Whether the user has agreed to these removals along with the changes of the files.
+    private func isAnnounced(_ held: HeldSettings, _ preview: SetupPreview) -> Bool {
+        let isShown =
+            settings.domainChange != nil && preview.formerDomain == forecast?.formerDomain
+            && forecast?.otherRemovals == nil
+        let former = isShown ? preview.formerDomain?.name : nil
+        return held.first.map(\.name).allSatisfy { name in
+            name == initialName || former.map { ".\(name)".hasSuffix(".\($0).") } == true
+        }
+    }
+
+    /// Polls until the cluster has the settings of the file, in force or waiting; `nil` on timeout.
+    private func arrival() async -> SetupPreview? {
         let start = ContinuousClock.now
+        var preview: SetupPreview?
+        var previewed: [UInt64?] = []
         while .now - start < Self.timeout {
-            if let answer = try? await client.answer(to: SettingsAPI.difference()) {
-                let hasChecked = earlier == nil || .now - start > Self.checkInterval
-                let isNew = max(answer.version, answer.held?.version ?? 0) > earlier ?? 0
-                if isNew || (hasChecked && answer.differences.isEmpty) { return answer.held }
+            // A preview derives all names, so it is repeated only for other settings.
+            if let now = try? await client.answer(to: SettingsAPI.difference()),
+                preview == nil || previewed != [now.version, now.held?.version]
+            {
+                preview = try? await client.answer(to: SettingsAPI.previewSetup(draft))
+                previewed = [now.version, now.held?.version]
+            }
+            // If the leader's own file differs from this host's, the rest never becomes the same.
+            let isLate = .now - start > Self.checkInterval
+            if preview?.arrival == .whole || preview?.arrival == .mapping && isLate {
+                return preview
             }
             // Cancelled only when the program ends.
             try? await Task.sleep(for: Self.interval)
@@ -118,36 +124,47 @@ struct SettingsApproval {
         return nil
     }
 
-    /// After a change of domain, adds a temporary zone whose DNAME record redirects the old names.
-    private func keepFormerNames() async throws {
-        guard let change, change.keepsNames else { return }
-        do {
-            _ = try await client.answer(
-                to: ZoneAPI.add(.init(zone: change.former, days: DomainChange.days)))
-        } catch ControlError.unavailable {
-            // A member with an older version does not support zones that expire.
-            _ = try await client.answer(to: ZoneAPI.add(.init(zone: change.former)))
-            StandardStreams.complain(
-                """
-                pipamctl: a host of the cluster has an older version, so remove the names under \
-                \(change.former) by hand after \(change.end): pipamctl zone remove --with-records \
-                \(change.former)
-                """)
-        }
-        _ = try await client.answer(
-            to: RecordAPI.add(
-                .init(
-                    name: change.former, type: "DNAME", data: ["\(change.domain)."],
-                    zone: change.former, comment: "the former domain, until \(change.end)")))
+    /// The request that approves these very settings; `nil` unless they are the ones that wait.
+    private func approval(of held: HeldSettings?) async throws -> ApplyRequest? {
+        guard let held else { return nil }
+        let provider = PlanQuery.settingsProvider
+        let plan = try await client.answer(to: ProviderAPI.plan(.init(provider: provider)))
+        guard plan.settings?.version == held.version else { return nil }
+        var request = ApplyRequest(provider: provider)
+        request.seen = plan.fingerprint
+        return request
     }
 
-    private func text(_ held: HeldSettings) -> String {
-        var text = "\nThese settings remove published names:\n"
-        for name in held.first {
-            let next = name.becomes.map { ", then \($0)" } ?? ""
-            text += "  \(name.name)\(next)".printable + "\n"
-        }
-        if held.names > held.first.count { text += "  and others, \(held.names) in all\n" }
-        return text + held.addressText
+    /// Says how to go on with settings that setup does not approve. Returns `false`.
+    private func keepWaiting(_ change: DomainChange?) -> Bool {
+        StandardStreams.complain(
+            "pipamctl: the settings are written, but wait for approval, since they would "
+                + "remove published names; see pipamctl plan show, then run pipamctl plan "
+                + "apply --provider settings")
+        guard let change else { return false }
+        StandardStreams.complain(
+            "pipamctl: plan apply ends all names under \(change.former) at once; only pipamctl "
+                + "setup --domain \(change.domain) can redirect them")
+        return false
+    }
+}
+
+extension HeldSettings {
+    fileprivate var textOfOwn: String { "\nThese settings remove published names:\n" + list }
+
+    fileprivate var textOfOthers: String {
+        """
+
+        Another change of the settings would remove published names:
+        \(list)Setup does not approve that, so the settings wait. If it is a mistake, correct it and
+        run setup again. To find it, see pipamctl config diff and pipamctl history.
+
+        """
+    }
+
+    private var list: String {
+        let lines = first.map { "  \($0.name)" + ($0.becomes.map { ", then \($0)" } ?? "") }
+        let rest = names > first.count ? ["  and others, \(names) in all"] : []
+        return (lines + rest).map { $0.printable + "\n" }.joined() + addressText
     }
 }

@@ -4,13 +4,33 @@ import Inventory
 import ResolverSetup
 import TerminalText
 
-/// What setup does after it has written the settings.
+/// How setup puts its settings into force, and what it does then.
 extension Setup {
     /// Shows the text, and asks for confirmation. Without a terminal, the answer is that of --yes.
     func isAgreed(_ text: String) throws -> Bool {
         try StandardStreams.emit(text)
         guard isAsked else { return yes }
         return try SetupQuestions(given: .init(), isAsked: true).agrees(isSure: false)
+    }
+
+    /// The file that the plan leaves, with what the user has chosen in it.
+    func draft(of plan: SetupPlan, _ answers: SetupQuestions.Answers, _ questions: SetupQuestions)
+        -> SetupDraft
+    {
+        var draft = plan.settings.draft(for: answers.domain)
+        draft.choosesDomain = domain != nil || questions.asksAll
+        draft.choosesNetworks = !networks.isEmpty || questions.asksAll
+        return draft
+    }
+
+    /// Prepares the approval of the plan's settings, and adds to the plan what they do to names.
+    func approval(for plan: inout SetupPlan, _ draft: SetupDraft, _ client: ControlClient) async
+        -> SettingsApproval
+    {
+        let approval = await SettingsApproval(of: draft, plan.settings, on: plan.host, client)
+        plan.namePreview = approval.text(isDryRun: dryRun)
+        plan.removesNames = approval.removesNames
+        return approval
     }
 
     /// Makes the agent use the new settings; if they are wrong, restores the files.
@@ -43,9 +63,11 @@ extension Setup {
         var settings = try SetupSettings(host)
         let mapped = settings.networks(of: answers.domain) + new.map(\.network)
         try settings.map(mapped, to: answers.domain)
-        let plan = SetupPlan(host: host, accounts: [], settings: settings)
+        var plan = SetupPlan(host: host, accounts: [], settings: settings)
+        var draft = settings.draft(for: answers.domain)
+        draft.choosesNetworks = true
+        let approval = await approval(for: &plan, draft, client)
         guard try isWanted(plan) else { return false }
-        let approval = await SettingsApproval(client, settings, on: host)
         try plan.carryOut(with: nil)
         try applySettings(plan, service)
         guard try await approval.run(agrees: isAgreed) else { throw CommonOptions.attention }

@@ -24,9 +24,10 @@ struct Setup: AsyncParsableCommand {
             addresses to /etc/pipam/config.toml. On other hosts it shows the commands that create \
             a token, and writes /etc/pipam/proxmox-token and /etc/pipam/config.toml.
 
-            If a change would remove published names, it lists them and asks. After a change of \
-            domain, a DNAME record keeps the old names working for 30 days, unless one domain is \
-            under the other.
+            If its change would remove published names, it lists them and asks. It approves no \
+            removal that has another cause, such as an edit by hand. After a change of domain, a \
+            DNAME record keeps the old names working for 30 days, unless one domain is under the \
+            other, or you have records under the old one.
 
             Exits with 2 if no guest's name resolves yet, or if settings wait for approval.
             """)
@@ -182,9 +183,9 @@ struct Setup: AsyncParsableCommand {
             host, program, questions, domain: domain, seen: seen, known: known)
         let tags = addressTags.map { AddressTagSetup(isOn: $0, client: client) }
         plan.tagPreview = await tags?.preview() ?? ""
+        let approval = await approval(for: &plan, draft(of: plan, answers, questions), client)
         guard try isWanted(plan) else { throw ExitCode.failure }
         if dryRun { return try StandardStreams.emit(await FirewallAdvice.text(from: client)) }
-        let approval = await SettingsApproval(client, plan.settings, on: host)
         try plan.carryOut(with: program)
         try applySettings(plan, service)
         if try client.isAgentRunning() {
@@ -364,14 +365,8 @@ struct Setup: AsyncParsableCommand {
 
     /// Shows the plan, and asks for confirmation if that is possible.
     func isWanted(_ plan: SetupPlan) throws -> Bool {
-        guard !plan.isEmpty else {
-            try StandardStreams.emit(
-                "\nEverything is set up already.\n" + plan.settings.ownDomains.text
-                    + plan.tagPreview)
-            return true
-        }
         try StandardStreams.emit(plan.text)
-        if yes || dryRun { return true }
+        if plan.isEmpty || yes || dryRun { return true }
         guard isAsked else {
             throw ControlError.conflict(
                 "nothing was changed, since there is no terminal to ask on",

@@ -14,6 +14,10 @@ struct SetupPlan {
     var portRecord: String?
     /// What happens to the guests' address tags; empty if their switch is not given.
     var tagPreview = ""
+    /// What happens to published names; empty if there is nothing to say.
+    var namePreview = ""
+    /// Whether the settings remove or rename published names.
+    var removesNames = false
 
     var isEmpty: Bool {
         accounts.isEmpty && settings.changed.isEmpty && token == nil && portRecord == nil
@@ -28,6 +32,9 @@ struct SetupPlan {
     /// The plan as it is shown before the question.
     var text: String {
         var text = ""
+        if isEmpty {
+            text += removesNames ? "\nNo file needs a change.\n" : "\nEverything is set up already.\n"
+        }
         if !accounts.isEmpty {
             text += "\nAccess to Proxmox, with a token that has only these rights:\n"
             text += accounts.map { "  \($0)\n" }.joined()
@@ -46,7 +53,7 @@ struct SetupPlan {
                 "\nAnother program had port 53 first. pipam takes the port as soon as it is free, "
             text += "and that program\ncan then not start there.\n"
         }
-        return text + settings.ownDomains.text + (settings.domainChange?.text ?? "") + tagPreview
+        return text + settings.ownDomains.text + namePreview + tagPreview
     }
 
     /// Where the page is after the changes; empty if this host serves none.

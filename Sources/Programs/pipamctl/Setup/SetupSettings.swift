@@ -95,6 +95,11 @@ struct SetupSettings {
     /// The configuration text that holds the `[mapping]` tables.
     private var mapping: SettingsText { isMappingShared ? shared?.text ?? own.text : own.text }
 
+    /// The file with the `[mapping]` tables, for the agent to say what it would do.
+    func draft(for domain: String) -> SetupDraft {
+        SetupDraft(path: mapping.path, text: mapping.octets, domain: domain)
+    }
+
     /// The domains under `[mapping]`, in file order.
     var domains: [String] { mapping.keys(below: ["mapping"]) }
 

@@ -1,0 +1,83 @@
+import ClusterState
+import Control
+import Inventory
+import Records
+import Zones
+
+extension SetupPreview {
+    /// Tries the change on copies of the state.
+    init(of change: SetupChange, in state: ReplicatedState) {
+        let latest = state.latestFileSettings
+        self.init(arrival: Arrival(of: change.wanted, in: latest))
+        held = HeldSettings(in: state)
+        guard held != nil || arrival != .whole else { return }
+        otherRemovals = HeldSettings(in: state.after(.configure(change.others)))
+
+        let earlier = change.renaming.flatMap { state.redirection(of: $0.new, to: $0.former) }
+        var trial = state
+        if let earlier { trial = trial.after(.editRecords(RecordEdit([.init(earlier.key, nil)]))) }
+        trial = trial.after(.configure(change.wanted))
+        removals = HeldSettings(in: trial)
+        if let removals {
+            trial = trial.after(.settleSettings(version: removals.version, isApproved: true))
+        }
+        isBraked =
+            !state.rules.chargesOwnRemovals && state.zones.held.isEmpty && !trial.zones.held.isEmpty
+        formerDomain = change.renaming.map { FormerDomain($0.former, in: trial) }
+        formerDomain?.earlierRedirection = earlier?.presentations.first
+
+        // The leader has read something else: a later edit, or settings in its own file.
+        if arrival == .mapping, held != nil, otherRemovals == nil {
+            otherRemovals = HeldSettings(in: trial.after(.configure(latest)))
+        }
+    }
+}
+
+extension SetupPreview.Arrival {
+    fileprivate init(of file: ClusterSettings, in cluster: ClusterSettings) {
+        let hasMapping = file.naming.mappings.elementsEqual(cluster.naming.mappings) {
+            $0.domain == $1.domain && $0.networks == $1.networks
+        }
+        self = file == cluster ? .whole : hasMapping ? .mapping : .absent
+    }
+}
+
+extension FormerDomain {
+    /// - `state`: with the new domain in force.
+    fileprivate init(_ domain: DomainName, in state: ReplicatedState) {
+        self.init(name: domain.undotted)
+        let zones = state.zones
+        let records = state.staticSets(movingTo: domain).map(\.key).sorted()
+        let inner = zones.zones.keys.filter {
+            $0.isAtOrBelow(domain) && ($0 != domain || !zones.isStaticZone(domain))
+        }
+        let guests = zones.holds(domain) ? state.displaced(byZone: domain) : []
+        var all = records.filter { $0.owner != domain || [.cname, .dname].contains($0.type) }
+            .map { "\($0.owner.undotted) \($0.type)" }
+        all += inner.sorted().map { "the zone \($0.undotted)" }
+        all += guests.map { "a name of guest \($0.vmid)" }
+        obstacles = Array(all.prefix(HeldSettings.listedNames))
+        furtherObstacles = all.count - obstacles.count
+        hasRecords = !records.isEmpty
+        needsZone = all.isEmpty ? zones.zones[domain] == nil : hasRecords && !zones.holds(domain)
+    }
+}
+
+extension ReplicatedState {
+    fileprivate func after(_ body: Command.Body) -> ReplicatedState {
+        trying(Command(body, atSeconds: clockSeconds)).state
+    }
+
+    /// The DNAME record of `domain`, if it leads to `end`, directly or through others.
+    fileprivate func redirection(of domain: DomainName, to end: DomainName) -> RecordSet? {
+        let set = { (name: DomainName) in zones.statics.sets[.init(owner: name, type: .dname)] }
+        var seen: Set<DomainName> = []
+        var name = domain
+        while name != end, seen.insert(name).inserted,
+            let target = set(name)?.data.first.flatMap({ DomainName(wire: $0) })
+        {
+            name = target
+        }
+        return name == end ? set(domain) : nil
+    }
+}
