@@ -84,7 +84,7 @@ extension Setup {
         try StandardStreams.emit("\nTesting the first name ...\n")
         let check = NameCheck(
             client: client, domains: [answers.domain] + own.overriding,
-            timeout: .seconds(Int64(wait.seconds)))
+            timeout: .seconds(wait.seconds))
         var outcome = await check.run()
         if try await mapsMore() { outcome = await check.run() }
         let firewall = await FirewallAdvice.text(from: client)

@@ -339,7 +339,7 @@ struct SetupQuestions {
     ) throws(ControlError) -> [CIDR] {
         var networks: [CIDR] = []
         for word in answer.split(whereSeparator: { $0 == " " || $0 == "," }) {
-            if let number = Int(word), choices.indices.contains(number - 1) {
+            if let number = Int(word), number > 0, number <= choices.count {
                 networks.append(choices[number - 1])
             } else if let network = CIDR(word) {
                 networks.append(network)
