@@ -20,6 +20,10 @@ package final class PartStatus: Sendable {
         package var cautions: [Problem] = []
         /// How many guests changed in the last collection that brought changes.
         package var lastChanged = 0
+        /// How many guests the last `collect` did not reach in time.
+        package var lastUnasked = 0
+        /// How many guests the last `collect` left to other hosts.
+        package var lastElsewhere = 0
         /// How many collections succeeded.
         package var collections: UInt64 = 0
         /// How many collections failed.

@@ -94,7 +94,7 @@ package struct Collection: Sendable {
     /// The number of guests whose agent or interfaces are still being asked; their reports follow
     /// in a later collection.
     package var pendingGuests = 0
-    /// Whether calls about new or changed guests are still outstanding.
+    /// Whether calls about new, changed or requested guests are still outstanding.
     package var awaitsGuests = false
     /// No call about a guest becomes due within `Collection.outlook`, unless a guest changes.
     package var isIdle = false

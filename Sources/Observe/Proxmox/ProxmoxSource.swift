@@ -103,6 +103,12 @@ package actor ProxmoxSource {
     /// reports them.
     package func leave(_ containers: Set<UInt32>) { collector.leave(containers) }
 
+    /// Makes the next collections ask all running guests for their interfaces, due or not.
+    package func requestPolls() { collector.requestPolls(now: .now) }
+
+    /// Ends what `requestPolls` began. Returns how many guests have no new result.
+    package func endRequestedPolls() -> Int { collector.endRequestedPolls(now: .now) }
+
     // MARK: Collections
 
     /// Reads the guests in the scope. `known` are the guests that are known so far and where they

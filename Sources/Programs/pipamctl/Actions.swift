@@ -104,8 +104,11 @@ struct Adopt: AsyncParsableCommand {
 struct Collect: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Poll Proxmox for all guests now, and wait for the result.",
-        discussion: "Other hosts with pipam poll their guests themselves: run it there too. "
-            + "Exits with 2 if something could not be read.")
+        discussion: """
+            It also asks guest agents for their addresses, waits up to five seconds for them, and \
+            says how many guests were not asked. Other hosts with pipam poll their guests \
+            themselves: run it there too. Exits with 2 if something could not be read.
+            """)
 
     @OptionGroup var common: CommonOptions
 

@@ -59,7 +59,14 @@ extension EntryItem {
 
 extension CollectAnswer {
     package var text: String {
-        "\(Wording.count(guests, "guest")) read, \(changedGuests) of them changed\n"
+        let late = unaskedGuests.map {
+            "\(Wording.count($0, "guest")) not asked for addresses in time; run this again\n"
+        }
+        let far = guestsElsewhere.map {
+            "\(Wording.count($0, "guest")) of other hosts not asked; run this there too\n"
+        }
+        return "\(Wording.count(guests, "guest")) read, \(changedGuests) of them changed\n"
+            + [late, far].compactMap(\.self).joined()
             + section("Could not be read", problems.map(\.line))
     }
 

@@ -100,7 +100,9 @@ package struct ClusterWatch: Sendable {
                     || progress.waiters.needsRepeat(in: assignment.scope),
                 isQuiet: host.isQuiet(in: assignment.scope, at: started)
             ) { !assignment.isLeader && requests.isListLeft(at: started) }
-            if depth == .full { progress.waiters.begin(for: requests, in: assignment.scope) }
+            if depth == .full, progress.waiters.begin(for: requests, in: assignment.scope) {
+                await source.requestPolls()
+            }
             let failure = await collect(depth, assignment, &progress)
             if Task.isCancelled { break }
             if failure != nil { progress.schedule.fail() }
@@ -126,7 +128,15 @@ package struct ClusterWatch: Sendable {
             await Task.pause(for: Self.waitersPause)
             return requests.wake()
         }
-        parts.updateSource { [count = waiters.changed.count] in $0.lastChanged = count }
+        let unasked = await source.endRequestedPolls()
+        let elsewhere = await stateStore.read { state in
+            state.guests.values.count { $0.goneAtSeconds == nil && !scope.contains($0.guest.node) }
+        }
+        parts.updateSource { [count = waiters.changed.count] in
+            $0.lastChanged = count
+            $0.lastUnasked = unasked
+            $0.lastElsewhere = elsewhere
+        }
         waiters.answer(failure)
     }
 

@@ -3,7 +3,7 @@ import Proxmox
 
 /// The callers that wait for a full collection, and what it has changed so far.
 struct CollectionWaiters {
-    /// How long callers wait for the addresses of new and changed guests, after all else was read.
+    /// How long callers wait for the addresses inside guests, after all else was read.
     private static let patience = Duration.seconds(5)
 
     private var callers: [CheckedContinuation<CollectionRequests.Outcome, Never>] = []
@@ -14,10 +14,13 @@ struct CollectionWaiters {
 
     var isEmpty: Bool { callers.isEmpty }
 
-    /// Takes over the callers at the beginning of a full collection.
-    mutating func begin(for requests: CollectionRequests, in scope: CollectionScope) {
-        callers += requests.drain()
+    /// Takes over the callers at the beginning of a full collection. Returns whether any are new.
+    @discardableResult
+    mutating func begin(for requests: CollectionRequests, in scope: CollectionScope) -> Bool {
+        let new = requests.drain()
+        callers += new
         self.scope = scope
+        return !new.isEmpty
     }
 
     mutating func record(_ collection: Collection, changed: [GuestID]) {
@@ -32,7 +35,7 @@ struct CollectionWaiters {
     func needsRepeat(in present: CollectionScope) -> Bool { !isEmpty && scope != present }
 
     /// Whether the callers can be resumed after a full collection: the scope is unchanged, and the
-    /// changed guests have answered or timed out.
+    /// guests have answered or timed out.
     func isSatisfied(in present: CollectionScope) -> Bool {
         !needsRepeat(in: present) && (!awaitsGuests || deadline ?? .now <= .now)
     }

@@ -28,11 +28,14 @@ struct CollectOperations: Sendable {
         }
         let parts = parts.current
         let (guests, after) = await store.read { ($0.guests.count, $0.index) }
-        return CollectAnswer(
+        var answer = CollectAnswer(
             guests: guests, changedGuests: after > before ? parts.source.lastChanged : 0,
             problems: (parts.source.gaps + parts.source.problems).map {
                 ReportedProblem($0, about: "\($0.subject)")
             })
+        answer.unaskedGuests = parts.source.lastUnasked > 0 ? parts.source.lastUnasked : nil
+        answer.guestsElsewhere = parts.source.lastElsewhere > 0 ? parts.source.lastElsewhere : nil
+        return answer
     }
 
     /// Throws on a host that never reads guests, where the request would wait without an end.

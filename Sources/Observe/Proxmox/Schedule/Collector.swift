@@ -29,6 +29,8 @@ struct Collector {
     var known: [UInt32: [GuestID]] = [:]
     /// The last unlisted guest checked for deletion; the next full collection continues after it.
     var lastProof: GuestID?
+    /// The guests whose interfaces a person has asked for, in the order of their calls.
+    var requested: [UInt32] = []
     /// Containers whose interfaces the observer reports.
     private var seenContainers: Set<UInt32> = []
     /// The factor that lengthens routine polling intervals to stay within `maximumRoutineCalls`.
@@ -143,7 +145,8 @@ struct Collector {
         follow(list, now: now)
         if depth == .full { beginSurvey(MissingGuests(known: known, listed: list), now: now) }
         askAll(now: now)
-        if depth == .full { survey?.calls = queue.plainCalls }
+        // Requested polls have their own deadline, and cannot make a full collection late.
+        if depth == .full { survey?.calls = queue.plainCalls.subtracting(requestedContainerCalls) }
     }
 
     /// Starts a collection of changes from a list whose digest is that of the last one. Returns
@@ -184,7 +187,8 @@ struct Collector {
             // several collections, and their next calls follow from the answers.
             if guest.isUrgent || !queue.holdsCalls(about: vmid) { due.append(vmid) }
         }
-        for vmid in due.sorted() { ask(vmid, now: now) }
+        let first = requested.filter(Set(due).contains)
+        for vmid in first + Set(due).subtracting(first).sorted() { ask(vmid, now: now) }
         cycle.total = queue.guestCount
     }
 
@@ -310,7 +314,8 @@ struct Collector {
         if isLate { cycle.problems.insert(lateProblem) }
         endSurvey(isLate: isLate, &collection)
         collection.pendingGuests = queue.guestCount
-        collection.awaitsGuests = queue.urgentCount > 0 || awaited.contains(where: queue.holdsCalls)
+        collection.awaitsGuests =
+            queue.urgentCount > 0 || (requested + awaited).contains(where: queue.holdsCalls)
         if let soon = now?.advanced(by: Collection.outlook), queue.guestCount == 0 {
             collection.isIdle = !guests.values.contains { $0.isDue(now: soon) }
         }

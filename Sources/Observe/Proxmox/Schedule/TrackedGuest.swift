@@ -39,6 +39,8 @@ final class TrackedGuest {
     var wasReported = false
     /// A container whose interfaces the observer reports, so that they are not asked for.
     var isSeenByHost = false
+    /// Somebody waits for its interfaces, so they are asked for even if no poll is due.
+    var isPollRequested = false
 
     private var uptime: Int
     private var pollDue: ContinuousClock.Instant?
@@ -176,9 +178,22 @@ final class TrackedGuest {
     /// Whether there may be a call to make now.
     func isDue(now: ContinuousClock.Instant) -> Bool {
         if wantsConfiguration { return true }
-        guard let pollDue, pollDue <= now, entry.runState == .running else { return false }
+        guard isPollDue(now: now) else { return false }
         return entry.place.kind == .lxc ? !isSeenByHost : mayAskAgent(now: now)
     }
+
+    private func isPollDue(now: ContinuousClock.Instant) -> Bool {
+        entry.runState == .running && (isPollRequested || pollDue.map { $0 <= now } ?? false)
+    }
+
+    /// Whether the API is the source of the addresses inside the guest, as far as is known.
+    var isPolled: Bool {
+        guard entry.runState == .running else { return false }
+        return entry.place.kind == .lxc ? !isSeenByHost : configuration?.isAgentEnabled != false
+    }
+
+    /// Whether its last poll failed.
+    var isSilent: Bool { if case .unknown? = observation { true } else { false } }
 
     /// Whether the guest agent is enabled and the guest not recently locked. During a lock Proxmox
     /// may be using the agent, which serves one client at a time: a backup begins by freezing file
@@ -190,8 +205,7 @@ final class TrackedGuest {
 
     /// The call for its interfaces, if one is due; `nil` if none is, or if no agent can answer.
     func duePoll(now: ContinuousClock.Instant) -> Call? {
-        guard configuration != nil, !wantsConfiguration || isNameInDoubt,
-            entry.runState == .running, let pollDue, pollDue <= now
+        guard configuration != nil, !wantsConfiguration || isNameInDoubt, isPollDue(now: now)
         else { return nil }
         switch entry.place.kind {
         case .lxc: return isSeenByHost ? nil : .containerInterfaces(entry.place)
@@ -208,6 +222,7 @@ final class TrackedGuest {
     ) {
         observation = new
         polledAt = now
+        isPollRequested = false
         isCrowded = false
         isSettled = false
         var answer: PollPace.Answer?

@@ -112,6 +112,11 @@ package struct CollectAnswer: Codable, Hashable, Sendable {
     package let changedGuests: Int
     /// What could not be read.
     package let problems: [ReportedProblem]
+    /// The running guests that were not asked for their addresses, or are still being asked;
+    /// missing if there are none.
+    package var unaskedGuests: Int?
+    /// The guests that were not asked since other hosts read them; missing if there are none.
+    package var guestsElsewhere: Int?
 
     package init(guests: Int, changedGuests: Int, problems: [ReportedProblem] = []) {
         self.guests = guests
