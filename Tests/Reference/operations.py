@@ -8,6 +8,7 @@ ONE_LINE = r"^[^\x00-\x1F\x7F-\x9F]*$"
 # What GivenField.swift checks beside lengths, by the case of FieldRule.
 TEXTS = {
     "text": {"minLength": 1, "pattern": "^[!-~]+$"},
+    "lookup": {"minLength": 1, "pattern": r"^[^\x00-\x20\x7F]+$"},
     "phrase": {"pattern": ONE_LINE},
     "typedName": {"pattern": ONE_LINE},
     "name": {"minLength": 1, "pattern": r"^[^\x00-\x1F\x7F]+$"},

@@ -3,6 +3,8 @@
 from collections.abc import Iterator
 
 WORDS = {"description", "summary", "example"}
+# A pattern, and one that accepts all of that and more.
+WIDER = ("^[!-~]+$", r"^[^\x00-\x20\x7F]+$")
 
 
 def resolved(node: dict, document: dict) -> dict:
@@ -34,6 +36,8 @@ def normal(node: dict, document: dict) -> dict:
 def losses(released: dict, present: dict) -> list[str]:
     def compare(old: object, new: object, place: str) -> Iterator[str]:
         if not (isinstance(old, dict) and isinstance(new, dict)):
+            if (old, new) == WIDER:
+                return
             # An enum may grow.
             if not (set(old) <= set(new or []) if place.endswith(" enum") else old == new):
                 yield f"{place}: was {old}, is {new}"

@@ -57,7 +57,7 @@ package enum EntryAPI {
         .get("/v1/addresses/export", reading: .stale, remote: .readOnly))
 
     private static let subject: [Field<EntryRequest>] = [
-        Field("address", \.address, .text(FieldRule.maximumNetworkOctets)).required(),
+        Field("address", \.address, .lookup(FieldRule.maximumNetworkOctets)).required(),
         Field("routing_domain", \.routingDomain, .routingDomain),
         Field("dry_run", \.dryRun, .flag),
         Field("seen", \.seen, .number),

@@ -9,7 +9,7 @@ package enum GuestAPI {
     package static let list = ControlOperation<GuestQuery, GuestListAnswer>(
         .get("/v1/guests", reading: .stale, remote: .readOnly), defaults: .init(),
         fields: [
-            Field("name", \.name, .text(255)), Field("address_tags", \.showsAddressTags, .flag),
+            Field("name", \.name, .lookup(255)), Field("address_tags", \.showsAddressTags, .flag),
         ] + GuestQuery.filterFields)
 
     /// Get one guest with all its names and addresses.
@@ -206,7 +206,8 @@ package struct ForgetRequest: ConditionalRequest, Hashable {
 
 /// Selects guests for a list.
 package struct GuestQuery: FilteredQuery {
-    /// Only guests with this name in Proxmox, and those that claim it in DNS.
+    /// Only guests with this name in Proxmox, and those that claim it in DNS. If there are none,
+    /// those that have it as a name or alias without the domain.
     package var name: String?
     /// Also list the address tags that each guest would get.
     package var showsAddressTags = false

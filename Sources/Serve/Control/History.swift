@@ -7,7 +7,7 @@ package enum HistoryAPI {
     package static let list = ControlOperation<HistoryQuery, HistoryAnswer>(
         .get("/v1/history", remote: .readOnly, membersMayAsk: true), defaults: .init(),
         fields: [
-            Field("about", \.about, .text(FieldRule.maximumNameOctets)),
+            Field("about", \.about, .lookup(FieldRule.maximumNameOctets)),
             Field("since", \.since, .number),
             Field("after", \.after, .number),
             Field("limit", \.limit, .number(1...HistoryQuery.maximumLimit)),

@@ -38,6 +38,7 @@ struct RouteDescription: Encodable {
         case .number(let range):
             ("number", ["minimum": Int(range.lowerBound), "maximum": Int(range.upperBound)])
         case .text(let octets): ("text", ["length": octets])
+        case .lookup(let octets): ("lookup", ["length": octets])
         case .phrase(let octets): ("phrase", ["length": octets])
         case .texts(let count, let length), .names(let count, let length):
             ("texts", ["count": count, "length": length])

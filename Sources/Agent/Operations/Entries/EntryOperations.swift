@@ -186,7 +186,7 @@ struct EntryOperations: Sendable {
     private static func planSet(_ request: EntryRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
-        let former = try state.existingEntry(request)
+        let former = try state.existingEntry(request, byAlias: true)
         var moved = former
         if let text = request.newAddress {
             moved.address = try state.entryAddress(text, former.address.routingDomain.name)
@@ -264,14 +264,14 @@ extension ReplicatedState {
         try refuseEdge(new.address)
     }
 
-    /// The entry that a request names, by its address, its name, or else its reverse name.
-    func existingEntry(_ request: EntryRequest) throws(ControlError) -> OwnEntry {
+    /// The entry that a request names, by its address or a name.
+    ///
+    /// - `byAlias`: off for a removal, whose user may mean only the alias.
+    func existingEntry(_ request: EntryRequest, byAlias: Bool = false) throws(ControlError)
+        -> OwnEntry
+    {
         let text = request.address.lowercased()
-        let isMeant = { (name: DomainName?) in
-            name.map { $0 == DomainName(text) || "\($0)".hasPrefix("\(text).") } ?? false
-        }
-        var named = ownEntries.filter { isMeant($0.name) }
-        if named.isEmpty { named = ownEntries.filter { isMeant($0.reverseName) } }
+        let named = TypedName(text).entries(in: self, byAlias: byAlias)
         if IPAddress(text) == nil, let first = named.first {
             guard named.count > 1 else { return first }
             let addresses = named.map(\.address).sorted().map { "\($0)" }.joined(separator: ", ")

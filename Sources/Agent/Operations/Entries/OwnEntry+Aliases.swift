@@ -11,7 +11,7 @@ extension OwnEntry {
             let given = try GivenName.checked(alias: text)
             let whole = try? alias(text, in: state)
             let meant =
-                aliases.first { $0 == whole } ?? aliases.first { "\($0)".hasPrefix("\(given).") }
+                aliases.first { $0 == whole } ?? aliases.first(where: TypedName(given).matches)
             guard let meant else {
                 throw .notFound(
                     "the entry for \(address) has no alias \(text)",

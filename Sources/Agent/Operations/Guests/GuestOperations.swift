@@ -32,7 +32,7 @@ struct GuestOperations: Sendable {
         let state = await store.state
         let selection = ListSelection(query.filter, pool: pool, in: state)
         let aliases = AliasIndex(state)
-        let ids = query.name.map { state.guests(named: $0) } ?? Array(state.guests.keys)
+        let ids = query.name.map { TypedName($0).guests(in: state) } ?? Array(state.guests.keys)
         var validator = HeardAddressValidator(state)
         let tagged = files?.loaded.configuration.addressTagFilter ?? GuestFilter()
         return GuestListAnswer(
@@ -134,17 +134,6 @@ struct GuestOperations: Sendable {
             shown.pool = guest.pool
             return shown
         }.sorted { $0.vmid < $1.vmid }
-    }
-}
-
-extension ReplicatedState {
-    /// The guests with this name in Proxmox, and those that claim it in DNS.
-    fileprivate func guests(named text: String) -> [GuestID] {
-        let name = text.lowercased()
-        let claimants = DomainName(name).map(zones.guests) ?? []
-        return guests.filter { id, entry in
-            claimants.contains(id) || entry.guest.name?.lowercased() == name
-        }.map(\.key)
     }
 }
 

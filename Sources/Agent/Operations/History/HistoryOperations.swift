@@ -70,9 +70,12 @@ struct HistoryOperations: Sendable {
         var subject: HistorySubject?
         if let about = query.about {
             let name = about.lowercased()
+            // A whole name has a history of its own, whoever has it now.
+            let isShort = UInt32(name) == nil && !name.contains(".")
             let guests = await store.read { state in
-                state.guests.values.filter { $0.guest.name?.lowercased() == name }
-                    .map(\.guest.id.vmid)
+                TypedName(name).guests(in: state)
+                    .filter { isShort || state.guests[$0]?.guest.name?.lowercased() == name }
+                    .map(\.vmid)
             }
             subject = HistorySubject(about, guests: guests)
         }

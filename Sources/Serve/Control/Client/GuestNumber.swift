@@ -1,22 +1,9 @@
 extension ControlClient {
-    /// The number of a guest, given by its number, its name in Proxmox, or a published name or
+    /// The number of a guest, given by its number, its name in Proxmox, a name in DNS, or an
     /// address. Throws `notFound`, or `conflict` if several guests have the name or address.
     package func guestNumber(_ text: String) async throws(ControlError) -> UInt32 {
         if let number = UInt32(text) { return number }
-        let name = text.lowercased()
-        let published = name.hasSuffix(".") ? name : name + "."
-        // No guest has a name of another form, and the agent refuses to search for one.
-        let mayExist = name.utf8.count <= 255 && name.utf8.allSatisfy { (0x21...0x7E).contains($0) }
-        let guests: [GuestListAnswer.GuestSummary]
-        if name.contains(":") || name.allSatisfy({ "0123456789.".contains($0) }) {
-            guests = try await answer(to: GuestAPI.list(.init())).guests
-        } else {
-            guests = mayExist ? try await answer(to: GuestAPI.list(.init(name: name))).guests : []
-        }
-        let found = guests.filter { guest in
-            guest.name?.lowercased() == name || guest.names.contains(published)
-                || guest.addresses.contains(name)
-        }
+        let found = try await guests(called: text.lowercased())
         // A destroyed guest gives way to its successor.
         let numbers = (found.allSatisfy(\.isGone) ? found : found.filter { !$0.isGone }).map(\.vmid)
         guard let number = numbers.first else {
@@ -31,6 +18,24 @@ extension ControlClient {
                 remedy: "give its VMID instead")
         }
         return number
+    }
+
+    private func guests(called name: String) async throws(ControlError)
+        -> [GuestListAnswer.GuestSummary]
+    {
+        // No guest has a name of another form, and the agent refuses to search for one.
+        guard name.utf8.count <= 255, name.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7F }) else {
+            return []
+        }
+        let isAddress = name.contains(":") || name.allSatisfy { "0123456789.".contains($0) }
+        let guests = try await answer(to: GuestAPI.list(.init(name: isAddress ? nil : name))).guests
+        let published = name.hasSuffix(".") ? name : name + "."
+        // The guest that has a name goes before those that only claim it.
+        let holders = guests.filter { guest in
+            guest.name?.lowercased() == name || guest.names.contains(published)
+                || guest.addresses.contains(name)
+        }
+        return holders.isEmpty && !isAddress ? guests : holders
     }
 
     /// Looks up a guest's VMID like `guestNumber(_:)`. For `nil`, picks the first guest with a

@@ -5,6 +5,8 @@ package enum FieldRule: Hashable, Sendable {
     case number(ClosedRange<UInt64>)
     /// Visible ASCII, not empty.
     case text(octets: Int)
+    /// What identifies an existing thing: as `text`, after a name was converted to ASCII (IDNA).
+    case lookup(octets: Int)
     /// One line in any script, perhaps empty.
     case phrase(octets: Int)
     /// One of these words.
@@ -73,6 +75,7 @@ extension FieldFormat<String> {
     static let node = text(255)
 
     static func text(_ octets: Int) -> Self { Self(.text(octets: octets)) }
+    static func lookup(_ octets: Int) -> Self { Self(.lookup(octets: octets)) }
     static func phrase(_ octets: Int) -> Self { Self(.phrase(octets: octets)) }
 
     private init(_ rule: FieldRule) {

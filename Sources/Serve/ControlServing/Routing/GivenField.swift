@@ -16,6 +16,7 @@ struct GivenField {
         case .flag: .flag(try flag())
         case .number(let bounds): .number(Int128(try number(in: bounds)))
         case .text(let octets): .text(try text(upTo: octets))
+        case .lookup(let octets): .text(try lookup(upTo: octets))
         case .phrase(let octets): .text(try phrase(upTo: octets))
         case .word(let words): .text(try word(of: words))
         case .texts(let count, let length): .texts(try texts(count, length: length))
@@ -74,6 +75,12 @@ struct GivenField {
                 : fault("is not a text of 1 to \(octets) visible ASCII characters")
         }
         return text
+    }
+
+    private func lookup(upTo octets: Int) throws(ControlError) -> String {
+        guard case .string(let typed) = value, typed.utf8.count <= FieldRule.maximumNameOctets
+        else { return try text(upTo: octets) }
+        return try Self(name: name, value: .string(ascii(typed))).text(upTo: octets)
     }
 
     /// Validates free text: at most `octets` bytes, and no control characters.

@@ -1,0 +1,51 @@
+import ClusterState
+import Inventory
+import Zones
+
+/// A name by which a person refers to a guest or an entry, with or without its domain.
+///
+/// Each lookup tries several meanings in a fixed order, and stops at the first that finds anything.
+/// So an alias never makes another thing's own name ambiguous.
+struct TypedName {
+    /// The name in lower case, without a dot at the end.
+    private let text: String
+    private let whole: DomainName?
+
+    init(_ typed: String) {
+        text = (typed.hasSuffix(".") ? String(typed.dropLast()) : typed).lowercased()
+        whole = DomainName(typed.lowercased())
+    }
+
+    /// Whether it is this name, or its first labels.
+    func matches(_ name: DomainName?) -> Bool {
+        name.map { $0 == whole || "\($0)".hasPrefix("\(text).") } ?? false
+    }
+
+    /// The guests with this name in Proxmox or with a claim to it, else those that answer to it in
+    /// any domain, else those for which the operator has set it.
+    func guests(in state: ReplicatedState) -> [GuestID] {
+        let claimants = whole.map(state.zones.guests) ?? []
+        let own = state.guests.filter { id, entry in
+            claimants.contains(id) || entry.guest.name?.lowercased() == text
+        }
+        guard own.isEmpty else { return Array(own.keys) }
+        let naming = state.settings.naming
+        let holders = Set(naming.mappings.map(\.domain) + naming.zones)
+            .compactMap { DomainName("\(text).\($0)") }.flatMap { state.zones.occupants(of: $0) }
+        guard holders.isEmpty else { return Array(Set(holders)) }
+        return state.guests.filter { _, entry in
+            entry.guest.overrides.name == text
+                || state.assignedNames(of: entry).contains { matches($0.name) }
+        }.map(\.key)
+    }
+
+    /// The entries with this name, else with this reverse name, else with this alias.
+    func entries(in state: ReplicatedState, byAlias: Bool) -> [OwnEntry] {
+        let all = state.ownEntries
+        let meanings: [(OwnEntry) -> Bool] = [
+            { matches($0.name) }, { matches($0.reverseName) },
+            { byAlias && $0.aliases.contains(where: matches) },
+        ]
+        return meanings.lazy.map { all.filter($0) }.first { !$0.isEmpty } ?? []
+    }
+}
