@@ -20,7 +20,7 @@ extension ConfigurationDecoder {
         for entry in section.entries where entry.node.isTable {
             let part = ConfigurationSection(entry.node, path: section.path + [entry.key])
             guard var network = network(entry.key, part, line: entry.line) else { continue }
-            warnOfMistakes(in: network, part)
+            for doubt in network.doubts { warn(part, doubt.key, doubt.text) }
             separate(&network, from: &networks)
             let same = networks.first { other in
                 (other.prefix, other.routingDomain) == (network.prefix, network.routingDomain)
@@ -51,33 +51,6 @@ extension ConfigurationDecoder {
         let domains = (layout.routingDomain(of: network), layout.routingDomain(of: others[twin]))
         guard domains.0 != domains.1 else { return }
         (network.routingDomain, others[twin].routingDomain) = domains
-    }
-
-    /// Warns if a gateway is the network or broadcast address, or a range overlaps a DHCP pool.
-    private mutating func warnOfMistakes(in network: Network, _ section: ConfigurationSection) {
-        let prefix = network.prefix
-        for gateway in network.gateways
-        where gateway.isIPv4 && prefix.prefixLength < 31 && prefix.contains(gateway)
-            && [prefix.numbers.lowerBound, prefix.numbers.upperBound].contains(gateway.number)
-        {
-            let kind = gateway == prefix.network ? "network's own" : "broadcast"
-            warn(
-                section, "gateway",
-                "\(gateway) is the \(kind) address of \(prefix); give the router's address")
-        }
-        for range in network.ranges {
-            let pools = network.dhcpRanges.filter { $0.numbers.overlaps(range.numbers) }
-            guard !pools.isEmpty else { continue }
-            let isInside = pools.contains { $0.contains(range.first) && $0.contains(range.last) }
-            let shown = pools.map(\.description).joined(separator: ", ")
-            warn(
-                section, "ranges",
-                isInside
-                    ? "\(range) is inside dhcp (\(shown)), so none of it is given out; move one of "
-                        + "the two"
-                    : "\(range) overlaps dhcp (\(shown)), and only the rest is given out; shorten "
-                        + "one of the two")
-        }
     }
 
     private mutating func network(
@@ -151,12 +124,6 @@ extension ConfigurationDecoder {
         }
         if ranges.count > Network.rangeLimit {
             report(section, key, "has more than \(Network.rangeLimit) ranges; merge some")
-        }
-        if key != "reserved", ranges.count == 2, ranges.allSatisfy({ $0.first == $0.last }) {
-            warn(
-                section, key,
-                "names two single addresses; for all between them write "
-                    + "\"\(ranges[0])-\(ranges[1])\"")
         }
         return ranges
     }

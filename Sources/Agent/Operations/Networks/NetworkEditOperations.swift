@@ -100,10 +100,12 @@ struct NetworkEditOperations: Sendable {
                             + commandHint("; see pipamctl plan show")
                         : "this replaces the change of this network that waited for approval")
             }
-            guard !change.waits(in: state) else { return news }
-            return news
-                + NetworkResolver(state, file: file)[subject.pool].leftovers(
-                    of: request, path: file.path)
+            let networks = NetworkResolver(state, file: file)
+            let waits = change.waits(in: state)
+            let result = change.new.map { waits ? $0.network : networks.stated(subject.pool).network }
+            news += (result?.doubts ?? []).map { "\($0.key): \($0.text)" }
+            guard !waits else { return news }
+            return news + networks[subject.pool].leftovers(of: request, path: file.path)
         }
     }
 }
