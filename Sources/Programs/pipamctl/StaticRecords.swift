@@ -30,7 +30,7 @@ extension Record {
         @Option(help: "The TTL, such as 3600 or 1h, for all records of the name and type.")
         var ttl: TimeSpan?
 
-        @Option(help: "A comment, which record list shows.")
+        @Option(help: "A comment, which record list shows; '' removes it.")
         var comment: String?
     }
 

@@ -60,6 +60,7 @@ package enum GuestAPI {
             Field("name", \.name, .name),
             Field("aliases", \.aliases, .names(64, length: 255)),
             Field("addresses", \.addresses, .texts(64, length: 255)),
+            Field("only_these_addresses", \.hasAllAddresses, .flag),
             Field("interface", \.interface, .text(255)),
             Field("link", \.link, .phrase(WebLink.limitOctets)),
             Field("replace", \.replace, .flag),
@@ -144,6 +145,9 @@ package struct GuestSetRequest: ConditionalRequest, Hashable {
     package var aliases: [String] = []
     /// Addresses that replace those set for the same family; each may have a prefix length.
     package var addresses: [String] = []
+    /// Whether `addresses` replace those of both families. One that is set already then keeps its
+    /// interface and prefix length, unless the request gives others.
+    package var hasAllAddresses = false
     /// The interface of the addresses, such as "net1"; missing for the one in their network.
     package var interface: String?
     /// An http or https URL, or a port, for the page to open; empty for none.

@@ -24,6 +24,13 @@ struct PlannedEdit<Answer: EditResponse>: Sendable {
         planned.subject = (name, fingerprint)
         return planned
     }
+
+    /// Returns the edit with further warnings, which do not depend on the state after it.
+    func warning(_ texts: [String]) -> Self {
+        var planned = self
+        planned.warnings = { [warnings] in texts + warnings($0) }
+        return planned
+    }
 }
 
 /// What applying a plan did, or would do.

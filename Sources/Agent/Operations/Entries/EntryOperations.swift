@@ -100,14 +100,18 @@ struct EntryOperations: Sendable {
             "\(EntryRequest.claimKeyPrefix)\(UInt32.random(in: .min ... .max))\(name)")
         let wanted = ClaimRequest(
             pool: pool, key: key, strategy: .sequential, lifeSeconds: Self.findingSeconds)
-        let tried = try await claims.grant(wanted, isDryRun: true).claim
+        let tried = try await claims.grant(wanted, isDryRun: true)
         let likely = ScopedAddress(
-            try IPAddress.checked(tried.address).address, in: pool.routingDomain)
+            try IPAddress.checked(tried.claim.address).address, in: pool.routingDomain)
         let trial: Editor.Plan<EntryRequest, EditAnswer> = { request, state throws(ControlError) in
             try Self.planAdd(
                 request, at: likely, in: pool, claim: state.claim(on: likely)?.key, state)
         }
-        if request.dryRun { return try await editor.run(request, plan: trial) }
+        if request.dryRun {
+            var answer = try await editor.run(request, plan: trial)
+            if let warning = tried.warning { answer.warnings.append(warning) }
+            return answer
+        }
         // A request that is refused anyway claims nothing. One whose address went meanwhile gets
         // another.
         try await store.read { state throws(ControlError) in
@@ -227,7 +231,8 @@ struct EntryOperations: Sendable {
             answer.address = change.new?.address.address.description
         }.about(
             "the entry for \(request.address.prefix { $0 != "/" })",
-            fingerprint: former?.fingerprint ?? 0)
+            fingerprint: former?.fingerprint ?? 0
+        ).warning(request.literalWarnings)
     }
 }
 

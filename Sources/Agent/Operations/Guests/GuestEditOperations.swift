@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Problems
 import Zones
 
 /// Sets guests' names and addresses, and hides and forgets guests.
@@ -37,16 +38,51 @@ struct GuestEditOperations: Sendable {
             let text = try GivenName.checked(alias: alias)
             if !new.aliases.contains(text) { new.aliases.append(text) }
         }
+        new.addresses = try addresses(of: entry, after: request, in: state)
+        return try plan(entry, to: new, replaces: request.replace, in: state)
+            .warning(warnings(about: request))
+    }
+
+    private static func addresses(
+        of entry: GuestEntry, after request: GuestSetRequest, in state: ReplicatedState
+    ) throws(ControlError) -> [GuestOverrides.Address] {
+        let present = entry.guest.overrides.addresses
         var addresses: [GuestOverrides.Address] = []
         for text in request.addresses {
-            let address = try state.assignment(text, on: request.interface, of: entry.reported)
+            guard text != "none" else {
+                throw .invalid(
+                    "\"none\" is not an IP address",
+                    remedy: "to remove those that are set, " + clearing("--address", request))
+            }
+            let kept = present.first {
+                request.hasAllAddresses && $0.address.address == IPAddress(text)
+                    && request.interface ?? $0.interface == $0.interface
+            }
+            let address =
+                if let kept { kept } else {
+                    try state.assignment(text, on: request.interface, of: entry.reported)
+                }
             if !addresses.contains(address) { addresses.append(address) }
         }
+        guard !request.hasAllAddresses else { return addresses }
         let families = Set(addresses.map(\.address.address.family))
-        new.addresses =
-            new.addresses.filter { !families.contains($0.address.address.family) } + addresses
-        return try plan(
-            entry, to: new, replaces: request.replace, in: state)
+        return present.filter { !families.contains($0.address.address.family) } + addresses
+    }
+
+    private static func warnings(about request: GuestSetRequest) -> [String] {
+        LiteralWords.warnings(
+            about: [request.name], as: "name", clearing: clearing("--name", request))
+            + request.aliases.flatMap {
+                LiteralWords.warnings(
+                    about: [$0], as: "alias", clearing: clearing("--alias \($0)", request))
+            }
+    }
+
+    /// How to take away what `guest set` has set with an option.
+    private static func clearing(_ option: String, _ request: GuestSetRequest) -> String {
+        commandAdvice(
+            onPage: "press Remove on the guest's page",
+            "run pipamctl guest unset \(request.vmid) \(option)")
     }
 
     func unset(_ request: GuestUnsetRequest) async throws(ControlError) -> EditAnswer {

@@ -80,7 +80,7 @@ struct NetworkEditOperations: Sendable {
     {
         let request = edit.request
         let file = edit.networks.file
-        var news: [String] = []
+        var news = request.literalWarnings
         if case .inDomain(let domain)? = change.new?.names, !edit.state.zones.holds(domain) {
             news.append(
                 "\(domain) is a new zone, which your resolver must forward"

@@ -54,13 +54,15 @@ extension PlannedEdit<RecordChangeAnswer> {
             self.init(nil, review, remarks: remarks)
             return
         }
-        let staying = edit.moves(in: state).compactMap { $0.warning(in: state) }
+        let known =
+            review.warnings(replace: edit.takesNames)
+            + edit.moves(in: state).compactMap { $0.warning(in: state) }
         let takesNames = try review.takesNames(replace: edit.takesNames, isDryRun: isDryRun)
         self.init(
             .editRecords(RecordEdit(edit.changes, takesNames: takesNames, in: edit.zone)), review)
         let displaced = state.displaced(by: changes, in: edit.zone)
         warnings = { state in
-            staying
+            known
                 + displaced.compactMap { id in
                     CededNameAnswer(state.namelessness(of: id), of: id, in: state).map {
                         "guest \(id) gives its name up" + commandHint("; \($0.offer(to: id.vmid))")

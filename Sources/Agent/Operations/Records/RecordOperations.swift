@@ -86,8 +86,8 @@ struct RecordOperations: Sendable {
             RecordRemoveRequest(name: request.name), request.replace ? rivals : [], in: name, state)
         return try PlannedEdit(
             RecordEdit(removed + [change], takesNames: request.replace, in: name.outer),
-            in: place.outer ?? name.apex, isDryRun: request.dryRun,
-            state)
+            in: place.outer ?? name.apex, isDryRun: request.dryRun, state
+        ).warning(request.literalWarnings)
     }
 
     /// The remedy for an unknown type, which may be a TTL or class copied from a zone file.

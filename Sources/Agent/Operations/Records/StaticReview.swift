@@ -125,6 +125,12 @@ extension StaticReview {
             remedy: commandHint("review the changes again with --dry-run"))
     }
 
+    /// The warning of a dry run whose real run `takesNames` would refuse.
+    func warnings(replace: Bool) -> [String] {
+        replace || guests.isEmpty
+            ? [] : ["guests have these names" + commandHint(", so the real run needs --replace")]
+    }
+
     /// Whether the command is to take names from guests. A dry run shows that they would lose them;
     /// otherwise it throws unless the request says `replace`.
     func takesNames(replace: Bool, isDryRun: Bool) throws(ControlError) -> Bool {

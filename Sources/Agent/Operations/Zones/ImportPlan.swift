@@ -110,7 +110,7 @@ struct ImportPlan: Sendable {
         }
         planned.preparations = commands
         planned.otherwise = outcome ?? .unchanged
-        return planned
+        return planned.warning(outcome == nil ? review.warnings(replace: request.replace) : [])
     }
 
     /// The commands, in order: one edit if the changes are few, and otherwise the whole zone in

@@ -63,6 +63,7 @@ struct ZoneEditOperations: Sendable {
             apex, sets: state.staticSets(movingTo: apex), zone: zone, base: state.staticVersion,
             takesNames: try review.takesNames(replace: request.replace, isDryRun: request.dryRun))
         return PlannedEdit(.importZone(zoneImport), review, zone: apex)
+            .warning(review.warnings(replace: request.replace))
     }
 
     func remove(_ request: ZoneRemoveRequest) async throws(ControlError) -> RecordChangeAnswer {
@@ -94,8 +95,10 @@ struct ZoneEditOperations: Sendable {
             formerApex: state.zones.isStaticZone(apex) ? apex : nil)
         let removal = ZoneRemoval(
             apex, withRecords: request.withRecords || request.dryRun, base: state.staticVersion)
+        let need = "\(apex) has records" + commandHint(", so the real run needs --with-records")
         return PlannedEdit(
-            .removeZone(removal), StaticReview(changes, in: apex, scope: scope, state), zone: apex)
+            .removeZone(removal), StaticReview(changes, in: apex, scope: scope, state), zone: apex
+        ).warning(sets.isEmpty || request.withRecords ? [] : [need])
     }
 
     func undo(_ request: ZoneUndoRequest) async throws(ControlError) -> RecordChangeAnswer {
@@ -130,7 +133,8 @@ struct ZoneEditOperations: Sendable {
         _ = try review.takesNames(replace: request.replace, isDryRun: request.dryRun)
         let reversal = ZoneReversal(apex, version: plan.version, takesNames: request.replace)
         return PlannedEdit(
-            .reverseZone(reversal), review, remarks: remarks, zone: apex, leases: plan.keyedSteps)
+            .reverseZone(reversal), review, remarks: remarks, zone: apex, leases: plan.keyedSteps
+        ).warning(review.warnings(replace: request.replace))
     }
 
     // MARK: Helpers

@@ -271,7 +271,10 @@ export async function askToReleaseClaim({ address, routing_domain }, holder) {
     const request = { subnet, routing_domain, key, address, fence, user };
     /** @type {import('../types.js').AddressReleaseAnswer} */
     const answer = await post('/v1/addresses/release', request);
-    report(answer.address ? `${address} is released.` : `${key} has no claim that you can end.`);
+    report(
+      answer.address ? `${address} is released.` : `${key} has no claim that you can end.`,
+      warningNotes(answer.warning ? [answer.warning] : []),
+    );
   };
   const text = `It is claimed for ${holder.name || key}, and can then be given to another.`;
   ask(`Release ${address}?`, element('p', {}, text), [{ text: 'Release', style: 'danger', act }]);

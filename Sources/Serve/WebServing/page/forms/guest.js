@@ -5,7 +5,7 @@ import { ask, choice, field, linkField, listOf, namesIn } from '../dialog.js';
 import { element } from '../dom.js';
 import { report, warningNotes } from '../outcome.js';
 import { guestName, undotted } from '../words.js';
-import { askToConfirm, changeOrReplace, outdated, undoOf } from './change.js';
+import { askToConfirm, change, changeOrReplace, outdated, undoOf } from './change.js';
 
 /** @typedef {{vmid: number, name?: string, fingerprint?: number}} Guest */
 /** @typedef {import('../dialog.js').Values} Values */
@@ -29,16 +29,24 @@ async function detailsOf({ vmid, name }) {
 const set = ({ vmid, fingerprint: seen }, request, done) =>
   changeOrReplace(`/v1/guests/${vmid}/set`, { ...request, seen }, done);
 
+/** @type {(guest: Guest, request: object, what: string) => ReturnType<change>} */
+const unset = ({ vmid, fingerprint: seen }, request, what) =>
+  change(`/v1/guests/${vmid}/unset`, { ...request, seen }, `You no longer set ${what}.`);
+
 /** @param {Guest} shown */
 export async function askToRename(shown) {
   const guest = await detailsOf(shown);
   const hint = 'Its name in DNS: short, or fully qualified. The name in Proxmox stays.';
   /** @param {Values} values */
-  const act = ({ name }) => set(guest, { name }, `${guestName(guest)} is named ${name}.`);
+  const act = ({ name }) =>
+    name
+      ? set(guest, { name }, `${guestName(guest)} is named ${name}.`)
+      : unset(guest, { name: true }, 'its name');
+  const required = !guest.overrides?.name;
   const value = guest.ceded_name?.proposal ?? guest.overrides?.name;
   ask(
     `Rename ${guestName(guest)}`,
-    field('Name', 'name', { required: true, value, placeholder: guest.name, hint }),
+    field('Name', 'name', { required, value, placeholder: guest.name, hint }),
     [{ text: 'Rename', act }],
   );
 }
@@ -64,14 +72,19 @@ export async function askToSetAddress(shown) {
   const keys = interfaces.map(({ key }) => key);
   /** @param {Values} values */
   const act = ({ address, key }) => {
-    const request = { addresses: listOf(address), interface: key };
+    if (!address) return unset(guest, { addresses: true }, 'its address');
+    const request = {
+      addresses: listOf(address),
+      only_these_addresses: true,
+      interface: keys.includes(key) ? key : undefined,
+    };
     return set(guest, request, `${guestName(guest)} has ${address}.`);
   };
   ask(
     `Set the address of ${guestName(guest)}`,
     [
-      field('Address', 'address', { required: true, value, hint }),
-      keys.length > 1 && choice('Interface', 'key', keys),
+      field('Address', 'address', { required: !value, value, hint }),
+      keys.length > 1 && choice('Interface', 'key', ['automatic', ...keys]),
     ],
     [{ text: 'Save', act }],
   );
@@ -141,7 +154,8 @@ export async function askToPublish(shown) {
   const act = async () => {
     /** @type {import('../types.js').GuestHideAnswer} */
     const answer = await post(`/v1/guests/${guest.vmid}/unhide`, { seen: guest.fingerprint });
-    report(`${guestName(guest)} is published again.`, nameLines(answer.names), undoOf(answer));
+    const details = [...warningNotes(answer.edit?.warnings ?? []), ...nameLines(answer.names)];
+    report(`${guestName(guest)} is published again.`, details, undoOf(answer));
   };
   ask(`Publish ${guestName(guest)} again?`, [], [{ text: 'Publish', act }]);
 }

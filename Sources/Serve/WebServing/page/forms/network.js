@@ -142,7 +142,9 @@ function networkFields(values) {
 export function askToDeclareNetwork(seen = {}) {
   /** @param {Values} values */
   const act = async (values) => {
-    const request = { ...requestOf(values, valuesOf({})), routing_domain: seen.routing_domain };
+    // What was erased is sent too, or a value from an earlier edit would stay.
+    const fields = { ...requestOf(values, valuesOf(seen)), ...requestOf(values, valuesOf({})) };
+    const request = { ...fields, routing_domain: seen.routing_domain };
     reportChange(await post('/v1/networks/add', { network: values.name, ...request }));
   };
   const value = seen.name;

@@ -75,6 +75,7 @@ export async function askToApprove(provider, zone) {
         `pipam carries out ${amount(steps.length, 'step')} now, and later changes without asking. `,
         removals.length ? `It removes ${amount(removals.length)}.` : 'Nothing is removed.',
       ),
+      ...warningNotes(answer.plans.flatMap((plan) => plan.warnings)),
       steps.length > 0 && scrollBox(stepTable(steps)),
     ],
     [{ text: 'Approve', style: removals.length ? 'danger' : 'primary', act }],

@@ -175,8 +175,11 @@ export async function askToEditRecord({ name, type, version, comment }, data) {
   /** @param {Values} values */
   const act = (values) => {
     const request = { name, type, version, old: [data], data: dataOf(type, values) };
-    const done = `${undotted(name)} ${type} is changed.`;
-    return changeOrReplace('/v1/records/set', { ...request, ...commonOf(values) }, done);
+    // Every record has a TTL, so only the comment can be erased.
+    const common = { ...commonOf(values), comment: values.comment };
+    const kept = values.ttl ? '' : ' Its TTL stays as it was.';
+    const done = `${undotted(name)} ${type} is changed.${kept}`;
+    return changeOrReplace('/v1/records/set', { ...request, ...common }, done);
   };
   ask(
     `Edit ${undotted(name)} ${type}`,
