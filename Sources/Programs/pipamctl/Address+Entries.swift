@@ -154,10 +154,27 @@ extension Address {
         var file: String
 
         func run() async throws {
-            let text = try await common.withClient { _ in try ZoneFileReader.read(file) }
+            let text = try await common.withClient { _ in try content() }
             try await dialog.run(common) { isDryRun, _ in
                 EntryAPI.importFile(.init(text: text, dryRun: isDryRun, columns: columns.choices))
             }
+        }
+
+        /// Reads the file. Throws if it is larger than the agent takes.
+        private func content() throws(ControlError) -> [UInt8] {
+            let limit = EntryRequest.maximumFileOctets
+            do {
+                let text = try ZoneFileReader.read(file)
+                if text.count <= limit { return text }
+            } catch {
+                guard case .tooLarge = error else { throw error }
+            }
+            throw .tooLarge(
+                "\(file) is longer than \(limit) bytes",
+                remedy: """
+                    import a list in parts; download a config.xml again without the data of its \
+                    graphs: tick "Do not backup RRD data" in OPNsense, "Skip RRD data" in pfSense
+                    """)
         }
     }
 

@@ -19,10 +19,14 @@ extension HostList {
             self.init()
             records = settings.records + settings.furtherRecords
             report = settings.omissions
+            pools = settings.pools
             if records.isEmpty { return }
         } else {
             try self.init(octets, columns: columns)
             try checkIsList(octets, format)
+            if columns == nil, !hasHeader, !isDocument {
+                try UnknownSettings.refuse(RecordList.lines(of: octets), readAs: hosts)
+            }
         }
         if let (line, problem, remedy) = mistakes.first {
             throw .invalid("\(report.place(of: line)): \(problem)", remedy: remedy)
@@ -61,15 +65,18 @@ extension HostList {
             return read
         }
         guard read.isRecognised else { return nil }
-        throw noHosts(remark: read.omissions.warnings.first)
+        throw noHosts(remark: read.omissions.warnings.first, read.pools)
     }
 
-    /// The refusal of settings without hosts, with the first remark about them.
-    static func noHosts(remark: String?) -> ControlError {
-        .invalid(
+    /// The refusal of settings without hosts, with the first remark about them, and their pools.
+    static func noHosts(remark: String?, _ pools: [DHCPPool] = []) -> ControlError {
+        let advice = pools.prefix(Network.rangeLimit).map {
+            "; to record the DHCP pool \($0), run pipamctl network set NETWORK --dhcp \($0.argument)"
+        }
+        return .invalid(
             "these settings have no static lease or name that pipam reads"
                 + (remark.map { "; \($0)" } ?? ""),
-            remedy: "write the hosts into a list, with lines like: 192.168.1.10 nas")
+            remedy: UnknownSettings.remedy + advice.joined())
     }
 
     /// Refuses what is not meant as a list, although some of it may read as one.

@@ -11,6 +11,8 @@ package struct HostList: Sendable {
     package internal(set) var report = ListReport()
     /// The first ranges of addresses in lines without a host.
     package private(set) var ranges: [AddressRange] = []
+    /// The pools in a DHCP server's settings.
+    package internal(set) var pools: [DHCPPool] = []
     /// Rows that have only an address and a `secondName`. Only `zone import` uses them.
     private(set) var unnamed: [ListedHost] = []
     /// The rows that have a record type.
@@ -27,7 +29,7 @@ package struct HostList: Sendable {
     /// Whether some table seems to hold DNS records, but no title identifies its type column.
     private(set) var hasUnreadRecords = false
     /// Whether the file is Markdown or a workbook, in which unrelated content is expected.
-    private var isDocument = false
+    private(set) var isDocument = false
 
     init() {}
 

@@ -79,7 +79,9 @@ extension ListedHost {
             !CellText.isBlank($0.value)
         }
         spareNote = texts[.note] ?? ""
-        if names.isEmpty, secondName == nil, let name = texts[.name], CellText.isName(name) {
+        if names.isEmpty, secondName == nil, let name = texts[.name], CellText.isName(name),
+            !CellText.isAnswer(name)
+        {
             names = [name]
         }
     }

@@ -7,6 +7,8 @@ import Zones
 struct NamingLine {
     /// The records on the line; empty if it names no host.
     private(set) var records: [ListedRecord] = []
+    /// The pool of dnsmasq's `dhcp-range`.
+    private(set) var pool: DHCPPool?
     /// How many names are left out since other computers cannot use their address: names for the
     /// computer itself, and blocked ones.
     private(set) var localNames = 0
@@ -142,6 +144,10 @@ extension NamingLine {
                 for name in names { add(name, "", address, ttl: ttl) }
             }
         case "dhcp-host": addReservation(words)
+        case "dhcp-range":
+            // A mode such as "static" stands in place of the last address, and makes no pool.
+            let ends = Array(words.drop { IPAddress($0) == nil }.prefix(2))
+            if ends.count == 2 { pool = DHCPPool(ends: ends, line: number) }
         case "cname" where names.count > 1:
             let ttl = words.count > names.count ? words.last : nil
             for name in names.dropLast() { add(name, "CNAME", names.last ?? "", ttl: ttl) }

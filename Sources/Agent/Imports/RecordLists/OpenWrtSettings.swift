@@ -22,6 +22,7 @@ struct OpenWrtSettings {
     private(set) var namelessLeases: [ListedRecord] = []
     /// The hosts that are left out.
     private(set) var warnings: [ZoneText.Remark] = []
+    private(set) var pools: [DHCPPool] = []
 
     private static let hostTypes = ["host", "domain", "hostrecord"]
 
@@ -32,6 +33,7 @@ struct OpenWrtSettings {
             return nil
         }
         for section in sections where Self.hostTypes.contains(section.type) { addHost(section) }
+        pools = sections.filter { $0.type == "dhcp" }.compactMap(Self.pool)
         let servers = sections.filter { $0.type == "dnsmasq" }
         for server in servers {
             records += server["address"].flatMap {
@@ -50,6 +52,24 @@ struct OpenWrtSettings {
                     data: names.contains(short) ? short : target)
             }
         }
+    }
+
+    /// The pool of an interface; `nil` if it has none. The defaults are OpenWrt's.
+    private static func pool(_ section: Section) -> DHCPPool? {
+        let flag = { (name: String) in section[name].first.flatMap { Bool(listed: $0) } }
+        guard flag("ignore") != true, flag("dynamicdhcp") != false,
+            section["dhcpv4"] != ["disabled"], let interface = section["interface"].first,
+            let count = UInt32(section["limit"].first ?? "150"), count > 0
+        else { return nil }
+        let text = section["start"].first ?? "100"
+        guard let start = UInt32(text) ?? IPv4Address(text)?.bits, count <= .max - start else {
+            return nil
+        }
+        let last = start + count - 1
+        guard UInt32(text) == nil, !text.hasPrefix("0.") else {
+            return DHCPPool(line: section.line, extent: .offsets(start...last, interface: interface))
+        }
+        return DHCPPool(ends: [text, "\(IPv4Address(bits: last))"], line: section.line)
     }
 
     private mutating func addHost(_ section: Section) {

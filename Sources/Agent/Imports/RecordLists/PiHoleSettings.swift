@@ -13,6 +13,8 @@ struct PiHoleSettings {
     let warnings: [ZoneText.Remark]
     /// For `address import`, a warning for each host that lacks a name or a usable address.
     let omissions: [ZoneText.Remark]
+    /// The pools of its DHCP server.
+    let pools: [DHCPPool]
 
     /// Parses the lines of pihole.toml; `nil` for any other file.
     init?(_ file: [String]) {
@@ -24,10 +26,13 @@ struct PiHoleSettings {
         lines =
             hosts.map { NamingLine($0.text ?? "", number: $0.line) }
             + aliases.map { NamingLine("cname=\($0.text ?? "")", number: $0.line) }
+        let dhcp = Self.section("dhcp", of: file)
+        let further = Self.section("misc", of: file)?["dnsmasq_lines"]
+        pools = Self.pools(dhcp: dhcp, lines: further)
         let others = [
             ("dns.hostRecord", "host-record=", dns["hostRecord"]),
-            ("dhcp.hosts", "dhcp-host=", Self.section("dhcp", of: file)?["hosts"]),
-            ("misc.dnsmasq_lines", "", Self.section("misc", of: file)?["dnsmasq_lines"]),
+            ("dhcp.hosts", "dhcp-host=", dhcp?["hosts"]),
+            ("misc.dnsmasq_lines", "", further),
         ]
         furtherRecords = others.flatMap { _, option, node in
             Self.items(of: node).flatMap {
@@ -60,6 +65,14 @@ struct PiHoleSettings {
                     reason: "\(name) in \(key) is left out; try pipamctl address import")
             }
         }
+    }
+
+    private static func pools(dhcp: DocumentNode?, lines: DocumentNode?) -> [DHCPPool] {
+        let further = items(of: lines).compactMap { NamingLine($0.text ?? "", number: $0.line).pool }
+        guard dhcp?["active"]?.value != .boolean(false), let start = dhcp?["start"],
+            let own = DHCPPool(ends: [start, dhcp?["end"]].map { $0?.text ?? "" }, line: start.line)
+        else { return further }
+        return [own] + further
     }
 
     /// Parses one section alone: others have fractions, which pipam's TOML reader refuses.

@@ -9,6 +9,7 @@ struct ProgramSettings {
     private(set) var records: [ListedRecord] = []
     /// Records that only `address import` reads, such as static leases.
     private(set) var furtherRecords: [ListedRecord] = []
+    private(set) var pools: [DHCPPool] = []
     /// What `zone import` leaves out or changes.
     private(set) var warnings: [ZoneText.Remark] = []
     /// The file is certainly that of a known program, whether or not it has hosts.
@@ -53,6 +54,7 @@ struct ProgramSettings {
 
     private mutating func adopt(_ document: RecordDocument) {
         records = document.records
+        pools = [document.pool].compactMap(\.self)
         warnings = document.warnings
         skipped = warnings + document.omissions
         isRecognised = document.clientLines != nil
@@ -66,6 +68,7 @@ struct ProgramSettings {
         if let export = RouterExport(lines) {
             records = export.records
             furtherRecords = export.leases
+            pools = export.pools
             warnings = export.warnings
             skipped = export.warnings + export.omissions
             let reason = "static leases are left out; try pipamctl address import"
@@ -76,15 +79,18 @@ struct ProgramSettings {
             warnings += settings.warnings
             furtherRecords = settings.furtherRecords
             skipped = settings.omissions
+            pools = settings.pools
         } else if let settings = OpenWrtSettings(lines) {
             records = settings.records
             furtherRecords = settings.namelessLeases
+            pools = settings.pools
             warnings = settings.warnings
             skipped = settings.warnings
         } else {
             let parsed = zip(lines, 1...).map(NamingLine.init)
             parse(parsed)
-            isRecognised = false
+            pools = parsed.compactMap(\.pool)
+            isRecognised = !pools.isEmpty
             mayBeHost = { number, _ in !parsed[number - 1].isAboutServer }
         }
     }

@@ -15,6 +15,8 @@ struct RecordDocument {
     private(set) var kinds: [Int: ListReport.Kind] = [:]
     /// The lines of the `clients` section; `nil` unless the file is AdGuard Home's whole settings.
     private(set) var clientLines: Range<Int>?
+    /// The pool of AdGuard Home's DHCP server, if that is on.
+    private(set) var pool: DHCPPool?
 
     /// The most values that are read, each table and list among them: enough for the A and AAAA
     /// records of 100,000 guests in the form of PowerDNS, with nine values each.
@@ -35,6 +37,12 @@ struct RecordDocument {
     init(_ octets: [UInt8]) throws(DocumentError) {
         let documents = try YAMLDocument.readTexts(octets, maximumNodes: Self.maximumValues)
         for document in documents { gather(document, name: nil) }
+        if let dhcp = documents.first?["dhcp"], case .table(let entries) = dhcp.value,
+            !DocumentFields(entries).isDisabled, let start = dhcp["dhcpv4"]?["range_start"]
+        {
+            let ends = [start, dhcp["dhcpv4"]?["range_end"]].map { $0?.text ?? "" }
+            pool = DHCPPool(ends: ends, line: start.line)
+        }
         if let root = documents.first, root["dns"]?["upstream_dns"] != nil,
             case .table(let parts) = root.value
         {

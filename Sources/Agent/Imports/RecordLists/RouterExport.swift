@@ -14,11 +14,13 @@ struct RouterExport {
     private(set) var leases: [ListedRecord] = []
     /// Disabled entries, and leases without an address.
     private(set) var omissions: [ZoneText.Remark] = []
+    private(set) var pools: [DHCPPool] = []
 
     /// How much of a file is searched for the titles of a printed table.
     private static let headOctets = 2_048
     private static let leaseMenus = ["/ip dhcp-server lease", "/ip/dhcp-server/lease"]
-    private static let menus = ["/ip dns static", "/ip/dns/static"] + leaseMenus
+    private static let poolMenus = ["/ip pool", "/ip/pool"]
+    private static let menus = ["/ip dns static", "/ip/dns/static"] + leaseMenus + poolMenus
     /// The settings that hold the data, in the order of a zone file. Old versions write no type.
     private static let forms: [(type: String, numbers: [String], target: String)] = [
         ("", [], "address"), ("A", [], "address"), ("AAAA", [], "address"), ("CNAME", [], "cname"),
@@ -40,7 +42,9 @@ struct RouterExport {
             }
             guard let present, text.hasPrefix("add ") else { continue }
             let settings = Self.settings(of: text)
-            if settings["disabled"] == "yes" {
+            if Self.poolMenus.contains(present) {
+                pools += DHCPPool.all(in: settings["ranges"] ?? "", line: line)
+            } else if settings["disabled"] == "yes" {
                 omit(settings, line: line, since: "it is disabled")
             } else if Self.leaseMenus.contains(present) || settings["mac-address"] != nil {
                 addLease(settings, line: line)
@@ -54,11 +58,15 @@ struct RouterExport {
     /// Whether a file is the usual table of `/ip dhcp-server lease print`. Read as a hosts file, it
     /// would give each device its server and status as names.
     static func isLeaseTable(_ octets: [UInt8]) -> Bool {
-        RecordList.lines(of: Array(octets.prefix(headOctets))).contains { line in
-            let titles = line.split(separator: " ")
-            return titles.starts(with: ["#", "ADDRESS", "MAC-ADDRESS"])
+        let rows = RecordList.lines(of: Array(octets.prefix(headOctets))).map {
+            $0.split(separator: " ")
+        }
+        let header = rows.firstIndex { titles in
+            titles.starts(with: ["#", "ADDRESS", "MAC-ADDRESS"])
                 && titles.contains { $0.hasPrefix("SER") || $0.hasPrefix("STA") }
         }
+        // RouterOS numbers its rows under "#". In a plain list, that begins a comment.
+        return rows[(header ?? rows.endIndex)...].contains { Int($0.first ?? "") != nil }
     }
 
     private mutating func addLease(_ settings: [String: String], line: Int) {

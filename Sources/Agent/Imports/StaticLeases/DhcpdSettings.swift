@@ -1,6 +1,6 @@
 import Control
 
-/// Reads the `host` blocks in the settings of ISC's DHCP server, dhcpd.conf(5).
+/// Reads the `host` blocks and ranges in the settings of ISC's DHCP server, dhcpd.conf(5).
 struct DhcpdSettings {
     private var list = LeaseList()
     /// The words read so far of the current statement.
@@ -52,7 +52,9 @@ struct DhcpdSettings {
         } else if isHost {
             host = StaticLease(line: firstLine, names: words.suffix(1))
             hasDDNSName = false
-        } else if keywords.first == "subnet", keywords.dropLast().last == "netmask" {
+        } else if keywords.first == "subnet6"
+            || keywords.first == "subnet" && keywords.dropLast().last == "netmask"
+        {
             isRecognised = true
         }
         words = []
@@ -71,6 +73,10 @@ struct DhcpdSettings {
         defer { words = [] }
         let keyword = words.first?.lowercased()
         if keyword == "include" { list.inclusions.append(firstLine) }
+        if keyword == "range" || keyword == "range6" {
+            let ends = words.dropFirst().filter { !["dynamic-bootp", "temporary"].contains($0) }
+            if let pool = DHCPPool(ends: ends, line: firstLine) { list.pools.append(pool) }
+        }
         guard host != nil, depth == 0 else { return }
         switch keyword {
         case "hardware": host?.macs += words.dropFirst(2)

@@ -3,7 +3,7 @@ import Documents
 import Inventory
 import XMLReading
 
-/// Reads the static leases and host overrides in the config.xml of OPNsense or pfSense.
+/// Reads the static leases, host overrides and DHCP pools in the config.xml of OPNsense or pfSense.
 ///
 /// The file also holds passwords and keys. So only the fields that are named here leave this
 /// reader, and no error quotes the file.
@@ -23,14 +23,22 @@ enum FirewallSettings {
     static func matches(_ octets: [UInt8]) -> Bool {
         let head = head(of: octets)
         guard head.hasPrefix("<") else { return head.hasPrefix(encryptedMark) }
-        return head.split(separator: "<").contains { tag in
-            let name = String(tag.prefix { $0 != ">" && !$0.isWhitespace })
+        // Each piece is a tag with the text after it.
+        let pieces = head.replacing(#/(?s)<!--.*?(?:-->|$)/#, with: "").drop(while: \.isWhitespace)
+            .split(separator: "<", omittingEmptySubsequences: false)
+        let known = pieces.dropFirst().firstIndex { piece in
+            let name = String(piece.prefix { $0 != ">" && !$0.isWhitespace })
             return sections.contains(name) || ["opnsense", "pfsense"].contains(name)
         }
+        guard let known else { return false }
+        // Markdown may begin with a comment or with HTML, and mention such a tag in its text.
+        let hasText = pieces[...known].contains { $0.last { !$0.isWhitespace } ?? ">" != ">" }
+        return !hasText || TableEvidence(in: RecordList.lines(of: octets)) != .header
     }
 
     static func read(_ octets: [UInt8]) throws(ControlError) -> LeaseList {
-        let all = try trees(in: octets).flatMap(servers)
+        let sections = try trees(in: octets)
+        let all = sections.flatMap(servers)
         let current = all.filter(\.isOn).flatMap(\.leases)
         // After a move to another server, the former one keeps its outdated list.
         var places: [String: Set<String>] = [:]
@@ -39,14 +47,14 @@ enum FirewallSettings {
         }
         let former = all.filter { !$0.isOn }.flatMap(\.leases).map { lease in
             var lease = lease
-            if lease.identities.contains(where: {
+            if lease.counterparts.contains(where: {
                 places[$0]?.isDisjoint(with: lease.addresses) == true
             }) {
                 lease.objection = "its server is off, and another gives it a different address"
             }
             return lease
         }
-        return LeaseList(leases: current + former)
+        return LeaseList(leases: current + former, pools: sections.flatMap(pools))
     }
 
     private static func head(of octets: [UInt8]) -> Substring {
@@ -93,6 +101,23 @@ enum FirewallSettings {
         }
     }
 
+    /// The pools of the DHCP servers that are on.
+    private static func pools(in section: XMLTree) -> [DHCPPool] {
+        let servers = section.children.filter(\.isOn)
+        return switch section.name {
+        case "dhcpd", "dhcpdv6":
+            servers.flatMap { $0["range"] + $0["pool", "range"] }
+                .compactMap { DHCPPool(ends: $0.list("from", "to"), line: $0.line) }
+        case "Kea":
+            servers.flatMap { $0["subnets", "subnet4", "pools"] + $0["subnets", "subnet6", "pools"] }
+                .flatMap { DHCPPool.all(in: $0.text, line: $0.line) }
+        case "dnsmasq" where section.isOn:
+            section["dhcp_ranges"].filter { !$0.field("end_addr").isEmpty }
+                .compactMap { DHCPPool(ends: $0.list("start_addr", "end_addr"), line: $0.line) }
+        default: []
+        }
+    }
+
     /// A lease of ISC's server or of Kea. pfSense stores both alike.
     private static func lease(_ node: XMLTree) -> StaticLease {
         StaticLease(
@@ -126,10 +151,18 @@ enum FirewallSettings {
 }
 
 extension StaticLease {
-    /// The lease's MAC addresses and main name. Two leases that share one are for the same device.
-    fileprivate var identities: [String] {
+    /// The lease's MAC addresses and main name, and "nas.*" for a name such as "nas.lan".
+    fileprivate var identities: [String] { keys + (hasDomain ? ["\(label).*"] : []) }
+
+    /// The identities that another lease of the same device may have. Some servers store a name
+    /// with its domain and others without, but names in two domains are two devices.
+    fileprivate var counterparts: [String] { keys + [hasDomain ? label : "\(label).*"] }
+
+    private var keys: [String] {
         (macs + names.prefix(1)).filter { !$0.isEmpty }.map { $0.lowercased() }
     }
+    private var label: String { (names.first ?? "").prefix { $0 != "." }.lowercased() }
+    private var hasDomain: Bool { names.first?.contains(".") ?? false }
 }
 
 extension XMLTree {

@@ -9,7 +9,8 @@ extension HostList {
         self.init()
         for lease in list.leases { add(lease) }
         report.add("an included file is not read; import it by itself", lines: list.inclusions)
-        guard !hosts.isEmpty else { throw Self.noHosts(remark: report.warnings.first) }
+        pools = list.pools
+        guard !hosts.isEmpty else { throw Self.noHosts(remark: report.warnings.first, pools) }
         try checkSize()
     }
 
@@ -20,9 +21,13 @@ extension HostList {
         guard ![.hosts, .document, .compressed].contains(format), octets.contains(UInt8(ascii: "{"))
         else { return nil }
         let lines = RecordList.lines(of: octets)
-        if let list = try KeaSettings.read(lines) { return list }
-        // A document may quote a host block beside its tables.
-        return format != .json && MarkdownText(lines) == nil ? try DhcpdSettings.read(lines) : nil
+        let evidence = TableEvidence(in: lines)
+        do {
+            if let list = try KeaSettings.read(lines) { return list }
+        } catch {
+            guard evidence == .header else { throw error }
+        }
+        return format != .json && evidence == .absent ? try DhcpdSettings.read(lines) : nil
     }
 
     private mutating func add(_ lease: StaticLease) {

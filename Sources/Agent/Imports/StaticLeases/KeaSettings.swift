@@ -23,7 +23,7 @@ enum KeaSettings {
                 whole, maximumNodes: RecordDocument.maximumValues)
             return LeaseList(
                 leases: documents.flatMap { leases(in: $0, isReservation: false) },
-                inclusions: json.inclusions)
+                pools: documents.flatMap(pools), inclusions: json.inclusions)
         } catch {
             throw .invalid(
                 "Kea's settings have a mistake in line \(error.line): \(error.reason)",
@@ -36,25 +36,35 @@ enum KeaSettings {
     private static func leases(in node: DocumentNode, isReservation: Bool) -> [StaticLease] {
         switch node.value {
         case .list(let items): items.flatMap { leases(in: $0, isReservation: isReservation) }
-        case .table
+        case .table(let entries)
         where isReservation || node["hw-address"] != nil
-            || node["hostname"] != nil && node["ip-address"] != nil:
-            [lease(node)]
+            || node["hostname"] ?? node["name"] != nil && node["ip-address"] ?? node["ip"] != nil:
+            [lease(node, isDisabled: DocumentFields(entries).isDisabled)]
         case .table(let entries):
             entries.flatMap { leases(in: $0.node, isReservation: $0.key == "reservations") }
         case .string, .integer, .boolean, .null, .unsupported: []
         }
     }
 
-    private static func lease(_ node: DocumentNode) -> StaticLease {
+    /// A list of somebody's own may mix Kea's keys with "name", "ip" and "enabled".
+    private static func lease(_ node: DocumentNode, isDisabled: Bool) -> StaticLease {
         let option = items(node["option-data"]).first { $0["name"]?.text == "host-name" }
         let context = node["user-context"]
+        let notes = texts([node["comment"], context?["comment"], context?["description"]])
         return StaticLease(
-            line: node.line, names: Array(texts([node["hostname"], option?["data"]]).prefix(1)),
-            addresses: texts([node["ip-address"]] + items(node["ip-addresses"])),
-            macs: texts([node["hw-address"]]),
-            note: texts([node["comment"], context?["comment"], context?["description"]]).first ?? ""
-        )
+            line: node.line,
+            names: Array(texts([node["hostname"], option?["data"], node["name"]]).prefix(1)),
+            addresses: texts([node["ip-address"] ?? node["ip"]] + items(node["ip-addresses"])),
+            macs: texts([node["hw-address"]]), note: notes.first ?? "",
+            objection: isDisabled ? "it is disabled" : nil)
+    }
+
+    private static func pools(in node: DocumentNode) -> [DHCPPool] {
+        guard case .table(let entries) = node.value else { return items(node).flatMap(pools) }
+        return entries.flatMap {
+            $0.key == "pool"
+                ? DHCPPool.all(in: $0.node.text ?? "", line: $0.line) : pools(in: $0.node)
+        }
     }
 
     private static func items(_ node: DocumentNode?) -> [DocumentNode] {

@@ -10,9 +10,10 @@ struct StaticLease {
     var objection: String?
 }
 
-/// The static leases of one file.
+/// The static leases and pools of one file.
 struct LeaseList {
     var leases: [StaticLease] = []
+    var pools: [DHCPPool] = []
     /// The lines that include other files, which the agent never opens.
     var inclusions: [Int] = []
 }

@@ -13,6 +13,11 @@ enum CellText {
     ]
     /// Values such as "yes" and "no", which are never taken for a device's name.
     private static let answers: Set = ["yes", "no", "ja", "nein", "true", "false", "x", "dhcp"]
+    /// Further answers, which could be names if they stood among names.
+    private static let shortAnswers: Set = [
+        "y", "n", "j", "1", "0", "on", "off", "oui", "non", "si", "sí", "wahr", "falsch", "enabled",
+        "disabled", "none", "ok", "todo",
+    ]
     private static let errorWords: Set = [
         "NULL", "NUM", "REF", "VALUE", "SPILL", "CALC", "ERROR", "ZAHL", "BEZUG", "WERT",
     ]
@@ -42,6 +47,11 @@ enum CellText {
         let isStruckOut = text.hasPrefix("~~") && text.hasSuffix("~~")
         return blanks.contains(text) || isError(cell)
             || !isUsed && (isStruckOut || freeWords.contains(text.filter { !"()".contains($0) }))
+    }
+
+    /// Whether the cell says yes or no.
+    static func isAnswer(_ cell: String) -> Bool {
+        answers.contains(cell.lowercased()) || shortAnswers.contains(cell.lowercased())
     }
 
     /// Whether a status cell says that the address is in use. A leading symbol is ignored.

@@ -134,6 +134,8 @@ struct TableColumns {
     private mutating func findFallbacks() {
         for (role, title) in ColumnTitle.fallbacks where self[.type].isEmpty {
             guard let column = titled([title]).first else { continue }
+            // "Local DNS Record?" may ask whether there is one.
+            if role == .name, mostly(column, CellText.isAnswer) { continue }
             roles[column] = role
             fallbacks[role] = column
         }

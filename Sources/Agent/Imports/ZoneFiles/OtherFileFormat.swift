@@ -98,6 +98,13 @@ enum OtherFileFormat: String {
         // The settings of dnsmasq stand between hundreds of comments.
         let content = all.filter { !Self.isComment($0) }.prefix(Self.linesLimit)
         let reported = content.lazy.compactMap(Self.phrase).first
+        // These three may be tables too, but ones that lack some of their data.
+        if let reported, ![.powerShell, .routerList, .template].contains(reported),
+            TableEvidence(in: all) == .header
+        {
+            self = .table
+            return
+        }
         let first = content.first.flatMap(Self.format)
         let heads = lines.prefix(Self.headerLimit).filter { DelimitedText.header($0) != nil }
         // Above the names of hosts, "# IP  Hostname" is a comment.

@@ -21,7 +21,7 @@ extension EntryOperations {
             _, state throws(ControlError) in
             let plan = try EntryImport(list, into: state)
             let advice = RangeAdvice(state, file: claims.files.networkFile)
-            let ranges = advice.warnings(about: list.ranges)
+            let ranges = advice.warnings(about: list.ranges) + advice.warnings(aboutPoolsOf: list)
             let warnings = plan.warnings + ranges
             let summary = plan.warningSummary.map { $0 + ranges }
             return try PlannedEdit(.entries(plan.edit), in: state) { answer, state in

@@ -1,12 +1,17 @@
 import ClusterState
 import Control
+import Imports
 import Inventory
 import Problems
 
-/// Says how to reserve ranges, which somebody has given in place of single addresses.
+/// Says how to keep claims out of ranges: those that somebody has given in place of single
+/// addresses, and the pools in a DHCP server's settings.
 struct RangeAdvice {
     private let state: ReplicatedState
     private let file: NetworkFile
+
+    /// The most pools of one file that are listed.
+    private static let poolLimit = 1_000
 
     init(_ state: ReplicatedState, file: NetworkFile) {
         self.state = state
@@ -15,7 +20,7 @@ struct RangeAdvice {
 
     /// The error for `address add FIRST-LAST`, with the command that reserves the range instead.
     func refusal(of range: AddressRange, in domain: RoutingDomain?) -> ControlError {
-        let remedy = holders(of: [range], in: domain).first.map(remedy)
+        let remedy = holders(of: [range], in: domain).first.map { self.remedy($0.0, $0.1) }
         return .invalid(
             "\(range) is a range, and an entry has one address",
             remedy: "to reserve it, "
@@ -32,6 +37,51 @@ struct RangeAdvice {
                 + "if pipam should not give out "
                 + open.map(\.description).joined(separator: " and ") + ", \(remedy(known, open))"
         }
+    }
+
+    /// The warnings about an imported file's DHCP pools that are not recorded yet.
+    func warnings(aboutPoolsOf list: HostList) -> [String] {
+        let pools = list.pools.prefix(Self.poolLimit)
+        let groups = holders(of: pools.compactMap(\.range), in: nil)
+        let placed = Set(groups.flatMap(\.1))
+        var warnings = groups.compactMap { known, ranges -> String? in
+            let open = ranges.filter { !$0.lies(inOneOf: known.network.dhcpRanges) }
+            guard !open.isEmpty else { return nil }
+            return "the DHCP pool \(open.map(\.description).joined(separator: " and ")) is not "
+                + "imported; to keep claims out of it, \(remedy(known, open, as: .dhcp))"
+        }
+        let home = pools.contains { $0.range == nil } ? network(ofMostHostsIn: list) : nil
+        for pool in pools where pool.range.map(placed.contains) != true {
+            guard let advice = advice(forUnplaced: pool, home: home, isAlone: pools.count == 1)
+            else { continue }
+            warnings.append("line \(pool.line): the DHCP pool \(pool) is not imported; \(advice)")
+        }
+        let rest = list.pools.count - pools.count
+        return warnings + (rest > 0 ? ["\(rest) more DHCP pools are not imported"] : [])
+    }
+
+    /// What to do about a pool whose network is not known for sure; `nil` if it is recorded.
+    private func advice(forUnplaced pool: DHCPPool, home: KnownNetwork?, isAlone: Bool) -> String? {
+        if case .offsets(let offsets, let interface) = pool.extent {
+            let networks = NetworkResolver(state, file: file)
+            let named = networks.pool(named: interface.lowercased()).map(networks.stated)
+            if let known = named ?? (isAlone || interface == "lan" ? home : nil),
+                let range = known.network.prefix.range(at: offsets)
+            {
+                guard !range.lies(inOneOf: known.network.dhcpRanges) else { return nil }
+                return "if that is \(range), \(remedy(known, [range], as: .dhcp))"
+            }
+        }
+        return "to keep claims out of it, "
+            + commandAdvice(
+                onPage: "enter it as the DHCP pool of its network",
+                "run pipamctl network set PREFIX --allow-unknown --dhcp \(pool.argument)")
+    }
+
+    private func network(ofMostHostsIn list: HostList) -> KnownNetwork? {
+        let addresses = list.hosts.flatMap(\.addresses).filter(\.isIPv4).prefix(Self.poolLimit)
+        return holders(of: addresses.map { AddressRange($0) }, in: nil)
+            .max { $0.1.count < $1.1.count }?.0
     }
 
     /// Groups the ranges by the network that contains them. Ranges in no network are left out.
@@ -51,18 +101,36 @@ struct RangeAdvice {
         return listed.compactMap { known in groups[known.network.pool].map { (known, $0) } }
     }
 
-    /// How to reserve the ranges. The command repeats those that are already reserved, since
-    /// `--reserved` replaces the list.
-    private func remedy(_ known: KnownNetwork, _ ranges: [AddressRange]) -> String {
-        guard known.origins[.reserved] != .section else {
-            return "add that to reserved in \(known.place(of: .section, path: file.path))"
+    /// How to add the ranges to a network's `reserved` or `dhcp`. The command repeats those that
+    /// are there already, since its option replaces the list.
+    private func remedy(
+        _ known: KnownNetwork, _ ranges: [AddressRange], as field: NetworkField = .reserved
+    ) -> String {
+        guard known.origins[field] != .section else {
+            return "add that to \(field.rawValue) in \(known.place(of: .section, path: file.path))"
         }
-        let present = known.network.reservedRanges
+        let present = field == .dhcp ? known.network.dhcpRanges : known.network.reservedRanges
         let all = present + ranges.filter { !$0.lies(inOneOf: present) }
+        let option = "--\(field.rawValue)"
         let list = all.map(\.description).joined(separator: ",")
         return commandAdvice(
-            onPage: "add it to Reserved under Edit network",
-            "run `\(known.setCommand) --reserved \(list)`")
+            onPage: "add it to \(field == .dhcp ? "DHCP pool" : "Reserved") under Edit network",
+            "run `\(known.setCommand) \(option) \(list)`")
+    }
+}
+
+extension DHCPPool {
+    fileprivate var range: AddressRange? { if case .range(let range) = extent { range } else { nil } }
+}
+
+extension CIDR {
+    /// The IPv4 addresses at these distances from the network's own, short of its broadcast address.
+    fileprivate func range(at offsets: ClosedRange<UInt32>) -> AddressRange? {
+        let first = numbers.lowerBound + UInt128(offsets.lowerBound)
+        guard network.isIPv4, first < numbers.upperBound else { return nil }
+        let last = min(numbers.lowerBound + UInt128(offsets.upperBound), numbers.upperBound - 1)
+        return AddressRange(
+            first: .v4(IPv4Address(bits: UInt32(first))), last: .v4(IPv4Address(bits: UInt32(last))))
     }
 }
 

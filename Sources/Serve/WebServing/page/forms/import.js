@@ -67,7 +67,10 @@ function columnRoles() {
 async function preview(content, roles) {
   if (!content.size) throw new Failure(400, { error: 'paste some rows, or choose a file' });
   if (content.size > MOST_BYTES) {
-    throw new Failure(413, { error: 'that is more than 4 MiB', remedy: 'import it in parts' });
+    const remedy =
+      'import a list in parts; download a config.xml again without the data of its graphs: ' +
+      'tick “Do not backup RRD data” in OPNsense, “Skip RRD data” in pfSense';
+    throw new Failure(413, { error: 'that is more than 4 MiB', remedy });
   }
   // A copy, so that what is imported is what was shown.
   const copy = new Blob([await content.arrayBuffer()]);
