@@ -101,6 +101,7 @@ SCENARIOS = [
     script("network_origins", seconds=130),
     script("operator_edits"),
     script("sdn_networks"),
+    script("typed_values"),
     script("workbook_import"),
     # dns
     cluster("cluster_resolvers", expect=counts("resolvers", 6), seconds=60),
@@ -163,6 +164,7 @@ SCENARIOS = [
     # page
     script("page_access"),
     script("page_browser", seconds=60, computes=True),
+    script("page_fields", seconds=120, computes=True),
     script("page_jobs", seconds=50, computes=True),
     script("page_modules"),
     script("page_problems"),
@@ -173,6 +175,7 @@ SCENARIOS = [
     script("problems-slow", "--slow", tiers=LONG, seconds=900),
     # setup
     script("apt_sources", needs=("servers",)),
+    script("hand_edits", seconds=50),
     script("own_domains"),
     script("reverse_proxy", seconds=80),
     script("laptop_names-check", "check", seconds=90),

@@ -163,18 +163,15 @@ extension Address {
         /// Reads the file. Throws if it is larger than the agent takes.
         private func content() throws(ControlError) -> [UInt8] {
             let limit = EntryRequest.maximumFileOctets
-            do {
-                let text = try ZoneFileReader.read(file)
-                if text.count <= limit { return text }
-            } catch {
-                guard case .tooLarge = error else { throw error }
-            }
-            throw .tooLarge(
+            let refusal = ControlError.tooLarge(
                 "\(file) is longer than \(limit) bytes",
                 remedy: """
                     import a list in parts; download a config.xml again without the data of its \
                     graphs: tick "Do not backup RRD data" in OPNsense, "Skip RRD data" in pfSense
                     """)
+            let text = try ZoneFileReader.read(file, ifTooLarge: refusal)
+            guard text.count <= limit else { throw refusal }
+            return text
         }
     }
 

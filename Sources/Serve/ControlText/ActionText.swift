@@ -60,7 +60,7 @@ extension EntryItem {
 extension CollectAnswer {
     package var text: String {
         let late = unaskedGuests.map {
-            "\(Wording.count($0, "guest")) not asked for addresses in time; run this again\n"
+            "\(Wording.count($0, "guest")) not asked for addresses, or without an answer in time\n"
         }
         let far = guestsElsewhere.map {
             "\(Wording.count($0, "guest")) of other hosts not asked; run this there too\n"

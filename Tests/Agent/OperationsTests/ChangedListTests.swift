@@ -77,7 +77,7 @@ import Testing
         return try await control.entries.set(request)
     }
 
-    enum Way: CaseIterable { case addressSet, recordSet, list }
+    enum Way: CaseIterable { case addressSet, list }
 
     @Test(arguments: ["d0", "D0", "d0.example.com", "d0.lan"], Way.allCases)
     func aSecondAddressIsKeptUntilTheEntryMovesThere(name: String, way: Way) async throws {
@@ -91,12 +91,10 @@ import Testing
             #expect(warnings.contains("it, run pipamctl address set 10.0.0.10 --address 10.0.0.20"))
             #expect(try await control.entries.export() == kept)
         }
-        let record = RecordAddRequest(name: "d0.example.com", type: "A", data: ["10.0.0.20"])
         let list = Self.header + "10.0.0.20,d0,00:00:5e:00:53:00"
         let edit: EditReport? =
             switch way {
             case .addressSet: try await move("d0", to: 20, control).edit
-            case .recordSet: try await control.records.set(record).edit
             case .list: try await control.importList(list).edit
             }
         let moved = export([20]).replacing("n0", with: "\"n0; storage\"")
@@ -105,6 +103,19 @@ import Testing
         let index = try #require(edit?.undo)
         _ = try await UndoOperations(editor: control.entries.editor).undo(.init(index: index))
         #expect(try await control.entries.export() == kept)
+    }
+
+    @Test func aFailoverAndBackKeepsAStandbyWhoseNoteIsTheName() async throws {
+        let (control, alone) = try await Subjects.sample()
+        defer { withExtendedLifetime(alone) {} }
+        let both = export([10]) + "10.0.0.20,,,d0,used,\n"
+        _ = try await control.importList(both)
+        for last in [20, 10] {
+            _ = try await control.records.set(
+                RecordAddRequest(name: "d0.example.com", type: "A", data: ["10.0.0.\(last)"]))
+            #expect(await control.hosts(of: "d0.") == [last])
+        }
+        #expect(try await control.entries.export() == both)
     }
 
     @Test(arguments: [",,not for d0", "d1", "d0,00:00:5e:00:53:09", "tv,,d0"])

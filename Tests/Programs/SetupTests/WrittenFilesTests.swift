@@ -24,7 +24,8 @@ import Testing
 
     @Test func onlyBackupsWithADateMakeRoom() throws {
         let dated = (1...4).map { "pipam-2026122\($0)T030000Z.backup" }
-        let others = ["pipam-0.1-last.backup", "pipam-before-upgrade.backup"]
+        let copies = [".gz", ".before-upgrade", ".old.backup", ".gz.tmp"].map { dated[0] + $0 }
+        let others = ["pipam-0.1-last.backup", "pipam-before-upgrade.backup"] + copies
         for name in dated + others + ["\(dated[0]).tmp"] {
             try Data().write(to: URL(fileURLWithPath: "\(folder)/\(name)"))
         }

@@ -189,7 +189,8 @@ class Checks:
 
     def a_person_answers_and_a_name_resolves(self):
         status, text = on_terminal(self.setup, [
-            ("names [lab-1.internal]: ", ''), ('networks [1 2]: ', '1'), ('[10.0.5.2]: ', ''),
+            ("names [lab-1.internal]: ", ''), ('networks [1 2]: ', str(-2**63)),
+            ('networks [1 2]: ', '1'), ('[10.0.5.2]: ', ''),
             ('Listen to them [yes]: ', ''), ('Send notifications [yes]: ', ''),
             ('Serve it [yes]: ', ''), ('certificate [no]: ', ''),
             ('Do this? [Y/n] ', 'yse'), ('Do this? [Y/n] ', '')])

@@ -288,6 +288,10 @@ import control_fixture
             try await expect(
                 client.answer(to: SettingsAPI.difference()), service.configDifference())
             try await expect(client.answer(to: SettingsAPI.apply()), service.applyConfig())
+            var draft = SetupDraft(path: "/a.toml", text: Array("#".utf8), domain: "example.com.")
+            draft.choosesDomain = true
+            try await expect(
+                client.answer(to: SettingsAPI.previewSetup(draft)), service.previewSetup(draft))
             try await expect(client.answer(to: SettingsAPI.withdraw()), service.withdrawConfig())
             let query = AddressQuery(subnet: "10.0.0.0/24", routingDomain: "global")
             try await expect(client.answer(to: ClaimAPI.list(query)), service.addresses(query))

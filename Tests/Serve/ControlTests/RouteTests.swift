@@ -97,7 +97,7 @@ import control_fixture
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
         #expect(FakeService().router.routes.filter { $0.endpoint.kind == .read }.count == 32)
-        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 57)
+        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 58)
     }
 
     @Test func badRequestsAreRefused() async throws {

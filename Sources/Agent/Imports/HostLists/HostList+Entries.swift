@@ -71,7 +71,8 @@ extension HostList {
     /// The refusal of settings without hosts, with the first remark about them, and their pools.
     static func noHosts(remark: String?, _ pools: [DHCPPool] = []) -> ControlError {
         let advice = pools.prefix(Network.rangeLimit).map {
-            "; to record the DHCP pool \($0), run pipamctl network set NETWORK --dhcp \($0.argument)"
+            "; to record the DHCP pool \($0), give all pools of its network: "
+                + "pipamctl network set NETWORK --dhcp \($0.argument(among: pools))"
         }
         return .invalid(
             "these settings have no static lease or name that pipam reads"

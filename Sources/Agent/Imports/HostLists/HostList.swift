@@ -146,6 +146,9 @@ package struct HostList: Sendable {
 
     private mutating func read(_ text: String, number: Int) {
         guard !text.allSatisfy(\.isWhitespace), !HostsLine.isComment(text) else { return }
+        if text.hasPrefix("dhcp-range"), let pool = NamingLine(text, number: number).pool {
+            return pools.append(pool)
+        }
         let line = HostsLine(text, number: number)
         if text.hasPrefix("|"), let remark = RecordDocument.remark(onRule: text) {
             report.add(remark, line: number, kind: .filteringRule)

@@ -80,7 +80,7 @@ extension ListedHost {
         }
         spareNote = texts[.note] ?? ""
         if names.isEmpty, secondName == nil, let name = texts[.name], CellText.isName(name),
-            !CellText.isAnswer(name)
+            !CellText.isYesOrNo(name)
         {
             names = [name]
         }

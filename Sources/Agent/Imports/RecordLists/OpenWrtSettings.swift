@@ -67,7 +67,8 @@ struct OpenWrtSettings {
         }
         let last = start + count - 1
         guard UInt32(text) == nil, !text.hasPrefix("0.") else {
-            return DHCPPool(line: section.line, extent: .offsets(start...last, interface: interface))
+            return DHCPPool(
+                line: section.line, extent: .offsets(start...last, interface: interface))
         }
         return DHCPPool(ends: [text, "\(IPv4Address(bits: last))"], line: section.line)
     }

@@ -68,9 +68,12 @@ struct PiHoleSettings {
     }
 
     private static func pools(dhcp: DocumentNode?, lines: DocumentNode?) -> [DHCPPool] {
-        let further = items(of: lines).compactMap { NamingLine($0.text ?? "", number: $0.line).pool }
+        let further = items(of: lines).compactMap {
+            NamingLine($0.text ?? "", number: $0.line).pool
+        }
         guard dhcp?["active"]?.value != .boolean(false), let start = dhcp?["start"],
-            let own = DHCPPool(ends: [start, dhcp?["end"]].map { $0?.text ?? "" }, line: start.line)
+            let own = DHCPPool(
+                ends: [start, dhcp?["end"]].map { $0?.text ?? "" }, line: start.line)
         else { return further }
         return [own] + further
     }

@@ -90,7 +90,12 @@ struct ProgramSettings {
             let parsed = zip(lines, 1...).map(NamingLine.init)
             parse(parsed)
             pools = parsed.compactMap(\.pool)
-            isRecognised = !pools.isEmpty
+            // A plain list may quote a pool among its hosts.
+            let isSetting = { (line: String) in
+                line.contains("=") || HostsLine.isComment(line)
+                    || AddressCell.firstAddress(in: line) == nil
+            }
+            isRecognised = !pools.isEmpty && lines.allSatisfy(isSetting)
             mayBeHost = { number, _ in !parsed[number - 1].isAboutServer }
         }
     }

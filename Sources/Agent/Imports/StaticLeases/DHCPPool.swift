@@ -39,11 +39,19 @@ extension DHCPPool: CustomStringConvertible {
         }
     }
 
-    /// The pool as a value of `--dhcp`; a placeholder if the file does not have whole addresses.
-    package var argument: String {
-        guard case .range(let range) = extent, !NamingLine.isLocal(range.first) else {
-            return "FIRST-LAST"
-        }
-        return "\(range)"
+    /// Its addresses; `nil` if the file has only offsets, or only the ends of IPv6 addresses.
+    package var range: AddressRange? {
+        guard case .range(let range) = extent, !NamingLine.isLocal(range.first) else { return nil }
+        return range
+    }
+
+    /// The value of `--dhcp` for a pool whose network is unknown. The option replaces a network's
+    /// list, so the value has the neighbouring pools too.
+    package func argument(among all: some Sequence<DHCPPool>) -> String {
+        guard let first = range?.first,
+            let around = InterfaceAddress(first, prefixLength: first.family.usualPrefixLength)
+        else { return "FIRST-LAST" }
+        return all.compactMap(\.range).filter { around.network.contains($0.first) }
+            .prefix(Network.rangeLimit).map(\.description).joined(separator: ",")
     }
 }

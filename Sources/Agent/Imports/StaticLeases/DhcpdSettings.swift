@@ -1,4 +1,5 @@
 import Control
+import Inventory
 
 /// Reads the `host` blocks and ranges in the settings of ISC's DHCP server, dhcpd.conf(5).
 struct DhcpdSettings {
@@ -12,17 +13,37 @@ struct DhcpdSettings {
     private var hasDDNSName = false
     private var isRecognised = false
 
+    /// The first words of the statements that have addresses.
+    private static let keywords: Set<Substring> = [
+        "host", "group", "shared-network", "subnet", "subnet6", "pool", "range", "range6", "option",
+        "zone",
+    ]
+
     /// Parses the static leases of a dhcpd.conf; `nil` for the file of another program.
     static func read(_ lines: [String]) throws(ControlError) -> LeaseList? {
         var settings = Self()
         for (number, line) in zip(1..., lines) { settings.read(line, number: number) }
-        guard settings.isRecognised else { return nil }
+        guard settings.isRecognised, !isList(lines) else { return nil }
         if let open = settings.host {
             throw .invalid(
                 "line \(open.line): the host block is not closed",
                 remedy: "add its }; nothing was imported")
         }
         return settings.list
+    }
+
+    /// Whether at least half of the lines with an address are no statements, as in a list that
+    /// only quotes a block.
+    private static func isList(_ lines: [String]) -> Bool {
+        let texts = lines.map { String($0.prefix { $0 != "#" }).withoutBlanksAround.lowercased() }
+            .filter { $0.contains(where: \.isLetter) && AddressCell.firstAddress(in: $0) != nil }
+        let rows = texts.count { text in
+            let word = text.prefix { !$0.isWhitespace }
+            let isStatement = text.hasSuffix(";") && text.count { $0 == ";" } == 1
+            guard !isStatement, !keywords.contains(word) else { return false }
+            return !text.contains("fixed-address") || AddressCell.firstAddress(in: "\(word)") != nil
+        }
+        return rows > 0 && 2 * rows >= texts.count
     }
 
     private mutating func read(_ line: String, number: Int) {

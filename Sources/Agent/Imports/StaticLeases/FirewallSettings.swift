@@ -33,7 +33,7 @@ enum FirewallSettings {
         guard let known else { return false }
         // Markdown may begin with a comment or with HTML, and mention such a tag in its text.
         let hasText = pieces[...known].contains { $0.last { !$0.isWhitespace } ?? ">" != ">" }
-        return !hasText || TableEvidence(in: RecordList.lines(of: octets)) != .header
+        return !hasText || !TableEvidence.hasHeader(RecordList.lines(of: octets))
     }
 
     static func read(_ octets: [UInt8]) throws(ControlError) -> LeaseList {
@@ -109,8 +109,10 @@ enum FirewallSettings {
             servers.flatMap { $0["range"] + $0["pool", "range"] }
                 .compactMap { DHCPPool(ends: $0.list("from", "to"), line: $0.line) }
         case "Kea":
-            servers.flatMap { $0["subnets", "subnet4", "pools"] + $0["subnets", "subnet6", "pools"] }
-                .flatMap { DHCPPool.all(in: $0.text, line: $0.line) }
+            servers.flatMap {
+                $0["subnets", "subnet4", "pools"] + $0["subnets", "subnet6", "pools"]
+            }
+            .flatMap { DHCPPool.all(in: $0.text, line: $0.line) }
         case "dnsmasq" where section.isOn:
             section["dhcp_ranges"].filter { !$0.field("end_addr").isEmpty }
                 .compactMap { DHCPPool(ends: $0.list("start_addr", "end_addr"), line: $0.line) }

@@ -21,13 +21,13 @@ extension HostList {
         guard ![.hosts, .document, .compressed].contains(format), octets.contains(UInt8(ascii: "{"))
         else { return nil }
         let lines = RecordList.lines(of: octets)
-        let evidence = TableEvidence(in: lines)
+        let isTable = TableEvidence.hasHeader(lines)
         do {
             if let list = try KeaSettings.read(lines) { return list }
         } catch {
-            guard evidence == .header else { throw error }
+            guard isTable else { throw error }
         }
-        return format != .json && evidence == .absent ? try DhcpdSettings.read(lines) : nil
+        return format != .json && !isTable ? try DhcpdSettings.read(lines) : nil
     }
 
     private mutating func add(_ lease: StaticLease) {

@@ -34,16 +34,18 @@ enum KeaSettings {
     /// Collects the reservations at and below a node. An "ip-address" alone does not make one,
     /// since relays and other servers have that key too.
     private static func leases(in node: DocumentNode, isReservation: Bool) -> [StaticLease] {
-        switch node.value {
-        case .list(let items): items.flatMap { leases(in: $0, isReservation: isReservation) }
-        case .table(let entries)
-        where isReservation || node["hw-address"] != nil
-            || node["hostname"] ?? node["name"] != nil && node["ip-address"] ?? node["ip"] != nil:
-            [lease(node, isDisabled: DocumentFields(entries).isDisabled)]
-        case .table(let entries):
-            entries.flatMap { leases(in: $0.node, isReservation: $0.key == "reservations") }
-        case .string, .integer, .boolean, .null, .unsupported: []
+        guard case .table(let entries) = node.value else {
+            return items(node).flatMap { leases(in: $0, isReservation: isReservation) }
         }
+        let own = { [lease(node, isDisabled: DocumentFields(entries).isDisabled)] }
+        let has = { (key: String) in node[key] != nil }
+        if isReservation || has("hw-address") || has("hostname") && has("ip-address") {
+            return own()
+        }
+        let inner = entries.filter { $0.key != "user-context" }
+            .flatMap { leases(in: $0.node, isReservation: $0.key == "reservations") }
+        let isHost = (has("hostname") || has("name")) && (has("ip-address") || has("ip"))
+        return inner.isEmpty && isHost ? own() : inner
     }
 
     /// A list of somebody's own may mix Kea's keys with "name", "ip" and "enabled".

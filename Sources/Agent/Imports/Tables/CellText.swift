@@ -13,10 +13,9 @@ enum CellText {
     ]
     /// Values such as "yes" and "no", which are never taken for a device's name.
     private static let answers: Set = ["yes", "no", "ja", "nein", "true", "false", "x", "dhcp"]
-    /// Further answers, which could be names if they stood among names.
-    private static let shortAnswers: Set = [
-        "y", "n", "j", "1", "0", "on", "off", "oui", "non", "si", "sí", "wahr", "falsch", "enabled",
-        "disabled", "none", "ok", "todo",
+    private static let yesAndNo: Set = [
+        "yes", "no", "y", "n", "ja", "nein", "oui", "non", "true", "false", "wahr", "falsch", "on",
+        "off", "enabled", "disabled",
     ]
     private static let errorWords: Set = [
         "NULL", "NUM", "REF", "VALUE", "SPILL", "CALC", "ERROR", "ZAHL", "BEZUG", "WERT",
@@ -50,9 +49,7 @@ enum CellText {
     }
 
     /// Whether the cell says yes or no.
-    static func isAnswer(_ cell: String) -> Bool {
-        answers.contains(cell.lowercased()) || shortAnswers.contains(cell.lowercased())
-    }
+    static func isYesOrNo(_ cell: String) -> Bool { yesAndNo.contains(cell.lowercased()) }
 
     /// Whether a status cell says that the address is in use. A leading symbol is ignored.
     static func isUsed(_ cell: String) -> Bool {

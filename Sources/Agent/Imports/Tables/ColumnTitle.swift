@@ -4,11 +4,13 @@ import Control
 struct ColumnTitle {
     /// Its letters in lower case: "ipvaddress" for "IPv4 address".
     let letters: String
+    let isQuestion: Bool
     private let words: [String]
 
     init(_ text: String) {
         words = text.lowercased().split { !$0.isLetter }.map(String.init)
         letters = words.joined()
+        isQuestion = text.hasSuffix("?")
     }
 
     /// Whether the cells name a column of addresses, or those of the names and data of records.

@@ -111,6 +111,8 @@ struct TableColumns {
     }
 
     private mutating func findKnownColumns() {
+        let naming = open.filter { titles[$0].plainRole == .alias } + titled(ColumnTitle.dnsNames)
+        assign(.unused, naming.filter { mostly($0, CellText.isYesOrNo) })
         if self[.name].isEmpty { assign(.name, titled(ColumnTitle.dnsNames)) }
         let hosts = titled(["host", "server"]).filter(isWhereTheyRun)
         let names = titled(ColumnTitle.dnsNames + ColumnTitle.names).filter { !hosts.contains($0) }
@@ -134,8 +136,12 @@ struct TableColumns {
     private mutating func findFallbacks() {
         for (role, title) in ColumnTitle.fallbacks where self[.type].isEmpty {
             guard let column = titled([title]).first else { continue }
-            // "Local DNS Record?" may ask whether there is one.
-            if role == .name, mostly(column, CellText.isAnswer) { continue }
+            // "Local DNS Record?" asks whether there is one, and a tick or any word may answer.
+            let isAnswer = { [titles] (cell: String) in
+                CellText.isYesOrNo(cell) || cell.count == 1
+                    || titles[column].isQuestion && !cell.contains(".")
+            }
+            if role == .name, mostly(column, isAnswer) { continue }
             roles[column] = role
             fallbacks[role] = column
         }
@@ -146,7 +152,9 @@ struct TableColumns {
         let first = ColumnTitle.recordNames.lazy.compactMap { [titles] word in
             titles.firstIndex { $0.letters == word }
         }.first
-        guard let first, roles[first] != .name, chosen[first] == nil else { return }
+        guard let first, ![.name, .unused].contains(roles[first]), chosen[first] == nil else {
+            return
+        }
         secondNames = (
             first, titles[first].letters != "name" && distinctCount(first) < values[first].count
         )

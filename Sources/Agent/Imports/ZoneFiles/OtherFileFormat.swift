@@ -100,7 +100,7 @@ enum OtherFileFormat: String {
         let reported = content.lazy.compactMap(Self.phrase).first
         // These three may be tables too, but ones that lack some of their data.
         if let reported, ![.powerShell, .routerList, .template].contains(reported),
-            TableEvidence(in: all) == .header
+            TableEvidence.hasHeader(all)
         {
             self = .table
             return
@@ -151,6 +151,9 @@ enum OtherFileFormat: String {
     private static func phrase(in line: String) -> Self? {
         let marks = HostsLine.beginsWithAddress(line) ? ";#" : ";"
         let line = line.prefix { !marks.contains($0) }.lowercased()
+        if ["dhcp-range=", "dhcp-host=", "dhcp-option="].contains(where: line.hasPrefix) {
+            return .configuration
+        }
         return phrases.first { line.contains($0.text) }?.format
     }
 

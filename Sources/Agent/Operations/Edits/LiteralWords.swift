@@ -11,8 +11,10 @@ enum LiteralWords {
     /// - `field`: what the values are, such as "alias".
     /// - `clearing`: how to remove the value, as a phrase to follow "to remove it,".
     static func warnings(about values: [String?], as field: String, clearing: String) -> [String] {
-        values.compactMap(\.self).filter { $0.lowercased() == "none" || placeholders.contains($0) }
-            .map { "\"\($0)\" is taken as the \(field) itself; to remove it, \(clearing)" }
+        values.compactMap(\.self).filter { value in
+            value.lowercased() == "none" || placeholders.contains("\(value.prefix { $0 != "." })")
+        }
+        .map { "\"\($0)\" is taken as the \(field) itself; to remove it, \(clearing)" }
     }
 }
 

@@ -190,7 +190,7 @@ struct EntryOperations: Sendable {
     private static func planSet(_ request: EntryRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
-        let former = try state.existingEntry(request, byAlias: true)
+        let former = try state.existingEntry(request)
         var moved = former
         if let text = request.newAddress {
             moved.address = try state.entryAddress(text, former.address.routingDomain.name)
@@ -269,14 +269,10 @@ extension ReplicatedState {
         try refuseEdge(new.address)
     }
 
-    /// The entry that a request names, by its address or a name.
-    ///
-    /// - `byAlias`: off for a removal, whose user may mean only the alias.
-    func existingEntry(_ request: EntryRequest, byAlias: Bool = false) throws(ControlError)
-        -> OwnEntry
-    {
+    /// The entry that a request names, by its address, its name, or else its reverse name.
+    func existingEntry(_ request: EntryRequest) throws(ControlError) -> OwnEntry {
         let text = request.address.lowercased()
-        let named = TypedName(text).entries(in: self, byAlias: byAlias)
+        let named = TypedName(text).entries(in: self)
         if IPAddress(text) == nil, let first = named.first {
             guard named.count > 1 else { return first }
             let addresses = named.map(\.address).sorted().map { "\($0)" }.joined(separator: ", ")

@@ -6,6 +6,7 @@ import Inventory
 import NodeEnrolment
 import StateStorage
 import Threads
+import Zones
 
 /// Reads the history: who changed what, and when.
 struct HistoryOperations: Sendable {
@@ -67,17 +68,7 @@ struct HistoryOperations: Sendable {
         // Whoever follows the history gets only what stays in it.
         let unwritten = query.waits ? [] : log.unwritten
         let segments = log.segments ?? []
-        var subject: HistorySubject?
-        if let about = query.about {
-            let name = about.lowercased()
-            // A whole name has a history of its own, whoever has it now.
-            let isShort = UInt32(name) == nil && !name.contains(".")
-            let guests = await store.read { state in
-                TypedName(name).guests(in: state)
-                    .filter { isShort || state.guests[$0]?.guest.name?.lowercased() == name }
-                    .map(\.vmid)
-            }
-            subject = HistorySubject(about, guests: guests)
+        let subject = await store.read { state in query.about.map { HistorySubject($0, in: state) }
         }
         var reader = HistoryReader(segments: segments, query: query, subject: subject)
         reader.unwritten = unwritten
@@ -119,6 +110,22 @@ struct HistoryOperations: Sendable {
         return await store.read { state in
             state.memberList.filter { $0.node != own && $0.successor == nil }
         }.sorted { $0.joinedAtSeconds < $1.joinedAtSeconds }
+    }
+}
+
+extension HistorySubject {
+    /// A short name stands for its guest or entry. A whole one has a history of its own, whoever
+    /// has it now.
+    fileprivate init(_ text: String, in state: ReplicatedState) {
+        let name = TypedName(text)
+        let isZone = DomainName(text).map { state.zones.zones[$0] != nil } ?? false
+        let isShort = UInt32(text) == nil && !text.contains(".") && !isZone
+        let guests = name.guests(in: state).filter {
+            isShort || state.guests[$0]?.guest.name?.lowercased() == text.lowercased()
+        }
+        let entries = isShort && guests.isEmpty ? name.entries(in: state) : []
+        let whole = entries.compactMap(\.name).filter(name.matches).min()
+        self.init(text, guests: guests.map(\.vmid), whole: whole?.description)
     }
 }
 

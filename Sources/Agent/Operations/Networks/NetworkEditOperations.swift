@@ -102,7 +102,9 @@ struct NetworkEditOperations: Sendable {
             }
             let networks = NetworkResolver(state, file: file)
             let waits = change.waits(in: state)
-            let result = change.new.map { waits ? $0.network : networks.stated(subject.pool).network }
+            let result = change.new.map {
+                waits ? $0.network : networks.stated(subject.pool).network
+            }
             news += (result?.doubts ?? []).map { "\($0.key): \($0.text)" }
             guard !waits else { return news }
             return news + networks[subject.pool].leftovers(of: request, path: file.path)

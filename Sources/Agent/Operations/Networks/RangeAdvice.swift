@@ -52,7 +52,7 @@ struct RangeAdvice {
         }
         let home = pools.contains { $0.range == nil } ? network(ofMostHostsIn: list) : nil
         for pool in pools where pool.range.map(placed.contains) != true {
-            guard let advice = advice(forUnplaced: pool, home: home, isAlone: pools.count == 1)
+            guard let advice = advice(forUnplaced: pool, among: pools, home: home)
             else { continue }
             warnings.append("line \(pool.line): the DHCP pool \(pool) is not imported; \(advice)")
         }
@@ -61,21 +61,24 @@ struct RangeAdvice {
     }
 
     /// What to do about a pool whose network is not known for sure; `nil` if it is recorded.
-    private func advice(forUnplaced pool: DHCPPool, home: KnownNetwork?, isAlone: Bool) -> String? {
+    private func advice(
+        forUnplaced pool: DHCPPool, among all: ArraySlice<DHCPPool>, home: KnownNetwork?
+    ) -> String? {
         if case .offsets(let offsets, let interface) = pool.extent {
             let networks = NetworkResolver(state, file: file)
-            let named = networks.pool(named: interface.lowercased()).map(networks.stated)
-            if let known = named ?? (isAlone || interface == "lan" ? home : nil),
+            let named = networks.pool(named: interface.lowercased()).map { networks.stated($0) }
+            if let known = named ?? (all.count == 1 || interface == "lan" ? home : nil),
                 let range = known.network.prefix.range(at: offsets)
             {
                 guard !range.lies(inOneOf: known.network.dhcpRanges) else { return nil }
                 return "if that is \(range), \(remedy(known, [range], as: .dhcp))"
             }
         }
+        let argument = pool.argument(among: all)
         return "to keep claims out of it, "
             + commandAdvice(
                 onPage: "enter it as the DHCP pool of its network",
-                "run pipamctl network set PREFIX --allow-unknown --dhcp \(pool.argument)")
+                "run pipamctl network set PREFIX --allow-unknown --dhcp \(argument)")
     }
 
     private func network(ofMostHostsIn list: HostList) -> KnownNetwork? {
@@ -119,18 +122,15 @@ struct RangeAdvice {
     }
 }
 
-extension DHCPPool {
-    fileprivate var range: AddressRange? { if case .range(let range) = extent { range } else { nil } }
-}
-
 extension CIDR {
-    /// The IPv4 addresses at these distances from the network's own, short of its broadcast address.
+    /// The IPv4 addresses at these offsets in the network, short of its broadcast address.
     fileprivate func range(at offsets: ClosedRange<UInt32>) -> AddressRange? {
         let first = numbers.lowerBound + UInt128(offsets.lowerBound)
         guard network.isIPv4, first < numbers.upperBound else { return nil }
         let last = min(numbers.lowerBound + UInt128(offsets.upperBound), numbers.upperBound - 1)
         return AddressRange(
-            first: .v4(IPv4Address(bits: UInt32(first))), last: .v4(IPv4Address(bits: UInt32(last))))
+            first: .v4(IPv4Address(bits: UInt32(first))), last: .v4(IPv4Address(bits: UInt32(last)))
+        )
     }
 }
 

@@ -39,13 +39,11 @@ struct TypedName {
         }.map(\.key)
     }
 
-    /// The entries with this name, else with this reverse name, else with this alias.
-    func entries(in state: ReplicatedState, byAlias: Bool) -> [OwnEntry] {
+    /// The entries with this name, else those with this reverse name. An alias does not count:
+    /// whoever removes or moves it hardly means the whole device.
+    func entries(in state: ReplicatedState) -> [OwnEntry] {
         let all = state.ownEntries
-        let meanings: [(OwnEntry) -> Bool] = [
-            { matches($0.name) }, { matches($0.reverseName) },
-            { byAlias && $0.aliases.contains(where: matches) },
-        ]
-        return meanings.lazy.map { all.filter($0) }.first { !$0.isEmpty } ?? []
+        let named = all.filter { matches($0.name) }
+        return named.isEmpty ? all.filter { matches($0.reverseName) } : named
     }
 }

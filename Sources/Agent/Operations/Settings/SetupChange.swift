@@ -57,9 +57,7 @@ struct SetupChange {
             others.naming.mappings[place].domain = former
         }
         others.naming.reservedNames.formUnion(
-            wanted.naming.reservedNames.filter { $0.isAtOrBelow(new) }.compactMap {
-                DomainName(wire: $0.wire.dropLast(new.wire.count) + former.wire)
-            })
+            wanted.naming.reservedNames.compactMap { $0.moved(from: new, to: former) })
         restoreZone(of: former)
     }
 
@@ -75,9 +73,10 @@ struct SetupChange {
             if !isOwn { former.networks = former.networks.filter(chosen.networks.contains) }
             guard !former.networks.isEmpty else { continue }
             let moved = former.networks.filter { !isOwn || !chosen.networks.contains($0) }
-            others.reverseNetworks = Set(
-                others.reverseNetworks + moved.filter(present.reverseNetworks.contains)
-            ).sorted()
+            let reverse = present.reverseNetworks.filter { part in
+                moved.contains { $0.contains(part) }
+            }
+            others.reverseNetworks = Set(others.reverseNetworks + reverse).sorted()
             if let place = mappings.firstIndex(where: { $0.domain == former.domain }) {
                 mappings[place].networks = Set(mappings[place].networks + former.networks).sorted()
                 for network in moved {
@@ -104,5 +103,12 @@ struct SetupChange {
 extension ClusterSettings {
     fileprivate func mapping(of domain: DomainName) -> NamingPolicy.Mapping? {
         naming.mappings.first { $0.domain == domain }
+    }
+}
+
+extension DomainName {
+    /// The same name under another domain; `nil` if it is not under `former`, or gets too long.
+    func moved(from former: DomainName, to new: DomainName) -> DomainName? {
+        isAtOrBelow(former) ? DomainName(wire: wire.dropLast(former.wire.count) + new.wire) : nil
     }
 }

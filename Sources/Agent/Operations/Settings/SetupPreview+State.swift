@@ -11,24 +11,31 @@ extension SetupPreview {
         self.init(arrival: Arrival(of: change.wanted, in: latest))
         held = HeldSettings(in: state)
         guard held != nil || arrival != .whole else { return }
-        otherRemovals = HeldSettings(in: state.after(.configure(change.others)))
+        otherRemovals = HeldSettings(in: applying(.configure(change.others), to: state))
 
-        let earlier = change.renaming.flatMap { state.redirection(of: $0.new, to: $0.former) }
+        let earlier = change.renaming.flatMap { state.zones.redirection(of: $0.new, to: $0.former) }
         var trial = state
-        if let earlier { trial = trial.after(.editRecords(RecordEdit([.init(earlier.key, nil)]))) }
-        trial = trial.after(.configure(change.wanted))
+        if let earlier {
+            trial = applying(.editRecords(RecordEdit([.init(earlier.key, nil)])), to: trial)
+        }
+        trial = applying(.configure(change.wanted), to: trial)
         removals = HeldSettings(in: trial)
         if let removals {
-            trial = trial.after(.settleSettings(version: removals.version, isApproved: true))
+            trial = applying(
+                .settleSettings(version: removals.version, isApproved: true), to: trial)
         }
         isBraked =
             !state.rules.chargesOwnRemovals && state.zones.held.isEmpty && !trial.zones.held.isEmpty
-        formerDomain = change.renaming.map { FormerDomain($0.former, in: trial) }
-        formerDomain?.earlierRedirection = earlier?.presentations.first
+        if let (former, new) = change.renaming {
+            var remains = FormerDomain(former, in: trial)
+            remains.earlierRedirection = earlier?.presentations.first
+            remains.lostNames = state.zones.names(under: former, lostIn: trial.zones, for: new)
+            formerDomain = remains
+        }
 
         // The leader has read something else: a later edit, or settings in its own file.
         if arrival == .mapping, held != nil, otherRemovals == nil {
-            otherRemovals = HeldSettings(in: trial.after(.configure(latest)))
+            otherRemovals = HeldSettings(in: applying(.configure(latest), to: trial))
         }
     }
 }
@@ -63,14 +70,28 @@ extension FormerDomain {
     }
 }
 
-extension ReplicatedState {
-    fileprivate func after(_ body: Command.Body) -> ReplicatedState {
-        trying(Command(body, atSeconds: clockSeconds)).state
+/// The state as it would be after a command.
+private func applying(_ body: Command.Body, to state: ReplicatedState) -> ReplicatedState {
+    state.trying(Command(body, atSeconds: state.clockSeconds)).state
+}
+
+extension ZoneSet {
+    /// The first names of guests under `former` that `next` has neither there nor under `new`.
+    fileprivate func names(under former: DomainName, lostIn next: ZoneSet, for new: DomainName)
+        -> [String]
+    {
+        let kept = Set(next.zones.values.flatMap(\.names))
+        let lost = (apex(of: former).flatMap { zones[$0] }?.names ?? []).filter { name in
+            name.isAtOrBelow(former) && !kept.contains(name)
+                && name.moved(from: former, to: new).map(kept.contains) != true
+                && !occupants(of: name).isEmpty
+        }
+        return lost.sorted().prefix(HeldSettings.listedNames).map(\.undotted)
     }
 
     /// The DNAME record of `domain`, if it leads to `end`, directly or through others.
     fileprivate func redirection(of domain: DomainName, to end: DomainName) -> RecordSet? {
-        let set = { (name: DomainName) in zones.statics.sets[.init(owner: name, type: .dname)] }
+        let set = { (name: DomainName) in statics.sets[.init(owner: name, type: .dname)] }
         var seen: Set<DomainName> = []
         var name = domain
         while name != end, seen.insert(name).inserted,

@@ -14,12 +14,14 @@ package struct HistorySubject: Sendable {
     /// Parses the name, address or guest that a query asks about.
     ///
     /// - `guests`: the VMIDs of guests that have this name now.
-    package init(_ text: String, guests: some Sequence<UInt32>) {
+    /// - `whole`: the name with its domain, if the text is short for an entry's.
+    package init(_ text: String, guests: some Sequence<UInt32>, whole: String? = nil) {
         let number = UInt32(text)
         let mac = text.count(where: \.isHexDigit) == 12 ? MACAddress(text) : nil
         self.text = IPAddress(text)?.description ?? mac?.description ?? text.lowercased()
         name =
-            number == nil && IPAddress(text) == nil ? DomainName(text).map { "\($0)" } : nil
+            number == nil && IPAddress(text) == nil
+            ? DomainName(whole ?? text).map { "\($0)" } : nil
         self.guests = Set(guests).union(number.map { [$0] } ?? [])
     }
 

@@ -42,8 +42,12 @@ extension Network {
 
     /// DHCP servers write a range as its two ends, with a comma or a blank between them.
     private static func doubts(aboutEnds ranges: [AddressRange]) -> [String] {
-        guard ranges.count == 2, ranges.allSatisfy({ $0.first == $0.last }) else { return [] }
+        guard ranges.count.isMultiple(of: 2), ranges.allSatisfy({ $0.first == $0.last }) else {
+            return []
+        }
         let ends = ranges.map(\.first).sorted()
-        return ["names two single addresses; for all between them write \"\(ends[0])-\(ends[1])\""]
+        return stride(from: 0, to: ends.count, by: 2).map {
+            "names two single addresses; for all between them write \"\(ends[$0])-\(ends[$0 + 1])\""
+        }
     }
 }

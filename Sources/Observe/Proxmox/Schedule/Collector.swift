@@ -145,8 +145,10 @@ struct Collector {
         follow(list, now: now)
         if depth == .full { beginSurvey(MissingGuests(known: known, listed: list), now: now) }
         askAll(now: now)
+        guard depth == .full else { return }
         // Requested polls have their own deadline, and cannot make a full collection late.
-        if depth == .full { survey?.calls = queue.plainCalls.subtracting(requestedContainerCalls) }
+        let calls = queue.plainCalls.subtracting(requestedContainerCalls)
+        survey?.calls = calls
     }
 
     /// Starts a collection of changes from a list whose digest is that of the last one. Returns

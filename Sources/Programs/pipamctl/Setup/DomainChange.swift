@@ -27,9 +27,21 @@ struct DomainChange: Hashable {
 
     /// The explanation that is shown before the change.
     var text: String {
+        let lost = (remains?.lostNames ?? []).map { "  \($0.printable)\n" }.joined()
+        guard !lost.isEmpty else { return redirectionText }
+        return redirectionText
+            + "\nThese names of guests do not move to \(domain), so set them again:\n" + lost
+    }
+
+    private var redirectionText: String {
         let again = "Afterwards, your resolver needs its configuration again: pipamctl resolver\n"
         if isFormerInUse { return "\nOnly their guests keep names under \(former).\n" + again }
-        guard isApart else { return "\nNames under \(former) will no longer be answered.\n" + again }
+        guard isApart else {
+            let losesZone = remains.map { $0.hasRecords && $0.needsZone && !$0.obstacles.isEmpty }
+            let records = "Your records there are kept. To answer them: pipamctl zone add \(former)"
+            return "\nNames under \(former) will no longer be answered.\n"
+                + (losesZone == true ? records + "\n" : "") + again
+        }
         guard let remains else {
             return "\nThe agent could not check whether names under \(former) can be redirected.\n"
                 + again
@@ -51,7 +63,7 @@ struct DomainChange: Hashable {
         let rest = remains.furtherObstacles > 0 ? ["and \(remains.furtherObstacles) more"] : []
         return """
 
-            The names of guests and entries under \(former) end at once.
+            The names of guests and entries under \(former) end at once, also as targets of records.
             No DNAME record can redirect them, since these stay there:
             \((remains.obstacles + rest).map { "  \($0.printable)\n" }.joined())\
             To have the old names redirected, remove these before you change the domain.
@@ -83,10 +95,13 @@ struct DomainChange: Hashable {
     }
 
     private func addZone(ends: Bool, _ client: ControlClient) async throws {
+        guard ends else {
+            _ = try await client.answer(to: ZoneAPI.add(.init(zone: former)))
+            return
+        }
         do {
-            _ = try await client.answer(
-                to: ZoneAPI.add(.init(zone: former, days: ends ? Self.days : nil)))
-        } catch ControlError.unavailable where ends {
+            _ = try await client.answer(to: ZoneAPI.add(.init(zone: former, days: Self.days)))
+        } catch ControlError.unavailable {
             // A member with an older version does not support zones that expire.
             _ = try await client.answer(to: ZoneAPI.add(.init(zone: former)))
             StandardStreams.complain(

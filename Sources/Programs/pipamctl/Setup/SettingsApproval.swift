@@ -53,6 +53,7 @@ struct SettingsApproval {
             StandardStreams.complain(
                 "pipamctl: the cluster does not have these settings yet; see pipamctl config diff, "
                     + "then run this again")
+            guard forecast?.formerDomain == nil else { return false }
             return (try? await client.answer(to: SettingsAPI.difference()))?.held == nil
         }
         let foreseen = forecast.flatMap(domainChange)
@@ -61,7 +62,8 @@ struct SettingsApproval {
             if others.first != forecast?.otherRemovals?.first {
                 try StandardStreams.emit(others.textOfOthers)
             }
-            return keepWaiting(change)
+            // If somebody has withdrawn these settings, nothing waits.
+            return preview.held == nil || keepWaiting(change)
         }
         if let held = preview.held, !isAnnounced(held, preview) {
             let isTold = change == foreseen && forecast?.otherRemovals == nil
@@ -69,10 +71,7 @@ struct SettingsApproval {
                 return keepWaiting(change)
             }
         }
-        let approval = try await approval(of: preview.held)
-        guard preview.held == nil || approval != nil else { return keepWaiting(change) }
-        try await change?.endEarlierRedirection(client)
-        if let approval { _ = try await client.answer(to: ProviderAPI.apply(approval)) }
+        guard try await approve(preview.held, with: change) else { return keepWaiting(change) }
         if preview.isBraked {
             _ = try await client.answer(
                 to: ProviderAPI.apply(.init(force: true, provider: PlanQuery.ownProvider)))
@@ -100,11 +99,19 @@ struct SettingsApproval {
         }
     }
 
+    /// Whether the file that hosts share has what setup was asked for, and no other removal.
+    private var repeatsOwnChange: Bool {
+        guard let shared = settings.shared, let forecast else { return false }
+        return shared.file.path == draft.path && (draft.choosesDomain || draft.choosesNetworks)
+            && settings.changed.isEmpty && forecast.otherRemovals == nil
+    }
+
     /// Polls until the cluster has the settings of the file, in force or waiting; `nil` on timeout.
     private func arrival() async -> SetupPreview? {
         let start = ContinuousClock.now
         var preview: SetupPreview?
         var previewed: [UInt64?] = []
+        var mayPropose = repeatsOwnChange
         while .now - start < Self.timeout {
             // A preview derives all names, so it is repeated only for other settings.
             if let now = try? await client.answer(to: SettingsAPI.difference()),
@@ -118,21 +125,33 @@ struct SettingsApproval {
             if preview?.arrival == .whole || preview?.arrival == .mapping && isLate {
                 return preview
             }
+            // The leader does not propose a file again whose settings were withdrawn.
+            if isLate, mayPropose {
+                mayPropose = false
+                _ = try? await client.answer(to: SettingsAPI.apply())
+            }
             // Cancelled only when the program ends.
             try? await Task.sleep(for: Self.interval)
         }
         return nil
     }
 
-    /// The request that approves these very settings; `nil` unless they are the ones that wait.
-    private func approval(of held: HeldSettings?) async throws -> ApplyRequest? {
-        guard let held else { return nil }
+    /// Approves these very settings, if any. Returns `false` if others wait by now.
+    private func approve(_ held: HeldSettings?, with change: DomainChange?) async throws -> Bool {
         let provider = PlanQuery.settingsProvider
-        let plan = try await client.answer(to: ProviderAPI.plan(.init(provider: provider)))
-        guard plan.settings?.version == held.version else { return nil }
+        let query = ProviderAPI.plan(.init(provider: provider))
+        if let held, try await client.answer(to: query).settings?.version != held.version {
+            return false
+        }
+        try await change?.endEarlierRedirection(client)
+        guard let held else { return true }
+        // Without the redirection, entries can move too, so the plan has another fingerprint.
+        let plan = try await client.answer(to: query)
+        guard plan.settings?.version == held.version else { return false }
         var request = ApplyRequest(provider: provider)
         request.seen = plan.fingerprint
-        return request
+        _ = try await client.answer(to: ProviderAPI.apply(request))
+        return true
     }
 
     /// Says how to go on with settings that setup does not approve. Returns `false`.
@@ -156,8 +175,8 @@ extension HeldSettings {
         """
 
         Another change of the settings would remove published names:
-        \(list)Setup does not approve that, so the settings wait. If it is a mistake, correct it and
-        run setup again. To find it, see pipamctl config diff and pipamctl history.
+        \(list)Setup does not approve that. If it is a mistake, correct it and run setup again.
+        To find it, see pipamctl config diff and pipamctl history.
 
         """
     }

@@ -33,7 +33,8 @@ struct SetupPlan {
     var text: String {
         var text = ""
         if isEmpty {
-            text += removesNames ? "\nNo file needs a change.\n" : "\nEverything is set up already.\n"
+            text +=
+                removesNames ? "\nNo file needs a change.\n" : "\nEverything is set up already.\n"
         }
         if !accounts.isEmpty {
             text += "\nAccess to Proxmox, with a token that has only these rights:\n"

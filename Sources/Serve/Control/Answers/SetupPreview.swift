@@ -37,6 +37,8 @@ package struct FormerDomain: Codable, Hashable, Sendable {
     package var obstacles: [String] = []
     /// The number of obstacles that are not listed.
     package var furtherObstacles = 0
+    /// The first names of guests that do not move along, such as aliases given with their domain.
+    package var lostNames: [String] = []
     /// Whether the operator has records at or below the domain.
     package var hasRecords = false
     /// Whether a zone has to be added, for the DNAME record or for the operator's records.

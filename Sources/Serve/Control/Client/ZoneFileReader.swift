@@ -12,6 +12,8 @@ import TerminalText
 package struct ZoneFileReader {
     /// The real path of the first file's folder; `nil` for standard input.
     private let folder: String?
+    /// Replaces the error for too much text, which speaks of zones.
+    private let ifTooLarge: ControlError?
     private var octetsLeft = ZoneImportRequest.maximumOctets
     private var filesLeft = Self.fileLimit
 
@@ -26,8 +28,11 @@ package struct ZoneFileReader {
     /// Reads the zone file at `path` with its includes; "-" is standard input, which cannot include
     /// files. The result is UTF-8, whatever the file's encoding, and ends with a comment that names
     /// the zone if the file's name does.
-    package static func read(_ path: String) throws(ControlError) -> [UInt8] {
-        var reader = ZoneFileReader(folder: path == "-" ? nil : folder(of: path))
+    package static func read(_ path: String, ifTooLarge: ControlError? = nil) throws(ControlError)
+        -> [UInt8]
+    {
+        var reader = ZoneFileReader(
+            folder: path == "-" ? nil : folder(of: path), ifTooLarge: ifTooLarge)
         let text = try reader.text(of: path, depth: 0)
         // An empty text stays empty, so that the agent refuses it.
         guard !text.isEmpty, !text.starts(with: archiveMark), let zone = zoneName(ofFile: path)
@@ -134,6 +139,7 @@ package struct ZoneFileReader {
         filesLeft -= 1
         octetsLeft -= text.count
         guard text.isEmpty || (octetsLeft >= 0 && filesLeft >= 0) else {
+            if let ifTooLarge { throw ifTooLarge }
             throw .tooLarge(
                 """
                 \(path) and what it includes are more than \(Self.fileLimit) files or \

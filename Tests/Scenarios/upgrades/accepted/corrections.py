@@ -61,7 +61,34 @@ def follows_a_repeated_claim(steps: Steps) -> bool:
     return bool(re.search(r"(claim|confirm) .* (add|(un)?(set|hide)|remove|import) ", latest_first))
 
 
+def leads_to_a_note_of_its_name(steps: Steps) -> bool:
+    """An earlier line may have put the record's name into a note at the new address."""
+    name, address = re.search(r"set (\w+)\S+ A (\S+)", steps[-1][0]).groups()
+    return any(name in line and address in line for line, _ in steps[:-1])
+
+
+def misread(release: str, file: str, wrong: str) -> Correction:
+    """A file that the release took for another format, so that any result may differ."""
+    return Correction(release, file, ".*", lambda _: True, wrong)
+
+
 CORRECTIONS = [
+    misread("0.7.0", "IP,Name,Notes .*host x .* address import", "a cell made CSV a dhcpd.conf"),
+    misread("0.7.0", "<!-- .*<opnsense", "Markdown was refused as a config.xml"),
+    misread("0.7.0", "# ADDRESS .* address import", "a list was refused as RouterOS's screen"),
+    misread("0.7.0", r"Local DNS Record\?", "a device was named no"),
+    misread("0.7.0", '"enabled": false.* address import', "a disabled host was imported"),
+    *(
+        misread(release, "IP,Name,Notes .*domain-needed", "a cell made CSV dnsmasq's settings")
+        for release in ("0.6.0", "0.7.0")
+    ),
+    Correction(
+        "0.7.0",
+        r"record set \S+ A ",
+        ".*",
+        leads_to_a_note_of_its_name,
+        "an entry was merged into another because of its note",
+    ),
     Correction(
         "0.6.0",
         "address import",
