@@ -33,6 +33,8 @@ package struct Lead: Hashable, Sendable {
     package var isAlone: Bool
     /// When this node first saw the other fields with their present values.
     package var since: ContinuousClock.Instant
+    /// On the leader: the end of its log when it was elected.
+    package var inheritedIndex: UInt64 = 0
 
     package init(
         term: UInt64 = 0, leader: ReplicaID? = nil, isOurs: Bool = false, isAlone: Bool = false,

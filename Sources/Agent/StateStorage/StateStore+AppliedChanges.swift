@@ -14,6 +14,8 @@ extension StateStore {
         package var isRestored = false
         /// Whether the state came from a snapshot of a cluster into which a backup was restored.
         package var hasFormerCluster = false
+        /// This node has now applied the log that it inherited as the leader.
+        package var beginsLead = false
 
         /// Whether reservations may have changed.
         package var changesReservations: Bool {
@@ -21,7 +23,7 @@ extension StateStore {
         }
 
         /// Nothing was applied.
-        var isEmpty: Bool { commands.isEmpty && !changesMembers && !isRestored }
+        var isEmpty: Bool { commands.isEmpty && !changesMembers && !isRestored && !beginsLead }
     }
 
     /// An applied command, with the changes of zones that it caused.

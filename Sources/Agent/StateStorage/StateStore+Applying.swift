@@ -8,6 +8,7 @@ import Zones
 extension StateStore: StateMachine {
     /// Applies entries and publishes the zones that changed.
     package func apply(_ entries: [CommittedEntry]) throws {
+        let wasLeading = lead.isOurs
         var summary = AppliedChanges()
         var changes: [ZoneChange] = []
         var actions: [Submissions.Action] = []
@@ -34,6 +35,8 @@ extension StateStore: StateMachine {
         perform(actions)
         wakeReaders()
         wakeFollowers()
+        summary.beginsLead = !wasLeading && lead.isOurs
+        if summary.beginsLead { wakeLeaderWaiters() }
         if !summary.isEmpty { listener(summary) }
     }
 

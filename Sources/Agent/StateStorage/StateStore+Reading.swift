@@ -34,7 +34,8 @@ extension StateStore {
         return wasReached ?? false
     }
 
-    /// The term in which this node leads, if a majority confirms it now; otherwise `nil`.
+    /// The term in which this node leads, if a majority confirms it now; otherwise `nil`. The
+    /// state then has everything that was committed before the call.
     ///
     /// - `settling`: how long a former leader may continue before it notices the new one. This time
     ///   is waited first, unless this node is the only voter.
@@ -44,7 +45,7 @@ extension StateStore {
         if !lead.isAlone {
             do { try await Task.sleep(until: lead.since + settling) } catch { return nil }
         }
-        do { _ = try await log.readIndex() } catch { return nil }
+        do { try await catchUp() } catch { return nil }
         return log.lead.isOurs && log.lead.term == lead.term ? lead.term : nil
     }
 
@@ -59,5 +60,15 @@ extension StateStore {
     package var obstacle: StateStoreError? { log?.obstacle }
 
     /// The leader as far as this node knows.
-    package var lead: Lead { log?.lead ?? Lead() }
+    ///
+    /// An elected node counts as the leader only once it has applied the log that it inherited.
+    /// Every task of the leader asks here, so none of them acts on a half-read log.
+    package var lead: Lead {
+        var lead = log?.lead ?? Lead()
+        if state.index < lead.inheritedIndex {
+            lead.leader = nil
+            lead.isOurs = false
+        }
+        return lead
+    }
 }

@@ -100,8 +100,8 @@ extension StateStore {
     /// Waits for a leader. Returns `false` if there is none in time.
     @discardableResult
     package func waitForLead() async -> Bool {
-        guard let log else { return false }
-        guard log.lead.leader == nil else { return true }
+        guard log != nil else { return false }
+        guard lead.leader == nil else { return true }
         guard leaderWaiters.count < Self.maximumReaders else { return false }
         let ends = nowTicks + Self.leaderTimeoutTicks
         ticking.send()
@@ -109,7 +109,7 @@ extension StateStore {
     }
 
     func wakeLeaderWaiters() {
-        let isLed = log?.lead.leader != nil
+        let isLed = lead.leader != nil
         let now = nowTicks
         for waiter in leaderWaiters where isLed || waiter.endsTicks <= now {
             waiter.continuation.resume(returning: isLed)

@@ -196,6 +196,7 @@ package final class ClusterRuntime: Sendable {
     package func run(calling handlers: ClusterHandlers = ClusterHandlers()) async throws {
         await stateStore.listen { [memberChange] applied in
             if applied.changesMembers { memberChange.yield() }
+            if applied.beginsLead { handlers.leadChanged() }
             handlers.applied(applied)
         }
         try await withGracefulShutdownHandler { [self] in

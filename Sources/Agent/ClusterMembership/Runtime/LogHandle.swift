@@ -64,6 +64,10 @@ final class LogHandle: CommandLog {
         return last.withLock { last in
             var now = Lead(status)
             now.since = last.since
+            if now.isOurs {
+                let isSameLead = last.isOurs && last.term == now.term
+                now.inheritedIndex = isSameLead ? last.inheritedIndex : status.last
+            }
             if now != last {
                 now.since = .now
                 last = now
