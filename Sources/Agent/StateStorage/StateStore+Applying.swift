@@ -67,14 +67,28 @@ extension StateStore: StateMachine {
         return SnapshotCapture(appliedIndex: state.index) { chunks.next() }
     }
 
+    /// A copy of the state with the rest of this node's log applied, for a node that will never
+    /// hear from a majority again. The history gets these commands too.
+    package func completed(by commands: [StoredCommand]) throws -> ReplicatedState {
+        var whole = state
+        for command in commands where command.index > whole.index {
+            let proposal = try Proposal(decoding: command.octets, cluster: whole.cluster)
+            let contexts = recorder?.contexts(of: proposal, at: command.index, in: whole)
+            let applied = try whole.apply(proposal, index: command.index)
+            recorder?.record(applied, contexts, in: whole)
+        }
+        return whole
+    }
+
     /// A snapshot of the state with this node as the only member, and its log index.
     ///
+    /// - `commands`: those of this node's log that are not applied yet.
     /// - `serials`: the serials that secondaries have, so that the zones continue with later ones.
     package func alone(
-        as node: NodeID, replica: UInt64, serials: [DomainName: SerialNumber],
-        atSeconds seconds: UInt64
-    ) -> (index: UInt64, chunks: SnapshotChunks) {
-        var alone = state
+        as node: NodeID, replica: UInt64, after commands: [StoredCommand],
+        serials: [DomainName: SerialNumber], atSeconds seconds: UInt64
+    ) throws -> (index: UInt64, chunks: SnapshotChunks) {
+        var alone = try completed(by: commands)
         alone.becomeSoleMember(as: node, replica: replica, serials: serials, atSeconds: seconds)
         if let own = state.members[node] {
             let lost = state.members.values.filter { $0.node != node }.sorted { $0.name < $1.name }

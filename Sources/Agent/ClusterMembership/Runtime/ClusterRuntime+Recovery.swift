@@ -20,7 +20,9 @@ extension ClusterRuntime {
 
     /// Makes this node a cluster of one with its whole state and a new replica number, and ends the
     /// agent; at the next start, the node goes on alone. The old log is kept beside the new one.
-    package func becomeSoleMember() async throws {
+    ///
+    /// Returns the index of the last entry that the state has.
+    package func becomeSoleMember() async throws -> UInt64 {
         guard let current, let status = await current.host.currentStatus() else {
             throw ConsensusError.stopped
         }
@@ -32,8 +34,10 @@ extension ClusterRuntime {
         guard let id = ReplicaID(replica.number) else {
             preconditionFailure("replica 0 is nobody")
         }
-        let (index, chunks) = await stateStore.alone(
-            as: identity.node, replica: replica.number, serials: await serialsOfSecondaries(),
+        let serials = await serialsOfSecondaries()
+        let commands = try await current.host.commands(after: await stateStore.read(\.index))
+        let (index, chunks) = try await stateStore.alone(
+            as: identity.node, replica: replica.number, after: commands, serials: serials,
             atSeconds: WallClock.nowSeconds())
         try RecoveryFiles.remove("\(root)/\(Self.newFolder)")
         _ = try data.makeSubdirectory(Self.newFolder)
@@ -54,6 +58,7 @@ extension ClusterRuntime {
         try RecoveryFiles.rename(
             "\(root)/\(Self.newFolder)", to: ClusterStart.logDirectory(configuration))
         recovery.open()
+        return index
     }
 
     /// The serials that the secondaries in this host's configuration have. A lost host may have

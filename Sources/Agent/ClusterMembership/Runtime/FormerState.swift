@@ -29,14 +29,17 @@ package struct FormerState: Sendable {
         settings.restored = { restoration.finish() }
         let host = try ReplicaHost(
             settings: settings, machine: store, transport: NoPeers(), logger: logger)
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await host.run() }
+        let rest = try await withThrowingTaskGroup(of: [StoredCommand].self) { group in
+            group.addTask {
+                try await host.run()
+                return []
+            }
             group.addTask {
                 for await _ in restorations {}
-                host.stop()
+                return try await host.commands(after: await store.read(\.index))
             }
-            try await group.next()
-            group.cancelAll()
+            defer { group.cancelAll() }
+            return try await group.next() ?? []
         }
         try Task.checkCancellation()
         let secrets = SecretStore()
@@ -44,7 +47,7 @@ package struct FormerState: Sendable {
             stateStore: store, node: identity.node, key: try SealingKey.loadOrCreate(in: data),
             secretStore: secrets, logger: logger)
         await task.openCopies()
-        return FormerState(state: await store.state, secrets: secrets.all)
+        return FormerState(state: try await store.completed(by: rest), secrets: secrets.all)
     }
 }
 

@@ -309,13 +309,14 @@ struct MemberOperations: Sendable {
                 "\(name) has removed this host, and goes on without it",
                 remedy: "stop this agent, empty its data_dir and let it join again")
         }
+        let index: UInt64
         do {
-            try await cluster.becomeSoleMember()
+            index = try await cluster.becomeSoleMember()
         } catch {
             throw .unavailable("\(error)", remedy: "see the agent's log: journalctl -u pipam")
         }
         return ClusterRecoverAnswer(
-            id: "\(membership.cluster)", node: ClusterNode(own), index: view.index,
+            id: "\(membership.cluster)", node: ClusterNode(own), index: index,
             lost: view.list.filter { $0.node != own.node }.map { ClusterNode($0) })
     }
 }

@@ -135,6 +135,18 @@ struct Engine: ~Copyable {
         }
     }
 
+    func commands(after index: UInt64) throws(ConsensusError) -> [StoredCommand] {
+        let (code, octets) = copyingOutput { pipam_raft_commands(handle, index, $0, $1) }
+        guard code == PIPAM_RAFT_DONE.code else { throw failure() }
+        return try decoded(octets) { (reader: inout OctetReader) throws(OctetReader.Ended) in
+            var commands: [StoredCommand] = []
+            for _ in 0..<(try reader.count(ofAtLeast: 12)) {
+                commands.append(StoredCommand(index: try reader.u64(), octets: try reader.blob()))
+            }
+            return commands
+        }
+    }
+
     /// Returns the log lines that all engines and logs of this process wrote since the last call.
     static func drainLines() -> [EngineLine] {
         let (code, octets) = copyingOutput { pipam_raft_take_lines($0, $1) }

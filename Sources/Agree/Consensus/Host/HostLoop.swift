@@ -179,6 +179,8 @@ final class HostLoop {
         case .change(let change, let context, let waiter):
             waiter.resume(returning: try replica.propose(change, context: context))
         case .status(let waiter): waiter.resume(returning: try replica.status())
+        case .commands(let index, let waiter):
+ waiter.resume(returning: try replica.commands(after: index))
         case .transfer(let successor): try replica.transferLeadership(to: successor)
         case .unreachable(let peer): try replica.reportUnreachable(peer)
         case .sentSnapshot(let peer, let isDelivered):

@@ -10,6 +10,7 @@ enum Input: Sendable {
     case change(ConfigurationChange, [UInt8], CheckedContinuation<ChangeOutcome, Never>)
     case read(CheckedContinuation<Result<UInt64, ConsensusError>, Never>)
     case status(CheckedContinuation<ReplicaStatus?, Never>)
+    case commands(after: UInt64, CheckedContinuation<[StoredCommand]?, Never>)
     case transfer(ReplicaID)
     case unreachable(ReplicaID)
     case sentSnapshot(ReplicaID, isDelivered: Bool)
@@ -22,7 +23,7 @@ enum Input: Sendable {
         switch self {
         case .message(let octets, _), .snapshot(let octets, _, _), .propose(let octets, _):
             octets.count + 64
-        case .change, .read, .status, .transfer, .unreachable, .sentSnapshot, .wroteSnapshot,
+        case .change, .read, .status, .commands, .transfer, .unreachable, .sentSnapshot, .wroteSnapshot,
             .stop:
             64
         }
@@ -46,6 +47,7 @@ enum Input: Sendable {
         case .change(_, _, let waiter): waiter.resume(returning: .notLeader)
         case .read(let waiter): waiter.resume(returning: .failure(.stopped))
         case .status(let waiter): waiter.resume(returning: nil)
+        case .commands(_, let waiter): waiter.resume(returning: nil)
         case .message, .snapshot, .transfer, .unreachable, .sentSnapshot, .wroteSnapshot, .stop:
             break
         }

@@ -144,6 +144,18 @@ extension ReplicaHost {
         }
     }
 
+    /// The commands in the log after an index, whether they are known to be committed or not. The
+    /// commit index is not flushed, so after a power cut they include some that were confirmed.
+    package func commands(after index: UInt64) async throws(ConsensusError) -> [StoredCommand] {
+        let commands: [StoredCommand]? = await withCheckedContinuation { waiter in
+            if !mailbox.put(.commands(after: index, waiter), isUrgent: true) {
+                waiter.resume(returning: nil)
+            }
+        }
+        guard let commands else { throw .noAnswer(reason: problem ?? "the log is closed") }
+        return commands
+    }
+
     /// Returns the status for checking which members answer. A new leader has heard from nobody
     /// yet, so it waits until `hasHeardEnough`, or has led for `timeout`. Others return at once.
     package func currentStatus(

@@ -26,6 +26,13 @@ package struct CommittedEntry: Hashable, Sendable {
     }
 }
 
+/// A command in this replica's log, which a majority may or may not have.
+package struct StoredCommand: Hashable, Sendable {
+    /// Its position in the Raft log.
+    package let index: UInt64
+    package let octets: [UInt8]
+}
+
 /// The index and term that identify an entry of the Raft log.
 package struct LogPosition: Hashable, Comparable, Sendable {
     /// The index of an entry; 0 before the first.

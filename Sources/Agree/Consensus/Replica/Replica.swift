@@ -203,6 +203,11 @@ package final class Replica<Log: ReplicaLog> {
     /// Returns the current Raft status: role, term, leader, indexes and members.
     package func status() throws(ConsensusError) -> ReplicaStatus { try engine.status() }
 
+    /// The commands in the log after an index, whether they are known to be committed or not.
+    package func commands(after index: UInt64) throws(ConsensusError) -> [StoredCommand] {
+        try engine.commands(after: index)
+    }
+
     /// Passes the engine's buffered diagnostic messages to the logger.
     private func drainLines() {
         for line in Engine.drainLines() { logger(line.level, line.text) }

@@ -285,4 +285,16 @@ func pipam_raft_status(handle C.uint64_t, out *unsafe.Pointer, count *C.int64_t)
 	})
 }
 
+//export pipam_raft_commands
+func pipam_raft_commands(
+	handle, after C.uint64_t, out *unsafe.Pointer, count *C.int64_t,
+) C.int32_t {
+	return guard(handle, func(n *node) C.int32_t {
+		w := &writer{}
+		n.writeCommands(w, uint64(after))
+		give(w, out, count)
+		return codeDone
+	})
+}
+
 func main() {}

@@ -345,6 +345,29 @@ func (n *node) compact(s snapshot, keeping, octets uint64) {
 	}
 }
 
+// writeCommands writes the stored commands after an index, whether they are committed or not.
+func (n *node) writeCommands(w *writer, after uint64) {
+	first, err := n.storage.FirstIndex()
+	must(err)
+	last, err := n.storage.LastIndex()
+	must(err)
+	var stored, commands []entry
+	if first <= last {
+		stored, err = n.storage.Entries(first, last+1, ^uint64(0))
+		must(err)
+	}
+	for _, e := range stored {
+		if e.Index > after && e.Type == entryNormal && len(e.Data) > 0 {
+			commands = append(commands, e)
+		}
+	}
+	w.u32(uint32(len(commands)))
+	for _, e := range commands {
+		w.u64(e.Index)
+		w.blob(e.Data)
+	}
+}
+
 func (n *node) status(w *writer) {
 	s := n.raw.Status()
 	w.u64(s.Term)

@@ -77,6 +77,8 @@ int32_t pipam_raft_compact(
    become it, u64 commit, u64 applied, u64 first, u64 last, ids voters, ids learners, and on a
    leader u32 count, each u64 id, u64 match, u8 recently active, u8 waits for a snapshot. */
 int32_t pipam_raft_status(uint64_t handle, void **out, int64_t *count);
+/* The stored commands after an index, committed or not: u32 count, each u64 index, octets. */
+int32_t pipam_raft_commands(uint64_t handle, uint64_t after, void **out, int64_t *count);
 
 /* The size of segments in all logs that are opened later. */
 void pipam_wal_set_segment_octets(int64_t size);
