@@ -28,9 +28,7 @@ struct LeaderTasks: Sendable {
 
     /// Runs until the task is cancelled.
     func run() async {
-        let clock = ContinuousClock()
-        let started = clock.now
-        var keeping = VoterSelection(wanted: voters)
+        var silences = Silences()
         var term: UInt64 = 0
         var aheadSince: ContinuousClock.Instant?
         let timer = await TaskTimer(stateStore)
@@ -44,12 +42,12 @@ struct LeaderTasks: Sendable {
             if lead.term != term {
                 term = lead.term
                 aheadSince = nil
-                keeping = VoterSelection(wanted: voters)
+                silences = Silences()
             }
             do {
+                let isSettled = try await keepMembers(&silences)
                 try await turnClockBack(&aheadSince, under: term)
                 try await proposeTime(under: term)
-                let isSettled = try await keepVoters(&keeping, at: clock.now - started)
                 try await raiseLevel(under: term)
                 try await updateNameServers(under: term)
                 let nextBeat = WallClock.nowSeconds() + UInt64(Beat.interval.components.seconds)
@@ -114,108 +112,62 @@ struct LeaderTasks: Sendable {
             atSeconds: WallClock.nowSeconds(), underTerm: term)
     }
 
-    /// Makes at most one membership change: removes, promotes or demotes a member. Returns whether
-    /// every member votes and answers, with no change under way.
-    private func keepVoters(
-        _ keeping: inout VoterSelection, at now: Duration
-    ) async throws(ConsensusError) -> Bool {
+    /// Carries out one step of the `MembershipPlan`. Returns whether every member votes and
+    /// answers, with no change under way.
+    private func keepMembers(_ silences: inout Silences) async throws(ConsensusError) -> Bool {
         let status = try await replica.status()
         guard status.role == .leader else { return false }
-        let (members, foreignReplicas) = await stateStore.read {
-            ($0.memberList, $0.foreignReplicas)
+        let (members, foreign, level, voting) = await stateStore.read {
+            ($0.members, $0.foreignReplicas, $0.level, $0.voters)
         }
-        // A member that was replaced is about to be removed, so it does not count.
-        let memberStates = members.filter { $0.successor == nil }.map {
-            memberState(of: $0, in: status)
+        let silent = silences.record(
+            members.values.map(\.replica).filter { !takesPart($0, status) }, at: .now)
+        report(members.compactMapValues { $0.successor == nil ? silent[$0.replica] : nil })
+        // The engine knows the last change of members before the state does.
+        guard Set(voting) == Set(status.configuration.voters.map(\.number)) else { return false }
+        let seats = members.values.map { member in
+            MembershipPlan.Seat(
+                replica: member.replica, isVoter: member.isVoter,
+                isWitness: member.kind == .witness, silence: silent[member.replica],
+                isCaughtUp: member.level >= level && isCaughtUp(member.replica, status),
+                successor: member.successor.flatMap { members[$0]?.replica },
+                joinedAtSeconds: member.joinedAtSeconds)
         }
-        let step = keeping.step(memberStates, leader: status.id.number, at: now)
-        report(silent(members, keeping, at: now))
-        if handOver(members, status) { return false }
-        if let gone = departed(members, foreignReplicas, status) {
-            await change(.remove(gone), "a member goes")
-        } else if case .promote(let number) = step, let id = ReplicaID(number) {
-            await change(.addVoter(id), "a member becomes a voter")
-        } else if case .demote(let number) = step, let id = ReplicaID(number) {
-            await change(.addLearner(id), "a voter becomes a learner")
-        } else {
-            return memberStates.allSatisfy { $0.isVoter && $0.isActive && $0.isCaughtUp }
+        switch MembershipPlan.next(seats, foreign: foreign, leader: status.id.number, wanted: voters) {
+        case .remove(let number): await change(number, { .remove($0) }, "a member goes")
+        case .promote(let number): await change(number, { .addVoter($0) }, "a member becomes a voter")
+        case .demote(let number): await change(number, { .addLearner($0) }, "a voter becomes a learner")
+        case .transferLead(let number):
+            let name = members.values.first { $0.replica == number }?.name ?? ""
+            logger.notice("this member should not lead; handing over", metadata: ["to": "\(name)"])
+            if let heir = ReplicaID(number) { replica.transferLeadership(to: heir) }
+        case nil: return seats.allSatisfy { $0.isVoter && $0.isReady }
         }
         return false
     }
 
-    private func memberState(of member: Member, in status: ReplicaStatus)
-        -> VoterSelection.MemberState
-    {
-        let progress = ReplicaID(member.replica).flatMap { status.progress[$0] }
-        let isSelf = member.replica == status.id.number
-        let isHeard = progress?.isRecentlyActive == true && !leaving().contains(member.replica)
-        let lag = status.last - min(status.last, progress?.match ?? 0)
-        return VoterSelection.MemberState(
-            replica: member.replica, isVoter: member.isVoter,
-            isActive: isSelf || isHeard,
-            isCaughtUp: isSelf || (lag <= Self.tolerableLag && holdsTheLog(progress, status)),
-            joinedAtSeconds: member.joinedAtSeconds)
+    /// Whether a member answers, and is not shutting down.
+    private func takesPart(_ number: UInt64, _ status: ReplicaStatus) -> Bool {
+        guard number != status.id.number else { return true }
+        return ReplicaID(number).map(status.isActive) == true && !leaving().contains(number)
     }
 
-    /// Whether the member can catch up from the leader's log. One that needs a snapshot cannot,
-    /// however few entries it lacks.
-    private func holdsTheLog(
-        _ progress: ReplicaStatus.Progress?, _ status: ReplicaStatus
-    ) -> Bool {
-        guard let progress else { return false }
+    /// Whether a member lacks few entries, and can get them from the leader's log. One that needs a
+    /// snapshot cannot, however few it lacks.
+    private func isCaughtUp(_ number: UInt64, _ status: ReplicaStatus) -> Bool {
+        guard number != status.id.number else { return true }
+        guard let progress = ReplicaID(number).flatMap({ status.progress[$0] }) else { return false }
         return progress.match > 0 && !progress.isSnapshotting && progress.match + 1 >= status.first
-    }
-
-    /// If this leader is a witness, transfers leadership to a full member, since a witness neither
-    /// reads guests nor writes to providers. Returns whether a transfer was started.
-    private func handOver(
-        _ members: [Member], _ status: ReplicaStatus
-    ) -> Bool {
-        let own = members.first { $0.replica == status.id.number }
-        guard own?.kind == .witness else { return false }
-        let successor = members.first { member in
-            let memberState = memberState(of: member, in: status)
-            return member.kind == .full && member.isVoter && memberState.isActive
-                && memberState.isCaughtUp
-        }
-        guard let id = successor.flatMap({ ReplicaID($0.replica) }) else { return false }
-        logger.notice("a witness leads; handing over", metadata: ["to": "\(successor?.name ?? "")"])
-        replica.transferLeadership(to: id)
-        return true
-    }
-
-    /// How long each unresponsive member has been silent.
-    private func silent(
-        _ members: [Member], _ keeping: VoterSelection, at now: Duration
-    ) -> [NodeID: Duration] {
-        var silent: [NodeID: Duration] = [:]
-        for member in members { silent[member.node] = keeping.silence(of: member.replica, at: now) }
-        return silent
-    }
-
-    /// The next replica to remove: one without a member, or a member that was replaced and whose
-    /// successor has caught up. So the cluster never has fewer usable voters than before.
-    private func departed(
-        _ members: [Member], _ foreignReplicas: [UInt64], _ status: ReplicaStatus
-    ) -> ReplicaID? {
-        if let foreignReplica = foreignReplicas.first { return ReplicaID(foreignReplica) }
-        for member in members {
-            guard let successor = member.successor,
-                let next = members.first(where: { $0.node == successor }),
-                memberState(of: next, in: status).isCaughtUp, next.isVoter || !member.isVoter
-            else { continue }
-            return ReplicaID(member.replica)
-        }
-        return nil
+            && progress.match + Self.tolerableLag >= status.last
     }
 
     private func change(
-        _ change: ConfigurationChange, _ message: Logger.Message
+        _ number: UInt64, _ make: (ReplicaID) -> ConfigurationChange, _ message: Logger.Message
     ) async {
         let context = MembershipContext(timeSeconds: WallClock.nowSeconds())
-        guard await replica.propose(change, context: context.encoded()) == .accepted else {
-            return
-        }
-        logger.notice(message, metadata: ["replica": "\(change.replica)"])
+        guard let id = ReplicaID(number),
+            await replica.propose(make(id), context: context.encoded()) == .accepted
+        else { return }
+        logger.notice(message, metadata: ["replica": "\(id)"])
     }
 }
