@@ -144,7 +144,7 @@ private final class Relay: PeerHandler {
     func request(_ octets: [UInt8], from caller: PeerCaller) async -> [UInt8] { [] }
     func reached(_ replica: ReplicaID) {}
     func lost(_ replica: ReplicaID) { host.withLock { $0 }?.reportUnreachable(replica) }
-    func rolledBack(_ replica: ReplicaID, from seen: UInt64, to shown: UInt64) {}
+    func accepts(incarnation: UInt64, recent: [UInt64], of replica: ReplicaID) -> Bool { true }
 }
 
 /// Keeps the latest commands, and calls back those that wait for one to be applied.

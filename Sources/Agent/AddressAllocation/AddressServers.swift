@@ -27,6 +27,7 @@ package final class AddressServers: Sendable {
     }
 
     private let entries: Mutex<[Entry]?>
+    private let markingCluster = Mutex<ClusterID?>(nil)
 
     /// Creates an empty list. With `isAwaited`, no address can be claimed until `replace`.
     package init(isAwaited: Bool = false) {
@@ -37,7 +38,17 @@ package final class AddressServers: Sendable {
     var current: [Entry]? { entries.withLock { $0 } }
 
     /// Replaces the servers after a change of the configuration.
-    package func replace(with new: [Entry]) { entries.withLock { $0 = new } }
+    ///
+    /// - `cluster`: the one whose marks they take for ours.
+    package func replace(with new: [Entry], marking cluster: ClusterID? = nil) {
+        entries.withLock { $0 = new }
+        markingCluster.withLock { $0 = cluster }
+    }
+
+    /// `false` if the servers were made for another cluster's marks, as just after a restore.
+    package func use(marksOf cluster: ClusterID?) -> Bool {
+        markingCluster.withLock { $0 == nil || $0 == cluster }
+    }
 }
 
 /// Reads which addresses others hold at a server. All who ask during a read share the next one, so

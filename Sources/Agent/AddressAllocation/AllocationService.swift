@@ -62,12 +62,13 @@ package struct AllocationService: Service {
     /// more.
     func removeSome() async throws -> Bool {
         let seconds = WallClock.nowSeconds()
+        let all = await stateStore.read { state in
+            isWritable(state) ? state.idleAllocations(atSeconds: seconds, limit: .max) : []
+        }
         let known = Dictionary(
             (servers.current ?? []).map { ($0.server.name, $0.server) }, uniquingKeysWith: { $1 })
         // Those at servers that left the configuration stay, and must not take the others' place.
-        let idle = await stateStore.read { state in
-            state.isPublishingPaused ? [] : state.idleAllocations(atSeconds: seconds, limit: .max)
-        }.filter { known[$0.server] != nil }.prefix(Self.portion)
+        let idle = all.filter { known[$0.server] != nil }.prefix(Self.portion)
         guard !idle.isEmpty, let term = await stateStore.confirmedTerm() else { return false }
         // After this command, no claim can use these allocations any more.
         try await stateStore.propose(
@@ -119,9 +120,15 @@ package struct AllocationService: Service {
         }
     }
 
-    /// Whether publishing is not paused and a majority confirms this node as leader.
+    /// Whether publishing is not paused, and the servers know the state's marks as ours.
+    private func isWritable(_ state: borrowing ReplicatedState) -> Bool {
+        let marks = state.markingCluster
+        return !state.isPublishingPaused && servers.use(marksOf: marks)
+    }
+
+    /// Whether that is so, and a majority confirms this node as leader.
     private func mayWrite() async -> Bool {
-        guard await !stateStore.read(\.isPublishingPaused) else { return false }
+        guard await stateStore.read({ isWritable($0) }) else { return false }
         return await stateStore.confirmedTerm() != nil
     }
 }

@@ -1,3 +1,4 @@
+package import Inventory
 import FoundationEssentials
 import Glibc
 package import GuardedFiles
@@ -30,20 +31,50 @@ package struct ProxmoxFileSystem {
     /// The hosts of the Proxmox cluster, each with whether it is online; `nil` if that cannot be
     /// read. The agent's user reads a copy.
     package static func hosts(root: String = Configuration.Cluster.proxmoxRoot) -> [String: Bool]? {
-        struct Document: Decodable {
-            struct Node: Decodable {
-                let online: Int?
+        Self(root: root).readableDocument?.nodelist?.mapValues { $0.online == 1 }
+    }
+
+    /// The addresses of the hosts, by name, as far as they are known.
+    package var hostAddresses: [String: IPAddress] {
+        readableDocument?.nodelist?.compactMapValues { $0.ip.flatMap { IPAddress($0) } } ?? [:]
+    }
+
+    /// The hosts that share this file system; `nil` if that cannot be read.
+    package var hostList: ProxmoxHostList? {
+        guard let document = readableDocument, let own = document.nodename else { return nil }
+        if let cluster = document.cluster {
+            return document.nodelist.map {
+                ProxmoxHostList(
+                    names: Set($0.keys), isCluster: true, isCertain: cluster.quorate == 1)
             }
-            let nodelist: [String: Node]?
         }
-        guard Self(root: root).isMounted else { return nil }
+        // Without corosync, a host of a cluster looks like one that stands alone.
+        let isAlone = FileContent.presence(of: "\(root)/corosync.conf") == .missing && isMounted
+        return ProxmoxHostList(names: [own], isCluster: !isAlone, isCertain: isAlone)
+    }
+
+    /// The content of `.members`.
+    private struct Document: Decodable {
+        struct Cluster: Decodable {
+            let name: String?
+            let quorate: Int?
+        }
+        struct Node: Decodable {
+            let online: Int?
+            let ip: String?
+        }
+        let nodename: String?
+        let cluster: Cluster?
+        let nodelist: [String: Node]?
+    }
+
+    /// `.members`, or its copy if only that can be read.
+    private var readableDocument: Document? {
+        guard isMounted else { return nil }
         let file = [root, FileCopies.directory].lazy.compactMap {
-            try? FileContent(path: "\($0)/.members", maximumOctets: maximumOctets)
+            try? FileContent(path: "\($0)/.members", maximumOctets: Self.maximumOctets)
         }.first
-        let document = file.flatMap {
-            try? JSONDecoder().decode(Document.self, from: Data($0.octets))
-        }
-        return document?.nodelist?.mapValues { $0.online == 1 }
+        return file.flatMap { try? JSONDecoder().decode(Document.self, from: Data($0.octets)) }
     }
 
     /// Reads `.members`, which exists as long as the file system is mounted. While it is not, the
@@ -58,22 +89,16 @@ package struct ProxmoxFileSystem {
                 reason: "Proxmox's file system is not mounted (.members: \(error.reason)); check "
                     + "systemctl status pve-cluster")
         }
-        struct Document: Decodable {
-            struct Cluster: Decodable {
-                let name: String?
-                let quorate: Int?
-            }
-            let nodename: String
-            let cluster: Cluster?
-        }
         let data = Data(file.octets)
-        guard let document = try? JSONDecoder().decode(Document.self, from: data) else {
+        guard let document = try? JSONDecoder().decode(Document.self, from: data),
+            let node = document.nodename
+        else {
             throw .unwritable(
                 path: "\(root)/.members",
                 reason: "it does not hold the JSON that Proxmox writes there")
         }
         return Members(
-            node: document.nodename, cluster: document.cluster?.name,
+            node: node, cluster: document.cluster?.name,
             isQuorate: document.cluster.map { $0.quorate == 1 } ?? true)
     }
 }

@@ -11,7 +11,7 @@ extension ControlError {
                 "\(error)", remedy: "try again; nothing is done twice")
         case .interrupted:
             self = .unknownOutcome("\(error)", remedy: "then try again; nothing is done twice")
-        case .removed:
+        case .removed, .oldCopy:
             self = .unavailable(
                 "\(error)",
                 remedy: "run this on a host that is still in the pipam cluster; pipamctl status "

@@ -1,3 +1,4 @@
+import Problems
 import ClusterMembership
 import ClusterState
 import ConfigurationFiles
@@ -45,9 +46,10 @@ struct Peers: ControlHost {
             return
         }
         if cluster.start.decision == nil { _ = try member() }
+        let way = cluster.isUnanswered ? "; " + [Remedy.foundAnew].line : ""
         throw .unavailable(
             "this host has not loaded the cluster's state yet",
-            remedy: "try again; pipamctl status says what it waits for")
+            remedy: "try again; pipamctl status says what it waits for" + way)
     }
 
     func catchUp() async throws(ControlError) { try await store.catchUp() }

@@ -23,6 +23,8 @@ package struct Subjects: Sendable {
     package var environment: [String: String] = [:]
     /// Reads all guests now. Returns the reason if that failed.
     package var collectNow: @Sendable () async -> String? = { nil }
+    /// Waits until a backup that was just restored has taken effect on all running members.
+    package var awaitRestore: @Sendable () async -> Void = {}
     package var reconcilers = Reconcilers()
     package var signing = SigningServices(secrets: SecretStore())
     package var counters = NameServerCounters()
@@ -118,7 +120,8 @@ package struct Subjects: Sendable {
     var muting: MuteOperations { .init(editor: editor, survey: survey) }
     var undo: UndoOperations { .init(editor: editor) }
     var backups: BackupOperations {
-        .init(store: store, peers: peers, files: files, signing: signing)
+        .init(
+            store: store, peers: peers, files: files, signing: signing, awaitRestore: awaitRestore)
     }
     var clusterStatus: ClusterStatusOperations {
         .init(store: store, peers: peers, cluster: cluster, survey: survey)

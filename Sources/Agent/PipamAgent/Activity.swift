@@ -1,3 +1,4 @@
+import Inventory
 import AddressAllocation
 import GuestObservation
 import ServiceLifecycle
@@ -21,6 +22,8 @@ struct Activity: LastingWork {
     let publishing: [ReconcilerLoop]
     /// The IPAM servers, which know addresses that others hold.
     let addressServers: [AddressServers.Entry]
+    /// The cluster whose marks count as ours at these providers and servers.
+    let markingCluster: ClusterID
     /// Follows the settings file that hosts share, until the task is cancelled.
     let followSettings: @Sendable () async -> Void
 

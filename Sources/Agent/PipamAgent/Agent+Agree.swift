@@ -1,3 +1,4 @@
+import Nameserver
 import AddressAllocation
 import AgentStatus
 import ClusterMembership
@@ -24,6 +25,7 @@ extension Agent {
             BackgroundService { await LateEnrolment(cluster: cluster, logger: logger).run() },
             ClusterChangeWatch(cluster: cluster),
             updateNotices,
+            BackgroundService { if await cluster.awaitFencing() { store.markOutdated() } },
             BackgroundService { await former.run() },
         ]
     }
@@ -47,6 +49,11 @@ extension Agent {
             guard let id = cluster.current?.cluster else { return nil }
             return await files.loaded.installation(cluster: id)
         }
+        handlers.listHosts = {
+            guard let id = cluster.current?.cluster else { return nil }
+            return await files.loaded.hostList(cluster: id)
+        }
+        handlers.adoptRestore = { await awaitRestoredMarks() }
         return handlers
     }
 

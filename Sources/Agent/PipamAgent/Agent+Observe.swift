@@ -52,7 +52,8 @@ extension Agent {
         }
         let isAsked = loaded.sourceProblem == nil && !loaded.isHostAlone
         let proposer = GuestProposer(
-            GuestMerge(loaded.configuration, cluster: id), stateStore: stateStore)
+            GuestMerge(loaded.configuration, cluster: id), stateStore: stateStore,
+            split: cluster.split)
         let watch = isAsked ? try watch(for: loaded, cluster: id, proposer) : nil
         let hostWatch = HostWatch(
             view: host, configuration: loaded.configuration, proposer: proposer,
@@ -81,6 +82,7 @@ extension Agent {
                 loaded.configuration, cluster: markingCluster, interim: interim),
             addressServers: try loaded.configuration.makeAddressServers(
                 cluster: markingCluster, interim: interim, stateStore: stateStore),
+            markingCluster: markingCluster,
             followSettings: { await files.run { try await adopt($0) } })
     }
 
@@ -88,12 +90,14 @@ extension Agent {
     func show(_ activity: Activity, under loaded: ConfigurationFile.Loaded) {
         let loops = activity.publishing
         reconcilers.replace(with: loops.map { ($0.reconciler, $0.signal) })
-        addressServers.replace(with: activity.addressServers)
+        let hasOtherMarks = !addressServers.use(marksOf: activity.markingCluster)
+        addressServers.replace(with: activity.addressServers, marking: activity.markingCluster)
+        if hasOtherMarks { claimsEnded.send() }
         let names = Set(loops.map(\.reconciler.name))
         parts.updateSource { $0.isOff = loaded.isHostAlone }
         parts.update { values in
             values.guests = nil
-            values.providers = values.providers.filter { names.contains($0.key) }
+            values.providers = values.providers.filter { names.contains($0.key) && !hasOtherMarks }
             for name in names where values.providers[name] == nil {
                 values.providers[name] = ProviderStatus(name: name)
             }

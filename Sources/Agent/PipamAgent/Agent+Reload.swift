@@ -1,3 +1,5 @@
+import StateStorage
+import AddressAllocation
 import AgentStatus
 import ClusterMembership
 import ClusterState
@@ -28,8 +30,24 @@ extension Agent {
     private func followRestoredMarks() async {
         while !Task.isCancelled {
             await marks.wait(until: .now + .seconds(86_400))
-            if !Task.isCancelled { await readAgain() }
+            guard !Task.isCancelled else { return }
+            await readAgain()
+            // A mistake in the files must not hold the marks back.
+            if await !usesPresentMarks() { try? await adopt(files.loaded) }
         }
+    }
+
+    /// Waits until this host's providers take the marks of a restored backup for ours.
+    func awaitRestoredMarks() async {
+        let deadline = ContinuousClock.now + .seconds(20)
+        try? await stateStore.catchUp()
+        while await !usesPresentMarks(), .now < deadline, !Task.isCancelled {
+            await Task.pause(for: .milliseconds(50))
+        }
+    }
+
+    private func usesPresentMarks() async -> Bool {
+        addressServers.use(marksOf: await stateStore.read(\.markingCluster))
     }
 
     private func readAgain() async {

@@ -47,6 +47,11 @@ extension Agent {
             // The observer sends this host's guests by itself.
             return files.loaded.isHostAlone ? nil : await requests.collect()
         }
+        subjects.awaitRestore = {
+            async let others: Void = cluster.broadcast(.restored, within: .seconds(20))
+            await awaitRestoredMarks()
+            await others
+        }
         subjects.onlineHosts = {
             await presence.onlineHosts(files.loaded, cluster: cluster.current?.cluster)
         }

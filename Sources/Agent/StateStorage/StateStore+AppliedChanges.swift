@@ -16,6 +16,8 @@ extension StateStore {
         package var hasFormerCluster = false
         /// This node has now applied the log that it inherited as the leader.
         package var beginsLead = false
+        /// The incarnations under which this node has proposed these entries.
+        package var ownStarts: Set<UInt64> = []
 
         /// Whether reservations may have changed.
         package var changesReservations: Bool {
@@ -23,7 +25,9 @@ extension StateStore {
         }
 
         /// Nothing was applied.
-        var isEmpty: Bool { commands.isEmpty && !changesMembers && !isRestored && !beginsLead }
+        var isEmpty: Bool {
+            commands.isEmpty && !changesMembers && !isRestored && !beginsLead && ownStarts.isEmpty
+        }
     }
 
     /// An applied command, with the changes of zones that it caused.

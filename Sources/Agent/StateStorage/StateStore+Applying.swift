@@ -17,6 +17,9 @@ extension StateStore: StateMachine {
             case .command(let octets):
                 let applied = try apply(octets, at: entry.index, &actions)
                 summary.record(applied, held: state.zones.heldCounts)
+                if applied.node == submissions.node, applied.refusal == nil {
+                    summary.ownStarts.insert(applied.incarnation)
+                }
                 recordDigests(applied.changes.map(\.apex))
                 changes += applied.changes
             case .configuration(_, let context, let now, let tookEffect):
@@ -118,7 +121,9 @@ extension StateStore: StateMachine {
         wakeFollowers()
         listener(
             AppliedChanges(
-                changesMembers: true, isRestored: true, hasFormerCluster: state.formerCluster != nil
+                changesMembers: true, isRestored: true,
+                hasFormerCluster: state.formerCluster != nil,
+                ownStarts: state.incarnation(of: submissions.node).map { [$0] } ?? []
             ))
     }
 

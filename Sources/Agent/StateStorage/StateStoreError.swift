@@ -17,6 +17,8 @@ package enum StateStoreError: Error, Hashable, Sendable {
     case interrupted(reason: String)
     /// This node was removed from the cluster, and nothing was proposed.
     case removed
+    /// This node runs on an old copy of its data directory, and nothing was proposed.
+    case oldCopy
     /// There is no quorum.
     case unreachable(ConsensusError)
     /// Too many submissions or readers are waiting.
@@ -44,6 +46,7 @@ extension StateStoreError: CustomStringConvertible {
         case .interrupted(let reason):
             "the change may still take effect, but this host cannot write its log: \(reason)"
         case .removed: "this host was removed from the cluster"
+        case .oldCopy: "this host runs on an older copy of its disk, and changes nothing"
         case .unreachable(let error): "\(error)"
         case .busy: "the cluster is busy; try again"
         case .tooLarge: "the change is too large for one step"

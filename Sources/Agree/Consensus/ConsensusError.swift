@@ -28,20 +28,28 @@ package enum ConsensusError: Error, Hashable, Sendable {
     case noAnswer(reason: String)
 }
 
+extension ConsensusError {
+    /// Whether the engine stopped because the log lacks entries that this replica had confirmed.
+    package var isAboutLostEntries: Bool {
+        guard case .engineFailed(let reason) = self else { return false }
+        return reason.contains("out of range [lastIndex(")
+    }
+}
+
 extension ConsensusError: CustomStringConvertible {
     /// The error as an operator reads it, with the remedy where there is one.
     package var description: String {
         switch self {
-        case .engineFailed(let reason) where reason.contains("out of range [lastIndex("):
+        case .engineFailed(let reason) where isAboutLostEntries:
             "the replicated log is older than what this host confirmed to the others, for example "
-                + "because data_dir was restored from a copy: empty data_dir and let the host "
+                + "because data_dir was restored from a copy: run pipam reset to let the host "
                 + "join again under a new identity (\(reason))"
         case .engineFailed(let reason):
             "consensus engine failed: \(reason)"
         case .messageRefused(let from, let reason):
             "message from replica \(from) refused: \(reason)"
         case .logDamaged(let reason):
-            "the replicated log is damaged: \(reason); move data_dir away and start the agent; if "
+            "the replicated log is damaged: \(reason); run pipam reset; if "
                 + "there are other members, pipamctl status on one of them says how to let this "
                 + "host in; a host without others starts anew, and pipamctl restore FILE brings "
                 + "back the last backup"

@@ -57,7 +57,7 @@ package enum ConnectionRefusal: UInt8, Hashable, Sendable, CaseIterable {
     case cluster = 5
     /// The two sides have no protocol version in common.
     case version = 6
-    /// The node's incarnation is lower than before.
+    /// The node runs on an old copy of its disk.
     case incarnation = 7
     /// Invalid octets, or a frame that is not allowed in this state.
     case frame = 8

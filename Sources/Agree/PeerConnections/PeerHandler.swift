@@ -32,9 +32,9 @@ package protocol PeerHandler: Sendable {
     /// loop: must not block.
     func lost(_ replica: ReplicaID)
 
-    /// Reports that a member shows a lower incarnation than before, so its disk is an older copy of
-    /// itself. The connection is refused. Called on the event loop: must not block.
-    func rolledBack(_ replica: ReplicaID, from seen: UInt64, to shown: UInt64)
+    /// Whether a member may connect that shows these numbers of its present and recent starts. It
+    /// may not if its disk is an old copy. Called on the event loop: must not block.
+    func accepts(incarnation: UInt64, recent: [UInt64], of replica: ReplicaID) -> Bool
 }
 
 /// Receives a snapshot's file part by part.

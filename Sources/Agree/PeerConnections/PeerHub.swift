@@ -20,8 +20,6 @@ final class PeerHub {
     /// The members' Raft IDs, keyed by the SAN URI of their certificates.
     private var identities: [String: ReplicaID] = [:]
     private var links: [ReplicaID: PeerLink] = [:]
-    /// The highest start counter seen from each member, to detect a disk restored from an old copy.
-    private var incarnations: [ReplicaID: UInt64] = [:]
     private var listeners: [any Channel] = []
     private var accepted: [ObjectIdentifier: AcceptedConnection] = [:]
     private var gate: HandshakeLimit
@@ -60,7 +58,6 @@ final class PeerHub {
         peers = wanted.mapValues(\.peer)
         identities = Dictionary(peers.values.map { ($0.identity, $0.replica) }) { first, _ in first
         }
-        incarnations = incarnations.filter { peers[$0.key] != nil }
         for connection in accepted.values {
             guard let identity = connection.identity, let member = connection.member,
                 identities[identity] != member
@@ -83,16 +80,10 @@ final class PeerHub {
     /// The peers that messages can reach now, sorted.
     var reachable: [ReplicaID] { links.filter { $0.value.isOpen }.keys.sorted() }
 
-    /// Records a member's start counter (incarnation). Returns `false` if it was higher before,
-    /// which means that the member's disk was restored from an old copy.
-    func accepts(incarnation: UInt64, of replica: ReplicaID) -> Bool {
-        if let seen = incarnations[replica], seen > incarnation {
-            log.rolledBack(replica, from: seen, to: incarnation)
-            handler.rolledBack(replica, from: seen, to: incarnation)
-            return false
-        }
-        incarnations[replica] = incarnation
-        return true
+    /// Whether a member may connect with the starts in its hello.
+    func accepts(startsIn hello: Hello, of replica: ReplicaID) -> Bool {
+        handler.accepts(
+            incarnation: hello.incarnation, recent: hello.recentIncarnations, of: replica)
     }
 
     // MARK: Sending
@@ -129,7 +120,8 @@ final class PeerHub {
     func hello(_ purpose: Hello.Purpose) -> Hello {
         Hello(
             purpose: purpose, cluster: settings.cluster, identity: settings.identity,
-            replica: settings.replica, incarnation: settings.incarnation)
+            replica: settings.replica, incarnation: settings.incarnation,
+            recentIncarnations: settings.recentIncarnations)
     }
 
     /// Dials a connection. `started` gets it before it begins to connect.

@@ -10,8 +10,10 @@ package struct PeerSettings: Sendable {
     package var identity: String
     /// This node's Raft ID.
     package var replica: ReplicaID
-    /// A counter of agent starts, by which peers detect a disk that was restored from an old copy.
+    /// The number of this start of the agent.
     package var incarnation: UInt64
+    /// Those of its recent starts, by which peers detect a disk that was restored from an old copy.
+    package var recentIncarnations: [UInt64] = []
     /// Where to listen for other nodes.
     package var listen: [Endpoint]
     /// Timeouts, queue sizes and connection limits.

@@ -81,20 +81,13 @@ final class PeerLog: Sendable {
         guard isLasting else { return note("refused: \(reason)", peer: peer) }
         refused(
             .membership, peer: peer,
-            reason: "\(reason); if it was removed, empty its data_dir; if this host was away while "
-                + "all others were replaced, run pipamctl cluster remove NAME there, then empty "
-                + "data_dir here and start the agent")
+            reason: "\(reason); if it was removed, run pipam reset on it; if this host was away "
+                + "while all others were replaced, run pipamctl cluster remove NAME there, then "
+                + "pipam reset here")
     }
 
     /// Logs a detail for debugging.
     func note(_ text: String, peer: String) {
         logger.debug("\(text)", metadata: ["peer": "\(peer)"])
-    }
-
-    /// Logs that a member's disk is an older copy of itself.
-    func rolledBack(_ replica: ReplicaID, from seen: UInt64, to shown: UInt64) {
-        logger.error(
-            "a node was set back to an older copy of itself: remove it and let it join again",
-            metadata: ["replica": "\(replica)", "seen": "\(seen)", "shown": "\(shown)"])
     }
 }

@@ -3354,6 +3354,9 @@ package nonisolated struct MessageReportMember: Sendable {
   /// Its package is being removed. From level 5 on.
   package var isUninstalled: Bool = false
 
+  /// The present name of its host; empty keeps the member's. From level 8 on.
+  package var name: String = String()
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -12865,7 +12868,7 @@ nonisolated extension MessageRaiseLevel: SwiftProtobuf.Message, SwiftProtobuf._M
 
 nonisolated extension MessageReportMember: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ReportMember"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}version\0\u{1}level\0\u{1}addresses\0\u{3}sealing_key\0\u{3}is_uninstalled\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}version\0\u{1}level\0\u{1}addresses\0\u{3}sealing_key\0\u{3}is_uninstalled\0\u{1}name\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -12879,6 +12882,7 @@ nonisolated extension MessageReportMember: SwiftProtobuf.Message, SwiftProtobuf.
       case 4: try { try decoder.decodeRepeatedStringField(value: &self.addresses) }()
       case 5: try { try decoder.decodeSingularBytesField(value: &self.sealingKey) }()
       case 6: try { try decoder.decodeSingularBoolField(value: &self.isUninstalled) }()
+      case 7: try { try decoder.decodeSingularStringField(value: &self.name) }()
       default: break
       }
     }
@@ -12907,6 +12911,9 @@ nonisolated extension MessageReportMember: SwiftProtobuf.Message, SwiftProtobuf.
     if self.isUninstalled != false {
       try visitor.visitSingularBoolField(value: self.isUninstalled, fieldNumber: 6)
     }
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -12917,6 +12924,7 @@ nonisolated extension MessageReportMember: SwiftProtobuf.Message, SwiftProtobuf.
     if lhs.addresses != rhs.addresses {return false}
     if lhs.sealingKey != rhs.sealingKey {return false}
     if lhs.isUninstalled != rhs.isUninstalled {return false}
+    if lhs.name != rhs.name {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

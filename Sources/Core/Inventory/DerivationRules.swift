@@ -288,4 +288,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// The mark of a claim's address at an IPAM server records the description that pipam wrote.
     package var marksDescriptions: Bool { level >= Level.v070 }
+
+    /// A member takes the new name of its host.
+    package var renamesMembers: Bool { level >= Level.v080 }
 }

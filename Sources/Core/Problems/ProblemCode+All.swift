@@ -7,8 +7,9 @@ extension ProblemCode {
     package static let all: [ProblemCode] = [
         agentStopped, nameServerDown, firewallBlocks, clockOff, memberCertificateEnded,
         zonesNotServed, noCluster,
-        hostRemoved, logNotWritable, memberPortClosed, joinRefused, noQuorum, voterDead,
-        removedHostBack,
+        hostRemoved, hostRolledBack, logNotWritable, memberPortClosed, joinRefused, noQuorum,
+        voterDead,
+        removedHostBack, hostSplitOff, hostTooOld,
         statesDiffer, sharedSettingsUnusable, providersDiffer, memberCertificateEnding,
         settingsWaiting, joinWaiting, zoneWithheld, zoneDisputed, zoneDiffersElsewhere,
         configurationUnusable, apiNotConfigured, apiFailing, apiNotReadYet, tokenLacksPrivilege,
@@ -80,7 +81,7 @@ extension ProblemCode {
     package static let hostRemoved = Self(
         "host_removed", .error, .cluster, title: "This host was removed",
         "This host was removed from the cluster.",
-        remedies: .joinAgain(dataDirectory: "DATA_DIR"), see: "A host cannot join")
+        remedies: .joinAgain, see: "A host cannot join")
     package static let logNotWritable = Self(
         "log_not_writable", .error, .cluster, title: "Log cannot be written",
         "The replicated log cannot be written.",
@@ -108,7 +109,19 @@ extension ProblemCode {
         "removed_host_back", .error, .cluster, title: "Removed host still runs",
         "A removed host still runs with its old data.",
         remedies: "run `systemctl stop pipam` on NAME",
-        "to let it join again, empty its data_dir and start it")
+        "to let it join again, run `pipam reset` there")
+    package static let hostRolledBack = Self(
+        "host_rolled_back", .error, .cluster, title: "Host was rolled back",
+        "A member runs on an older copy of its disk, and is refused.",
+        remedies: "run `pipam reset` on NAME", see: "A host cannot join")
+    package static let hostSplitOff = Self(
+        "host_split_off", .error, .cluster, title: "Host was split off",
+        "A host has left the Proxmox cluster, but has no pipam cluster of its own.",
+        remedies: .part("NAME"))
+    package static let hostTooOld = Self(
+        "host_too_old", .error, .cluster, title: "Joining host is too old",
+        "A host cannot join, since its version of pipam is too old.",
+        remedies: "upgrade the package on NAME", see: "A host cannot join")
     package static let statesDiffer = Self(
         "states_differ", .error, .cluster, title: "Members' data differs",
         "Members have different data at the same log index.",

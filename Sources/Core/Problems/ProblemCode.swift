@@ -58,7 +58,7 @@ package struct ProblemCode: Sendable {
     /// Whether only the leader can detect the problem, so that other hosts ask the leader.
     package var isKnownToLeader: Bool {
         part == .provider && self != .providerAbandoned || self == .proxmoxHostOffline
-            || self == .resolverFailing
+            || [.resolverFailing, .hostSplitOff, .hostTooOld].contains(self)
             || [.voterDead, .memberSilent, .zoneNotSigned, .providersDiffer, .removedHostBack]
                 .contains(self)
     }

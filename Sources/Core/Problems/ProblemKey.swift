@@ -87,7 +87,8 @@ extension ProblemCode {
             .publishingPaused, .versionsDiffer, .twoHosts:
             .cluster
         case .voterDead, .memberSilent, .leaderSilent, .leaderProblem, .proxmoxHostOffline,
-            .removedHostBack, .providersDiffer, .joinWaiting, .networkNotApplied, .apiCallFailed:
+            .removedHostBack, .providersDiffer, .joinWaiting, .networkNotApplied, .apiCallFailed,
+            .hostRolledBack, .hostSplitOff, .hostTooOld:
             .host
         case .firewallBlocks, .firewallLimits, .zoneWithheld, .keysNotReadable, .apiFailing,
             .apiNotReadYet, .listeningFailed:

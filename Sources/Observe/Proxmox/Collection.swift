@@ -71,6 +71,8 @@ package struct GuestPlace: Hashable, Sendable {
 package struct Collection: Sendable {
     /// The cluster's hosts, sorted by name; empty until a full collection found them.
     package var hosts: [Host] = []
+    /// The hosts as the last full collection found them, whatever its scope.
+    package var hostList: ProxmoxHostList?
     /// Hosts whose interfaces are not reliably known, so that only their main address is certain.
     var partlySeenHosts: Set<String> = []
     /// Reports of the guests that were read, sorted by their ids.

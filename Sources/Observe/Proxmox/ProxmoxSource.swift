@@ -68,6 +68,11 @@ package actor ProxmoxSource {
         } ?? []
     }
 
+    /// The hosts of the cluster; `nil` if the token may not see them.
+    package func hostList() async throws(ProxmoxError) -> ProxmoxHostList? {
+        try await visibleStatus()?.hostList
+    }
+
     /// The names of the hosts that are online. Throws if the API cannot be reached.
     package func onlineHosts() async throws(ProxmoxError) -> [String] {
         try await visibleStatus()?.nodes.filter(\.value.isOnline).map(\.key) ?? []

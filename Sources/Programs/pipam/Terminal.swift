@@ -1,12 +1,12 @@
 import Glibc
-import TerminalText
 
 /// Prompts the user on the terminal.
 enum Terminal {
     /// Asks a question. Without a terminal the answer is no.
     static func agrees(to question: String) -> Bool {
         guard isatty(STDIN_FILENO) == 1 else { return false }
-        StandardStreams.complain("\(question) [y/N]")
+        let prompt = "\(question) [y/N] "
+        guard write(STDERR_FILENO, prompt, prompt.utf8.count) > 0 else { return false }
         return readLine()?.lowercased().hasPrefix("y") ?? false
     }
 }

@@ -8,8 +8,8 @@ extension Cluster {
         static let configuration = CommandConfiguration(
             abstract: "Remove this host from the cluster, after handing over leadership.",
             discussion: """
-                To join again, the host's /var/lib/pipam must be emptied first. The last member \
-                cannot leave: stop its agent and empty that directory instead.
+                Afterwards, pipam reset lets the host join again, and pipam reset --alone gives it \
+                a cluster of its own. The last member cannot leave.
                 """)
 
         @OptionGroup var common: CommonOptions
@@ -18,7 +18,7 @@ extension Cluster {
         var force = false
 
         func run() async throws {
-            try await common.show(ClusterAPI.leave(.init(force: force)), text: \.text)
+            try await common.show(ClusterAPI.leave(.init(force: force)), text: \.leavingText)
         }
     }
 

@@ -16,6 +16,7 @@ package final class ZoneStore: Sendable {
     private let contents: Mutex<Contents>
     private let published: Mutex<TableSnapshot>
     private let generation = Atomic<UInt64>(0)
+    private let isOutdated = Atomic(false)
     private let journals = Mutex<[DomainName: ZoneJournal]>([:])
     private let announcer = Mutex(Announcer())
     private let withheld = Mutex<Set<DomainName>>([])
@@ -102,6 +103,16 @@ package final class ZoneStore: Sendable {
         }
     }
 
+    /// From now on, queries are refused instead of denied: this host gets no more changes. A
+    /// resolver then asks another server, while it would believe and keep a denial.
+    package func markOutdated() {
+        isOutdated.store(true, ordering: .relaxed)
+        contents.withLock { contents in
+            let cookies = contents.cookies
+            publishSnapshot(&contents.table, cookies)
+        }
+    }
+
     private func commit(
         _ changes: [ZoneChange], to contents: inout Contents
     ) throws(NameserverError) {
@@ -112,7 +123,8 @@ package final class ZoneStore: Sendable {
     }
 
     private func publishSnapshot(_ table: inout ZoneTable, _ cookies: CookieSecrets) {
-        let snapshot = TableSnapshot(&table, cookies: cookies)
+        let snapshot = TableSnapshot(
+            &table, cookies: cookies, isOutdated: isOutdated.load(ordering: .relaxed))
         published.withLock { $0 = snapshot }
         generation.wrappingAdd(1, ordering: .releasing)
     }

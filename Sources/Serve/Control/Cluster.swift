@@ -76,7 +76,7 @@ package enum ClusterAPI {
     /// Makes this node the only member of its cluster, with all the data that it has. Changes that
     /// only the other nodes had are lost. Each of the other hosts has to join again, as a new node
     /// with an empty data directory. Send the request to one node only, the one with the highest
-    /// `applied_index`.
+    /// `log.last_index`.
     /// - ID: recoverCluster
     /// - Example: {majority_is_lost: true}
     package static let recover = ControlOperation<ClusterRecoverRequest, ClusterRecoverAnswer>(

@@ -17,8 +17,15 @@ extension RestoreAnswer {
         let hosts = members.joined(separator: ", ").printable
         return "Backup of \(Wording.time(time)), cluster \(cluster), hosts \(hosts).\n"
             + "\(isDryRun ? "It has" : "Restored:") \(parts.joined(separator: ", ")).\n"
-            + (isDryRun ? "" : Self.afterwards) + section("To do", problems.map(\.line))
+            + (isDryRun ? "" : Self.afterwards) + keptText + section("To do", problems.map(\.line))
             + (file ?? "")
+    }
+
+    private var keptText: String {
+        guard let kept, let keptCount else { return "" }
+        let rest = keptCount > kept.count ? ["and \(keptCount - kept.count) more"] : []
+        let verb = isDryRun ? "Would be left" : "Left"
+        return section("\(verb) as it was, although the backup differs", kept + rest)
     }
 
     /// The advice that is printed after a restore.

@@ -40,6 +40,17 @@ extension MembershipAnswer {
         return gone + "\(leader); \(Wording.count(voters, "voter")), ".printable
             + "\(Wording.count(learners, "learner"))\n"
     }
+
+    /// The text on the host that has left, with what remains to do.
+    package var leavingText: String {
+        let steps = [
+            "Take \(node.name) out of your resolvers and secondaries: it learns no new names.",
+            "To retire it, then run: apt remove pipam",
+            "To let it join again: pipam reset",
+            "If it has left the Proxmox cluster and goes on alone: pipam reset --alone",
+        ]
+        return text + section("To do", steps)
+    }
 }
 
 extension ClusterReplaceAnswer {
@@ -59,8 +70,8 @@ extension ClusterRecoverAnswer {
     package static let explanation = """
         Use this only if the majority of the voters is lost for good. This node then continues
         alone. Changes that only the other nodes had are lost. The other members must not come back
-        as they are: reinstall each of them, or empty its /var/lib/pipam, and let it join again. Run
-        it on one node only, the one with the highest applied index in pipamctl cluster status.
+        as they are: reinstall each of them, or run pipam reset there, and let it join again. Run
+        it on one node only, the one whose log ends last in pipamctl cluster status.
         """
 
     package var text: String {

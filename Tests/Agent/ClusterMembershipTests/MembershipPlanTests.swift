@@ -95,7 +95,8 @@ import Testing
     }
 
     /// Version 0.7.0 gave the vote to the spare host, and then waited for the successor's.
-    @Test(arguments: [4, 6]) func aReplacedMemberGoesThoughItsSuccessorHasNoVote(hosts: Int) throws {
+    @Test(arguments: [4, 6]) func aReplacedMemberGoesThoughItsSuccessorHasNoVote(hosts: Int) throws
+    {
         var cluster = Cluster(members: hosts + 1, voters: UInt64(hosts))
         cluster.seats[1].silence = .zero
         cluster.seats[1].successor = UInt64(hosts + 1)
@@ -142,7 +143,9 @@ import Testing
             }
         }
         let able = cluster.seats.filter { $0.isVoter && $0.silence == nil }
-        guard cluster.hasMajority, let leader = able.randomElement(using: &random) else { return nil }
+        guard cluster.hasMajority, let leader = able.randomElement(using: &random) else {
+            return nil
+        }
         cluster.leader = leader.replica
         return cluster
     }

@@ -1,3 +1,6 @@
+import NodeEnrolment
+import Synchronization
+import PeerConnections
 import ClusterState
 import Consensus
 import Inventory
@@ -9,9 +12,9 @@ import Threads
 /// the state, so nothing about requests has to be stored.
 struct JoinHandler: Sendable {
     let cluster: ClusterID
-    let stateStore: StateStore
-    let replica: LogHandle
-    let logger: Logger
+    let runtime: ClusterRuntime
+
+    private var stateStore: StateStore { runtime.stateStore }
 
     /// Decides about one request. Call it only on the leader.
     func answer(_ candidate: JoinCandidate) async -> JoinReply {
@@ -23,7 +26,7 @@ struct JoinHandler: Sendable {
                 return JoinReply(
                     state: .refused,
                     reason: "node \(request.node) is already a member with another replica ID; "
-                        + "empty its data_dir, so that it joins as a new node")
+                        + "run pipam reset on it, so that it joins as a new node")
             }
             if member.addresses != request.addresses { await move(member, as: request) }
             return JoinReply(state: .member, contacts: await contacts())
@@ -34,15 +37,39 @@ struct JoinHandler: Sendable {
                 state: .refused,
                 reason: "its Proxmox host \(foreignHost.prefix(63)) belongs to another Proxmox "
                     + "installation than this cluster, so guests with the same VMID would be "
-                    + "confused; give each installation its own pipam cluster and domain: stop "
-                    + "this agent, empty its data_dir, and remove cluster.directory from its "
-                    + "configuration")
+                    + "confused; give each installation its own pipam cluster and domain: "
+                    + "run pipam reset --alone on this host")
         }
+        // The level is not known before the cluster is founded.
+        guard let level = await stateStore.read({ $0.cluster == nil ? nil : $0.level }) else {
+            return JoinReply(state: .leaderless, reason: "the cluster is being founded")
+        }
+        let objection = await objection(to: request, at: candidate.place, level: level)
+        runtime.refusedJoins.withLock { $0.record(objection, of: request.name, at: .now) }
+        if let objection { return JoinReply(state: .refused, reason: objection.reason) }
         do {
             return try await admit(request, candidate)
         } catch {
             return JoinReply(state: .leaderless, reason: "\(error)")
         }
+    }
+
+    private func objection(
+        to request: ClusterState.JoinRequest, at place: ProxmoxPlace?, level: UInt32
+    ) async -> JoinObjection? {
+        guard request.level >= level else { return .tooOld(version: request.version) }
+        // Not the other way round: just after `pvecm add`, the leader's list may lack the host.
+        return place?.lacks(await runtime.split.ownPlace()) == true ? .splitOff : nil
+    }
+
+    /// Whether the member of this name is what the host was before `pipam reset`, and no longer
+    /// runs. Then nobody has to confirm the replacement.
+    private func replacesItself(_ candidate: JoinCandidate) async -> Bool {
+        guard let holder = await stateStore.read({ $0.member(named: candidate.name) }),
+            holder.node == candidate.predecessor, holder.node != runtime.identity.node,
+            let connected = await runtime.current?.network.reachable()
+        else { return false }
+        return !connected.contains { $0.number == holder.replica }
     }
 
     /// Records the new addresses of a member. It cannot report them itself as long as this node
@@ -58,8 +85,10 @@ struct JoinHandler: Sendable {
         _ request: ClusterState.JoinRequest, _ candidate: JoinCandidate
     ) async throws -> JoinReply {
         let now = WallClock.nowSeconds()
-        let receipt = try await stateStore.submit([.requestJoin(request)], atSeconds: now)
-        switch receipt.outcomes.first {
+        let permit: [Command.Body] =
+            await replacesItself(candidate) ? [.allowReplacement(name: request.name)] : []
+        let receipt = try await stateStore.submit(permit + [.requestJoin(request)], atSeconds: now)
+        switch receipt.outcomes.last {
         case .admitted(let replaced):
             return try await add(request, candidate, replacing: replaced)
         case .refused(let refusal) where refusal.reason == .nameHeld:
@@ -87,9 +116,9 @@ struct JoinHandler: Sendable {
         let context = MembershipContext(
             timeSeconds: WallClock.nowSeconds(), member: member, replaced: replaced,
             author: rules.readable(author: author))
-        let outcome = await replica.propose(.addLearner(id), context: context.encoded())
+        let outcome = await runtime.handle.propose(.addLearner(id), context: context.encoded())
         if outcome == .accepted {
-            logger.notice(
+            runtime.logger.notice(
                 "a node joins", metadata: ["name": "\(request.name)", "id": "\(request.node)"])
         }
         return JoinReply(state: .joining, contacts: await contacts())

@@ -133,10 +133,14 @@ struct LeaderTasks: Sendable {
                 successor: member.successor.flatMap { members[$0]?.replica },
                 joinedAtSeconds: member.joinedAtSeconds)
         }
-        switch MembershipPlan.next(seats, foreign: foreign, leader: status.id.number, wanted: voters) {
+        switch MembershipPlan.next(
+            seats, foreign: foreign, leader: status.id.number, wanted: voters)
+        {
         case .remove(let number): await change(number, { .remove($0) }, "a member goes")
-        case .promote(let number): await change(number, { .addVoter($0) }, "a member becomes a voter")
-        case .demote(let number): await change(number, { .addLearner($0) }, "a voter becomes a learner")
+        case .promote(let number):
+            await change(number, { .addVoter($0) }, "a member becomes a voter")
+        case .demote(let number):
+            await change(number, { .addLearner($0) }, "a voter becomes a learner")
         case .transferLead(let number):
             let name = members.values.first { $0.replica == number }?.name ?? ""
             logger.notice("this member should not lead; handing over", metadata: ["to": "\(name)"])
@@ -156,7 +160,9 @@ struct LeaderTasks: Sendable {
     /// snapshot cannot, however few it lacks.
     private func isCaughtUp(_ number: UInt64, _ status: ReplicaStatus) -> Bool {
         guard number != status.id.number else { return true }
-        guard let progress = ReplicaID(number).flatMap({ status.progress[$0] }) else { return false }
+        guard let progress = ReplicaID(number).flatMap({ status.progress[$0] }) else {
+            return false
+        }
         return progress.match > 0 && !progress.isSnapshotting && progress.match + 1 >= status.first
             && progress.match + Self.tolerableLag >= status.last
     }

@@ -51,7 +51,9 @@ struct MembershipPlan: Sendable {
     ) -> Step? {
         let staying = seats.count { $0.successor == nil }
         let plan = MembershipPlan(
-            seats: seats.sorted { ($0.joinedAtSeconds, $0.replica) < ($1.joinedAtSeconds, $1.replica) },
+            seats: seats.sorted {
+                ($0.joinedAtSeconds, $0.replica) < ($1.joinedAtSeconds, $1.replica)
+            },
             leader: leader,
             // Of two members both vote, although neither can then be missing. With one voter, the
             // other could decide nothing when left alone, and might lack the last commands.
@@ -86,7 +88,8 @@ struct MembershipPlan: Sendable {
 
     /// A replaced member goes once its vote is of no use; a silent one first.
     private var removal: Step? {
-        let isSpare = voters.count { $0.silence == nil } > voters.count / 2 && voters.count >= target
+        let isSpare =
+            voters.count { $0.silence == nil } > voters.count / 2 && voters.count >= target
         let replaced = seats.filter { $0.successor != nil && $0.replica != leader }
         let useless = replaced.filter { !$0.isVoter || $0.silence != nil }
         for seat in useless + (isSpare ? replaced : []) {
@@ -103,7 +106,8 @@ struct MembershipPlan: Sendable {
     private var demotion: Step? {
         guard voters.count > target else { return nil }
         let others = voters.filter { $0.replica != leader }
-        let surplus = others.last(where: \.isLost) ?? others.last { $0.silence != nil } ?? others.last
+        let surplus =
+            others.last(where: \.isLost) ?? others.last { $0.silence != nil } ?? others.last
         return surplus.map { .demote($0.replica) }
     }
 }

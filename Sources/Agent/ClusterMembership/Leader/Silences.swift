@@ -4,7 +4,8 @@ struct Silences: Sendable {
     private var since: [UInt64: ContinuousClock.Instant] = [:]
 
     /// Records which members are silent now, and returns for how long each of them has been.
-    mutating func record(_ silent: [UInt64], at now: ContinuousClock.Instant) -> [UInt64: Duration] {
+    mutating func record(_ silent: [UInt64], at now: ContinuousClock.Instant) -> [UInt64: Duration]
+    {
         since = Dictionary(silent.map { ($0, since[$0] ?? now) }) { first, _ in first }
         return since.mapValues { now - $0 }
     }

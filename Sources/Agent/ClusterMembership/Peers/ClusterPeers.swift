@@ -36,15 +36,8 @@ struct ClusterPeers: PeerHandler {
         runtime.current?.host.reportUnreachable(replica)
     }
 
-    /// Logs that a peer presented a lower start count than before, so it runs on an old copy of its
-    /// disk.
-    func rolledBack(_ replica: ReplicaID, from seen: UInt64, to shown: UInt64) {
-        runtime.logger.error(
-            """
-            a member runs on an older copy of its disk and is refused; empty its data_dir, so \
-            that it joins as a new node
-            """,
-            metadata: ["replica": "\(replica)", "seen": "\(seen)", "shown": "\(shown)"])
+    func accepts(incarnation: UInt64, recent: [UInt64], of replica: ReplicaID) -> Bool {
+        runtime.oldCopies.admits(StartHistory(latest: incarnation, recent: recent), of: replica)
     }
 
     // MARK: Requests
@@ -87,7 +80,17 @@ struct ClusterPeers: PeerHandler {
         case (.introduction(let contacts), .certified(let identity)):
             await runtime.record(contacts, from: identity)
             return [1]
-        case (.introduction, .member): return [1]
+        case (.introduction(let contacts), .member(let replica, let identity)):
+            if let sender = contacts.first(where: { $0.identity == identity }) {
+                await runtime.reach(replica, at: sender.addresses)
+            }
+            return [1]
+        case (.place(let place), .member(_, let identity)):
+            guard let node = MemberURI(identity)?.node else { return [] }
+            return PeerJSON.encode(await runtime.split.answer(place, of: node))
+        case (.restored, .member):
+            await handlers.adoptRestore()
+            return [1]
         case (.membership(let peerRequest), .member(_, let identity)),
             (.membership(let peerRequest), .certified(let identity)):
             return await answer(peerRequest, of: identity)
@@ -114,10 +117,7 @@ struct ClusterPeers: PeerHandler {
         guard let cluster = runtime.current?.cluster else { return nobody }
         let lead = await stateStore.lead
         if lead.isOurs {
-            let joins = JoinHandler(
-                cluster: cluster, stateStore: stateStore, replica: runtime.handle,
-                logger: runtime.logger)
-            return await joins.answer(candidate)
+            return await JoinHandler(cluster: cluster, runtime: runtime).answer(candidate)
         }
         guard mayAskLeader, let leader = lead.leader,
             let octets = try? await runtime.ask(

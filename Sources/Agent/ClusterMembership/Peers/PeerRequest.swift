@@ -33,6 +33,10 @@ package enum PeerRequest: Hashable, Sendable {
     case refusals([UInt8])
     /// Exchanges what was sent by mail. A node before 0.5.0 answers with no octets.
     case mail([UInt8])
+    /// Compares two members' places in Proxmox. A node before 0.8.0 answers with no octets.
+    case place(ProxmoxPlace)
+    /// A backup was restored. The answer comes when that has taken effect on the member.
+    case restored
 
     package var octets: [UInt8] {
         switch self {
@@ -48,6 +52,8 @@ package enum PeerRequest: Hashable, Sendable {
         case .membership(let report): [10] + PeerJSON.encode(report)
         case .refusals(let octets): [11] + octets
         case .mail(let octets): [12] + octets
+        case .place(let place): [13] + PeerJSON.encode(place)
+        case .restored: [14]
         }
     }
 
@@ -69,6 +75,8 @@ package enum PeerRequest: Hashable, Sendable {
             case 10: PeerJSON.decode(MembershipReport.self, rest).map(Self.membership)
             case 11: .refusals(rest)
             case 12: .mail(rest)
+            case 13: PeerJSON.decode(ProxmoxPlace.self, rest).map(Self.place)
+            case 14 where rest.isEmpty: .restored
             default: nil
             }
         guard let request else { return nil }
@@ -96,6 +104,10 @@ package struct JoinCandidate: Codable, Hashable, Sendable {
     var author: ControlAuthor?
     /// Whose guests it would report, if it joins by a token.
     var installation: ProxmoxInstallation?
+    /// Its place in Proxmox; `nil` before 0.8.0.
+    var place: ProxmoxPlace?
+    /// The member that its host was before `pipam reset`.
+    var predecessor: NodeID?
 
     /// The request in the replicated state's form; `nil` if a field is invalid.
     var request: ClusterState.JoinRequest? {

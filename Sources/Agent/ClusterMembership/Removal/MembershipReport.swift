@@ -16,6 +16,23 @@ package struct MembershipReport: Codable, Hashable, Sendable {
     var recoveredSeconds: UInt64?
     /// For a removed receiver: the present members, so that it can report to them that it runs.
     var members: [JoinReply.Contact] = []
+    /// How the sender takes part in the cluster; `nil` from a node before 0.8.0.
+    var standing: Standing?
+    /// The sender is `pipam reset`, and not an agent.
+    var isProbe: Bool?
+
+    /// The sender's place in the cluster, and the receiver's.
+    struct Standing: Codable, Hashable, Sendable {
+        /// The sender is a member in its own state, and does not just wait to join.
+        var isMember: Bool
+        var hasLeader = false
+        /// The sender knows that it runs on an old copy of its data directory.
+        var isOldCopy = false
+        /// The receiver votes, and the sender reaches no majority without it.
+        var needsReceiver = false
+        /// The incarnation with which the receiver has last connected to the sender.
+        var receiverStart: UInt64?
+    }
 }
 
 /// What a node knows of its cluster, to decide whether to trust a report of its own removal.
@@ -24,6 +41,19 @@ struct MembershipKnowledge: Sendable {
     /// The replica numbers of the members in its state.
     let members: [NodeID: UInt64]
     let recovery: RecoveryRecord?
+    var formerMembers: [NodeID] = []
+
+    /// Whether a report shows that this node, which knows of these starts, is an old copy.
+    ///
+    /// A copy from before a second host joined does not know that host, and believes it all the
+    /// same: it would else go on alone, and give out the cluster's addresses again.
+    func isOldCopy(_ starts: StartHistory, by report: MembershipReport, of sender: NodeID) -> Bool {
+        guard sender != own, let start = report.standing?.receiverStart, starts.lacks(start) else {
+            return false
+        }
+        guard members[sender] == nil else { return true }
+        return members.count == 1 && !report.isRemoved && !formerMembers.contains(sender)
+    }
 
     /// Whether a report shows that this node was removed. `sender` is from a certificate.
     ///

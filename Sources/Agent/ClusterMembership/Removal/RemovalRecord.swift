@@ -8,17 +8,19 @@ struct RemovalRecord: Equatable, Sendable {
     /// The replica ID that was removed. A recovery gives the node a new one, which voids this
     /// record.
     let replica: UInt64
-    /// The name of the member that reported the removal; `nil` if this node left by itself.
+    /// The name of the member that reported the removal; `nil` if no member did.
     let toldBy: String?
     /// The time of that member's last recovery, in seconds since 1970.
     var recoveredSeconds: UInt64?
+    /// The node is still listed as a member, but this data directory is an old copy.
+    var isOldCopy: Bool?
 
     /// Reads `removed.json`; `nil` if the node was not removed under this replica ID.
     static func read(
         for replica: UInt64, in directory: GuardedDirectory
     ) throws(OperationError) -> RemovalRecord? {
         let record = try read(
-            fileName, in: directory, remedy: "empty data_dir and join again as a new member")
+            fileName, in: directory, remedy: "run pipam reset to join again as a new member")
         return record?.replica == replica ? record : nil
     }
 

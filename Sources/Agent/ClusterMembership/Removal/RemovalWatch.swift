@@ -10,7 +10,7 @@ import StateStorage
 import Synchronization
 import Threads
 
-/// Finds out whether this node was removed while it was away, and which removed hosts are back.
+/// Finds out whether this node was removed or rolled back, and which removed hosts are back.
 ///
 /// A node's own log cannot tell: after `pipamctl cluster recover` on another host, the last voter
 /// of the old log still elects itself. So a node asks the members that it has no connection with,
@@ -45,12 +45,13 @@ package final class RemovalWatch: Sendable {
     private let configuration: Configuration
     private let stateStore: StateStore
     private let handle: LogHandle
+    private let oldCopies: OldCopies
     private let logger: Logger
 
     /// Reads what earlier runs have found out. Throws if that is damaged.
     init(
         identity: NodeIdentity, configuration: Configuration, stateStore: StateStore,
-        handle: LogHandle, logger: Logger
+        handle: LogHandle, oldCopies: OldCopies, logger: Logger
     ) throws(OperationError) {
         let data = try DataDirectory.open(configuration.dataDirectory)
         let removal = try RemovalRecord.read(for: identity.replica.number, in: data)
@@ -60,12 +61,16 @@ package final class RemovalWatch: Sendable {
         self.configuration = configuration
         self.stateStore = stateStore
         self.handle = handle
+        self.oldCopies = oldCopies
         self.logger = logger
         if let removal { fence(removal) }
     }
 
     /// The name of the member that reported this node's removal; `nil` if none has.
     package var reportedBy: String? { state.withLock { $0.removal?.toldBy } }
+
+    /// Whether this node is fenced because its data directory is an old copy.
+    package var isOldCopy: Bool { state.withLock { $0.removal?.isOldCopy == true } }
 
     /// The removed hosts whose agents run.
     package var returnedHosts: [ReturnedHost] { state.withLock { $0.returned.hosts(at: .now) } }
@@ -103,7 +108,7 @@ package final class RemovalWatch: Sendable {
         }
     }
 
-    /// Polls the peers, and returns the name of one that removed this node and runs without it.
+    /// Polls the peers, and returns the name of one that has shut this node out and goes on.
     package func successor() async -> String? {
         await ask(await contacts(withLost: true))
     }
@@ -126,7 +131,7 @@ package final class RemovalWatch: Sendable {
             ($0.network, $0.removal, $0.successors, $0.recovery?.lost ?? [])
         }
         // A host that left by itself has no news for anybody.
-        guard let network, removal == nil || removal?.toldBy != nil else { return [] }
+        guard let network, removal == nil || removal?.toldBy != nil || isOldCopy else { return [] }
         let own = identity.replica.number
         let cluster = network.cluster
         var contacts = await stateStore.read { JoinReply.everybody($0, in: cluster) }
@@ -135,9 +140,10 @@ package final class RemovalWatch: Sendable {
         guard !contacts.isEmpty else { return [] }
         let connected = Set(await network.peers.reachable().map(\.number))
         var seen: Set<String> = []
-        return contacts.filter {
+        let missing = contacts.filter {
             !connected.contains($0.replica) && seen.insert($0.identity).inserted
         }
+        return missing.isEmpty ? [] : missing.map(KnownAddresses(configuration).completing)
     }
 
     /// Polls all contacts at once. Returns the name of one that removed this node and is still a
@@ -167,7 +173,9 @@ package final class RemovalWatch: Sendable {
                 greeted: { replica in number.withLock { $0 = replica?.number } })
         else { return nil }
         if let report = PeerJSON.decode(MembershipReport.self, octets) {
-            return await apply(report, of: node) && !report.isRemoved ? report.shownName : nil
+            let isRemoved = await apply(report, of: node)
+            let goesOn = isRemoved || isOldCopy && report.standing?.hasLeader == true
+            return goesOn && !report.isRemoved ? report.shownName : nil
         }
         guard let replica = number.withLock({ $0 }),
             await knowledge().isRemoved(byNumber: replica, of: node)
@@ -181,6 +189,7 @@ package final class RemovalWatch: Sendable {
 
     /// Learns from another node's report, and returns this one's. `node` is from its certificate.
     func answer(_ request: MembershipReport, of node: NodeID) async -> MembershipReport {
+        guard request.isProbe != true else { return await report(for: node) }
         await apply(request, of: node)
         // One that is told of its removal now will be fenced in a moment.
         let isFenced = request.isRemoved || !request.hasRemovedReceiver
@@ -207,7 +216,21 @@ package final class RemovalWatch: Sendable {
         if report.hasRemovedReceiver, !report.isRemoved, let cluster {
             report.members = await stateStore.read { JoinReply.everybody($0, in: cluster) }
         }
+        report.standing = await standing(towards: node)
         return report
+    }
+
+    private func standing(towards node: NodeID) async -> MembershipReport.Standing {
+        let connected = await state.withLock { $0.network }?.peers.reachable() ?? []
+        let present = Set(connected.map(\.number) + [identity.replica.number])
+        let (members, voters) = await stateStore.read { ($0.members, $0.voters) }
+        let receiver = members[node]
+        let others = voters.count { $0 != receiver?.replica && present.contains($0) }
+        return MembershipReport.Standing(
+            isMember: members[identity.node] != nil, hasLeader: handle.lead.leader != nil,
+            isOldCopy: isOldCopy,
+            needsReceiver: receiver?.isVoter == true && others <= voters.count / 2,
+            receiverStart: receiver.flatMap { oldCopies.latestStart(of: $0.replica) })
     }
 
     // MARK: Being removed
@@ -215,13 +238,23 @@ package final class RemovalWatch: Sendable {
     private func knowledge() async -> MembershipKnowledge {
         MembershipKnowledge(
             own: identity.node, members: await stateStore.read { $0.members.mapValues(\.replica) },
-            recovery: state.withLock { $0.recovery })
+            recovery: state.withLock { $0.recovery },
+            formerMembers: await stateStore.read(\.formerMembers))
     }
 
-    /// Marks this node as removed if a peer's report shows that, and returns whether it does.
+    /// Fences this node if a peer's report gives a reason. Returns whether it shows a removal.
     @discardableResult
     private func apply(_ report: MembershipReport, of node: NodeID) async -> Bool {
-        guard await knowledge().isRemoved(by: report, of: node) else { return false }
+        let knowledge = await knowledge()
+        if report.standing?.isOldCopy == true,
+            let replica = knowledge.members[node].flatMap({ ReplicaID($0) })
+        {
+            oldCopies.recordCall(of: replica)
+        }
+        guard knowledge.isRemoved(by: report, of: node) else {
+            if knowledge.isOldCopy(identity.starts, by: report, of: node) { markOldCopy() }
+            return false
+        }
         let members = report.members.prefix(PeerIntroductions.maximumCount).filter {
             $0.addresses.count <= Member.addressLimit
         }
@@ -239,9 +272,15 @@ package final class RemovalWatch: Sendable {
         markRemoved(RemovalRecord(replica: identity.replica.number, toldBy: nil))
     }
 
+    /// Records that this node's data directory is an old copy.
+    func markOldCopy() {
+        markRemoved(RemovalRecord(replica: identity.replica.number, toldBy: nil, isOldCopy: true))
+    }
+
     private func markRemoved(_ removal: RemovalRecord) {
         let isNew = state.withLock { state in
-            guard state.removal == nil else { return false }
+            let endsOldCopy = state.removal?.isOldCopy == true && removal.isOldCopy != true
+            guard state.removal == nil || endsOldCopy else { return false }
             state.removal = removal
             state.isUnwritten = true
             return true
@@ -253,13 +292,16 @@ package final class RemovalWatch: Sendable {
 
     /// Stops this removed node from making changes, and disconnects it from all peers.
     private func fence(_ removal: RemovalRecord) {
-        handle.fence()
+        handle.fence(as: removal.isOldCopy == true ? .oldCopy : .removed)
         state.withLock { $0.network }?.peers.update(peers: [])
+        if removal.isOldCopy == true {
+            logger.error("this host runs on an older copy of its disk; see pipamctl status")
+        }
         guard let name = removal.toldBy else { return }
         logger.error(
             """
-            this host was removed from the cluster, and changes nothing any more; stop the agent, \
-            empty its data_dir and let it join again
+            this host was removed from the cluster, and changes nothing any more; run pipam reset \
+            to let it join again
             """, metadata: ["told_by": "\(name)"])
     }
 

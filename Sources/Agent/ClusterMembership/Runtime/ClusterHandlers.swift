@@ -1,3 +1,4 @@
+package import Inventory
 package import ConfigurationFiles
 package import StateStorage
 
@@ -21,6 +22,10 @@ package struct ClusterHandlers: Sendable {
     package var providers: @Sendable () -> ProviderDigests = { ProviderDigests() }
     /// Asks which Proxmox hosts this node reads the guests of; `nil` if that is not known.
     package var installation: @Sendable () async -> ProxmoxInstallation? = { nil }
+    /// Asks Proxmox's API for its hosts; `nil` if it does not tell.
+    package var listHosts: @Sendable () async -> ProxmoxHostList? = { nil }
+    /// Returns when a backup that was just restored has taken effect on this host.
+    package var adoptRestore: @Sendable () async -> Void = {}
 
     package init() {}
 }

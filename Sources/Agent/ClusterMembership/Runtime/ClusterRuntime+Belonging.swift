@@ -25,7 +25,8 @@ extension ClusterRuntime {
         if view.bootstrapNode == identity.node { await found(view) }
         // Hosts that share a directory are of one installation.
         let isByToken =
-            configuration.cluster.directory == .none && configuration.cluster.role == .full
+            ClusterDirectory.configured(configuration.cluster.directory) == nil
+            && configuration.cluster.role == .full
         var installation: ProxmoxInstallation?
         while !Task.isCancelled, !handle.isFenced, await !isMember() {
             if isByToken, installation == nil { installation = await handlers.installation() }
@@ -54,6 +55,8 @@ extension ClusterRuntime {
         guard await restoration.wait() else { return }
         // Cancelled when this scope is left.
         async let _ = awaitState()
+        async let _ = roster.run(following: stateStore, logger: logger)
+        async let _ = split.run()
         await removals.run()
     }
 
@@ -97,7 +100,9 @@ extension ClusterRuntime {
     }
 
     func askToJoin(_ view: ClusterView, reading installation: ProxmoxInstallation? = nil) async {
-        guard let network = current?.network, let candidate = try? candidate(installation) else {
+        let place = await split.ownPlace()
+        guard let network = current?.network, let candidate = try? candidate(installation, place)
+        else {
             return
         }
         let own = (try? start.member(configuration).addresses) ?? []
@@ -139,7 +144,8 @@ extension ClusterRuntime {
     private func candidates(_ view: ClusterView) async -> [Peer] {
         let members = await stateStore.read { JoinReply.everybody($0, in: view.cluster) }
         var seen: Set = [identity.uri(in: view.cluster)]
-        let known = members.compactMap(\.peer) + view.nodes.compactMap { $0.peer(in: view.cluster) }
+        let addresses = KnownAddresses(configuration)
+        let known = (members + addresses.enrolled).map(addresses.completing).compactMap(\.peer)
         return known.filter { seen.insert($0.identity).inserted }
     }
 
@@ -147,7 +153,8 @@ extension ClusterRuntime {
         defer { lastJoinReply.withLock { $0 = reply } }
         switch reply.state {
         case .member, .joining:
-            if !handle.isFenced { network.update(peers: reply.contacts.compactMap(\.peer)) }
+            let contacts = movedMembers.withLock { $0.apply(to: reply.contacts) }
+            if !handle.isFenced { network.update(peers: contacts.compactMap(\.peer)) }
         case .waiting, .refused:
             if joinReply?.reason != reply.reason {
                 logger.error("joining the cluster: \(reply.reason)")
@@ -157,14 +164,15 @@ extension ClusterRuntime {
     }
 
     /// The encoded request with which this node asks to join.
-    func candidate(_ installation: ProxmoxInstallation?) throws -> [UInt8] {
+    func candidate(_ installation: ProxmoxInstallation?, _ place: ProxmoxPlace) throws -> [UInt8] {
         let member = try start.member(configuration)
         return PeerRequest.join(
             JoinCandidate(
                 node: "\(member.node)", replica: member.replica, name: member.name,
                 isWitness: member.kind == .witness, addresses: member.addresses,
                 version: member.version, level: member.level,
-                author: joinAuthor.withLock { $0 }, installation: installation)
+                author: joinAuthor.withLock { $0 }, installation: installation, place: place,
+                predecessor: identity.predecessor)
         ).octets
     }
 
@@ -176,12 +184,15 @@ extension ClusterRuntime {
         // Voters also report their time: the leader cannot advance the state's time alone.
         let now = WallClock.nowSeconds()
         let isUninstalled = await stateStore.read(\.rules.delegatesToMembers) && isBeingUninstalled
+        let isRenamed = await stateStore.read {
+            $0.rules.renamesMembers && $0.member(named: member.name) == nil
+        }
         let isReported = await stateStore.read { state in
             guard let known = state.members[node] else { return true }
             if state.isReportDue(from: node, atSeconds: now) { return false }
             return known.version == member.version && known.level == member.level
                 && known.addresses == member.addresses && known.sealingKey == sealingKey
-                && known.isUninstalled == isUninstalled
+                && known.isUninstalled == isUninstalled && !isRenamed
         }
         guard !isReported else { return }
         // A leader that does not reach this node at its new address learns it from this request.
@@ -194,6 +205,7 @@ extension ClusterRuntime {
             node: node, version: member.version, level: member.level, addresses: member.addresses,
             sealingKey: sealingKey)
         report.isUninstalled = isUninstalled
+        if isRenamed { report.name = member.name }
         // The next round tries again.
         try? await stateStore.propose([.reportMember(report)], atSeconds: WallClock.nowSeconds())
     }

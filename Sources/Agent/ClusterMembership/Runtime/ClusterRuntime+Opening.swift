@@ -28,6 +28,7 @@ extension ClusterRuntime {
             transport: network,
             logger: logger)
         handle.attach(host)
+        split.attach(network, handlers)
         removals.attach(network, of: view.cluster)
         return Membership(cluster: view.cluster, name: view.name, network: network, host: host)
     }
@@ -48,7 +49,7 @@ extension ClusterRuntime {
             settings.bootstrap = [FirstMember(id: id, context: founder.encoded())]
         }
         settings.restored = { [restoration] in restoration.open() }
-        if !start.isCounted {
+        if start.earlierStarts != nil {
             let start = StartCount(identity: identity, dataDirectory: configuration.dataDirectory)
             settings.prepare = { () throws(ConsensusError) in try start.write() }
         }
@@ -58,10 +59,12 @@ extension ClusterRuntime {
     private func openNetwork(_ view: ClusterView, _ id: ReplicaID, _ handlers: ClusterHandlers)
         throws -> PeerNetwork
     {
-        let settings = PeerSettings(
+        let starts = start.earlierStarts ?? identity.starts
+        var settings = PeerSettings(
             cluster: "\(view.cluster)", identity: identity.uri(in: view.cluster), replica: id,
-            incarnation: identity.incarnation,
+            incarnation: starts.latest,
             listen: try configuration.cluster.listenAddresses())
+        settings.recentIncarnations = starts.recent
         let network = try PeerNetwork(
             settings: settings,
             credentials: CredentialsReader(
@@ -167,7 +170,7 @@ private final class StartCount: Sendable {
 }
 
 /// Reads the node's certificate and key for the peer connections, at the start and at each reload.
-private struct CredentialsReader: CredentialsSource {
+struct CredentialsReader: CredentialsSource {
     let credentials: NodeCredentials
 
     func read() throws(PeerError) -> PeerCredentials {

@@ -27,12 +27,12 @@ extension ClusterRuntime {
     }
 
     /// Sends a request to the members that can be reached, and ignores their answers.
-    package func broadcast(_ request: PeerRequest) async {
+    package func broadcast(_ request: PeerRequest, within timeout: Duration = .seconds(1)) async {
         let replicas = await current?.network.reachable() ?? []
         let octets = request.octets
         await withDiscardingTaskGroup { group in
             for replica in replicas {
-                group.addTask { _ = try? await self.ask(replica, octets, within: .seconds(1)) }
+                group.addTask { _ = try? await self.ask(replica, octets, within: timeout) }
             }
         }
     }
@@ -68,28 +68,54 @@ extension ClusterRuntime {
         await updatePeers()
     }
 
-    /// Regularly sends the list of members to those that cannot be reached. One that was away for
-    /// long may not know this node, and refuses it.
+    /// Regularly sends the list of members to those that do not answer, at every known address.
+    /// One that was away for long may not know this node, or look for it at a former address.
     func introduceMyself() async {
         while !Task.isCancelled {
             await Task.pause(untilBeat: Self.introductionInterval)
             guard !Task.isCancelled, let current, !handle.isFenced, await isMember() else {
                 continue
             }
-            let reachable = Set(await current.network.reachable().map(\.number))
+            let own = identity.replica.number
+            let reachable = Set(await current.network.reachable().map(\.number) + [own])
             let cluster = current.cluster
-            let contacts = await stateStore.read { JoinReply.everybody($0, in: cluster) }
-            let request = PeerRequest.introduction(contacts).octets
-            for contact in contacts
-            where contact.replica != identity.replica.number
-                && !reachable.contains(contact.replica)
+            let silent = silentMembers.keys.map { MemberURI(cluster: cluster, node: $0).text }
+            var contacts = await stateStore.read { JoinReply.everybody($0, in: cluster) }
+            let hasLeader = await stateStore.lead.leader != nil
+            let missing = contacts.filter {
+                $0.replica != own
+                    && (!hasLeader || !reachable.contains($0.replica)
+                        || silent.contains($0.identity))
+            }
+            guard !missing.isEmpty else { continue }
+            if let index = contacts.firstIndex(where: { $0.replica == own }),
+                let member = try? start.member(configuration)
             {
-                for address in contact.addresses {
-                    // A member that is down gets it later.
-                    let answer = try? await current.network.request(
-                        address: address, identity: contact.identity, request,
-                        within: .seconds(5))
-                    if answer != nil { break }
+                contacts[index].addresses = member.addresses
+            }
+            await introduce(contacts, to: missing, over: current.network)
+        }
+    }
+
+    private func introduce(
+        _ members: [JoinReply.Contact], to missing: [JoinReply.Contact], over network: PeerNetwork
+    ) async {
+        let request = PeerRequest.introduction(members).octets
+        let known = KnownAddresses(configuration)
+        await withDiscardingTaskGroup { group in
+            for contact in missing {
+                for address in known.completing(contact).addresses {
+                    group.addTask { [self] in
+                        // A member that is down gets it later.
+                        let answer = try? await network.request(
+                            address: address, identity: contact.identity, request,
+                            within: Self.answerTimeout)
+                        guard answer != nil, !contact.addresses.contains(address),
+                            let replica = ReplicaID(contact.replica),
+                            await !network.reachable().contains(replica)
+                        else { return }
+                        await reach(replica, at: [address])
+                    }
                 }
             }
         }

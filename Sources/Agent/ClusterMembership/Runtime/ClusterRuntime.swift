@@ -44,6 +44,13 @@ package final class ClusterRuntime: Sendable {
     let handle = LogHandle()
     /// Knows whether this node was removed, and which removed hosts are back.
     package let removals: RemovalWatch
+    /// Knows which other members run on an old copy of their data directory.
+    package let oldCopies: OldCopies
+    /// Knows which members are no longer in this host's Proxmox cluster.
+    package let split: SplitWatch
+    let roster: RosterKeeper
+    /// On the leader: why it has lately refused hosts, by their names.
+    let refusedJoins = Mutex(RecentCalls<String, JoinObjection>())
     /// Opens when the state is the cluster's: read from the disk, or received after joining.
     package let loading = Latch()
     /// Makes tokens, and answers hosts that join with one.
@@ -121,9 +128,14 @@ package final class ClusterRuntime: Sendable {
         stateStore = StateStore(
             node: start.identity.node, incarnation: start.identity.incarnation,
             keepJournals: keepJournals, publish: publish)
+        roster = try RosterKeeper(dataDirectory: configuration.dataDirectory)
+        oldCopies = OldCopies(roster: roster, logger: logger)
+        split = SplitWatch(
+            node: start.identity.node, configuration: configuration, stateStore: stateStore,
+            roster: roster)
         removals = try RemovalWatch(
             identity: start.identity, configuration: configuration, stateStore: stateStore,
-            handle: handle, logger: logger)
+            handle: handle, oldCopies: oldCopies, logger: logger)
         history = HistoryLog(
             directory: "\(configuration.dataDirectory)/history",
             keptSeconds: UInt64(configuration.historyDays) * 86_400, logger: logger)
@@ -168,6 +180,13 @@ package final class ClusterRuntime: Sendable {
         handle.isFenced || isRefused.withLock { $0 }
     }
 
+    /// Waits until this node is shut out, and its state begins to age. `false` if the task is
+    /// cancelled before.
+    package func awaitFencing() async -> Bool { await handle.fencing.wait() }
+
+    /// On the leader: the hosts that ask to join in vain, by their names.
+    package var refusedHosts: [String: JoinObjection] { refusedJoins.withLock { $0.all(at: .now) } }
+
     /// The replica's status; `nil` if it does not run. A removed node neither leads nor follows.
     package func replicaStatus() async -> ReplicaStatus? { try? await handle.status() }
 
@@ -185,6 +204,13 @@ package final class ClusterRuntime: Sendable {
     /// The last answer to this node's request to join; `nil` if there is none.
     package var joinReply: JoinReply? { lastJoinReply.withLock { $0 } }
 
+    /// This node has to join, and no leader has answered its request.
+    package var isUnanswered: Bool {
+        guard let view = start.view, view.bootstrapNode != identity.node else { return false }
+        return restoration.isOpen && !loading.isOpen
+            && joinReply?.state ?? .leaderless == .leaderless
+    }
+
     /// Continues the start after this host got what it needs to join a cluster.
     package func enter(_ start: ClusterStart) {
         begun.withLock { $0 = start }
@@ -194,8 +220,12 @@ package final class ClusterRuntime: Sendable {
     /// Runs this member until the task is cancelled or the log fails. A failure ends the agent: a
     /// node must not go on without knowing what it confirmed to others.
     package func run(calling handlers: ClusterHandlers = ClusterHandlers()) async throws {
-        await stateStore.listen { [memberChange] applied in
-            if applied.changesMembers { memberChange.yield() }
+        await stateStore.listen { [memberChange, roster, identity, weak removals] applied in
+            if applied.ownStarts.contains(where: identity.starts.lacks) { removals?.markOldCopy() }
+            if applied.changesMembers {
+                memberChange.yield()
+                roster.changed.send()
+            }
             if applied.beginsLead { handlers.leadChanged() }
             handlers.applied(applied)
         }
@@ -219,6 +249,17 @@ package final class ClusterRuntime: Sendable {
         }
     }
 
+    /// Runs the replica. A copy that was made during the agent's last run lacks no start, so only
+    /// the engine notices it. The next start then answers DNS, and names the remedy.
+    private func run(_ host: ReplicaHost) async throws {
+        do {
+            try await host.run()
+        } catch {
+            if (error as? ConsensusError)?.isAboutLostEntries == true { removals.markOldCopy() }
+            throw error
+        }
+    }
+
     private func run(from start: ClusterStart, _ handlers: ClusterHandlers) async throws {
         guard let view = start.view, let decision = start.decision else { return }
         defer { history.finish() }
@@ -230,7 +271,7 @@ package final class ClusterRuntime: Sendable {
                 async let _ = listen(membership.network)
                 await membership.network.run()
             }
-            group.addTask { try await membership.host.run() }
+            group.addTask { [self] in try await run(membership.host) }
             group.addTask { [self] in await stateStore.run() }
             group.addTask { [self] in await followLead(membership.host, handlers.leadChanged) }
             group.addTask { [self] in

@@ -17,9 +17,9 @@ package struct ClusterStart: Sendable {
     package let decision: StartDecision?
     /// Warnings for the log, one line each.
     let warnings: [String]
-    /// Whether the incremented incarnation (start counter) is on the disk. Until it is, the node
-    /// must not send anything to peers.
-    var isCounted = true
+    /// The starts that are on the disk, if this one could not be written there. Peers are shown
+    /// only these, and the log stays closed until it is written.
+    var earlierStarts: StartHistory?
 
     /// The log's directory within the data directory.
     static let logFolder = "log"
@@ -44,7 +44,7 @@ package struct ClusterStart: Sendable {
         if decision == .startOver {
             throw OperationError.damaged(
                 path: logDirectory(configuration), reason: "the log of this node is gone",
-                remedy: "restore it from a backup of all of data_dir, or empty data_dir and let "
+                remedy: "restore it from a backup of all of data_dir, or run pipam reset to let "
                     + "this host join again: the others still have everything")
         }
         var start = ClusterStart(
@@ -54,7 +54,7 @@ package struct ClusterStart: Sendable {
         } catch {
             // With a log, the node can answer DNS until the disk can be written.
             guard error.isAboutRoom || error.isAboutDisk, decision == .resume else { throw error }
-            start.isCounted = false
+            start.earlierStarts = start.identity.starts
         }
         start.identity = identity
         return start

@@ -10,20 +10,24 @@ import Synchronization
 final class LogHandle: CommandLog {
     private let host = Mutex<ReplicaHost?>(nil)
     private let last = Mutex(Lead())
-    private let removed = Mutex(false)
+    /// Why this node is fenced; `nil` if it is not.
+    private let exclusion = Mutex<StateStoreError?>(nil)
+    /// Opens when the node is fenced.
+    let fencing = Latch()
     /// Opens when the node has checked at its start that it is still a member.
     let clearance = Latch()
 
     /// Uses this replica from now on.
     func attach(_ new: ReplicaHost) { host.withLock { $0 = new } }
 
-    /// Marks this node as removed from the cluster: it then reports no leader and proposes nothing.
-    func fence() {
-        removed.withLock { $0 = true }
+    /// Shuts this node out of the cluster: it then reports no leader and proposes nothing.
+    func fence(as reason: StateStoreError) {
+        exclusion.withLock { $0 = reason }
+        fencing.open()
         clearance.abandon()
     }
 
-    var isFenced: Bool { removed.withLock { $0 } }
+    var isFenced: Bool { fencing.isOpen }
 
     /// Whether incoming Raft messages are processed. A removed node ignores them. So does a sole
     /// voter until it has checked its membership, since it would commit forwarded proposals on its
@@ -53,7 +57,7 @@ final class LogHandle: CommandLog {
     }
 
     var obstacle: StateStoreError? {
-        isFenced ? .removed : current?.problem.map { .notWritable(reason: $0) }
+        exclusion.withLock { $0 } ?? current?.problem.map { .notWritable(reason: $0) }
     }
 
     /// Waits for the membership check at startup. Returns whether this node may propose changes.

@@ -43,6 +43,7 @@ package struct Findings: Sendable {
     var links: HostLinks?
     /// The cluster's hosts; empty if they were not read.
     var hosts: [Host] = []
+    var hostList: ProxmoxHostList?
     var sdnPublishing: SDNPublishing?
     /// The SDN subnets and IPAM entries; `nil` on a node that is not the leader.
     var sdn: SDNReport?
@@ -57,6 +58,7 @@ extension Findings {
         }
         gone = collection.gone
         hosts = collection.hosts
+        hostList = collection.hostList
         sdnPublishing = collection.sdnPublishing
     }
 }

@@ -36,11 +36,14 @@ package final class GuestProposer: Sendable {
 
     private let values: Mutex<Values>
     private let stateStore: StateStore
+    private let split: SplitWatch?
     /// Serialises proposals: a report is built from the state, so the previous one must be applied.
     private let turnstile = Turnstile()
     private let signal = Signal()
 
-    package init(_ merge: GuestMerge, stateStore: StateStore) {
+    /// - `split`: `nil` where there are no other members.
+    package init(_ merge: GuestMerge, stateStore: StateStore, split: SplitWatch? = nil) {
+        self.split = split
         values = Mutex(Values(merge: merge))
         self.stateStore = stateStore
     }
@@ -69,6 +72,7 @@ package final class GuestProposer: Sendable {
     package func propose(
         _ findings: Findings, assignment: WatchAssignment
     ) async throws(StateStoreError) -> Outcome {
+        if let list = findings.hostList { split?.record(list) }
         let (vmids, gone) = values.withLock { $0.merge.add(findings) }
         var rest = findings
         rest.facts = []
@@ -158,18 +162,21 @@ package final class GuestProposer: Sendable {
                 values.merge.draft(of: vmid, known: known?.0, isGone: known?.1 ?? false, at: now)
             }
         }
+        let otherSide = await otherSide(before: drafts.map(\.report.guest), beside: findings)
         let changes = await stateStore.read { state in
             let state = copy state
-            let (reports, showsNotes) = values.withLock { values in
+            var (reports, showsNotes) = values.withLock { values in
                 (
                     values.merge.reports(of: drafts, in: state, at: now.instant),
                     values.merge.showsNotes
                 )
             }
+            if let otherSide { withhold(&reports, touching: otherSide, in: state) }
             // People keep passwords in the notes, which would be in every log and backup.
             let needsNotes = showsNotes ?? (state.settings.ipamServers["netbox"] != nil)
             return ProposedChanges(
-                needsNotes ? reports : reports.map(\.withoutNotes), beside: findings,
+                needsNotes ? reports : reports.map(\.withoutNotes),
+                beside: otherSide?.spared(in: findings, state) ?? findings,
                 assignment: assignment,
                 routingDomains: values.withLock { $0.merge.routingDomains }, state: state)
         }
@@ -179,6 +186,36 @@ package final class GuestProposer: Sendable {
                 isOrdered: true)
         }
         return changes
+    }
+
+    /// The hosts beyond a split. Those that would lose a guest or their place among the hosts are
+    /// asked first, since the split may be new.
+    private func otherSide(before guests: [Guest], beside findings: Findings) async -> OtherSide? {
+        guard let split else { return nil }
+        let losing = await stateStore.read { state in
+            var hosts = Set(findings.hosts.isEmpty ? [] : state.hosts.map(\.name))
+                .subtracting(findings.hosts.map(\.name))
+            for guest in guests {
+                guard let known = state.guest(numbered: guest.id.vmid)?.guest else { continue }
+                if known.node != guest.node { hosts.insert(known.node) }
+            }
+            return hosts.union(findings.gone.compactMap { state.guests[$0]?.guest.node })
+        }
+        let unknown = split.otherSide.map { side in losing.filter { !side.has($0) } } ?? losing
+        if !unknown.isEmpty { await split.check(including: unknown) }
+        return split.otherSide
+    }
+
+    /// Takes out the reports that touch the other side. They are made again until it has left.
+    private func withhold(
+        _ reports: inout [GuestReport], touching side: OtherSide, in state: ReplicatedState
+    ) {
+        let held = Set(reports.filter { side.isTouched(by: $0, in: state) }.map(\.guest.id.vmid))
+        reports.removeAll { held.contains($0.guest.id.vmid) }
+        values.withLock { values in
+            let own = values.merge.abandon(held)
+            values.pending.formUnion(own)
+        }
     }
 }
 

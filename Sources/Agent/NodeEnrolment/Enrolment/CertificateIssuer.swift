@@ -38,10 +38,7 @@ package enum CertificateIssuer: Equatable, Sendable {
         case .root: "run `pipam enroll` as root, and see `systemctl status pipam-enroll.timer`"
         case .agent: "run `pipam enroll` as root, and see `journalctl -u pipam`"
         case .otherMember where hasEnded:
-            """
-            stop the agent, empty data_dir, start it, and run `pipamctl cluster join -` with a new \
-            token
-            """
+            "run `pipam reset`, and then `pipamctl cluster join -` with a new token"
         case .otherMember:
             Remedy(
                 "check whether other members can be reached",

@@ -1,3 +1,4 @@
+package import Inventory
 package import ConfigurationFiles
 import Glibc
 package import GuardedFiles
@@ -48,6 +49,11 @@ package struct ClusterDirectory: Equatable, Sendable {
             ClusterDirectory(
                 path: path, proxmoxRoot: path.hasPrefix("\(proxmoxRoot)/") ? proxmoxRoot : nil)
         }
+    }
+
+    /// The Proxmox hosts that share it; `nil` outside Proxmox, and if they cannot be read.
+    package var hosts: ProxmoxHostList? {
+        proxmoxRoot.flatMap { ProxmoxFileSystem(root: $0).hostList }
     }
 
     /// How files are written in this directory.

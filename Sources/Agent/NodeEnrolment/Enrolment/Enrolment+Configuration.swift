@@ -82,8 +82,9 @@ extension Enrolment {
         let data = try DataDirectory.open(configuration.dataDirectory, step: step)
         let own = "\(data.path)/\(ClusterDirectory.ownFolder)/\(ClusterDocument.fileName)"
         let hasOwn = FileContent.exists(own)
-        let isNew = try NodeIdentity.read(in: data)?.cluster == nil
-        let joins = configuration.cluster.directory == .none
+        let identity = try NodeIdentity.read(in: data)
+        let isNew = identity?.cluster == nil
+        let joins = configuration.cluster.directory == .none || identity?.predecessor != nil
         guard hasOwn || (isNew && !joins) else { return nil }
         var options = Options()
         options.foundsCluster = true
@@ -126,6 +127,7 @@ extension Enrolment {
             addresses: try cluster.memberAddresses(), clusterName: members?.cluster ?? node,
             nowSeconds: nowSeconds)
         request.role = cluster.role
+        request.hosts = place.hosts
         return request
     }
 

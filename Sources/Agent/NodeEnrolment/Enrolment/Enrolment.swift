@@ -172,7 +172,7 @@ package struct Enrolment: Sendable {
             report.warnings.append(
                 """
                 \(node.name) was enrolled before as \(node.node); if that one is gone, run \
-                pipamctl cluster replace \(node.name), then pipam enroll --forget \(node.node)
+                pipamctl cluster replace \(node.name)
                 """)
         }
     }

@@ -1,3 +1,4 @@
+import Inventory
 import ClusterState
 import Control
 import GuardedFiles
@@ -56,6 +57,7 @@ struct EnrolmentPlan {
         {
             steps.append(.forget(forgotten))
         }
+        steps += departed.map(EnrolmentStep.forget)
         let changes = try caSteps(document)
         steps += changes
         if survey.sharedBundle != document.bundle || !changes.isEmpty {
@@ -70,6 +72,15 @@ struct EnrolmentPlan {
         steps += survey.requests.map(EnrolmentStep.sign)
         if !steps.isEmpty || survey.view != view(document) { steps.append(.copyView) }
         return steps
+    }
+
+    /// The enrolled nodes that the cluster has removed, and whose host is this one or has left
+    /// Proxmox. Any other may have been recovered meanwhile, and have the log.
+    private var departed: [NodeID] {
+        survey.nodes.filter { node in
+            survey.formerMembers.contains(node.node) && node.node != survey.identity?.node
+                && (node.name == request.name || request.hosts?.lacks(node.name) == true)
+        }.map(\.node)
     }
 
     // MARK: Refusals
@@ -114,8 +125,8 @@ struct EnrolmentPlan {
                     reason: "the host \(other.name) is enrolled as \(other.node) with the number "
                         + "\(other.replica), which \(request.dataDirectory) of \(request.name) "
                         + "claims as well",
-                    remedy: "if the data directory was copied, empty it on the host it was copied "
-                        + "to; if the host was renamed, run pipam enroll --forget \(other.node)")
+                    remedy: "if the data directory was copied, run pipam reset on the copy; "
+                        + "if the host was renamed, run pipam enroll --forget \(other.node)")
             }
         }
         if request.forgotten == identity.node, !isRenamed {

@@ -23,6 +23,8 @@ package struct EnrolmentRequest: Sendable {
     package var rotatesCA = false
     /// A node that is gone for good, to be removed from the cluster's directory.
     package var forgotten: NodeID?
+    /// The hosts that share Proxmox's file system; `nil` elsewhere.
+    package var hosts: ProxmoxHostList?
     /// The validity of certificates.
     package var policy = CertificatePolicy()
     /// The time limits of the lock.

@@ -24,6 +24,8 @@ struct EnrolmentSurvey {
     var credentialProblem: String?
     /// The agent's copy of what it needs to know of the cluster.
     package var view: ClusterView?
+    /// The members that the cluster has removed, as far as the agent knows.
+    var formerMembers: [NodeID] = []
 
     /// Reads both directories. `shared` is `nil` if the cluster's directory does not exist yet.
     package static func read(
@@ -51,6 +53,7 @@ struct EnrolmentSurvey {
             credentialProblem = "the key is not the agent's"
         }
         view = try? ClusterView.read(in: data)
+        formerMembers = MemberRoster.read(in: data)?.former ?? []
         if let folder = try data.subdirectory(SigningRequest.folder) {
             requests = try folder.names(maximum: SigningRequest.maximumCount)
                 .filter { $0.hasSuffix(".json") }

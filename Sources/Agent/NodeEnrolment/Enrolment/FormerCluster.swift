@@ -1,6 +1,6 @@
+package import GuardedFiles
 package import ConfigurationFiles
 import Control
-import GuardedFiles
 package import Inventory
 
 /// The cluster that a host had before it joined a Proxmox cluster. `pvecm add` replaces all of
@@ -11,6 +11,11 @@ package import Inventory
 package enum FormerCluster {
     /// The folder of the data directory that has a folder for each former cluster.
     package static let folder = "former"
+    /// The backup that the agent makes in each such folder.
+    package static let backupName = "pipam.backup"
+    /// The file in such a folder which shows that the owner asked for it, by `pipam reset`.
+    package static let resetMark = "reset"
+
     private static let lockName = "lock"
     /// The most files listed in the data directory; far more than it has.
     private static let maximumFiles = 1_024
@@ -54,17 +59,28 @@ package enum FormerCluster {
         let line = "put the state of the former cluster \(own) aside in \(path)"
         guard !request.isDryRun else { return line }
         let data = try DataDirectory.open(request.dataDirectory, step: request.step)
-        guard !data.isLocked(lockName) else {
+        try empty(data, into: "\(identity.node)")
+        return line
+    }
+
+    /// Whether an agent runs on a data directory.
+    package static func isInUse(_ data: GuardedDirectory) -> Bool { data.isLocked(lockName) }
+
+    /// Moves the state into the folder of this name below `former`, and returns that folder.
+    @discardableResult
+    static func empty(_ data: GuardedDirectory, into name: String) throws(OperationError)
+        -> GuardedDirectory
+    {
+        guard !isInUse(data) else {
             throw .locked(
-                path: request.dataDirectory, holder: "the agent of the former cluster",
+                path: data.path, holder: "the agent of the former cluster",
                 waitedSeconds: 0)
         }
-        let aside = try data.makeSubdirectory(folder).makeSubdirectory("\(identity.node)")
+        let aside = try data.makeSubdirectory(folder).makeSubdirectory(name)
         let staying = [folder, lockName, "lost+found", DNSPortFiles.tried, DNSPortFiles.inUse]
-        let names = try data.names(maximum: maximumFiles).filter {
-            !staying.contains($0) && $0 != NodeIdentity.fileName
-        }
-        for name in names + [NodeIdentity.fileName] { try data.move(name, into: aside) }
-        return line
+        var names = try data.names(maximum: maximumFiles).filter { !staying.contains($0) }
+        _ = names.partition { $0 == NodeIdentity.fileName }
+        for name in names { try data.move(name, into: aside) }
+        return aside
     }
 }

@@ -12,14 +12,22 @@ package struct NodeIdentity: Equatable, Sendable {
     package private(set) var replica: ReplicaNumber
     /// The cluster that the node belongs to; `nil` before enrolment.
     package private(set) var cluster: ClusterID?
-    /// How often the agent was started on this data directory. Peers that have seen a higher number
-    /// know that an older copy of the directory was restored.
+    /// The number of the agent's last start on this data directory: see `StartHistory`.
     package private(set) var incarnation: UInt64
+    /// The numbers of its recent starts; `nil` until version 0.8.0 or later has started.
+    private(set) var incarnations: [UInt64]?
+    /// The member that this host was before `pipam reset`, and whose place it takes.
+    package var predecessor: NodeID?
     /// Whether this node ever had a Raft log. If so, a missing log was lost.
     package private(set) var hasLog: Bool
     /// When the identity was created, in seconds since 1970.
     package let createdSeconds: Int64
     package let version: Int
+
+    /// The starts that this data directory knows of.
+    package var starts: StartHistory {
+        StartHistory(latest: incarnation, recent: incarnations ?? [])
+    }
 
     /// A new identity, in no cluster yet.
     package static func make(nowSeconds: Int64) -> NodeIdentity {
@@ -76,7 +84,7 @@ extension NodeIdentity: VersionedDocument {
     package static let maximumOctets = 4_096
 
     enum CodingKeys: String, CodingKey {
-        case version, node, replica, cluster, incarnation, hasLog
+        case version, node, replica, cluster, incarnation, incarnations, predecessor, hasLog
         case createdSeconds = "created"
     }
 
@@ -89,7 +97,7 @@ extension NodeIdentity {
     /// The name of the identity file in the data directory.
     package static let fileName = "node.json"
     private static let remedy =
-        "restore it from a backup of this host's data_dir, or empty data_dir and join "
+        "restore it from a backup of this host's data_dir, or run pipam reset to join "
         + "again as a new member"
 
     /// Reads the node's identity; `nil` if this data directory has never had one.
@@ -132,7 +140,7 @@ extension NodeIdentity {
     ) -> OperationError {
         .refused(
             reason: "\(path) belongs to the cluster \(own), and this is the cluster \(other)",
-            remedy: "restore the cluster's directory, or empty data_dir to join the other one")
+            remedy: "restore the cluster's directory, or run pipam reset to join the other one")
     }
 
     /// Counts a start of the agent; this is on the disk when it returns. The caller holds the lock
@@ -140,12 +148,12 @@ extension NodeIdentity {
     package mutating func beginIncarnation(
         in directory: GuardedDirectory
     ) throws(OperationError) {
-        guard incarnation < .max else {
+        guard let next = starts.next() else {
             throw .damaged(
                 path: "\(directory.path)/\(Self.fileName)", reason: "no more incarnations",
                 remedy: Self.remedy)
         }
-        incarnation += 1
+        (incarnation, incarnations) = (next.latest, next.recent)
         try write(in: directory)
     }
 

@@ -128,7 +128,7 @@ package final class EnrolmentHandler: Sendable {
             else {
                 throw .refused(
                     reason: "this identity is \(other.name)'s",
-                    remedy: "empty data_dir on the host that is to join")
+                    remedy: "run pipam reset on the host that is to join")
             }
         }
     }

@@ -35,7 +35,7 @@ package struct TokenEnrolment: Sendable {
         guard try data.subdirectory(ClusterDirectory.ownFolder) == nil else {
             throw .refused(
                 reason: "this host has founded a cluster of its own in \(data.path)",
-                remedy: "stop the agent, empty data_dir and set cluster.directory = \"\"")
+                remedy: "set cluster.directory = \"\", and run pipam reset")
         }
         let identity = try NodeIdentity.loadOrCreate(in: data, nowSeconds: nowSeconds)
         if let cluster = identity.cluster, cluster != token.cluster {

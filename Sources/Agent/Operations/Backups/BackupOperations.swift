@@ -16,6 +16,7 @@ struct BackupOperations: Sendable {
     let peers: Peers
     let files: SettingsProposer?
     let signing: SigningServices
+    let awaitRestore: @Sendable () async -> Void
 
     var routes: [Route] {
         [Route(BackupAPI.backup, backup, type: "text/plain"), Route(BackupAPI.restore, restore)]
@@ -79,6 +80,7 @@ struct BackupOperations: Sendable {
         if let refusal { throw Self.restoreError(refusal) }
         var index = await store.read(\.index)
         let displaced = await store.read { $0.claimsDisplaced(in: backup) }
+        let kept = await store.state.editsKept(whenRestoring: backup)
         if !request.dryRun {
             let handed = try handedOver(content, to: cluster)
             for command in handed.restoringCommands(as: .random(in: 1 ... .max)) {
@@ -88,6 +90,7 @@ struct BackupOperations: Sendable {
                 }
                 index = receipt.index
             }
+            await awaitRestore()
         }
         // Such a file is proposed again by itself, and takes the place of the backup's settings.
         let file = files.flatMap { files in
@@ -96,7 +99,8 @@ struct BackupOperations: Sendable {
                 ? files.loaded.shared?.file.path ?? files.path : nil
         }
         return RestoreAnswer(
-            backup, after: settings, otherFile: file, displaced: displaced, index: index,
+            backup, after: settings, otherFile: file, displaced: displaced, kept: kept,
+            index: index,
             isDryRun: request.dryRun)
     }
 
@@ -197,9 +201,10 @@ extension RestoreAnswer {
     /// - `settings`: those in force before.
     /// - `otherFile`: the file whose other settings take the place of the backup's.
     /// - `displaced`: the backup's claims that yield to those of this cluster.
+    /// - `kept`: this cluster's edits that stay.
     fileprivate init(
         _ backup: ReplicatedState, after settings: ClusterSettings, otherFile: String?,
-        displaced: [Claim],
+        displaced: [Claim], kept: [String],
         index: UInt64, isDryRun: Bool
     ) {
         let problem = otherFile.map { path in
@@ -231,6 +236,9 @@ extension RestoreAnswer {
             settings: backup.settings.differences(from: settings).count,
             problems: [problem, lost].compactMap(\.self))
         guests = backup.guests.count
+        if !kept.isEmpty {
+            (self.kept, keptCount) = (Array(kept.prefix(Self.keptLimit)), kept.count)
+        }
         provisionedRecords = backup.zones.provisioned.count
         reservations = backup.reservations.count
         settingsFile = otherFile.map { _ in backup.fileSettings.fileText }

@@ -55,8 +55,7 @@ struct JoinOperations: Sendable {
             throw .conflict(
                 "this host belongs to a cluster already",
                 remedy: isAlone
-                    ? "it is the only member, so stop the agent, empty data_dir, set "
-                        + "cluster.directory = \"\" and start it again"
+                    ? "it is the only member, so set cluster.directory = \"\" and run pipam reset"
                     : "run pipamctl cluster leave first")
         }
         let token: JoinToken

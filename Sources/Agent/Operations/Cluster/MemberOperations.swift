@@ -83,8 +83,8 @@ struct MemberOperations: Sendable {
         guard view.list.count > 1 else {
             throw .conflict(
                 "this host is the last member: there is nothing to leave",
-                remedy: "to end the cluster, stop the agent and empty its data_dir, after pipam "
-                    + "clean if its records are to go")
+                remedy: "to end the cluster, run pipam reset --alone, after pipam clean if its "
+                    + "records are to go")
         }
         // A leader cannot remove itself, so another member has to lead first.
         guard await membership.host.handOver(within: .seconds(10)) else {
@@ -306,8 +306,10 @@ struct MemberOperations: Sendable {
         }
         if let name = await cluster.removals.successor() {
             throw .conflict(
-                "\(name) has removed this host, and goes on without it",
-                remedy: "stop this agent, empty its data_dir and let it join again")
+                cluster.removals.isOldCopy
+                    ? "no recovery is needed: \(name) has a leader, and goes on without this host"
+                    : "\(name) has removed this host, and goes on without it",
+                remedy: "run pipam reset to let this host join again")
         }
         let index: UInt64
         do {

@@ -32,8 +32,27 @@ struct ClusterCheck: Sendable {
         let own = [await obstacle(facts), certificateProblem(nowSeconds), settings].compactMap(
             \.self)
         let network = await firewallProblems(facts) + lostAddressProblems(facts) + pageProblems
-        return own + network + facts.problems
+        return own + network + facts.problems + estrangedMembers(facts)
             + (cluster?.removals.returnedHosts.map(\.problem) ?? [])
+    }
+
+    /// The other members that were rolled back, and those that were split off.
+    private func estrangedMembers(_ facts: ClusterFacts) -> [Problem] {
+        guard let cluster, !cluster.wasRemoved else { return [] }
+        let copies = cluster.oldCopies.replicas
+        return facts.list.filter { copies.contains($0.replica) && $0.successor == nil }
+            .map { facts.rollbackProblem(of: $0.name) }
+            + cluster.split.leavers.sorted().map { .hostSplitOff($0, isMember: true) }
+    }
+
+    /// The hosts that the leader does not let in.
+    var refusedHosts: [Problem] {
+        (cluster?.refusedHosts ?? [:]).sorted { $0.key < $1.key }.map { name, objection in
+            switch objection {
+            case .tooOld(let version): .hostTooOld(name, version: version)
+            case .splitOff: .hostSplitOff(name, isMember: false)
+            }
+        }
     }
 
     /// The members that do not answer the leader.
@@ -41,7 +60,9 @@ struct ClusterCheck: Sendable {
         let silent = (cluster?.silentMembers ?? [:]).filter { $0.value >= Self.notedSilence }
         let online = silent.isEmpty ? [] : await onlineHosts()
         return facts.list.compactMap { member in
-            guard let silence = silent[member.node] else { return nil }
+            guard let silence = silent[member.node],
+                cluster?.oldCopies.replicas.contains(member.replica) != true
+            else { return nil }
             let name = member.name
             let isDeleted =
                 member.kind == .full && !facts.hosts.isEmpty && !facts.hosts.contains(name)
@@ -62,13 +83,13 @@ struct ClusterCheck: Sendable {
         guard cluster.current != nil else {
             return .noCluster(CertificateIssuer(cluster.configuration))
         }
+        if cluster.removals.isOldCopy { return facts.rollbackProblem(of: cluster.nodeName) }
         if cluster.wasRemoved {
             if facts.list.isEmpty, let reply = cluster.joinReply, reply.state == .refused {
                 return .hostRefused(reason: reply.reason)
             }
             return .hostRemoved(
-                reportedBy: cluster.removals.reportedBy,
-                dataDirectory: cluster.configuration.dataDirectory)
+                reportedBy: cluster.removals.reportedBy)
         }
         if let reason = cluster.diskProblem {
             return .logNotWritable(in: cluster.configuration.dataDirectory, error: reason)
@@ -76,8 +97,11 @@ struct ClusterCheck: Sendable {
         if let problem = cluster.listeningProblem.withLock({ $0 }) { return problem }
         guard await store.lead.leader == nil else { return nil }
         if let reason = cluster.obstacle {
-            return .joinRefused(reason: reason, CertificateIssuer(cluster.configuration))
+            return .joinRefused(
+                reason: reason, CertificateIssuer(cluster.configuration),
+                isUnanswered: cluster.isUnanswered)
         }
+        if cluster.isUnanswered { return .notAdmitted }
         let others = facts.list.filter { $0.isVoter && $0.node != cluster.identity.node }
         let online = others.isEmpty ? [] : await onlineHosts()
         let running = others.filter { online.contains($0.name) }
@@ -100,6 +124,13 @@ extension ReturnedHost {
 }
 
 extension ClusterFacts {
+    fileprivate func rollbackProblem(of name: String) -> Problem {
+        let others = list.filter { $0.name != name }
+        let hasMajority = others.count(where: \.isVoter) > list.count(where: \.isVoter) / 2
+        let survivor = others.first { $0.kind == .full }?.name ?? name
+        return .hostRolledBack(name, survivor: hasMajority ? nil : survivor)
+    }
+
     /// Problems of the membership: pending joins and settings, only two hosts, mixed versions.
     fileprivate var problems: [Problem] {
         var problems = pendingJoins.map { join in

@@ -239,6 +239,7 @@ package struct ProblemSurvey: Sendable {
         let current = parts.current
         parts.set(
             await clusterCheck.silentMembers(facts, nowSeconds: nowSeconds)
+                + clusterCheck.refusedHosts
                 + view.providerProblems(current)
                 + unsigned,
             of: .leader)

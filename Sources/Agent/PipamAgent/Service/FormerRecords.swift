@@ -14,10 +14,9 @@ import TerminalText
 import Threads
 import Zones
 
-/// Makes a backup of each state that was put aside when this host joined a Proxmox cluster, and
+/// Makes a backup of each state that was put aside. After a merge into a Proxmox cluster it also
 /// lists the records that people had added there. A notice names the list until it is removed.
 struct FormerRecords {
-    private static let backupName = "pipam.backup"
     private static let listName = "records.txt"
     /// The time between two checks whether the lists are still there.
     private static let interval = Duration.seconds(5)
@@ -29,7 +28,7 @@ struct FormerRecords {
     func run() async {
         let root = "\(dataDirectory)/\(FormerCluster.folder)"
         let folders = (FolderListing.names(in: root) ?? []).map { "\(root)/\($0)" }
-        for folder in folders where !FileContent.exists("\(folder)/\(Self.backupName)") {
+        for folder in folders where !FileContent.exists("\(folder)/\(FormerCluster.backupName)") {
             do {
                 try await save(folder)
             } catch {
@@ -53,7 +52,10 @@ struct FormerRecords {
         let lines = former.state.zones.statics.sets.sorted { $0.key < $1.key }.flatMap { key, set in
             set.presentations.map { "\(key.owner) \(set.ttlSeconds) IN \(key.type) \($0)\n" }
         }
-        if !lines.isEmpty {
+        // `pipam reset` has said what becomes of the state.
+        let isReset = FileContent.exists("\(folder)/\(FormerCluster.resetMark)")
+        let cause = isReset ? "pipam reset" : "this host joined a Proxmox cluster"
+        if !lines.isEmpty, !isReset {
             try directory.replace(Self.listName, with: Array(lines.joined().utf8))
         }
         let text = try BackupFile.text(
@@ -61,9 +63,9 @@ struct FormerRecords {
             lines: [
                 "Cluster": former.state.cluster?.description ?? "",
                 "Made": "\(Wording.time(WallClock.nowSeconds())) by pipam \(PipamVersion.text), "
-                    + "of the state before this host joined a Proxmox cluster",
+                    + "of the state before \(cause)",
             ], reader: nil, holdsKeys: !former.state.zones.signed.isEmpty)
-        try directory.replace(Self.backupName, with: Array(text.utf8))
+        try directory.replace(FormerCluster.backupName, with: Array(text.utf8))
         logger.notice("made a backup of the former cluster", metadata: ["folder": "\(folder)"])
     }
 

@@ -10,6 +10,15 @@ extension ConfigurationFile.Loaded {
     /// How long a joining host waits for Proxmox's host list. It joins even if the API is down.
     private static let installationTimeout = Duration.seconds(4)
 
+    /// The hosts that Proxmox's API lists; `nil` if there is no API, or no answer soon.
+    func hostList(cluster: ClusterID) async -> ProxmoxHostList? {
+        guard !configuration.proxmox.urls.isEmpty else { return nil }
+        let list = await firstOf(within: .seconds(1)) {
+            try? await makeSource(cluster: cluster).hostList()
+        }
+        return list.flatMap(\.self)
+    }
+
     /// The Proxmox hosts that this configuration reads; `nil` if that cannot be found out now.
     func installation(cluster: ClusterID) async -> ProxmoxInstallation? {
         guard !configuration.proxmox.urls.isEmpty else {

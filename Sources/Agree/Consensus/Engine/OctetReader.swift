@@ -50,7 +50,7 @@ package struct OctetReader {
     }
 
     /// Reads a list of 64-bit numbers with a count prefix.
-    mutating func numbers() throws(Ended) -> [UInt64] {
+    package mutating func numbers() throws(Ended) -> [UInt64] {
         let count = try count(ofAtLeast: 8)
         var numbers: [UInt64] = []
         numbers.reserveCapacity(count)

@@ -180,7 +180,7 @@ final class HostLoop {
             waiter.resume(returning: try replica.propose(change, context: context))
         case .status(let waiter): waiter.resume(returning: try replica.status())
         case .commands(let index, let waiter):
- waiter.resume(returning: try replica.commands(after: index))
+            waiter.resume(returning: try replica.commands(after: index))
         case .transfer(let successor): try replica.transferLeadership(to: successor)
         case .unreachable(let peer): try replica.reportUnreachable(peer)
         case .sentSnapshot(let peer, let isDelivered):

@@ -23,7 +23,8 @@ enum Input: Sendable {
         switch self {
         case .message(let octets, _), .snapshot(let octets, _, _), .propose(let octets, _):
             octets.count + 64
-        case .change, .read, .status, .commands, .transfer, .unreachable, .sentSnapshot, .wroteSnapshot,
+        case .change, .read, .status, .commands, .transfer, .unreachable, .sentSnapshot,
+            .wroteSnapshot,
             .stop:
             64
         }

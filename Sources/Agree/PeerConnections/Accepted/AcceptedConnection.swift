@@ -266,7 +266,7 @@ final class AcceptedConnection: ChannelInboundHandler {
             return (.identity, "it says that it is another replica")
         }
         // A request may come from a node that does not know its replica number yet.
-        if hello.purpose != .request, !hub.accepts(incarnation: hello.incarnation, of: replica) {
+        if hello.purpose != .request, !hub.accepts(startsIn: hello, of: replica) {
             return (.incarnation, "its incarnation is \(hello.incarnation)")
         }
         return nil

@@ -157,10 +157,10 @@ final class PeerLink {
             started: { [weak self] connection in self?.dialled = connection })
     }
 
-    /// Switches to a newly opened connection. Returns a refusal instead if the peer's start counter
-    /// (incarnation) has gone backwards.
+    /// Switches to a newly opened connection. Returns a refusal instead if the peer runs on an old
+    /// copy of its disk.
     private func opened(_ connection: DialledConnection, _ hello: Hello) -> ConnectionRefusal? {
-        guard hub.accepts(incarnation: hello.incarnation, of: peer.replica) else {
+        guard hub.accepts(startsIn: hello, of: peer.replica) else {
             return .incarnation
         }
         isDialling = false

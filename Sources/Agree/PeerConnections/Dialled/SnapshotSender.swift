@@ -80,7 +80,7 @@ struct SnapshotSender: Sendable {
             purpose: .snapshot,
             events: DialledConnection.Events(
                 opened: { connection, hello in
-                    guard hub.accepts(incarnation: hello.incarnation, of: peer.replica),
+                    guard hub.accepts(startsIn: hello, of: peer.replica),
                         let channel = connection.channel
                     else { return .incarnation }
                     isOpen = true

@@ -24,8 +24,10 @@ struct Hello: Hashable {
     let identity: String
     /// The sender's Raft ID; `nil` if it does not know it yet.
     let replica: ReplicaID?
-    /// A counter that grows with each start of the sender's agent.
+    /// A number that grows with each start of the sender's agent.
     let incarnation: UInt64
+    /// The numbers of its recent starts; none from a node before 0.8.0.
+    var recentIncarnations: [UInt64] = []
 
     /// Encodes the hello as a frame's content.
     func encoded() -> [UInt8] {
@@ -37,6 +39,9 @@ struct Hello: Hashable {
         writer.put(identity)
         writer.put(replica?.number ?? 0)
         writer.put(incarnation)
+        guard !recentIncarnations.isEmpty else { return writer.octets }
+        writer.put(UInt32(recentIncarnations.count))
+        for number in recentIncarnations { writer.put(number) }
         return writer.octets
     }
 }
@@ -54,6 +59,7 @@ extension Hello {
         self.init(
             versions: oldest...newest, purpose: purpose, cluster: cluster, identity: identity,
             replica: ReplicaID(replica), incarnation: incarnation)
+        recentIncarnations = (try? reader.numbers()) ?? []
     }
 
     /// Decodes a text field; `nil` if it is too long, or is not printable ASCII without spaces. The

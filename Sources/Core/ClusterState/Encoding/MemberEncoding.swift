@@ -55,11 +55,13 @@ extension MemberReport {
         self.init(
             node: NodeID(message.node), version: message.version, level: message.level,
             addresses: message.addresses, sealingKey: Array(message.sealingKey))
+        name = message.name.isEmpty ? nil : message.name
         isUninstalled = message.isUninstalled
     }
 
     var message: MessageReportMember {
         var message = MessageReportMember()
+        message.name = name ?? ""
         message.node = node.message
         message.version = version
         message.level = level

@@ -8,9 +8,10 @@ extension Command.Body {
     /// do not count.
     package var level: UInt32 {
         switch self {
+        case .reportMember(let report): report.name == nil ? Level.v010 : Level.v080
         case .found, .configure, .settleSettings, .reportGuests, .reportHosts, .reportGone,
             .advance, .recordWrites, .markPending, .reportSDN, .approve, .releaseBrake,
-            .pausePublishing, .reportMember, .requestJoin, .allowReplacement, .raiseLevel,
+            .pausePublishing, .requestJoin, .allowReplacement, .raiseLevel,
             .removeZone, .signZone, .publishZone, .unsignZone, .keepSecret,
             .shareSecret:
             Level.v010

@@ -14,7 +14,7 @@ package struct Member: Hashable, Sendable {
     /// The member's ID in the Raft configuration; never 0, never reused.
     package let replica: UInt64
     /// The name of its host; on Proxmox VE the node's name, which guests are reported with.
-    package let name: String
+    package internal(set) var name: String
     package let kind: Kind
     /// Where the others reach it, "host:port" each; at most 16.
     package internal(set) var addresses: [String]
@@ -78,6 +78,8 @@ package struct MemberReport: Hashable, Sendable {
     package let sealingKey: [UInt8]
     /// Its package is being removed. From level 5 on.
     package var isUninstalled = false
+    /// The present name of its host; `nil` keeps the member's. From level 8 on.
+    package var name: String?
 
     package init(
         node: NodeID, version: String, level: UInt32, addresses: [String],

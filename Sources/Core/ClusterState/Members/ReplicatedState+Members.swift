@@ -72,7 +72,8 @@ extension ReplicatedState {
         let lost = before.subtracting([node]).sorted()
         forgetSecrets(of: lost)
         formerMembers = Array((formerMembers + lost).suffix(Self.formerMemberLimit))
-        ledgers = ledgers.filter { $0.key == node }
+        // No earlier proposal reaches the new log, and an old copy has lower incarnations.
+        ledgers = [:]
         pendingJoins = [:]
         replaceable = []
         voters = [replica]
@@ -152,11 +153,21 @@ extension ReplicatedState {
         members[report.node]?.level = report.level
         members[report.node]?.addresses = report.addresses
         members[report.node]?.isUninstalled = report.isUninstalled
-        // A member's key is accepted only from the member itself.
+        // A member's key and name are accepted only from the member itself.
         if node == nil || node == report.node {
             store(sealingKey: report.sealingKey, of: report.node)
+            if let name = report.name { rename(report.node, to: name) }
         }
         return .done
+    }
+
+    /// Gives a member another name, unless a member has that name.
+    private mutating func rename(_ node: NodeID, to new: String) {
+        let name = new.cut(toOctets: Member.textLimitOctets)
+        guard member(named: name) == nil, let former = members[node]?.name else { return }
+        members[node]?.name = name
+        replaceable.remove(former)
+        mutes.end(of: former)
     }
 
     /// Decides whether a node may join. A node whose name is taken is kept in `pendingJoins`, so

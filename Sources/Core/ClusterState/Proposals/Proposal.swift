@@ -4,7 +4,7 @@ package import Zones
 package struct Proposal: Hashable, Sendable {
     /// The proposing node.
     package let node: NodeID
-    /// How often the proposer's agent was started.
+    /// Identifies one start of the proposer's agent, and grows with each.
     package let incarnation: UInt64
     /// Numbers the proposals since the proposer's agent started, from 1.
     package let sequence: UInt64

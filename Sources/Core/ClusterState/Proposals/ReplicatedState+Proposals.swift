@@ -42,6 +42,9 @@ extension ReplicatedState {
         return applied
     }
 
+    /// The highest incarnation under which a node has proposed.
+    package func incarnation(of node: NodeID) -> UInt64? { ledgers[node]?.incarnation }
+
     /// Records an entry of the log that has no commands.
     ///
     /// Throws if it was applied already.

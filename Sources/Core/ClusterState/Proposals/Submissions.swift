@@ -55,7 +55,7 @@ package struct Submissions: Sendable {
 
     /// The proposer.
     package let node: NodeID
-    /// How often the proposer's agent was started.
+    /// Identifies this start of the proposer's agent.
     package let incarnation: UInt64
     private let settings: Settings
     private var entries: [UInt64: Entry] = [:]

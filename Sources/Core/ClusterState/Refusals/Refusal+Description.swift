@@ -22,7 +22,7 @@ extension Refusal: CustomStringConvertible {
         case .alreadyMember(let node): "\(node) is a member already"
         case .unknownMember(let subject): "\(subject) is not a member"
         case .formerMember(let node):
-            "node \(node) was removed from the cluster; empty its data_dir, and the host joins "
+            "node \(node) was removed from the cluster; run pipam reset, and the host joins "
                 + "as a new member"
         case .tooMany(let limit): "too many \(limit)"
         case .held(let subject): "held by \(subject)"

@@ -56,6 +56,18 @@ extension ReplicatedState {
         return Set(rivals).sorted { $0.scopedAddress < $1.scopedAddress }
     }
 
+    /// What people have made in this cluster that a restore of the backup would leave as it is,
+    /// although the backup differs; a line each.
+    package func editsKept(whenRestoring backup: ReplicatedState) -> [String] {
+        var restored = backup
+        restored.keepNetworks(of: self)
+        let networks = restored.givenSettings.addedNetworks.filter {
+            !backup.givenSettings.addedNetworks.contains($0)
+        }
+        return LaterEdits(present: self, backup: backup).lines
+            + networks.map { "network \($0.name)" }
+    }
+
     /// Replaces the state with a backup's, keeping this cluster's members and what it has learnt or
     /// given out since it was founded.
     mutating func resume(from backup: consuming ReplicatedState) -> [ZoneChange] {

@@ -13,13 +13,19 @@ extension Remedy {
         """
 
     /// How a removed host gives up its state.
-    package static func joinAgain(dataDirectory: String) -> Remedy {
-        let commands: [ShellCommand] = [
-            "systemctl stop pipam", "find \(dataDirectory) -mindepth 1 -delete",
-            "systemctl start pipam",
-        ]
-        return "to let it join again, run \(chain: commands)"
+    package static let joinAgain: Remedy = "to let it join again, run `pipam reset`"
+
+    /// How a member that was split off its Proxmox cluster gets a pipam cluster of its own.
+    package static func part(_ host: String) -> Remedy {
+        let commands: [ShellCommand] = ["pipamctl cluster leave", "pipam reset --alone"]
+        return "to part them, run \(chain: commands) on \(host)"
     }
+
+    /// How a host goes on that waits to join members which no longer exist.
+    package static let foundAnew: Remedy = """
+        if all members are lost for good, run `pipam reset --alone --yes-i-lost-the-others`, and \
+        restore a backup as /usr/share/doc/pipam/operating/backups.md says
+        """
 
     /// How to find and correct the host whose copy of a zone is wrong.
     package static func compareCopies(of zone: String) -> Remedy {

@@ -18,6 +18,10 @@ struct ClusterStatus: Hashable {
     /// Whether the cluster has a quorum; always true for a single host.
     let isQuorate: Bool
 
+    var hostList: ProxmoxHostList {
+        ProxmoxHostList(names: Set(nodes.keys), isCluster: name != nil, isCertain: isQuorate)
+    }
+
     /// Parses the answer; `nil` if no node is listed, which no working host answers.
     init?(_ data: JSONValue) {
         guard let items = data.elements else { return nil }

@@ -289,6 +289,7 @@ struct Collector {
     ) -> Collection {
         let builder = ReportBuilder(cluster: cluster, topology: topology, health: health)
         var collection = Collection()
+        collection.hostList = status?.hostList
         if cycle.scope.includesHosts, let status {
             collection.hosts = topology.hosts(status)
             collection.partlySeenHosts = topology.partlySeenHosts(status)

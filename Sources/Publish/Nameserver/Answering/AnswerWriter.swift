@@ -19,6 +19,8 @@ struct AnswerWriter {
     /// Where the next record begins.
     var position: Int
     private var header: Header
+    /// The answer says that a name or type does not exist.
+    var isDenial = false
 
     /// Starts an answer of at most `limitOctets`, 512 or more, and not more than the buffer holds.
     init(
@@ -183,11 +185,17 @@ struct AnswerWriter {
     /// Empties all sections but the question and sets TC, as an answer or authority section did not
     /// fit.
     mutating func truncate() {
+        clear()
+        markTruncated()
+    }
+
+    /// Takes back all records, and TC.
+    mutating func clear() {
         position = questionEnd
         header.answerCount = 0
         header.authorityCount = 0
         header.additionalCount = 0
-        markTruncated()
+        header.flags.remove(.truncated)
     }
 
     /// Sets TC alone: glue was left out (RFC 9471 section 3.1).

@@ -14,7 +14,12 @@ extension Responder {
         case RecordTypeNumber.axfr, RecordTypeNumber.ixfr: return .refuse(.refused, .prohibited)
         default: break
         }
-        guard query.recordClass != 1 else { return resolve(query, table, transport, &writer) }
+        guard query.recordClass != 1 else {
+            let verdict = resolve(query, table, transport, &writer)
+            guard table.isOutdated, writer.isDenial else { return verdict }
+            writer.clear()
+            return .refuse(.refused, .notAuthoritative)
+        }
         guard query.recordClass == FixedTexts.chaos,
             let text = texts.text(for: question.start, type: query.type)
         else { return .refuse(.refused, .notAuthoritative) }
@@ -114,6 +119,7 @@ extension Responder {
     func deny(
         _ zone: Int, _ progress: Progress, _ table: TableView, _ writer: inout AnswerWriter
     ) {
+        writer.isDenial = true
         let apex = apexOffset(of: zone, progress, table, writer)
         let fits = writer.appendNegative(
             table.zones + zone, apex: apex, isSigned: progress.isSecure)

@@ -38,6 +38,7 @@ package final class TableSnapshot: Sendable {
     private let deepestApex: Int
     /// The fewest labels of any zone's apex; 0 without zones.
     private let highestApex: Int
+    private let isOutdated: Bool
 
     /// Raw pointers into the snapshot, for lookups. Valid only while the snapshot lives.
     var view: TableView {
@@ -49,11 +50,12 @@ package final class TableSnapshot: Sendable {
             slotMask: slotMask,
             zones: UnsafePointer(zones.base.assumingMemoryBound(to: ZoneView.self)),
             deepestApex: deepestApex,
-            highestApex: highestApex)
+            highestApex: highestApex, isOutdated: isOutdated)
     }
 
     /// Takes a snapshot of a table. Unchanged zones reuse their lists of index pieces.
-    init(_ table: inout ZoneTable, cookies: CookieSecrets) {
+    init(_ table: inout ZoneTable, cookies: CookieSecrets, isOutdated: Bool = false) {
+        self.isOutdated = isOutdated
         self.cookies = cookies
         table.listPieces()
         let epoch = table.epoch

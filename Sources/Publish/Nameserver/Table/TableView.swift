@@ -74,6 +74,8 @@ struct TableView: BitwiseCopyable {
     let deepestApex: Int
     /// The fewest labels of any zone's apex.
     let highestApex: Int
+    /// The zones no longer follow the cluster, so what they lack may exist.
+    let isOutdated: Bool
 
     @inline(__always)
     func node(_ reference: NodeReference) -> NodeView {

@@ -30,6 +30,13 @@ package struct RestoreAnswer: Codable, Hashable, Sendable {
     package var reservations: Int?
     /// The backup's settings in TOML; missing unless the file that counts has others.
     package var settingsFile: String?
+    /// This cluster's edits that the backup lacks, and that stay as they are; the first 200.
+    package var kept: [String]?
+    /// The number of all such edits.
+    package var keptCount: Int?
+
+    /// The most edits that are listed.
+    package static let keptLimit = 200
 
     package init(
         index: UInt64, isDryRun: Bool, cluster: String, time: UInt64, members: [String] = [],

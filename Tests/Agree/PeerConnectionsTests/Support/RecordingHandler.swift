@@ -11,6 +11,7 @@ final class RecordingHandler: PeerHandler {
         var reached: [ReplicaID] = []
         var lost: [ReplicaID] = []
         var rolledBack: [ReplicaID] = []
+        var starts: [ReplicaID: UInt64] = [:]
         var callers: [PeerCaller] = []
         var snapshots: [RecordedSnapshot] = []
         /// While this holds, parts of snapshots are not accepted.
@@ -56,8 +57,12 @@ final class RecordingHandler: PeerHandler {
 
     func lost(_ replica: ReplicaID) { seen.change { $0.lost.append(replica) } }
 
-    func rolledBack(_ replica: ReplicaID, from promised: UInt64, to shown: UInt64) {
-        seen.change { $0.rolledBack.append(replica) }
+    func accepts(incarnation: UInt64, recent: [UInt64], of replica: ReplicaID) -> Bool {
+        let isOld = seen.read { $0.starts[replica, default: 0] > incarnation }
+        seen.change {
+            if isOld { $0.rolledBack.append(replica) } else { $0.starts[replica] = incarnation }
+        }
+        return !isOld
     }
 }
 

@@ -80,10 +80,13 @@ extension Problem {
             remedies: [issuer.joiningRemedy])
     }
 
-    static func joinRefused(reason: String, _ issuer: CertificateIssuer) -> Problem {
+    /// - `isUnanswered`: the members may be lost, and reinstalled hosts answer at their addresses.
+    static func joinRefused(reason: String, _ issuer: CertificateIssuer, isUnanswered: Bool = false)
+        -> Problem
+    {
         Problem(
             .joinRefused, .agent, "the members do not let this host in: \(reason)",
-            remedies: issuer.refusalRemedies)
+            remedies: issuer.refusalRemedies + (isUnanswered ? [.foundAnew] : []))
     }
 
     static func hostRefused(reason: String) -> Problem {
@@ -92,7 +95,7 @@ extension Problem {
             details: "\(verbatim: reason)", remedies: ["see Add a host in \(clusterManual)"])
     }
 
-    static func hostRemoved(reportedBy member: String?, dataDirectory: String) -> Problem {
+    static func hostRemoved(reportedBy member: String?) -> Problem {
         let source = member.map { ", as \($0) says" } ?? ""
         return Problem(
             .hostRemoved, .agent,
@@ -100,8 +103,13 @@ extension Problem {
             this host was removed from the cluster\(source): it changes nothing, and answers DNS \
             with old records
             """,
-            remedies: [.joinAgain(dataDirectory: dataDirectory)])
+            remedies: [.joinAgain])
     }
+
+    /// This host has no state, and no member that could let it in has a leader.
+    static let notAdmitted = Problem(
+        .noQuorum, .agent, "no quorum: this host waits for the members to let it in",
+        remedies: ["start the other hosts, and follow `pipamctl status` there", .foundAnew])
 
     static func memberCertificate(expiry: Int64, hasEnded: Bool, _ issuer: CertificateIssuer)
         -> Problem
@@ -193,8 +201,52 @@ extension Problem {
             .removedHostBack, .host(name), "host \(message)", message: message,
             remedies: [
                 "run `systemctl stop pipam` on \(name)",
-                "to let it join again, empty its data_dir and start it",
+                "to let it join again, run `pipam reset` there",
             ])
+    }
+
+    /// - `survivor`: the host to recover on, if the others have no majority without this one.
+    static func hostRolledBack(_ name: String, survivor: String?) -> Problem {
+        let recovery: Phrase = """
+            run `pipamctl cluster recover --yes-i-lost-the-majority` on \(survivor ?? name)
+            """
+        let reset: Phrase = """
+            run `pipam reset` on \(name) to empty its data_dir, so that it joins as a new node
+            """
+        let remedies: [Remedy] =
+            switch survivor {
+            case nil: [Remedy(reset), "if the others are lost for good, \(recovery)"]
+            case name: [Remedy(recovery)]
+            default: [Remedy(recovery, "then \(reset)")]
+            }
+        return Problem(
+            .hostRolledBack, .host(name),
+            """
+            host \(name) runs on an older copy of its disk: it changes nothing, and answers DNS \
+            with old records
+            """, remedies: remedies)
+    }
+
+    static func hostSplitOff(_ name: String, isMember: Bool) -> Problem {
+        guard isMember else {
+            return Problem(
+                .hostSplitOff, .host(name),
+                "host \(name) was split off the Proxmox cluster, and is not let into pipam's",
+                remedies: ["to part them, run `pipam reset --alone` on \(name)"])
+        }
+        return Problem(
+            .hostSplitOff, .host(name),
+            """
+            host \(name) was split off the Proxmox cluster, but is still in pipam's: a guest gets \
+            no name if the other side uses its number
+            """, remedies: [.part(name)])
+    }
+
+    static func hostTooOld(_ name: String, version: String) -> Problem {
+        Problem(
+            .hostTooOld, .host(name),
+            "host \(name) cannot join: its version of pipam, \(version), is too old for this cluster",
+            remedies: ["upgrade the package on \(name), and it joins by itself"])
     }
 
     static func joinWaiting(_ name: String) -> Problem {

@@ -1,0 +1,84 @@
+import NodeEnrolment
+package import ClusterState
+package import GuardedFiles
+
+/// What `pipam reset` does with a host, or why it refuses.
+package struct ResetPlan: Equatable, Sendable {
+    /// What becomes of the host.
+    package enum Outcome: Equatable, Sendable {
+        /// It joins its cluster as a new member.
+        case joins
+        /// It was the last member, and begins with an empty state.
+        case beginsAnew
+        /// It founds another cluster.
+        case founds
+    }
+
+    package let outcome: Outcome
+    /// The new cluster runs beside the old one, so it must not take over that one's state.
+    package let isBesideOthers: Bool
+    /// The member whose place the new node takes.
+    package private(set) var predecessor: NodeID?
+    /// The nodes to take out of the shared directory.
+    package private(set) var forgotten: [NodeID] = []
+    /// The name under which the others go on listing the old member, until somebody removes it.
+    package private(set) var leftBehind: String?
+
+    /// - `isAlone`: the host is to found its own cluster.
+    /// - `areOthersLost`: the owner has confirmed that silent members are gone for good.
+    package init(_ survey: ResetSurvey, isAlone: Bool, areOthersLost: Bool) throws(OperationError) {
+        let isDeserted = survey.living.isEmpty
+        if isAlone { try Self.checkFounding(survey, areOthersLost: areOthersLost) }
+        if !(isAlone && isDeserted) { try Self.checkMajority(survey) }
+        let isLast = isDeserted && survey.others.isEmpty && !survey.isRemoved
+        outcome = isAlone ? .founds : isLast ? .beginsAnew : .joins
+        isBesideOthers = isAlone && (!isDeserted || survey.isRemoved && !areOthersLost)
+        if outcome == .joins { predecessor = survey.seat?.node ?? survey.predecessor }
+        if !isAlone { forgotten = [survey.node].compactMap(\.self) + (isLast ? survey.former : []) }
+        if !isDeserted, let seat = survey.seat, isAlone || seat.name != survey.name {
+            leftBehind = seat.name
+        }
+    }
+
+    private static func checkFounding(_ survey: ResetSurvey, areOthersLost: Bool)
+        throws(OperationError)
+    {
+        if let living = survey.living.first(where: \.sharesDirectory) {
+            throw .refused(
+                reason: "this host shares the cluster's directory with \(living.name), which runs",
+                remedy: "split it off the Proxmox cluster first, or leave out --alone to join again"
+            )
+        }
+        let sharing = survey.others.filter(\.sharesDirectory)
+        guard survey.canAsk || sharing.isEmpty else {
+            throw .refused(
+                reason:
+                    "this host has no valid certificate to ask whether \(names(sharing)) still runs",
+                remedy: "run pipam reset without --alone first, which gets one")
+        }
+        let isParted = survey.isRemoved || !survey.living.isEmpty
+        let silent = isParted ? sharing : survey.others
+        guard silent.isEmpty || areOthersLost else {
+            throw .refused(
+                reason: "no member answers on \(names(silent)), and two clusters could give out "
+                    + "the same addresses",
+                remedy: "if they are lost for good, add --yes-i-lost-the-others"
+                    + (survey.seat == nil ? "" : "; pipamctl cluster recover would keep the state"))
+        }
+    }
+
+    private static func checkMajority(_ survey: ResetSurvey) throws(OperationError) {
+        guard survey.isNeeded else { return }
+        let recovery =
+            "run pipamctl cluster recover --yes-i-lost-the-majority on the host that goes on"
+        throw .refused(
+            reason:
+                "without this host, the other members (\(names(survey.others))) have no majority",
+            remedy: "start those that are down, or run pipamctl cluster leave here first; if that "
+                + "is not possible, \(recovery)")
+    }
+
+    private static func names(_ nodes: [ResetSurvey.Other]) -> String {
+        Set(nodes.map(\.name)).sorted().joined(separator: ", ")
+    }
+}

@@ -1,0 +1,71 @@
+import ArgumentParser
+import Control
+import GuardedFiles
+import PipamAgent
+import TerminalText
+
+/// `pipam reset`
+struct Reset: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: "Put this host's state aside, and let it join under a new identity.",
+        discussion: """
+            Run it as root. It says what it will do, asks, and restarts the agent. The old state is \
+            kept below data_dir, in the folder "former". The command refuses if the other members \
+            would lose their majority. The exit status is 2 if you did not agree, and 1 after a \
+            refusal or failure.
+            """)
+
+    @OptionGroup var common: CommonOptions
+
+    @Flag(help: "Found a cluster of its own, as for a host that was split off its Proxmox cluster.")
+    var alone = false
+
+    @Flag(
+        name: .customLong("yes-i-lost-the-others"),
+        help: "With --alone: confirm that the members which do not answer are lost for good.")
+    var areOthersLost = false
+
+    @Flag(help: "Show what would be done, and change nothing.")
+    var dryRun = false
+
+    @Flag(help: "Do not ask.")
+    var yes = false
+
+    func validate() throws {
+        guard alone || !areOthersLost else {
+            throw ValidationError("--yes-i-lost-the-others needs --alone.")
+        }
+    }
+
+    func run() async throws {
+        try await failing {
+            let reset = try await planned()
+            try StandardStreams.emit(
+                "This host gets a new identity.\n" + section("Steps", reset.steps)
+                    + section("Afterwards", reset.advice))
+            guard !dryRun else { return }
+            if !yes { try await confirm(reset) }
+            try await reset.perform()
+            try StandardStreams.emit("\nDone. pipamctl status shows how the host is doing.\n")
+        }
+    }
+
+    private func planned() async throws -> HostReset {
+        try await HostReset(
+            path: common.config, environment: common.environment, isAlone: alone,
+            areOthersLost: areOthersLost)
+    }
+
+    /// Throws unless a person agrees, and the cluster is still as it was before the question.
+    private func confirm(_ reset: HostReset) async throws {
+        guard Terminal.agrees(to: "\nReset this host?") else {
+            throw ControlError.conflict(
+                "nothing was changed", remedy: "add --yes to reset this host")
+        }
+        guard try await planned().agrees(with: reset) else {
+            throw OperationError.refused(
+                reason: "nothing was changed, since the cluster has changed meanwhile",
+                remedy: "run the command again")
+        }
+    }
+}
