@@ -15,7 +15,7 @@ from rig.waiting import wait
 DOMAIN = 'example.com'
 NETWORK = '10.0.5.0/24'
 SETUP = f'pipamctl setup --yes --domain {DOMAIN} --network {NETWORK}'
-# The command with which a host gives up its state, as remedies have it.
+# What is left of a host that is installed anew. Before `pipam reset`, remedies said this too.
 ANEW = 'systemctl stop pipam && find /var/lib/pipam -mindepth 1 -delete && systemctl start pipam'
 UNITS = 'pveproxy pipam-files pipam-observer pipam'
 # Shorter than the defaults, and long enough for a busy machine.
@@ -23,7 +23,7 @@ TIMERS = {'collect_interval': 2, 'quick_interval': 1,
           'cluster': {'heartbeat_interval': 200, 'election_timeout': 3000}}
 NODES = range(1, 6)
 COMMAND = re.compile(r'\b(pipamctl|systemctl|journalctl|pveum|pvesh|pdnsutil|qm|pct|chmod) '
-                     r'|\bpipam (enroll|clean|reconcile|check-config)')
+                     r'|\bpipam (enroll|reset|clean|reconcile|check-config)')
 CASES = []
 
 
@@ -179,6 +179,8 @@ class Lab:
         """A further machine, which is no Proxmox host yet."""
         node = len(self.machines) + 1
         name = name or f'pve{node}'
+        if node not in NODES:
+            self.network.join(node)
         self.machines.append(Host(node, name, self.directory / name, self.programs,
                                   {'PVEUM_STATE': str(self.proxmox.accounts)}))
         return self.machines[-1]

@@ -1,6 +1,7 @@
 """A Proxmox cluster for the hosts of problem_hosts.py: /etc/pve, the API and guests that agree."""
 
 import asyncio
+import copy
 import datetime
 import ipaddress
 import json
@@ -38,8 +39,8 @@ def certificate(days_before=400, days_after=400):
 class API(Cluster):
     """fakepve with the lab's addresses, and the tokens and privileges that pveum has made."""
 
-    def __init__(self, accounts):
-        super().__init__(cluster_network.HUB, 8006)
+    def __init__(self, accounts, address):
+        super().__init__(address, 8006)
         self.accounts = accounts
         # Endings of paths that are answered with status 500.
         self.broken = set()
@@ -111,13 +112,20 @@ class Proxmox:
         write(directory / 'api.pem', self.pem + key)
         self.accounts = directory / 'pveum.json'
         self.accounts.write_text('{}')
-        self.files = Files(directory / 'pmxcfs', self.pem)
+        self.directory = directory
+        self.is_cluster = True
+        self._begin(cluster_network.HUB, Files(directory / 'pmxcfs', self.pem))
+
+    def _begin(self, address, files):
+        """Starts the API of an installation without hosts."""
+        self.files = files
         self.settings = self.files.root / 'pipam/cluster.toml'
-        self.api = API(self.accounts)
+        self.api = API(self.accounts, address)
         self.hosts = []
         self.guests = {}
         loop = asyncio.new_event_loop()
-        loop.run_until_complete(self.api.start(directory / 'api.pem', directory / 'api.pem'))
+        pem = self.directory / 'api.pem'
+        loop.run_until_complete(self.api.start(pem, pem))
         threading.Thread(target=loop.run_forever, daemon=True).start()
 
     def configure(self, changes):
@@ -131,6 +139,43 @@ class Proxmox:
         self.hosts.append(host)
         self.set_quorum(True)
         self.mount(host, self.files)
+
+    def delete_host(self, host):
+        """As `pvecm delnode`, and then the removal of the host's folder."""
+        self.hosts.remove(host)
+        self.tell_members()
+        for vmid in [vmid for vmid, guest in self.guests.items() if guest[0] is host]:
+            self._forget(vmid)
+        del self.api.nodes[host.name]
+        self.files.tell()
+
+    def split_off(self, host, api_address):
+        """Separates a host without reinstalling it, as pvecm(1) describes; returns its Proxmox."""
+        host.run('systemctl stop pveproxy pve-cluster')
+        cluster_network.run('ip', 'address', 'add', f'{api_address}/24', 'dev', 'br0')
+        alone = copy.copy(self)
+        alone.is_cluster = False
+        alone._begin(api_address, Files(self.directory / f'pmxcfs-{host}', self.pem))
+        for name in ('priv', 'pipam'):
+            cluster_network.run('cp', '-a', str(self.files.root / name), str(alone.files.root))
+        alone.api.nodes.clear()
+        alone.api.add_node(host.name)
+        for vmid, (place, kind, config) in self.guests.items():
+            if place is host:
+                alone._add(host, vmid, kind, dict(config))
+        self.delete_host(host)
+        alone.add_host(host)
+        host.environment['PROXMOX_API'] = api_address
+        host.run('systemctl restart pveproxy pipam-observer')
+        return alone
+
+    def renumber(self, host, address):
+        """Gives a host another address, also in its /etc/hosts."""
+        host.ip(f'address delete {host.address}/24 dev vmbr0',
+                f'address add {address}/24 dev vmbr0')
+        host.address = address
+        write(host.path('/etc/hosts'), f'127.0.0.1 localhost\n{address} {host}\n')
+        self.tell_members()
 
     def rename(self, host, name):
         """Gives a host another name; its guests stay on it."""
@@ -170,8 +215,8 @@ class Proxmox:
             self.api.networks[host.name] = [{
                 'iface': 'vmbr0', 'type': 'bridge', 'active': 1, 'bridge_ports': 'eth0',
                 'address': host.address, 'netmask': '24', 'cidr': host.address + '/24'}]
-            text = json.dumps(
-                {'nodename': host.name, 'version': 2, 'cluster': cluster, 'nodelist': nodes})
+            shared = {'cluster': cluster, 'nodelist': nodes} if self.is_cluster else {}
+            text = json.dumps({'nodename': host.name, 'version': 2, **shared})
             # In place and of one length, since it is mounted and read meanwhile.
             (host.directory / 'run/pve/members').touch(0o640)
             with open(host.directory / 'run/pve/members', 'r+') as file:
@@ -182,10 +227,13 @@ class Proxmox:
 
     def add_container(self, host, vmid, name, address=None, **config):
         """Makes and starts a container; without an address it waits for DHCP."""
+        self.add_stopped_container(host, vmid, name, address, **config)
+        host.start_container(vmid, 'vmbr0', *([f'{address}/24'] if address else []))
+
+    def add_stopped_container(self, host, vmid, name, address, **config):
         net0 = f'name=eth0,bridge=vmbr0,hwaddr={host_lab.mac(vmid).upper()},ip='
         self._add(host, vmid, 'lxc', {
             'hostname': name, 'net0': net0 + (f'{address}/24' if address else 'dhcp'), **config})
-        host.start_container(vmid, 'vmbr0', *([f'{address}/24'] if address else []))
 
     def add_vm(self, host, vmid, name, **config):
         """Makes and starts a VM, in which no guest agent runs."""
@@ -236,11 +284,15 @@ class Proxmox:
 
     def destroy(self, *vmids):
         for vmid in vmids:
-            host, kind, _ = self.guests.pop(vmid)
+            host, kind, _ = self.guests[vmid]
             (host.stop_container if kind == 'lxc' else host.stop_machine)(vmid)
-            (self.api.cts if kind == 'lxc' else self.api.vms).remove(self.api.guest(vmid))
-            self.files.remove(vmid)
+            self._forget(vmid)
         self.files.tell()
+
+    def _forget(self, vmid):
+        kind = self.guests.pop(vmid)[1]
+        (self.api.cts if kind == 'lxc' else self.api.vms).remove(self.api.guest(vmid))
+        self.files.remove(vmid)
 
     def type(self, command):
         """Stands in for the commands of qm and pct that remedies name."""
