@@ -291,4 +291,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// A member takes the new name of its host.
     package var renamesMembers: Bool { level >= Level.v080 }
+
+    /// The operator can forget the guests of a host that has left both Proxmox and the cluster.
+    package var forgetsFormerHosts: Bool { level >= Level.v080 }
 }

@@ -119,9 +119,13 @@ extension Guest {
         @Argument(help: "The guest's VMID (default: all missing guests).")
         var vmid: UInt32?
 
+        @Option(
+            help: "Forget the guests of this host instead, which has left both Proxmox and pipam.")
+        var host: String?
+
         func run() async throws {
             try await dialog.run(common) { isDryRun, _ in
-                GuestAPI.forget(ForgetRequest(vmid: vmid, dryRun: isDryRun))
+                GuestAPI.forget(ForgetRequest(vmid: vmid, host: host, dryRun: isDryRun))
             }
         }
     }

@@ -106,13 +106,13 @@ package enum GuestAPI {
             Field("seen", \.seen, .number),
         ])
 
-    /// Give up guests that are not back after a restore.
+    /// Give up guests that are not back after a restore, or whose host is gone.
     /// - ID: forgetGuests
     package static let forget = ControlOperation<ForgetRequest, EditAnswer>(
         .post("/v1/missing-guests/forget", remote: .changing), defaults: .init(),
         fields: [
             Field("vmid", \.vmid, .number), Field("dry_run", \.dryRun, .flag),
-            Field("seen", \.seen, .number),
+            Field("seen", \.seen, .number), Field("host", \.host, .text(255)),
         ])
 
     private static let choice: [Field<GuestChoice>] = [
@@ -199,10 +199,13 @@ package struct GuestHideRequest: ConditionalRequest, Hashable {
 package struct ForgetRequest: ConditionalRequest, Hashable {
     /// The guest to forget; `nil` for all that are still missing after a restore.
     package var vmid: UInt32?
+    /// Forget the guests of this host instead, which has left both Proxmox and pipam.
+    package var host: String?
     package var dryRun: Bool
     package var seen: Fingerprint?
 
-    package init(vmid: UInt32? = nil, dryRun: Bool = false) {
+    package init(vmid: UInt32? = nil, host: String? = nil, dryRun: Bool = false) {
+        self.host = host
         self.vmid = vmid
         self.dryRun = dryRun
     }

@@ -71,7 +71,7 @@ extension ResetSurvey {
                     && hosts?.lacks(other.name) != true,
                 report: reports[other.node])
         }
-        former = files.nodes.map(\.node).filter(roster.former.contains)
+        former = files.nodes.map(\.node).filter { node in !members.contains { $0.node == node } }
         // If this host's node answers elsewhere, the data directory was copied from there.
         guard let identity, reports[identity.node] == nil else { return }
         node = identity.node

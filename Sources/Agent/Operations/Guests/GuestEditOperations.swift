@@ -180,6 +180,9 @@ struct GuestEditOperations: Sendable {
     private static func planForget(_ request: ForgetRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
+        if let host = request.host {
+            return try PlannedEdit(.forget(guests(ofFormer: host, request.vmid, state)), in: state)
+        }
         let missing = state.guests.filter { id, entry in
             entry.isMissing && request.vmid ?? id.vmid == id.vmid
         }
@@ -192,6 +195,34 @@ struct GuestEditOperations: Sendable {
         }
         return try PlannedEdit(
             .forget(missing.keys.sorted()), in: state)
+    }
+
+    /// The guests of a host that is gone, or the one with this VMID.
+    private static func guests(ofFormer host: String, _ vmid: UInt32?, _ state: ReplicatedState)
+        throws(ControlError) -> [GuestID]
+    {
+        guard state.member(named: host) == nil else {
+            throw .conflict(
+                "\(host) is still a member of the pipam cluster",
+                remedy: "if it is gone for good, run pipamctl cluster remove \(host) first")
+        }
+        guard state.rules.forgetsFormerHosts else {
+            throw .unavailable(
+                "a member is too old to forget a host's guests",
+                remedy: "upgrade all hosts to 0.8.0")
+        }
+        let ids = state.guests.filter { $1.guest.node == host && vmid ?? $0.vmid == $0.vmid }.keys
+        guard !ids.isEmpty else {
+            throw .notFound(
+                "pipam knows no such guest of a host \(host)",
+                remedy: "pipamctl guest list shows the guests and their hosts")
+        }
+        guard ids.allSatisfy(state.isForgettable) else {
+            throw .conflict(
+                "\(host) is still a host of the Proxmox cluster",
+                remedy: "delete it there, run pipamctl collect, and try again")
+        }
+        return ids.sorted()
     }
 }
 

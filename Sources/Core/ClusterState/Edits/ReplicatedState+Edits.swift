@@ -1,4 +1,4 @@
-import Inventory
+package import Inventory
 import Problems
 import Records
 import Zones
@@ -18,7 +18,7 @@ extension ReplicatedState {
             case .resolver(let edit): lastSteps = try edit.steps(in: resolvers)
             case .undo(let order): return try undo(order, by: node)
             case .forget(let ids):
-                for id in ids where guests[id]?.isMissing ?? false { remove(id) }
+                for id in ids where isForgettable(id) { remove(id) }
                 zones.followOperator()
             }
         } catch {
@@ -26,6 +26,16 @@ extension ReplicatedState {
         }
         if !lastSteps.isEmpty { keepRevision(of: lastSteps, command) }
         return (.done, carryOut(lastSteps, by: node))
+    }
+
+    /// Whether a guest is missing after a restore, or its host is gone and cannot say what became
+    /// of it.
+    package func isForgettable(_ id: GuestID) -> Bool {
+        guard let entry = guests[id] else { return false }
+        let host = entry.guest.node
+        return entry.isMissing
+            || rules.forgetsFormerHosts && member(named: host) == nil
+                && !hosts.contains { $0.name == host }
     }
 
     /// Removes the temporary claim that found the address for the edit's new entry.

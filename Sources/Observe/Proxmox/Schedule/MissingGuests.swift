@@ -69,9 +69,13 @@ struct MissingGuests {
 
     private static func unproven(_ id: GuestID, _ place: GuestPlace, isMember: Bool) -> Problem {
         let state = isMember ? "is offline" : "is not a member of the cluster any more"
+        let remedy: Remedy =
+            isMember
+            ? "bring the node back, or delete it from Proxmox if it is gone for good"
+            : "if it is gone for good, run `pipamctl guest forget --host \(place.node)`"
         return .guestNotListed(
             id.vmid, doubt: "and its last node \(place.node) \(state)",
-            remedies: ["bring the node back, or remove the guest by hand if it is gone for good"],
+            remedies: [remedy],
             absentHosts: isMember ? [place.node] : [])
     }
 
