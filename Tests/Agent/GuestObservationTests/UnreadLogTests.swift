@@ -48,6 +48,14 @@ import Testing
         #expect(await alone.stateStore.state.guests[id]?.goneAtSeconds != nil)
     }
 
+    @Test func nobodyLeadsBeforeTheInheritedLogIsApplied() async throws {
+        let alone = try await StateStore.alone(nowSeconds: seconds, level: level)
+        alone.log.lead.inheritedIndex = await alone.stateStore.state.index + 1
+        #expect(await !alone.stateStore.lead.isOurs)
+        await alone.log.change(MembershipContext(timeSeconds: seconds), voters: [1])
+        #expect(await alone.stateStore.lead.isOurs)
+    }
+
     @Test func aNewLeaderDropsNoHost() async throws {
         let alone = try await StateStore.alone(nowSeconds: seconds, level: level)
         let member = MemberReport(

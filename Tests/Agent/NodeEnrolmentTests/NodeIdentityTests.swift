@@ -24,11 +24,18 @@ import Testing
         for count in 1...3 {
             var identity = try #require(try NodeIdentity.read(in: data()))
             try identity.beginIncarnation(in: data())
-            #expect(identity.incarnation == UInt64(count))
+            #expect(identity.starts.recent.count == count)
             #expect(try NodeIdentity.read(in: data()) == identity)
         }
         #expect(try await lab.enroll("a").done.isEmpty)
-        #expect(try NodeIdentity.read(in: data())?.incarnation == 3)
+        #expect(try NodeIdentity.read(in: data())?.starts.recent.count == 3)
+    }
+
+    @Test func theFileStaysReadableAfterManyStarts() async throws {
+        try await lab.enroll("a")
+        var identity = try #require(try NodeIdentity.read(in: data()))
+        for _ in 0..<300 { try identity.beginIncarnation(in: data()) }
+        #expect(try NodeIdentity.read(in: data()) == identity)
     }
 
     @Test func aCrashWhileCountingLeavesTheOldOrTheNewNumber() async throws {

@@ -115,6 +115,22 @@ import Testing
         #expect(cluster.state.members[witness.node]?.kind == .witness)
     }
 
+    @Test func aMemberTakesOnlyAFreeNameAndOnlyByItself() throws {
+        var cluster = try ClusterUnderTest()
+        var report = MemberReport(
+            node: ClusterUnderTest.node(2), version: "", level: 8, addresses: [])
+        let former = cluster.state.members[report.node]?.name
+        report.name = cluster.state.members[ClusterUnderTest.node(1)]?.name
+        try cluster.apply(.reportMember(report), by: 2)
+        report.name = "renamed"
+        try cluster.apply(.reportMember(report), by: 1)
+        #expect(cluster.state.members[report.node]?.name == former)
+        try cluster.apply(.reportMember(report), by: 2)
+        try cluster.restart()
+        #expect(cluster.state.member(named: "renamed")?.node == report.node)
+        #expect(Command.Body.reportMember(report).level == 8)
+    }
+
     @Test func aMemberSaysWhatItIs() throws {
         var cluster = try ClusterUnderTest()
         let report = MemberReport(

@@ -82,6 +82,22 @@ import Zones
         #expect(state.guests.keys.map(\.vmid).sorted() == [103, 200])
     }
 
+    @Test func laterEditsAreListed() throws {
+        var cluster = try StateUnderTest()
+        let report = try cluster.report(101, "web", "10.0.0.1")
+        try cluster.apply(.reportGuests([report]))
+        let backup = cluster.state
+        let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")))
+        try cluster.apply(
+            .claim(ClaimRequest(pool: pool, key: .token("db"), strategy: .sequential)))
+        try cluster.apply(.hideGuest(GuestHiding(report.guest.id, isHidden: true)))
+        #expect(
+            cluster.state.editsKept(whenRestoring: backup) == [
+                "guest 101 (web): hidden", "claim of 10.0.0.2 for db",
+            ])
+        #expect(cluster.state.editsKept(whenRestoring: cluster.state).isEmpty)
+    }
+
     @Test func watchedResolversOfBothClustersStay() throws {
         var lost = try StateUnderTest()
         let places = ["10.0.0.53", "[fd00::53]:5353"].compactMap { Endpoint($0, defaultPort: 53) }

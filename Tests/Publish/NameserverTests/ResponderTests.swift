@@ -106,6 +106,16 @@ struct RFC2308 {
         #expect(answer.answer.isEmpty)
     }
 
+    @Test func aHostThatHasLeftDeniesNothing() throws {
+        let store = try exampleStore()
+        store.markOutdated()
+        #expect(try TestServer(store).ask("www.example.com", .a).answer.count == 3)
+        for label in ["none", "www", "alias"] {
+            let answer = try TestServer(store).ask("\(label).example.com", .txt)
+            #expect(answer.flags == 0x8105 && answer.answer.isEmpty && answer.authority.isEmpty)
+        }
+    }
+
     @Test func section2_2TypesThatDoNotExist() throws {
         let answer = try TestServer(exampleStore()).ask("www.example.com", .txt)
         #expect(answer.flags == 0x8500)

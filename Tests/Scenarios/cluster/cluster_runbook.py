@@ -72,9 +72,7 @@ class Host:
         self.commands = {
             'pipam enroll': self.enroll,
             'systemctl restart pipam': self.restart,
-            'systemctl stop pipam': agent.stop,
-            'systemctl start pipam': self.start,
-            'mv /var/lib/pipam /var/lib/pipam.damaged': self.empty,
+            'pipam reset': self.reset,
         }
 
     def set_clock(self, seconds):
@@ -84,12 +82,16 @@ class Host:
 
     def enroll(self, *options):
         """Runs `pipam enroll` on the host."""
+        self.pipam('enroll', *options)
+
+    def pipam(self, verb, *options):
+        """Runs a command of `pipam` on the host."""
         if (PROXMOX / '.members').exists():
             (PROXMOX / '.members').write_text(json.dumps({
                 'nodename': self.name, 'cluster': {'name': 'lab', 'quorate': 1}}))
         cluster_network.run(
             'env', *('{0}={1}'.format(*item) for item in self.agent.environment.items()),
-            *cluster_network.Network.inside(self.agent.node), self.agent.program, 'enroll',
+            *cluster_network.Network.inside(self.agent.node), self.agent.program, verb,
             '--config', str(self.agent.configuration), *options)
 
     def start(self):
@@ -102,10 +104,11 @@ class Host:
         self.agent.stop()
         self.start()
 
-    def empty(self):
-        """Empties the agent's data directory."""
-        for path in self.agent.state.iterdir():
-            shutil.rmtree(path) if path.is_dir() else path.unlink()
+    def reset(self):
+        """Runs `pipam reset`, and does what systemd would."""
+        self.agent.stop()
+        self.pipam('reset', '--yes')
+        self.start()
 
     def first_problem(self):
         """The first problem that `pipamctl status` shows."""
@@ -206,9 +209,7 @@ def withhold_zone(host, other):
     wait('it comes back', lambda: 'most voters' in host.first_problem())
     entry.names('pipamctl cluster remove THIS-HOST')
     other.agent.ctl('cluster', 'remove', host.name)
-    for command in ('systemctl stop pipam', 'mv /var/lib/pipam /var/lib/pipam.damaged',
-                    'systemctl start pipam'):
-        entry.type(command, host)
+    entry.type('pipam reset', host)
     ends('PipamZoneWithheld', host)
     wait('it votes again', lambda: other.agent.ctl('cluster', 'members').count('voter') >= 3)
     return said

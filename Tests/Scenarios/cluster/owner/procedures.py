@@ -39,6 +39,7 @@ def leave(site: Site) -> None:
     assert host.dns.resolve(f"guest{old}.{DOMAIN}") == [site.guests[old]]
     if site.chance.random() < 0.5:
         site.retire(host)
+        site.forget_guests()
     else:
         site.follow_remedy(host, "host_removed")
 
@@ -48,6 +49,7 @@ def remove(site: Site) -> None:
     host = site.any_host()
     site.retire(host)
     site.type(site.any_host(), RECOVER if len(site.hosts) == 1 else f"pipamctl cluster remove {host}")
+    site.forget_guests()
 
 
 @procedure(least=2)
@@ -128,6 +130,7 @@ def split_off(site: Site) -> None:
     site.follow_remedy(site.chance.choice([host, staying]), "host_split_off")
     wait("it has its own", lambda: has_become(host.dns.resolve(f"twin.{DOMAIN}"), ["10.0.5.250"]))
     assert host.get("/v1/cluster")["id"] != staying.get("/v1/cluster")["id"]
+    site.forget_guests()
     site.await_health()
     site.type(host, f"systemctl crash {UNITS}")
 

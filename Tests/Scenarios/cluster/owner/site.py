@@ -33,6 +33,9 @@ class Site:
     def any_host(self, besides: Host | None = None) -> Host:
         return self.chance.choice(self.others(besides))
 
+    def leader(self) -> Host:
+        return wait("a leader", lambda: [host for host in self.hosts if host.role() == "leader"])[0]
+
     def others(self, host: Host | None) -> list[Host]:
         return [other for other in self.hosts if other is not host]
 
@@ -70,6 +73,10 @@ class Site:
         self.hosts.remove(host)
         self.type(host, f"systemctl crash {UNITS}")
         self.proxmox.delete_host(host)
+
+    def forget_guests(self) -> None:
+        """Ends the guests of the host that Proxmox no longer has."""
+        self.follow_remedy(self.leader(), "guest_not_listed")
 
     def join_anew(self, host: Host) -> None:
         """Gives a host that is no member a new identity, in today's way or the earlier one."""

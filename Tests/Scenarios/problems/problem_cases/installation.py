@@ -20,8 +20,7 @@ def token(member, *options):
 def give_up_own_cluster(steps, host, **settings):
     steps.says('directory = ""')
     host.configure({'cluster': {'directory': '', **settings}})
-    for command in ('systemctl stop pipam', 'rm -r /var/lib/pipam', 'systemctl start pipam'):
-        steps.type(command, host)
+    steps.type('pipam reset', host)
 
 
 @case('no_domain', 'token_missing', bare=True)

@@ -1,6 +1,5 @@
 """The procedures of docs/operating/cluster.md, in clusters of one, two and three hosts."""
 
-from problem_hosts import write
 from problem_lab import ANEW, DOMAIN, Text, case, shown
 from rig.waiting import wait
 
@@ -26,9 +25,8 @@ def is_whole(lab):
         assert host.dns.resolve(f'before.{DOMAIN}') == ['10.0.9.1'], host
 
 
-def forget(steps, host, node):
-    example = steps.find(f'pipam enroll --forget {UUID}')
-    steps.type(example, host, **{example.split()[-1]: node})
+def is_enrolled(lab, node):
+    return (lab.proxmox.files.root / f'priv/pipam/nodes/{node}.json').exists()
 
 
 def recover(lab, steps):
@@ -42,14 +40,15 @@ def a_host_loses_its_disk(lab):
     begin(lab)
     steps, former = lab.manual('A lost host'), identity(lab.follower)
     lab.follower.run('systemctl crash pipam')
-    steps.type(ANEW, lab.follower)
+    lab.follower.run(ANEW)
     if len(lab.hosts) == 2:
         recover(lab, steps)
     else:
         wait('it asks to join', lambda: shown(lab.leader, 'join_waiting'))
         steps.type('pipamctl cluster replace pve2', lab.leader)
-    forget(steps, lab.leader, former)
     is_whole(lab)
+    wait('the daily run forgets the old member',
+         lambda: lab.follower.run('pipam enroll') and not is_enrolled(lab, former))
 
 
 @case(hosts=1, bare=True, slow=True)
@@ -95,7 +94,10 @@ def a_host_does_not_come_back(lab):
         recover(lab, steps)
     else:
         assert former in steps.type('pipamctl cluster remove pve2', lab.leader)
-    forget(steps, lab.leader, former)
+    lab.leader.run('pipam enroll')
+    assert is_enrolled(lab, former), 'Proxmox still has the host'
+    lab.manual('What lies where').type('pipam enroll --forget ID', lab.leader, ID=former)
+    assert not is_enrolled(lab, former)
     is_whole(lab)
 
 
@@ -112,10 +114,7 @@ def the_majority_is_lost(lab):
 def a_host_gets_another_address(lab):
     begin(lab)
     host = lab.leader
-    host.ip(f'address delete {host.address}/24 dev vmbr0', 'address add 10.77.0.99/24 dev vmbr0')
-    host.address = '10.77.0.99'
-    write(host.path('/etc/hosts'), f'127.0.0.1 localhost\n{host.address} {host}\n')
-    lab.proxmox.tell_members()
+    lab.proxmox.renumber(host, '10.77.0.99')
     lab.manual('Another address or name').type('systemctl restart pipam', host)
     is_whole(lab)
 
@@ -135,8 +134,8 @@ def a_host_gets_another_name(lab):
         log.type(log.find(f'pipam enroll --forget {UUID}'), host)
         host.run('systemctl start pipam')
     else:
-        host.run(ANEW)
-        host.run(f'{steps.find("pipam enroll --forget")} {former}')
+        steps.type('pipam reset', host)
+        assert not is_enrolled(lab, former)
     is_whole(lab)
 
 
@@ -158,7 +157,6 @@ def a_cluster_is_ended(lab):
     steps = lab.manual('Before maintenance, and for good')
     steps.type('pipamctl cluster leave', lab.leader, refused='is the last member')
     steps.type('pipam clean', lab.leader)
-    lab.leader.run('systemctl stop pipam && rm -r /var/lib/pipam /etc/pve/priv/pipam')
-    lab.leader.run('systemctl start pipam')
+    steps.type('pipam reset --alone', lab.leader)
     lab.set_up()
     assert not lab.leader.dns.resolve(f'before.{DOMAIN}')

@@ -88,7 +88,7 @@ def a_removed_host_joins_again(lab):
     for host in lab.both:
         host.run('pipamctl cluster leave')
         problem = lab.see('host_removed', on=[host])
-        problem.type(ANEW, host)
+        problem.type('pipam reset', host)
         problem.ends()
         lab.await_health()
 
@@ -148,4 +148,35 @@ def a_removed_host_that_runs_is_stopped(lab):
     problem.type('systemctl stop pipam', host)
     problem.ends()
     host.run('systemctl start pipam')
-    lab.see('host_removed', on=[host]).type(ANEW, host)
+    lab.see('host_removed', on=[host]).type('pipam reset', host)
+
+
+@case('host_rolled_back', slow=True)
+def a_host_that_was_rolled_back_is_reset(lab):
+    """The agent has not started since the snapshot, so only the leader's log shows the rollback."""
+    host = lab.hosts[2]
+    host.signal(signal.SIGSTOP)
+    host.run('cp -a /var/lib/pipam /run/snapshot')
+    host.signal(signal.SIGCONT)
+    lab.change(host, 'later')
+    host.run('systemctl crash pipam; rm -r /var/lib/pipam; mv /run/snapshot /var/lib/pipam')
+    host.run('systemctl start pipam', status=(0, 1))
+    problem = lab.see('host_rolled_back', on=lab.hosts)
+    problem.type('pipam reset', host)
+    problem.ends()
+    wait('it has the record', lambda: host.dns.resolve(f'later.{DOMAIN}'))
+
+
+@case('host_split_off', bare=True, slow=True)
+def a_host_that_was_split_off_is_not_let_in_again(lab):
+    lab.start()
+    lab.set_up()
+    host = lab.hosts.pop()
+    lab.proxmox.split_off(host, '10.77.0.200')
+    lab.see('host_split_off', on=[*lab.hosts, host]).type('pipamctl cluster leave', host)
+    host.run(ANEW)
+    problem = lab.see('host_split_off', words='is not let in')
+    lab.see('host_removed', on=[host], words='pipam reset --alone')
+    problem.type('pipam reset --alone', host)
+    problem.ends()
+    lab.await_health()

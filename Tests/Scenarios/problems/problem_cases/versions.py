@@ -30,3 +30,20 @@ def the_last_host_is_upgraded(lab):
     last.run(f'systemctl restart {UNITS}')
     versions.ends()
     lab.await_health()
+
+
+@case('host_too_old', hosts=2, bare=True, slow=True, old=True)
+def a_joining_host_is_upgraded(lab):
+    lab.start()
+    lab.set_up()
+    host = lab.new_host()
+    lab.proxmox.add_host(host)
+    host.install(lab.old)
+    host.run(f'systemctl start {UNITS}')
+    problem = lab.see('host_too_old')
+    problem.says('upgrade the package on pve3')
+    assert 'too old for this cluster' in host.log()
+    host.install(lab.programs)
+    host.run(f'systemctl restart {UNITS}')
+    problem.ends()
+    lab.await_health([*lab.hosts, host])

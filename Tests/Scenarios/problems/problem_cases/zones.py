@@ -1,7 +1,7 @@
 """A disk that has changed a record without anybody noticing."""
 
 import cluster_runbook
-from problem_lab import ANEW, DOMAIN, case
+from problem_lab import DOMAIN, case
 from rig.waiting import wait
 
 
@@ -32,7 +32,7 @@ def join_anew(lab, problem, host):
     problem = lab.see(problem.code, on=[host])
     problem.type('pipamctl cluster leave', host)
     removal = lab.see('host_removed', on=[host])
-    removal.type(ANEW, host)
+    removal.type('pipam reset', host)
 
 
 @case('zone_withheld', 'zone_differs_elsewhere', 'states_differ', slow=True)

@@ -1,0 +1,81 @@
+import ClusterState
+import GuardedFiles
+import NodeEnrolment
+import Testing
+
+@testable import ClusterMembership
+
+/// When `pipam reset` refuses, and what it does otherwise.
+@Suite struct ResetPlanTests {
+    private static let node = NodeID(high: 1, low: 1)
+    private static let silent = ResetSurvey.Other(name: "pve2")
+
+    private static func living(needsIt: Bool? = false, shares: Bool = true) -> ResetSurvey.Other {
+        var report = MembershipReport(name: "pve3")
+        report.standing = needsIt.map { .init(isMember: true, needsReceiver: $0) }
+        return ResetSurvey.Other(name: "pve3", sharesDirectory: shares, report: report)
+    }
+
+    private static func voter(beside others: ResetSurvey.Other...) -> ResetSurvey {
+        ResetSurvey(
+            name: "pve1", node: node,
+            seat: .init(node: node, name: "pve1", addresses: [], isVoter: true), others: others)
+    }
+
+    /// The outcome, or the text of the refusal.
+    private static func result(_ survey: ResetSurvey, alone: Bool = false, lost: Bool = false)
+        -> String
+    {
+        do {
+            return "\(try ResetPlan(survey, isAlone: alone, areOthersLost: lost).outcome)"
+        } catch {
+            return "\(error)"
+        }
+    }
+
+    @Test func aMemberThatCanBeSparedTakesItsOwnPlace() throws {
+        let survey = Self.voter(beside: Self.living(), Self.living())
+        let plan = try ResetPlan(survey, isAlone: false, areOthersLost: false)
+        #expect(plan.outcome == .joins && plan.leftBehind == nil)
+        #expect(plan.predecessor == Self.node && plan.forgotten == [Self.node])
+    }
+
+    @Test func theOthersKeepTheirMajority() {
+        let earlier = Self.living(needsIt: nil)
+        for survey in [
+            Self.voter(beside: Self.living(needsIt: true)), Self.voter(beside: Self.silent),
+            Self.voter(beside: earlier), Self.voter(beside: earlier, Self.silent),
+        ] {
+            let text = Self.result(survey)
+            #expect(text.contains("cluster leave") && text.contains("cluster recover"))
+        }
+        #expect(Self.result(Self.voter(beside: earlier, earlier)) == "joins")
+    }
+
+    @Test func onlyTheLastMemberBeginsAnew() {
+        #expect(Self.result(Self.voter()) == "beginsAnew")
+        #expect(Self.result(ResetSurvey(name: "pve1", isRemoved: true)) == "joins")
+        #expect(Self.result(ResetSurvey(name: "pve1", others: [Self.silent])) == "joins")
+    }
+
+    @Test func noFlagFoundsAClusterBesideALivingMember() {
+        var survey = Self.voter(beside: Self.living(), Self.silent)
+        #expect(Self.result(survey, alone: true, lost: true).contains("pve3, which runs"))
+        survey = ResetSurvey(name: "pve1", canAsk: false, others: [Self.silent])
+        #expect(Self.result(survey, alone: true, lost: true).contains("no valid certificate"))
+    }
+
+    @Test func silentMembersNeedTheFlag() {
+        let survey = Self.voter(beside: Self.silent)
+        #expect(Self.result(survey, alone: true).contains("--yes-i-lost-the-others"))
+        #expect(Self.result(survey, alone: true, lost: true) == "founds")
+    }
+
+    @Test func aSplitOffMemberLeavesOrIsRemoved() throws {
+        let needed = Self.voter(beside: Self.living(needsIt: true, shares: false))
+        #expect(Self.result(needed, alone: true, lost: true).contains("cluster leave"))
+        let plan = try ResetPlan(
+            Self.voter(beside: Self.living(shares: false)), isAlone: true, areOthersLost: false)
+        #expect(plan.leftBehind == "pve1" && plan.isBesideOthers && plan.predecessor == nil)
+    }
+}
