@@ -55,6 +55,12 @@ package enum FileCopies {
         }
     }
 
+    /// Waits for one round of copying, unless this user can read the file itself. This is for a file
+    /// whose time does not show its changes.
+    package static func awaitNextCopy(of path: String) async {
+        if access(path, R_OK) != 0, errno == EACCES { await Task.pause(for: .seconds(3)) }
+    }
+
     private static func isBeingCopied(_ path: String) -> Bool {
         guard access(path, R_OK) != 0, errno == EACCES, FileContent.exists(directory),
             let name = path.split(separator: "/").last, let original = FileStamp(path)

@@ -82,6 +82,10 @@ extension ProblemCode {
         "host_removed", .error, .cluster, title: "This host was removed",
         "This host was removed from the cluster.",
         remedies: .joinAgain, see: "A host cannot join")
+    package static let hostRolledBack = Self(
+        "host_rolled_back", .error, .cluster, title: "Host was rolled back",
+        "A member runs on an older copy of its disk, and is refused.",
+        remedies: "run `pipam reset` on NAME", see: "A host cannot join")
     package static let logNotWritable = Self(
         "log_not_writable", .error, .cluster, title: "Log cannot be written",
         "The replicated log cannot be written.",
@@ -110,10 +114,6 @@ extension ProblemCode {
         "A removed host still runs with its old data.",
         remedies: "run `systemctl stop pipam` on NAME",
         "to let it join again, run `pipam reset` there")
-    package static let hostRolledBack = Self(
-        "host_rolled_back", .error, .cluster, title: "Host was rolled back",
-        "A member runs on an older copy of its disk, and is refused.",
-        remedies: "run `pipam reset` on NAME", see: "A host cannot join")
     package static let hostSplitOff = Self(
         "host_split_off", .error, .cluster, title: "Host was split off",
         "A host has left the Proxmox cluster, but has no pipam cluster of its own.",

@@ -9,8 +9,8 @@ struct Reset: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Put this host's state aside, and let it join under a new identity.",
         discussion: """
-            Run it as root. It says what it will do, asks, and restarts the agent. The old state is \
-            kept below data_dir, in the folder "former". The command refuses if the other members \
+            Run it as root. It says what it will do, asks, and restarts the agent. The old state \
+            is kept below data_dir, in the folder "former". It refuses if the other members \
             would lose their majority. The exit status is 2 if you did not agree, and 1 after a \
             refusal or failure.
             """)

@@ -154,7 +154,7 @@ import Testing
             try LogFixture.load(scratch.path)
         } throws: {
             let text = "\($0)"
-            return text.contains(segment) && text.contains("move data_dir away")
+            return text.contains(segment) && text.contains("run pipam reset")
                 && text.contains("a host without others starts anew")
         }
         #expect(try Scratch.octets(segment) == octets, "a refused log is left as it is")

@@ -18,7 +18,7 @@ import Testing
         #expect(try await agent.exitStatus() == 1)
         #expect(agent.log.contains("the replicated log is damaged"))
         #expect(agent.log.contains(".wal at byte "))
-        #expect(agent.log.contains("move data_dir away and start the agent"))
+        #expect(agent.log.contains("run pipam reset"))
     }
 
     /// Flips a bit in the first entries, far from the end.

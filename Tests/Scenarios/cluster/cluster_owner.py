@@ -63,8 +63,9 @@ def tell_story(seed: int, options: argparse.Namespace) -> int:
 
 def run_seed(seed: int) -> subprocess.CompletedProcess:
     with tempfile.TemporaryDirectory(prefix="po") as directory:
+        inner = [f"--seeds={seed}", "--inside", directory]
         done = subprocess.run(
-            [*NAMESPACES, sys.executable, "-B", *sys.argv, f"--seeds={seed}", "--inside", directory],
+            [*NAMESPACES, sys.executable, "-B", *sys.argv, *inner],
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,

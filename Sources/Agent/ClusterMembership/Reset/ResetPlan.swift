@@ -53,7 +53,7 @@ package struct ResetPlan: Equatable, Sendable {
         guard survey.canAsk || sharing.isEmpty else {
             throw .refused(
                 reason:
-                    "this host has no valid certificate to ask whether \(names(sharing)) still runs",
+                    "this host has no valid certificate to ask \(names(sharing))",
                 remedy: "run pipam reset without --alone first, which gets one")
         }
         let isParted = survey.isRemoved || !survey.living.isEmpty

@@ -78,6 +78,11 @@ package final class SplitWatch: Sendable {
         }
     }
 
+    /// Waits until the list of hosts is no older than this call. The agent may read only a copy.
+    package func awaitPresentHosts() async {
+        if let proxmoxRoot { await FileCopies.awaitNextCopy(of: "\(proxmoxRoot)/.members") }
+    }
+
     /// Compares places with the members that may be apart, and with those of these names.
     package func check(including names: Set<String> = []) async {
         let others = await stateStore.read { [node] state in
@@ -129,18 +134,18 @@ package final class SplitWatch: Sendable {
     private func ask(_ member: Member, as replica: ReplicaID, over network: PeerNetwork) async {
         let own = await ownPlace()
         let request = PeerRequest.place(own).octets
-        guard let octets = try? await network.request(to: replica, request, within: Self.timeout)
-        else { return }
-        if let place = PeerJSON.decode(ProxmoxPlace.self, octets) {
+        let octets = try? await network.request(to: replica, request, within: Self.timeout)
+        if let place = PeerJSON.decode(ProxmoxPlace.self, octets ?? []) {
             return compare(own, with: place, of: member.node)
         }
-        // A member before 0.8.0 does not tell. It is a Proxmox host if it has guests.
+        // The member is busy, or before 0.8.0. It is a Proxmox host if it has guests.
         let isApart = await stateStore.read { state in
             own.hosts?.lacks(member.name) == true
                 && state.guests.values.contains { $0.guest.node == member.name }
         }
-        let stand = ProxmoxHostList(names: [member.name], isCluster: true, isCertain: false)
-        let place = ProxmoxPlace(name: member.name, hosts: isApart ? stand : own.hosts)
+        guard isApart || octets != nil else { return }
+        let assumed = ProxmoxHostList(names: [member.name], isCluster: true, isCertain: false)
+        let place = ProxmoxPlace(name: member.name, hosts: isApart ? assumed : own.hosts)
         compare(own, with: place, of: member.node)
     }
 

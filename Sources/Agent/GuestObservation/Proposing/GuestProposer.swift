@@ -192,17 +192,10 @@ package final class GuestProposer: Sendable {
     /// asked first, since the split may be new.
     private func otherSide(before guests: [Guest], beside findings: Findings) async -> OtherSide? {
         guard let split else { return nil }
-        let losing = await stateStore.read { state in
-            var hosts = Set(findings.hosts.isEmpty ? [] : state.hosts.map(\.name))
-                .subtracting(findings.hosts.map(\.name))
-            for guest in guests {
-                guard let known = state.guest(numbered: guest.id.vmid)?.guest else { continue }
-                if known.node != guest.node { hosts.insert(known.node) }
-            }
-            return hosts.union(findings.gone.compactMap { state.guests[$0]?.guest.node })
-        }
-        let unknown = split.otherSide.map { side in losing.filter { !side.has($0) } } ?? losing
-        if !unknown.isEmpty { await split.check(including: unknown) }
+        let known = split.otherSide
+        let losses = await stateStore.read { HostLosses(guests, findings, in: $0, besides: known) }
+        if losses.replacesGuest { await split.awaitPresentHosts() }
+        if !losses.hosts.isEmpty { await split.check(including: losses.hosts) }
         return split.otherSide
     }
 

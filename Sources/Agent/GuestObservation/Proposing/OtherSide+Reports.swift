@@ -19,3 +19,30 @@ extension OtherSide {
         return rest
     }
 }
+
+/// What findings would take away from hosts, and would do wrongly after a split.
+struct HostLosses: Sendable {
+    /// The hosts that would lose a guest, or their place in the list of hosts.
+    private(set) var hosts: Set<String> = []
+    /// A living guest would give way to another one on another host, which no migration explains.
+    private(set) var replacesGuest = false
+
+    /// - `side`: the hosts that are known to be split off, and so lose nothing.
+    init(
+        _ guests: [Guest], _ findings: Findings, in state: ReplicatedState, besides side: OtherSide?
+    ) {
+        if !findings.hosts.isEmpty {
+            hosts = Set(state.hosts.map(\.name)).subtracting(findings.hosts.map(\.name))
+        }
+        hosts.formUnion(findings.gone.compactMap { state.guests[$0]?.guest.node })
+        hosts = hosts.filter { side?.has($0) != true }
+        for guest in guests {
+            guard let entry = state.guest(numbered: guest.id.vmid), entry.goneAtSeconds == nil,
+                entry.guest.node != guest.node, side?.has(entry.guest.node) != true
+            else { continue }
+            hosts.insert(entry.guest.node)
+            let isAnother = entry.guest.id != guest.id || entry.reported.name != guest.name
+            if isAnother, state.member(named: entry.guest.node) != nil { replacesGuest = true }
+        }
+    }
+}

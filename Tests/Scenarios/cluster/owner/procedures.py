@@ -48,7 +48,8 @@ def leave(site: Site) -> None:
 def remove(site: Site) -> None:
     host = site.any_host()
     site.retire(host)
-    site.type(site.any_host(), RECOVER if len(site.hosts) == 1 else f"pipamctl cluster remove {host}")
+    command = RECOVER if len(site.hosts) == 1 else f"pipamctl cluster remove {host}"
+    site.type(site.any_host(), command)
     site.forget_guests()
 
 

@@ -245,7 +245,7 @@ extension Problem {
     static func hostTooOld(_ name: String, version: String) -> Problem {
         Problem(
             .hostTooOld, .host(name),
-            "host \(name) cannot join: its version of pipam, \(version), is too old for this cluster",
+            "host \(name) cannot join: its version of pipam, \(version), is too old",
             remedies: ["upgrade the package on \(name), and it joins by itself"])
     }
 
