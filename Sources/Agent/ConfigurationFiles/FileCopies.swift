@@ -55,8 +55,8 @@ package enum FileCopies {
         }
     }
 
-    /// Waits for one round of copying, unless this user can read the file itself. This is for a file
-    /// whose time does not show its changes.
+    /// Waits for one round of copying, unless this user can read the file itself. This is for a
+    /// file whose time does not show its changes.
     package static func awaitNextCopy(of path: String) async {
         if access(path, R_OK) != 0, errno == EACCES { await Task.pause(for: .seconds(3)) }
     }

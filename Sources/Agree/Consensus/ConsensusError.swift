@@ -64,7 +64,7 @@ extension ConsensusError: CustomStringConvertible {
         case .diskFailing(let operation, let path, let reason):
             "cannot \(operation) \(path): \(reason); dmesg shows what is wrong with that disk: the "
                 + "agent continues once it can write again; if the disk is lost, let this host "
-                + "join again with an empty data_dir"
+                + "join again on a new one"
         case .snapshotDamaged(let path, let reason):
             "the snapshot \(path) is damaged: \(reason)"
         case .stateMachineFailed(let reason):

@@ -22,7 +22,7 @@ struct Reset: AsyncParsableCommand {
 
     @Flag(
         name: .customLong("yes-i-lost-the-others"),
-        help: "With --alone: confirm that the members which do not answer are lost for good.")
+        help: "Confirm that the members which do not answer are lost for good.")
     var areOthersLost = false
 
     @Flag(help: "Show what would be done, and change nothing.")
@@ -30,12 +30,6 @@ struct Reset: AsyncParsableCommand {
 
     @Flag(help: "Do not ask.")
     var yes = false
-
-    func validate() throws {
-        guard alone || !areOthersLost else {
-            throw ValidationError("--yes-i-lost-the-others needs --alone.")
-        }
-    }
 
     func run() async throws {
         try await failing {

@@ -12,7 +12,7 @@ import Testing
 
     private static func living(needsIt: Bool? = false, shares: Bool = true) -> ResetSurvey.Other {
         var report = MembershipReport(name: "pve3")
-        report.standing = needsIt.map { .init(isMember: true, needsReceiver: $0) }
+        report.standing = needsIt.map { .init(isMember: true, hasLeader: true, needsReceiver: $0) }
         return ResetSurvey.Other(name: "pve3", sharesDirectory: shares, report: report)
     }
 
@@ -63,6 +63,21 @@ import Testing
         #expect(Self.result(survey, alone: true, lost: true).contains("pve3, which runs"))
         survey = ResetSurvey(name: "pve1", canAsk: false, others: [Self.silent])
         #expect(Self.result(survey, alone: true, lost: true).contains("no valid certificate"))
+    }
+
+    @Test func nothingIsPutAsideThatCouldNotBeReplaced() {
+        let witness = ResetSurvey.Other(name: "w", isWitness: true, report: Self.living().report)
+        #expect(Self.result(Self.voter(beside: witness, witness)).contains("the cluster's keys"))
+        var survey = ResetSurvey(name: "pve1", canAsk: false, others: [Self.silent])
+        survey.damage = .damaged(path: "cluster.json", reason: "not JSON", remedy: "")
+        #expect(Self.result(survey).contains("not JSON"))
+        #expect(Self.result(survey, alone: true, lost: true) == "founds")
+    }
+
+    @Test func aSilentClusterMayGoOnBeyondASplit() throws {
+        let other = ResetSurvey.Other(name: "pve2", sharesDirectory: false, isSplitOff: true)
+        let plan = try ResetPlan(Self.voter(beside: other), isAlone: true, areOthersLost: true)
+        #expect(plan.isBesideOthers && plan.leftBehind == "pve1")
     }
 
     @Test func silentMembersNeedTheFlag() {

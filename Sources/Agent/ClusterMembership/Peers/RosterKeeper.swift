@@ -58,9 +58,12 @@ final class RosterKeeper: Sendable {
 
     private func follow(_ stateStore: StateStore) async {
         let (members, former) = await stateStore.read { ($0.memberList, $0.formerMembers) }
+        guard !members.isEmpty else { return }
         roster.withLock { roster in
             roster.members = members.map {
-                .init(node: $0.node, name: $0.name, addresses: $0.addresses, isVoter: $0.isVoter)
+                .init(
+                    node: $0.node, name: $0.name, addresses: $0.addresses, isVoter: $0.isVoter,
+                    isWitness: $0.kind == .witness)
             }
             roster.former = former
             roster.apart.removeAll(where: former.contains)

@@ -14,12 +14,19 @@ package struct MembershipReport: Codable, Hashable, Sendable {
     var formerReplicas: [UInt64] = []
     /// The time of the sender's last recovery, in seconds since 1970.
     var recoveredSeconds: UInt64?
-    /// For a removed receiver: the present members, so that it can report to them that it runs.
+    /// The present members, so that a receiver that is shut out can report to them that it runs.
     var members: [JoinReply.Contact] = []
     /// How the sender takes part in the cluster; `nil` from a node before 0.8.0.
     var standing: Standing?
     /// The sender is `pipam reset`, and not an agent.
     var isProbe: Bool?
+
+    var shownName: String { String(name.unicodeScalars.prefix(63)) }
+
+    /// A node's entry in `members`.
+    func contact(of node: NodeID) -> JoinReply.Contact? {
+        members.first { MemberURI($0.identity)?.node == node }
+    }
 
     /// The sender's place in the cluster, and the receiver's.
     struct Standing: Codable, Hashable, Sendable {
@@ -30,6 +37,8 @@ package struct MembershipReport: Codable, Hashable, Sendable {
         var isOldCopy = false
         /// The receiver votes, and the sender reaches no majority without it.
         var needsReceiver = false
+        /// The receiver votes, and all other voters together are no majority.
+        var hasTooFewVoters = false
         /// The incarnation with which the receiver has last connected to the sender.
         var receiverStart: UInt64?
     }
@@ -44,15 +53,22 @@ struct MembershipKnowledge: Sendable {
     var formerMembers: [NodeID] = []
 
     /// Whether a report shows that this node, which knows of these starts, is an old copy.
-    ///
-    /// A copy from before a second host joined does not know that host, and believes it all the
-    /// same: it would else go on alone, and give out the cluster's addresses again.
     func isOldCopy(_ starts: StartHistory, by report: MembershipReport, of sender: NodeID) -> Bool {
-        guard sender != own, let start = report.standing?.receiverStart, starts.lacks(start) else {
+        guard sender != own else { return false }
+        if members[sender] != nil {
+            return report.standing?.receiverStart.map(starts.lacks) == true
+        }
+        guard isForgotten(sender, by: report), let listed = report.contact(of: own) else {
             return false
         }
-        guard members[sender] == nil else { return true }
-        return members.count == 1 && !report.isRemoved && !formerMembers.contains(sender)
+        return recovery?.formerReplicas.contains(listed.replica) != true
+    }
+
+    /// Whether this node takes itself for the only member, and the sender is one that it has never
+    /// heard of. Only this node could have let it in, so its disk is from before that.
+    func isForgotten(_ sender: NodeID, by report: MembershipReport) -> Bool {
+        Array(members.keys) == [own] && sender != own && !formerMembers.contains(sender)
+            && report.standing?.isMember == true && !report.isRemoved
     }
 
     /// Whether a report shows that this node was removed. `sender` is from a certificate.
@@ -66,6 +82,7 @@ struct MembershipKnowledge: Sendable {
             // A member whose log was behind may never have heard of this node.
             return report.hasRemovedReceiver || report.formerReplicas.contains(replica)
         }
+        if recovery == nil, isForgotten(sender, by: report) { return report.hasRemovedReceiver }
         guard members.count == 1, let recovery, lost(sender) != nil, report.hasRemovedReceiver,
             !report.isRemoved, let seconds = report.recoveredSeconds
         else { return false }

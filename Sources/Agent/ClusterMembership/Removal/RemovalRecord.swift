@@ -1,3 +1,5 @@
+import Inventory
+import ClusterState
 import GuardedFiles
 
 /// `removed.json` in the data directory: this node is no member any more, whatever its log says.
@@ -14,6 +16,10 @@ struct RemovalRecord: Equatable, Sendable {
     var recoveredSeconds: UInt64?
     /// The node is still listed as a member, but this data directory is an old copy.
     var isOldCopy: Bool?
+    /// That member's addresses. An old copy may not have it in its state.
+    var teller: JoinReply.Contact?
+    /// For an old copy: that member's cluster has too few voters to go on without this node.
+    var needsRecovery: Bool?
 
     /// Reads `removed.json`; `nil` if the node was not removed under this replica ID.
     static func read(
@@ -26,6 +32,26 @@ struct RemovalRecord: Equatable, Sendable {
 
     func write(in directory: GuardedDirectory) throws(OperationError) {
         try directory.replace(Self.fileName, with: octets)
+    }
+}
+
+extension RemovalRecord {
+    /// Whether this says more than an earlier record: an old copy is named by a member, or removed.
+    func supersedes(_ earlier: RemovalRecord) -> Bool {
+        earlier.isOldCopy == true && (isOldCopy != true || earlier.toldBy == nil && toldBy != nil)
+    }
+
+    /// Records what another node has reported.
+    init(replica: UInt64, by report: MembershipReport, of sender: NodeID, isOldCopy: Bool) {
+        self.init(
+            replica: replica, toldBy: report.shownName, recoveredSeconds: report.recoveredSeconds)
+        teller = report.contact(of: sender).map { contact in
+            var bounded = contact
+            bounded.addresses = contact.addresses.prefix(MemberAddress.maximumCount)
+                .compactMap { MemberAddress($0)?.text }
+            return bounded
+        }
+        if isOldCopy { (self.isOldCopy, needsRecovery) = (true, report.standing?.hasTooFewVoters) }
     }
 }
 

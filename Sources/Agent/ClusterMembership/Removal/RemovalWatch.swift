@@ -72,6 +72,9 @@ package final class RemovalWatch: Sendable {
     /// Whether this node is fenced because its data directory is an old copy.
     package var isOldCopy: Bool { state.withLock { $0.removal?.isOldCopy == true } }
 
+    /// For an old copy: whether `reportedBy` needs a recovery to go on; `nil` if nobody has said.
+    package var needsRecovery: Bool? { state.withLock { $0.removal?.needsRecovery } }
+
     /// The removed hosts whose agents run.
     package var returnedHosts: [ReturnedHost] { state.withLock { $0.returned.hosts(at: .now) } }
 
@@ -136,6 +139,8 @@ package final class RemovalWatch: Sendable {
         let cluster = network.cluster
         var contacts = await stateStore.read { JoinReply.everybody($0, in: cluster) }
         if contacts.count == 1, withLost || removal != nil { contacts += lost.map(\.contact) }
+        if contacts.count == 1, !firstRound.isOpen { contacts += await enrolledStrangers() }
+        contacts += [removal?.teller].compactMap(\.self)
         contacts = (successors + contacts).filter { $0.replica != own }
         guard !contacts.isEmpty else { return [] }
         let connected = Set(await network.peers.reachable().map(\.number))
@@ -144,6 +149,14 @@ package final class RemovalWatch: Sendable {
             !connected.contains($0.replica) && seen.insert($0.identity).inserted
         }
         return missing.isEmpty ? [] : missing.map(KnownAddresses(configuration).completing)
+    }
+
+    /// The enrolled nodes that the state has never had. It may be from before they joined.
+    private func enrolledStrangers() async -> [JoinReply.Contact] {
+        let former = await stateStore.read(\.formerMembers) + [identity.node]
+        return KnownAddresses(configuration).enrolled.filter { contact in
+            MemberURI(contact.identity).map { !former.contains($0.node) } == true
+        }
     }
 
     /// Polls all contacts at once. Returns the name of one that removed this node and is still a
@@ -213,7 +226,8 @@ package final class RemovalWatch: Sendable {
             name: configuration.cluster.node ?? LocalHost.name(), isRemoved: handle.isFenced,
             formerReplicas: recovery?.formerReplicas ?? [], recoveredSeconds: recovery?.atSeconds)
         report.hasRemovedReceiver = await stateStore.read { $0.formerMembers.contains(node) }
-        if report.hasRemovedReceiver, !report.isRemoved, let cluster {
+        let isMember = await stateStore.read { $0.members[node] != nil }
+        if report.hasRemovedReceiver || isMember, !report.isRemoved, let cluster {
             report.members = await stateStore.read { JoinReply.everybody($0, in: cluster) }
         }
         report.standing = await standing(towards: node)
@@ -230,6 +244,7 @@ package final class RemovalWatch: Sendable {
             isMember: members[identity.node] != nil, hasLeader: handle.lead.leader != nil,
             isOldCopy: isOldCopy,
             needsReceiver: receiver?.isVoter == true && others <= voters.count / 2,
+            hasTooFewVoters: receiver?.isVoter == true && voters.count <= 2,
             receiverStart: receiver.flatMap { oldCopies.latestStart(of: $0.replica) })
     }
 
@@ -245,14 +260,20 @@ package final class RemovalWatch: Sendable {
     /// Fences this node if a peer's report gives a reason. Returns whether it shows a removal.
     @discardableResult
     private func apply(_ report: MembershipReport, of node: NodeID) async -> Bool {
+        // The end of the log, which a lone node applies once it leads, may still add the sender.
+        if !handle.isFenced, await self.knowledge().isForgotten(node, by: report),
+            await !stateStore.waitForLead()
+        {
+            return false
+        }
         let knowledge = await knowledge()
         if report.standing?.isOldCopy == true,
             let replica = knowledge.members[node].flatMap({ ReplicaID($0) })
         {
             oldCopies.recordCall(of: replica)
         }
-        guard knowledge.isRemoved(by: report, of: node) else {
-            if knowledge.isOldCopy(identity.starts, by: report, of: node) { markOldCopy() }
+        let isRemoved = knowledge.isRemoved(by: report, of: node)
+        guard isRemoved || knowledge.isOldCopy(identity.starts, by: report, of: node) else {
             return false
         }
         let members = report.members.prefix(PeerIntroductions.maximumCount).filter {
@@ -261,9 +282,8 @@ package final class RemovalWatch: Sendable {
         if !members.isEmpty { state.withLock { $0.successors = members } }
         markRemoved(
             RemovalRecord(
-                replica: identity.replica.number, toldBy: report.shownName,
-                recoveredSeconds: report.recoveredSeconds))
-        return true
+                replica: identity.replica.number, by: report, of: node, isOldCopy: !isRemoved))
+        return isRemoved
     }
 
     /// Records that this node has left the cluster by its own request.
@@ -279,8 +299,7 @@ package final class RemovalWatch: Sendable {
 
     private func markRemoved(_ removal: RemovalRecord) {
         let isNew = state.withLock { state in
-            let endsOldCopy = state.removal?.isOldCopy == true && removal.isOldCopy != true
-            guard state.removal == nil || endsOldCopy else { return false }
+            guard state.removal.map(removal.supersedes) ?? true else { return false }
             state.removal = removal
             state.isUnwritten = true
             return true
@@ -295,7 +314,7 @@ package final class RemovalWatch: Sendable {
         handle.fence(as: removal.isOldCopy == true ? .oldCopy : .removed)
         state.withLock { $0.network }?.peers.update(peers: [])
         if removal.isOldCopy == true {
-            logger.error("this host runs on an older copy of its disk; see pipamctl status")
+            return logger.error("this host runs on an older copy of its disk; see pipamctl status")
         }
         guard let name = removal.toldBy else { return }
         logger.error(
@@ -354,8 +373,4 @@ package final class RemovalWatch: Sendable {
             after: earlier)
         try recovery.write(in: DataDirectory.open(configuration.dataDirectory))
     }
-}
-
-extension MembershipReport {
-    fileprivate var shownName: String { String(name.unicodeScalars.prefix(63)) }
 }

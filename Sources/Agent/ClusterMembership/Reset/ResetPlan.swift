@@ -23,21 +23,37 @@ package struct ResetPlan: Equatable, Sendable {
     package private(set) var forgotten: [NodeID] = []
     /// The name under which the others go on listing the old member, until somebody removes it.
     package private(set) var leftBehind: String?
+    /// The name to give to `pipamctl cluster replace`, if the leader may wait for that.
+    package private(set) var replaced: String?
 
     /// - `isAlone`: the host is to found its own cluster.
     /// - `areOthersLost`: the owner has confirmed that silent members are gone for good.
     package init(_ survey: ResetSurvey, isAlone: Bool, areOthersLost: Bool) throws(OperationError) {
         let isDeserted = survey.living.isEmpty
         if isAlone { try Self.checkFounding(survey, areOthersLost: areOthersLost) }
-        if !(isAlone && isDeserted) { try Self.checkMajority(survey) }
+        if !isAlone { try Self.checkJoining(survey) }
+        if !(isDeserted && areOthersLost) { try Self.checkMajority(survey) }
         let isLast = isDeserted && survey.others.isEmpty && !survey.isRemoved
         outcome = isAlone ? .founds : isLast ? .beginsAnew : .joins
-        isBesideOthers = isAlone && (!isDeserted || survey.isRemoved && !areOthersLost)
+        isBesideOthers = isAlone && (survey.mayGoOnElsewhere || survey.isRemoved && !areOthersLost)
         if outcome == .joins { predecessor = survey.seat?.node ?? survey.predecessor }
         if !isAlone { forgotten = [survey.node].compactMap(\.self) + (isLast ? survey.former : []) }
-        if !isDeserted, let seat = survey.seat, isAlone || seat.name != survey.name {
+        if let seat = survey.seat, isBesideOthers || outcome == .joins && seat.name != survey.name {
             leftBehind = seat.name
         }
+        let mayWait = predecessor == nil || survey.living.contains { $0.report?.standing == nil }
+        if outcome == .joins, !survey.isRemoved, mayWait { replaced = survey.name }
+    }
+
+    private static func checkJoining(_ survey: ResetSurvey) throws(OperationError) {
+        if let damage = survey.damage { throw damage }
+        guard survey.seat?.isWitness == false, !survey.others.isEmpty,
+            survey.others.allSatisfy(\.isWitness)
+        else { return }
+        throw .refused(
+            reason: "the other members are witnesses, so only this host has the cluster's keys",
+            remedy: "stop their agents; then pipamctl cluster recover goes on with this host's "
+                + "state, and pipam reset --alone without it")
     }
 
     private static func checkFounding(_ survey: ResetSurvey, areOthersLost: Bool)
@@ -50,7 +66,7 @@ package struct ResetPlan: Equatable, Sendable {
             )
         }
         let sharing = survey.others.filter(\.sharesDirectory)
-        guard survey.canAsk || sharing.isEmpty else {
+        guard survey.canAsk || sharing.isEmpty || survey.damage != nil else {
             throw .refused(
                 reason:
                     "this host has no valid certificate to ask \(names(sharing))",
@@ -62,8 +78,9 @@ package struct ResetPlan: Equatable, Sendable {
             throw .refused(
                 reason: "no member answers on \(names(silent)), and two clusters could give out "
                     + "the same addresses",
-                remedy: "if they are lost for good, add --yes-i-lost-the-others"
-                    + (survey.seat == nil ? "" : "; pipamctl cluster recover would keep the state"))
+                remedy: "if they are lost or out of reach for good, add --yes-i-lost-the-others"
+                    + (survey.seat == nil || survey.mayGoOnElsewhere
+                        ? "" : "; pipamctl cluster recover would keep the state"))
         }
     }
 
@@ -75,7 +92,9 @@ package struct ResetPlan: Equatable, Sendable {
             reason:
                 "without this host, the other members (\(names(survey.others))) have no majority",
             remedy: "start those that are down, or run pipamctl cluster leave here first; if that "
-                + "is not possible, \(recovery)")
+                + "is not possible, \(recovery)"
+                + (survey.living.isEmpty
+                    ? "; to give up that cluster, add --yes-i-lost-the-others" : ""))
     }
 
     private static func names(_ nodes: [ResetSurvey.Other]) -> String {

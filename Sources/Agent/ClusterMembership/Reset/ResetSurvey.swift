@@ -1,3 +1,4 @@
+import GuardedFiles
 import ClusterState
 package import ConfigurationFiles
 import Inventory
@@ -10,7 +11,10 @@ package struct ResetSurvey: Sendable {
     struct Other: Sendable {
         var name: String
         var isVoter = true
+        var isWitness = false
         var sharesDirectory = true
+        /// It was a host of this Proxmox cluster, and certainly is none now.
+        var isSplitOff = false
         /// Its answer; `nil` if it gave none.
         var report: MembershipReport?
     }
@@ -27,11 +31,23 @@ package struct ResetSurvey: Sendable {
     /// Whether it has a certificate with which the others could be asked.
     var canAsk = true
     var others: [Other] = []
+    /// The addresses of `others`.
+    package internal(set) var contacts: [MemberRoster.Entry] = []
+    /// Why no node could be enrolled in the shared directory as it is.
+    var damage: OperationError?
     /// The enrolled nodes that are known to be no members.
     var former: [NodeID] = []
 
     /// The members that answer and take part.
     var living: [Other] { others.filter { $0.report?.isRemoved == false } }
+
+    /// Whether the old cluster may go on: a full member has a leader, or was split off.
+    var mayGoOnElsewhere: Bool {
+        living.filter { !$0.isWitness }.contains {
+            $0.isSplitOff || $0.report?.standing?.hasLeader != false
+        }
+            || seat != nil && others.contains(where: \.isSplitOff)
+    }
 
     /// Whether the others have no majority without this host. Their word counts before the files.
     var isNeeded: Bool {
@@ -49,38 +65,40 @@ extension ResetSurvey {
         self.init(name: configuration.cluster.node ?? LocalHost.name())
         // The state of another cluster says nothing about this one's members.
         let identity = files.identity?.cluster == files.cluster ? files.identity : nil
+        let removal = identity.flatMap {
+            try? RemovalRecord.read(for: $0.replica.number, in: files.data)
+        }
         let roster = identity == nil ? MemberRoster() : Self.roster(files)
-        let nodes = nodesToAsk(roster, files, configuration)
+        let nodes = nodesToAsk(roster.members + Self.teller(of: removal), files, configuration)
         let probe = identity.flatMap { MemberProbe($0, configuration, nowSeconds: nowSeconds) }
         let reports = await probe?.ask(nodes, as: name) ?? [:]
-        canAsk = probe != nil
-        let hosts = files.place?.hosts
-        let members = nodes.filter { other in
+        (canAsk, damage) = (probe != nil, files.damage)
+        contacts = nodes.filter { other in
             // A former member may have been recovered, and have removed this host in turn.
             let isFormer = roster.former.contains(other.node)
-            guard let report = reports[other.node] else {
-                return !isFormer && other.node != identity?.node
-            }
+            guard let report = reports[other.node] else { return !isFormer }
             return report.standing?.isMember != false && !(isFormer && report.isRemoved)
         }
-        others = members.map { other in
-            let isByToken = files.nodes.contains { $0.node == other.node && $0.vouchedBy != nil }
-            return Other(
-                name: other.name, isVoter: other.isVoter,
-                sharesDirectory: files.place != nil && !isByToken
-                    && hosts?.lacks(other.name) != true,
-                report: reports[other.node])
-        }
-        former = files.nodes.map(\.node).filter { node in !members.contains { $0.node == node } }
-        // If this host's node answers elsewhere, the data directory was copied from there.
-        guard let identity, reports[identity.node] == nil else { return }
+        others = contacts.map { Other($0, files, report: reports[$0.node]) }
+        let members = Set(contacts.map(\.node))
+        former = files.nodes.map(\.node).filter { !members.contains($0) }
+        predecessor = files.identity?.predecessor
+        // If this host's node is another host too, the data directory was copied from there.
+        guard let identity, !members.contains(identity.node) else { return }
         node = identity.node
-        predecessor = identity.predecessor ?? identity.node
-        let removal = try? RemovalRecord.read(for: identity.replica.number, in: files.data)
+        predecessor = predecessor ?? identity.node
         isRemoved =
             removal.map { $0.isOldCopy != true } == true
             || living.contains { $0.report?.hasRemovedReceiver == true }
         seat = isRemoved ? nil : roster.members.first { $0.node == identity.node }
+    }
+
+    /// The member that has shut this host out, which its own files may not have otherwise.
+    private static func teller(of removal: RemovalRecord?) -> [MemberRoster.Entry] {
+        guard let name = removal?.toldBy, let contact = removal?.teller,
+            let node = MemberURI(contact.identity)?.node
+        else { return [] }
+        return [.init(node: node, name: name, addresses: contact.addresses, isVoter: true)]
     }
 
     /// The agent's list. One before 0.8.0 kept none, so then every enrolled node may vote.
@@ -95,21 +113,36 @@ extension ResetSurvey {
 
     /// The members and the enrolled nodes, without this host's own nodes.
     private func nodesToAsk(
-        _ roster: MemberRoster, _ files: EnrolmentReset, _ configuration: Configuration
+        _ members: [MemberRoster.Entry], _ files: EnrolmentReset, _ configuration: Configuration
     ) -> [MemberRoster.Entry] {
         let own = Set((try? configuration.cluster.memberAddresses().map(\.text)) ?? [])
-        let entries = roster.members + files.nodes.map { .init($0, isVoter: false) }
+        let hosts = files.place?.hosts
+        let entries = members + files.nodes.map { .init($0, isVoter: false) }
         let merged = Dictionary(entries.map { ($0.node, $0) }) { member, enrolled in
             MemberRoster.Entry(
                 node: member.node, name: member.name,
                 addresses: Array(Set(member.addresses + enrolled.addresses)),
-                isVoter: member.isVoter)
+                isVoter: member.isVoter, isWitness: member.isWitness)
         }
         return merged.values.filter { entry in
-            let isHere =
-                entry.node == files.identity?.node && !own.isDisjoint(with: entry.addresses)
-            return entry.name != name && !isHere
+            let mayBeRenamed =
+                !own.isDisjoint(with: entry.addresses) || hosts?.lacks(entry.name) == true
+            return entry.name != name && !(entry.node == files.identity?.node && mayBeRenamed)
         }
+    }
+}
+
+extension ResetSurvey.Other {
+    fileprivate init(
+        _ entry: MemberRoster.Entry, _ files: EnrolmentReset, report: MembershipReport?
+    ) {
+        let isByToken =
+            files.place == nil
+            || files.nodes.contains { $0.node == entry.node && $0.vouchedBy != nil }
+        let isSplitOff = !isByToken && files.place?.hosts?.lacks(entry.name) == true
+        self.init(
+            name: entry.name, isVoter: entry.isVoter, isWitness: entry.isWitness,
+            sharesDirectory: !isByToken && !isSplitOff, isSplitOff: isSplitOff, report: report)
     }
 }
 
@@ -117,6 +150,6 @@ extension MemberRoster.Entry {
     fileprivate init(_ node: PublishedNode, isVoter: Bool) {
         self.init(
             node: node.node, name: node.name, addresses: node.addresses.map(\.text),
-            isVoter: isVoter)
+            isVoter: isVoter, isWitness: node.role == .witness)
     }
 }

@@ -139,13 +139,18 @@ extension ClusterRuntime {
     /// What to do when members refuse this node's certificate.
     private var obstacleRemedy: String { CertificateIssuer(configuration).refusalRemedies.line }
 
-    /// The nodes that may know whether this one is a member: those of its enrolment and those in
-    /// its state. The founder needs the latter, since it was enrolled alone.
-    private func candidates(_ view: ClusterView) async -> [Peer] {
+    /// The nodes that may know whether this one is a member: those in its state, those of its
+    /// enrolment, and those that `pipam reset` found.
+    private func candidates(_ view: ClusterView) async -> [JoinReply.Contact] {
         let members = await stateStore.read { JoinReply.everybody($0, in: view.cluster) }
         var seen: Set = [identity.uri(in: view.cluster)]
         let addresses = KnownAddresses(configuration)
-        let known = (members + addresses.enrolled).map(addresses.completing).compactMap(\.peer)
+        let found = roster.current.members.map {
+            JoinReply.Contact(
+                replica: 0, identity: MemberURI(cluster: view.cluster, node: $0.node).text,
+                addresses: $0.addresses)
+        }
+        let known = (members + addresses.enrolled + found).map(addresses.completing)
         return known.filter { seen.insert($0.identity).inserted }
     }
 

@@ -20,8 +20,8 @@ package final class SplitWatch: Sendable {
         var lastList: ProxmoxHostList?
         /// The members that read the same hosts from a computer outside Proxmox.
         var outsiders: Set<NodeID> = []
-        /// For each member that is apart: which of the two has left, and since when that is known.
-        var leavers: [NodeID: (name: String, since: ContinuousClock.Instant)] = [:]
+        /// For each member that is apart: which of the two has left.
+        var leavers = RecentCalls<NodeID, (name: String, since: ContinuousClock.Instant)>()
     }
 
     /// How long a member has to answer.
@@ -52,9 +52,10 @@ package final class SplitWatch: Sendable {
         state.withLock { ($0.network, $0.listHosts) = (network, handlers.listHosts) }
     }
 
-    /// The names of the members that have left the others' Proxmox cluster, this one included.
+    /// The names of the members that have left the others' Proxmox cluster, this one included. One
+    /// that no longer answers has to be removed as any silent member.
     package var leavers: Set<String> {
-        let known = state.withLock { $0.leavers }
+        let known = state.withLock { $0.leavers.all(at: .now) }
         let lasting = roster.current.apart.compactMap { known[$0] }
             .filter { .now - $0.since >= Self.grace }
         return Set(lasting.map(\.name))
@@ -154,8 +155,8 @@ package final class SplitWatch: Sendable {
         let leaver = own.hasLeft(other) ? name : String(other.name.unicodeScalars.prefix(63))
         state.withLock { state in
             if !isApart, !other.isHost { state.outsiders.insert(member) }
-            let since = state.leavers[member]?.since ?? .now
-            state.leavers[member] = isApart ? (leaver, since) : nil
+            let since = state.leavers.all(at: .now)[member]?.since ?? .now
+            state.leavers.record(isApart ? (leaver, since) : nil, of: member, at: .now)
         }
         roster.update { roster in
             roster.apart = (roster.apart.filter { $0 != member } + (isApart ? [member] : []))

@@ -139,8 +139,8 @@ extension ClusterDocument: VersionedDocument {
     package static let fileName = "cluster.json"
     static let remedy =
         "restore it from a backup of that directory (pipamctl backup does not hold it); "
-        + "to start a new pipam cluster instead, run pipam reset --alone here, and pipam "
-        + "reset on the other hosts"
+        + "to start a new pipam cluster instead, stop the agents on all hosts, run pipam reset "
+        + "--alone here, and pipam reset on the others"
 
     static func read(in shared: GuardedDirectory) throws(OperationError) -> ClusterDocument? {
         try read(fileName, in: shared, remedy: remedy)

@@ -100,7 +100,7 @@ package struct Enrolment: Sendable {
     /// this node's log has entries, it continues all the same.
     private func isLeftAlone(_ survey: EnrolmentSurvey) -> Bool {
         guard let document = survey.document, !request.place.isOwn, survey.problems.isEmpty,
-            !survey.nodes.isEmpty
+            !survey.nodes.isEmpty, survey.identity?.predecessor == nil
         else { return false }
         return document.bootstrapNode != survey.identity?.node
             && survey.nodes.allSatisfy { $0.name == request.name }

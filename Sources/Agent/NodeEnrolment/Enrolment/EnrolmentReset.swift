@@ -16,6 +16,8 @@ package struct EnrolmentReset: Sendable {
     package let cluster: ClusterID?
     /// The enrolled nodes, this one included.
     package let nodes: [PublishedNode]
+    /// Why no node could be enrolled in the shared directory as it is.
+    package private(set) var damage: OperationError?
     /// The name of the folder below `former` that gets the old state.
     private let asideName: String
 
@@ -37,6 +39,19 @@ package struct EnrolmentReset: Sendable {
         let isTaken = FileContent.exists(
             "\(data.path)/\(FormerCluster.folder)/\(name)/\(NodeIdentity.fileName)")
         asideName = isTaken ? "\(name)-\(nowSeconds)" : name
+        do { try checkSharedDirectory() } catch { damage = error }
+    }
+
+    private func checkSharedDirectory() throws(OperationError) {
+        guard let shared = try place?.open() else { return }
+        let document = try ClusterDocument.read(in: shared)
+        guard document != nil || !nodes.isEmpty else { return }
+        let keys = try CAKeys.read(in: shared, isReplicated: place?.proxmoxRoot != nil)
+        guard document.flatMap({ keys.ca($0.issuer) }) == nil else { return }
+        let name = document == nil ? ClusterDocument.fileName : CAKeys.currentName
+        throw .damaged(
+            path: "\(shared.path)/\(name)", reason: "missing, or not this cluster's",
+            remedy: ClusterDocument.remedy)
     }
 
     /// Where the old state is put.
@@ -47,8 +62,10 @@ package struct EnrolmentReset: Sendable {
     /// - `forgotten`: the nodes to take out of the shared directory.
     /// - `endsCluster`: the cluster in the shared directory is put aside too.
     /// - `predecessor`: the member whose place the new node takes.
+    /// - `members`: those that it asks to be let in, besides the enrolled nodes.
     package func perform(
-        forgetting forgotten: [NodeID], endsCluster: Bool, predecessor: NodeID?, nowSeconds: Int64
+        forgetting forgotten: [NodeID], endsCluster: Bool, predecessor: NodeID?,
+        members: [MemberRoster.Entry], nowSeconds: Int64
     ) async throws(OperationError) {
         func renew() throws(OperationError) {
             try FormerCluster.empty(data, into: asideName).replace(
@@ -56,6 +73,9 @@ package struct EnrolmentReset: Sendable {
             var new = NodeIdentity.make(nowSeconds: nowSeconds)
             new.predecessor = predecessor
             try new.write(in: data)
+            var roster = MemberRoster()
+            roster.members = members
+            try roster.write(in: data)
         }
         guard let place else { return try renew() }
         let lock = DirectoryLock(on: place, timing: .init(), step: { _ throws(OperationError) in })

@@ -10,12 +10,16 @@ package struct MemberRoster: Equatable, Sendable {
         package let name: String
         package let addresses: [String]
         package let isVoter: Bool
+        package let isWitness: Bool
 
-        package init(node: NodeID, name: String, addresses: [String], isVoter: Bool) {
+        package init(
+            node: NodeID, name: String, addresses: [String], isVoter: Bool, isWitness: Bool = false
+        ) {
             self.node = node
             self.name = name
             self.addresses = addresses
             self.isVoter = isVoter
+            self.isWitness = isWitness
         }
     }
 
@@ -27,7 +31,7 @@ package struct MemberRoster: Equatable, Sendable {
     private static let fileName = "members.json"
 
     package private(set) var version: Int = Self.version
-    /// The members; empty while this node has not joined.
+    /// The members. Until this node has joined, those that `pipam reset` found.
     package var members: [Entry] = []
     /// The members that were removed or replaced.
     package var former: [NodeID] = []

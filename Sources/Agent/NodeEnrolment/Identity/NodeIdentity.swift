@@ -97,7 +97,7 @@ extension NodeIdentity {
     /// The name of the identity file in the data directory.
     package static let fileName = "node.json"
     private static let remedy =
-        "restore it from a backup of this host's data_dir, or run pipam reset to join "
+        "restore all of this host's data_dir from a backup, or run pipam reset to join "
         + "again as a new member"
 
     /// Reads the node's identity; `nil` if this data directory has never had one.

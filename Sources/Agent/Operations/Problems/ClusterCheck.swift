@@ -83,7 +83,7 @@ struct ClusterCheck: Sendable {
         guard cluster.current != nil else {
             return .noCluster(CertificateIssuer(cluster.configuration))
         }
-        if cluster.removals.isOldCopy { return facts.rollbackProblem(of: cluster.nodeName) }
+        if cluster.removals.isOldCopy { return ownRollback(facts, cluster) }
         if cluster.wasRemoved {
             if facts.list.isEmpty, let reply = cluster.joinReply, reply.state == .refused {
                 return .hostRefused(reason: reply.reason)
@@ -101,6 +101,9 @@ struct ClusterCheck: Sendable {
                 reason: reason, CertificateIssuer(cluster.configuration),
                 isUnanswered: cluster.isUnanswered)
         }
+        if facts.list.isEmpty, cluster.joinReply?.state == .waiting {
+            return .awaitsReplacement(cluster.nodeName)
+        }
         if cluster.isUnanswered { return .notAdmitted }
         let others = facts.list.filter { $0.isVoter && $0.node != cluster.identity.node }
         let online = others.isEmpty ? [] : await onlineHosts()
@@ -108,6 +111,15 @@ struct ClusterCheck: Sendable {
         return .noQuorum(
             voters: others.map(\.name), online: online,
             networkRemedy: running.isEmpty ? nil : networkRemedy(for: running))
+    }
+
+    /// This host's own list of members is old too, so the word of a member counts first.
+    private func ownRollback(_ facts: ClusterFacts, _ cluster: ClusterRuntime) -> Problem {
+        guard let teller = cluster.removals.reportedBy,
+            let needsRecovery = cluster.removals.needsRecovery,
+            !facts.list.contains(where: { $0.name == teller && $0.kind == .witness })
+        else { return facts.rollbackProblem(of: cluster.nodeName) }
+        return .hostRolledBack(cluster.nodeName, survivor: needsRecovery ? teller : nil)
     }
 
     private func certificateProblem(_ nowSeconds: UInt64) -> Problem? {

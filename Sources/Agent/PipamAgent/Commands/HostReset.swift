@@ -14,7 +14,9 @@ package struct HostReset {
     private let configuration: Configuration
     private let files: EnrolmentReset
     private let plan: ResetPlan
-    private let hasLog: Bool
+    private let members: [MemberRoster.Entry]
+    /// The host has had the cluster's state, and has not just waited to join.
+    private let hasState: Bool
     /// `nil` unless systemd runs the agent of this configuration.
     private let systemctl: ChildProgram?
 
@@ -27,12 +29,14 @@ package struct HostReset {
         let now = Int64(WallClock.nowSeconds())
         configuration = loaded.configuration
         files = try EnrolmentReset(configuration, nowSeconds: now)
-        hasLog =
-            MemberRoster.read(in: files.data)?.members.isEmpty != true
-            && files.identity?.hasLog == true
-        plan = try ResetPlan(
-            await ResetSurvey(files, configuration, nowSeconds: now), isAlone: isAlone,
-            areOthersLost: areOthersLost)
+        let node = files.identity?.node
+        hasState =
+            FileContent.exists("\(files.data.path)/log")
+            && MemberRoster.read(in: files.data)?.members.contains { node ?? $0.node == $0.node }
+                != false
+        let survey = await ResetSurvey(files, configuration, nowSeconds: now)
+        plan = try ResetPlan(survey, isAlone: isAlone, areOthersLost: areOthersLost)
+        members = plan.outcome == .joins ? survey.contacts : []
         let isPackaged =
             loaded.path.hasPrefix("/etc/pipam/") && FileContent.exists("/run/systemd/system")
         systemctl = isPackaged ? ChildProgram(named: "systemctl") : nil
@@ -57,7 +61,7 @@ package struct HostReset {
             }
             lines.append("Found a new cluster with an empty state.")
         }
-        if plan.outcome != .joins, hasLog {
+        if plan.outcome != .joins, hasState {
             lines.append("Your own records, entries, claims and keys are then no longer served.")
         }
         return (systemctl == nil ? [] : ["Restart the agent, which interrupts DNS on this host."])
@@ -70,15 +74,19 @@ package struct HostReset {
         if let name = plan.leftBehind {
             lines.append("On a host of the old cluster, run: pipamctl cluster remove \(name)")
         }
-        if plan.outcome == .joins, files.place == nil {
+        if joinsByToken {
             lines.append(
                 "Run pipamctl cluster token on a member, and here: pipamctl cluster join -")
         }
+        if let name = plan.replaced {
+            lines.append(
+                "If pipamctl status on a member asks for it: pipamctl cluster replace \(name)")
+        }
         if plan.isBesideOthers {
             lines.append("Give this cluster a domain and addresses of its own: pipamctl setup")
-        } else if plan.outcome != .joins {
+        } else if plan.outcome != .joins, !joinsByToken {
             lines.append(
-                hasLog
+                getsBackup
                     ? "To get the old state back, run: pipamctl restore \(backupPath)"
                     : "To continue from a backup, run: pipamctl restore FILE")
         }
@@ -99,7 +107,7 @@ package struct HostReset {
             throw error
         }
         try unit("start")
-        guard systemctl != nil, plan.outcome != .joins, hasLog else { return }
+        guard systemctl != nil, plan.outcome != .joins, getsBackup else { return }
         let deadline = ContinuousClock.now + Self.backupTimeout
         while !FileContent.exists(backupPath) {
             guard .now < deadline else {
@@ -111,6 +119,14 @@ package struct HostReset {
         }
     }
 
+    private var joinsByToken: Bool {
+        guard files.place == nil, plan.outcome != .founds else { return false }
+        return plan.outcome == .joins || configuration.cluster.directory == .none
+    }
+
+    /// Without the identity, nobody can open the log.
+    private var getsBackup: Bool { hasState && files.identity != nil }
+
     private var backupPath: String { "\(files.asidePath)/\(FormerCluster.backupName)" }
 
     private func renewIdentity() async throws {
@@ -118,7 +134,7 @@ package struct HostReset {
         let now = Int64(WallClock.nowSeconds())
         try await files.perform(
             forgetting: plan.forgotten, endsCluster: plan.outcome == .founds,
-            predecessor: plan.predecessor, nowSeconds: now)
+            predecessor: plan.predecessor, members: members, nowSeconds: now)
         guard files.place != nil || plan.outcome == .founds else { return }
         var options = Enrolment.Options()
         options.foundsCluster = files.place == nil

@@ -37,7 +37,7 @@ extension ProblemSamples {
                 .guestsNotRecorded, error: PlainError(description: "no answer from the cluster")),
             .noCluster(.root), .noCluster(.otherMember),
             .joinRefused(reason: "TLS ended: certificate expired", .otherMember),
-            .hostRemoved(reportedBy: "pve2"), .notAdmitted,
+            .hostRemoved(reportedBy: "pve2"), .notAdmitted, .awaitsReplacement("pve3"),
             .hostRolledBack("pve3", survivor: nil), .hostRolledBack("pve2", survivor: "pve1"),
             .hostSplitOff("pve3", isMember: true), .hostSplitOff("pve2", isMember: false),
             .hostTooOld("pve3", version: "0.7.0"),

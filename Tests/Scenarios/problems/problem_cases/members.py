@@ -180,3 +180,26 @@ def a_host_that_was_split_off_is_not_let_in_again(lab):
     problem.type('pipam reset --alone', host)
     problem.ends()
     lab.await_health()
+
+
+@case(hosts=1, bare=True, slow=True)
+def a_host_is_rolled_back_to_when_it_was_alone(lab):
+    lab.start()
+    lab.set_up()
+    first, second = lab.leader, lab.new_host()
+    first.signal(signal.SIGSTOP)
+    first.run('cp -a /var/lib/pipam /run/snapshot')
+    first.signal(signal.SIGCONT)
+    lab.proxmox.add_host(second)
+    second.run(f'systemctl start {UNITS}')
+    lab.await_health([first, second])
+    lab.change(second, 'later')
+    first.run('systemctl crash pipam; rm -r /var/lib/pipam; mv /run/snapshot /var/lib/pipam')
+    first.run('systemctl start pipam')
+    first.run(f'pipamctl record add twice.{DOMAIN} A 10.0.9.2', refused='older copy')
+    problem = lab.see('host_rolled_back', on=[first, second], words='majority on pve2')
+    recover = 'pipamctl cluster recover --yes-i-lost-the-majority'
+    wait('the other recovers', lambda: problem.type(recover, second))
+    wait('the copy is reset', lambda: problem.type('pipam reset', first))
+    lab.await_health([first, second])
+    assert first.dns.resolve(f'later.{DOMAIN}') == ['10.0.9.1']

@@ -4,6 +4,18 @@
 # An empty recorded text stands for the whole answer.
 EXCHANGES: list[tuple[str, str, str, str]] = [
     ("POST keys/", "pipam, nsupdate |", "pipam, nsupdate, proxmox |", "there is one more client"),
+    (
+        "POST cluster/join",
+        'stop the agent, empty data_dir, set cluster.directory = "" and start it again',
+        'set cluster.directory = "" and run pipam reset',
+        "one command does that",
+    ),
+    (
+        "POST cluster/leave",
+        "stop the agent and empty its data_dir",
+        "run pipam reset --alone",
+        "one command does that",
+    ),
     ("POST records/", "; records of guests go with their guests", "", "no guest has that name"),
     (
         'POST networks/set {"network":"lan","vlan":5}',

@@ -111,6 +111,12 @@ extension Problem {
         .noQuorum, .agent, "no quorum: this host waits for the members to let it in",
         remedies: ["start the other hosts, and follow `pipamctl status` there", .foundAnew])
 
+    static func awaitsReplacement(_ name: String) -> Problem {
+        Problem(
+            .noQuorum, .agent, "no quorum: this host is not let in while a member has its name",
+            remedies: ["to take its place, run `pipamctl cluster replace \(name)` on another host"])
+    }
+
     static func memberCertificate(expiry: Int64, hasEnded: Bool, _ issuer: CertificateIssuer)
         -> Problem
     {
