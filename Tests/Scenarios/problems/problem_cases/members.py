@@ -6,7 +6,7 @@ import threading
 
 import cluster_agents
 import problem_services as services
-from problem_lab import ANEW, DOMAIN, UNITS, Text, case
+from problem_lab import ANEW, DOMAIN, UNITS, Text, case, shown
 from rig.waiting import wait
 
 
@@ -176,9 +176,11 @@ def a_host_that_was_split_off_is_not_let_in_again(lab):
     lab.see('host_split_off', on=[*lab.hosts, host]).type('pipamctl cluster leave', host)
     host.run(ANEW)
     problem = lab.see('host_split_off', words='is not let in')
-    lab.see('host_removed', on=[host], words='pipam reset --alone')
+    wait('it says the same', lambda: shown(host, 'host_removed', 'pipam reset --alone'))
     problem.type('pipam reset --alone', host)
     problem.ends()
+    lab.see('guest_not_listed', on=[lab.leader], words='guest forget').type(
+        'pipamctl guest forget --host pve3', lab.follower)
     lab.await_health()
 
 
