@@ -17,6 +17,11 @@ RECOVER = "pipamctl cluster recover --yes-i-lost-the-majority"
 REMEDY = re.compile(r"\brun (pipam.*?)(?: on (pve\d+).*)?$")
 
 
+def enlarge_disk(host: Host) -> None:
+    """Every reset and recovery leaves a log behind, for which the lab's disk is too small."""
+    host.run("mount -o remount,size=512m /var/lib")
+
+
 class Site:
     def __init__(self, lab: Lab, chance: random.Random):
         self.lab, self.proxmox, self.chance = lab, lab.proxmox, chance
@@ -26,6 +31,8 @@ class Site:
         self.claims: dict[str, str] = {}
         self.guests: dict[int, str] = {}
         self.offered: list[str] = []
+        for host in self.hosts:
+            enlarge_disk(host)
         lab.start()
         lab.leader.run(f"{SETUP} --no-web --no-listen-to-guests")
         self.proxmox.configure({"network": {"lan": CLAIMED}})
@@ -63,6 +70,7 @@ class Site:
 
     def install(self) -> None:
         host = self.lab.new_host()
+        enlarge_disk(host)
         self.proxmox.add_host(host)
         host.configure(TIMERS)
         self.hosts.append(host)
