@@ -187,12 +187,12 @@ let agent: [Target] = [
         "Agent/NodeEnrolment", "Problems", "ConfigurationFiles", "GuardedFiles", "ClusterState",
         "Inventory", "Control", "OpenSSL", "Threads", "CSystemCalls"),
     module(
-        "Agent/StateStorage", "NodeEnrolment", "GuardedFiles", "Inventory", "Planning", "Records",
-        "Zones", "ClusterState", "Consensus", "Control", "ControlServing", "HTTPClient", "OpenSSL",
-        "TerminalText", "Threads", "CSystemCalls", log),
+        "Agent/StateStorage", "Problems", "NodeEnrolment", "GuardedFiles", "Inventory", "Planning",
+        "Records", "Zones", "ClusterState", "Consensus", "Control", "ControlServing", "HTTPClient",
+        "OpenSSL", "TerminalText", "Threads", "CSystemCalls", log),
     module(
-        "Agent/AddressAllocation", "StateStorage", "Inventory", "Planning", "ClusterState",
-        "Threads", log, lifecycle),
+        "Agent/AddressAllocation", "Problems", "StateStorage", "Inventory", "Planning",
+        "ClusterState", "Threads", log, lifecycle),
     module(
         "Agent/AgentStatus", "Problems", "ConfigurationFiles", "GuardedFiles", "Inventory",
         "Planning", "Records", "Zones", "ClusterState", "Proxmox", "PeerConnections", "Nameserver",

@@ -175,15 +175,15 @@ enum ImportRules {
         Target(
             .agent, "StateStorage",
             [
-                "NodeEnrolment", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
-                "ClusterState", "Consensus", "Control", "ControlServing", "HTTPClient",
+                "Problems", "NodeEnrolment", "GuardedFiles", "Inventory", "Planning", "Records",
+                "Zones", "ClusterState", "Consensus", "Control", "ControlServing", "HTTPClient",
                 "OpenSSL", "TerminalText", "Threads", "CSystemCalls", "Logging",
             ]),
         Target(
             .agent, "AddressAllocation",
             [
-                "StateStorage", "Inventory", "Planning", "ClusterState", "Threads", "Logging",
-                "ServiceLifecycle",
+                "Problems", "StateStorage", "Inventory", "Planning", "ClusterState", "Threads",
+                "Logging", "ServiceLifecycle",
             ]),
         Target(
             .agent, "AgentStatus",

@@ -29,6 +29,8 @@ package actor StateStore {
     package internal(set) var state = ReplicatedState()
     /// Why the zones could not be published; `nil` if they were. The next change tries again.
     package internal(set) var publishingProblem: String?
+    /// What this node's loops keep failing at. It is here since every loop has the store.
+    package nonisolated let failures = OngoingFailures()
     var submissions: Submissions
     var log: (any CommandLog)?
     var waiters: [UInt64: CheckedContinuation<Submissions.Resolution, Never>] = [:]

@@ -10,7 +10,7 @@ extension ProblemCode {
         hostRemoved, hostRolledBack, logNotWritable, memberPortClosed, joinRefused, noQuorum,
         voterDead,
         removedHostBack, hostSplitOff, hostTooOld,
-        statesDiffer, sharedSettingsUnusable, providersDiffer, memberCertificateEnding,
+        statesDiffer, workFailing, sharedSettingsUnusable, providersDiffer, memberCertificateEnding,
         settingsWaiting, joinWaiting, zoneWithheld, zoneDisputed, zoneDiffersElsewhere,
         configurationUnusable, apiNotConfigured, apiFailing, apiNotReadYet, tokenLacksPrivilege,
         apiCallFailed, proxmoxNoQuorum, proxmoxHostOffline, guestNotListed, guestTooLarge, noDomain,
@@ -23,7 +23,7 @@ extension ProblemCode {
         providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent,
         signaturesEnding, keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift,
         addressInUseTwice, tokenMissing, listeningFailed, publishingPaused, guestsNotRecorded,
-        resolverFailing, firewallLimits, addressContested, guestsNotBack,
+        resolverFailing, secondaryLagging, firewallLimits, addressContested, guestsNotBack,
         addressUsedByDevice, tooManyDevices, guestAddressContradicted,
         guestAddressDoubted, guestAddressRefused, guestAddressSilent, guestDHCPUnanswered,
         guestAddressReused, guestPrefixEnded, networkUnmapped, networkSplit, guestNoAgent,
@@ -128,6 +128,11 @@ extension ProblemCode {
         remedies: "report this bug, with the logs of all hosts",
         "`pipamctl cluster status` shows which hosts differ",
         see: "A zone is withheld")
+    package static let workFailing = Self(
+        "work_failing", .error, .agent, title: "Work makes no progress",
+        "Something that the agent retries has been failing for two minutes.",
+        remedies: "remove the cause that the message names", "pipam tries again by itself",
+        see: "Work makes no progress")
     package static let sharedSettingsUnusable = Self(
         "shared_settings_unusable", .error, .settings, title: "Shared settings unusable",
         "The shared settings are unreadable or invalid.",

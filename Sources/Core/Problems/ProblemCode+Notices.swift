@@ -7,6 +7,10 @@ extension ProblemCode {
         remedies: Remedy(
             "run `pipamctl resolver check --server ADDRESS`, which names the cause",
             action: .configureResolver(recipe: nil)))
+    package static let secondaryLagging = Self(
+        "secondary_lagging", .notice, .secondaries, title: "Secondary serves an old zone",
+        "A secondary name server keeps serving an older serial.",
+        remedies: "look in its log why it does not transfer the zone")
     package static let firewallLimits = Self(
         "firewall_limits", .notice, .network, title: "Firewall limits a port",
         "Proxmox's firewall opens a port to others, but not to your resolver or network.",

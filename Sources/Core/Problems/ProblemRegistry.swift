@@ -29,6 +29,8 @@ package struct ProblemRegistry: Sendable {
         case updates
         /// On the leader: checks the watched resolvers.
         case resolvers
+        /// Reports what the retrying loops have been failing at for minutes.
+        case retries
     }
 
     /// The problems that began and ended with one call.

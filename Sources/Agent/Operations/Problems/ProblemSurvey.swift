@@ -85,6 +85,7 @@ package struct ProblemSurvey: Sendable {
                 + view.problems(parts.current)
                 + zoneProblems(signing, nowSeconds: now) + hostProblems(nowSeconds: now),
             of: .state)
+        parts.set(store.stateStore.failures.lasting(atSeconds: now), of: .retries)
         let isListening = files?.loaded.configuration.hearsDevices ?? false
         parts.set(
             await store.read {

@@ -1,0 +1,70 @@
+package import Problems
+import Synchronization
+package import Threads
+
+/// What the agent's retrying loops are failing at, and since when. A failure becomes a problem once
+/// it has lasted, so an election or a server's restart raises nothing.
+package final class OngoingFailures: Sendable {
+    /// A loop that retries. Each replaces its own failures after every attempt.
+    package enum Work: Hashable, Comparable, Sendable {
+        /// Removing the addresses of ended claims from IPAM servers.
+        case removingAddresses
+        /// Restoring claimed addresses that were deleted at IPAM servers.
+        case restoringAddresses
+    }
+
+    /// Identifies a failure across attempts, even if its wording changes.
+    private struct Identity: Hashable {
+        let code: ProblemCode
+        let subject: Problem.Subject
+        let variant: String?
+
+        init(_ problem: Problem) {
+            code = problem.code
+            subject = problem.subject
+            variant = problem.variant
+        }
+    }
+
+    /// How long a failure lasts before it is a problem. With the five minutes that mail waits, the
+    /// owner hears of it within ten.
+    package static let lastingSeconds: UInt64 = 120
+
+    /// Each problem has the time of the first of its failed attempts.
+    private let failures = Mutex<[Work: [Problem]]>([:])
+
+    package init() {}
+
+    /// Records what the latest attempt at some work failed at. Returns whether that differs from
+    /// the attempt before, so that a loop logs a failure once.
+    @discardableResult
+    package func set(
+        _ problems: [Problem], of work: Work, atSeconds now: UInt64 = WallClock.nowSeconds()
+    ) -> Bool {
+        failures.withLock { failures in
+            let former = failures[work] ?? []
+            let starts = Dictionary(former.map { (Identity($0), $0.sinceSeconds ?? now) }) {
+                first, _ in first
+            }
+            failures[work] = problems.map { problem in
+                var dated = problem
+                // `min` follows a clock that was set back.
+                dated.sinceSeconds = min(starts[Identity(problem)] ?? now, now)
+                return dated
+            }
+            return former.map(\.message) != problems.map(\.message)
+        }
+    }
+
+    /// Records that the work has succeeded, or is not this node's to do any more.
+    package func clear(_ work: Work) {
+        failures.withLock { $0[work] = nil }
+    }
+
+    /// The failures that have lasted long enough to be problems.
+    package func lasting(atSeconds now: UInt64) -> [Problem] {
+        failures.withLock { $0 }.sorted { $0.key < $1.key }.flatMap(\.value).filter {
+            $0.sinceSeconds.map { $0 + Self.lastingSeconds <= now } ?? false
+        }
+    }
+}
