@@ -294,4 +294,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// The operator can forget the guests of a host that has left both Proxmox and the cluster.
     package var forgetsFormerHosts: Bool { level >= Level.v080 }
+
+    /// An imported serial becomes that of a signed zone at once, so the leader signs a later one.
+    package var raisesSignedSerials: Bool { level >= Level.v080 }
 }

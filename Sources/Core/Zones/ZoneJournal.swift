@@ -243,12 +243,20 @@ extension ZoneSet {
         journals = zones.mapValues { ZoneJournal($0) }
     }
 
-    /// Restores journals from a snapshot. A zone without one for its serial gets an empty one.
+    /// Restores journals from a snapshot. A zone without one for the serial that it is served at
+    /// gets an empty one.
     mutating func restore(_ saved: [DomainName: ZoneJournal]) {
-        journals = zones.reduce(into: [:]) { journals, entry in
-            let journal = saved[entry.key]
-            journals[entry.key] =
-                journal?.serial == entry.value.serial ? journal : ZoneJournal(entry.value)
+        journals = [:]
+        for apex in Array(zones.keys) {
+            guard let journal = saved[apex],
+                journal.serial == zones[apex]?.serial || isServedSigned(apex)
+            else {
+                note(apex, since: nil)
+                continue
+            }
+            journals[apex] = journal
+            // Below level 8, an import raises a signed zone's serial in `serials` alone.
+            if !rules.raisesSignedSerials { zones[apex]?.serial = journal.serial }
         }
     }
 }

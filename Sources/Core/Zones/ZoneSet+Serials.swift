@@ -4,7 +4,7 @@ package import Records
 extension ZoneSet {
     /// Raises serials above those that others know, also of zones that do not exist yet.
     ///
-    /// Returns the changes of existing zones.
+    /// Returns the changes of existing zones. A signed zone changes when the leader has signed it.
     package mutating func goOn(
         above others: [DomainName: SerialNumber], atSeconds seconds: UInt64
     ) -> [ZoneChange] {
@@ -12,7 +12,14 @@ extension ZoneSet {
             // A zone that never existed has no serial to compare with.
             if let own = serials[apex], !other.isLater(than: own) { return nil }
             serials[apex] = other
-            guard zones[apex] != nil, !isServedSigned(apex) else { return nil }
+            guard zones[apex] != nil else { return nil }
+            guard !isServedSigned(apex) else {
+                if rules.raisesSignedSerials {
+                    setSerial(other, of: apex)
+                    review([RecordSetKey(owner: apex, type: .soa)], in: apex)
+                }
+                return nil
+            }
             let authority = advance(apex, atSeconds: seconds)
             note([], in: apex)
             review(authority.map(\.key), in: apex)

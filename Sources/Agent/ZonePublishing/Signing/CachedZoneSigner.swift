@@ -36,13 +36,14 @@ final class CachedZoneSigner: Sendable {
         }
         let content = ZoneSigner.Content(
             plain: { zone.set($0) }, published: { signed.sets[$0] })
+        // Below level 8, members may have either serial for the zone. All accept a later one.
+        let serial = (zones.serials[apex] ?? zone.serial).next(atSeconds: seconds)
         return signer.withLock { signer in
             do throws(SigningError) {
                 return .success(
                     try signer.publication(
-                        of: signed.open, in: content, round: signed.round,
-                        serial: zone.serial.next(atSeconds: seconds), isServed: signed.isServed,
-                        atSeconds: seconds))
+                        of: signed.open, in: content, round: signed.round, serial: serial,
+                        isServed: signed.isServed, atSeconds: seconds))
             } catch {
                 return .failure(error)
             }
