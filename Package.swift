@@ -302,9 +302,9 @@ let tests: [Target] = [
         "Agent/NodeEnrolmentTests", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
         "GuardedFiles", "Inventory", "ClusterState", "OpenSSL", "AgentTestSupport"),
     suite(
-        "Agent/StateStorageTests", "StateStorage", "GuardedFiles", "Inventory", "Records", "Zones",
-        "ClusterState", "Consensus", "Control", "ControlText", "ControlServing", "OpenSSL",
-        "AgentTestSupport", log),
+        "Agent/StateStorageTests", "Problems", "StateStorage", "GuardedFiles", "Inventory",
+        "Records", "Zones", "ClusterState", "Consensus", "Control", "ControlText", "ControlServing",
+        "OpenSSL", "Threads", "AgentTestSupport", log),
     suite(
         "Agent/AddressAllocationTests", "StateStorage", "AddressAllocation", "Inventory",
         "Planning", "ClusterState", "Threads", "AgentTestSupport", log),

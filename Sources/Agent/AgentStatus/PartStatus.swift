@@ -1,3 +1,4 @@
+package import ClusterState
 package import Control
 package import Problems
 import Synchronization
@@ -112,6 +113,8 @@ package final class PartStatus: Sendable {
         package var addressTags: [UInt32: AddressTagsAnswer] = [:]
         /// The leader's last checks of the watched resolvers.
         package var resolvers: [ResolverStatus] = []
+        /// The members whose state was not that of most others when they were last compared.
+        package var divergentMembers: Set<NodeID> = []
         package fileprivate(set) var problems = ProblemRegistry()
     }
 

@@ -124,7 +124,10 @@ package struct Subjects: Sendable {
             store: store, peers: peers, files: files, signing: signing, awaitRestore: awaitRestore)
     }
     var clusterStatus: ClusterStatusOperations {
-        .init(store: store, peers: peers, cluster: cluster, survey: survey)
+        .init(store: store, peers: peers, cluster: cluster, survey: survey, states: stateComparison)
+    }
+    package var stateComparison: StateComparison {
+        .init(store: store, cluster: cluster, parts: parts)
     }
     var memberList: MemberListOperations { .init(store: store, peers: peers, cluster: cluster) }
     var members: MemberOperations { .init(store: store, peers: peers, cluster: cluster) }

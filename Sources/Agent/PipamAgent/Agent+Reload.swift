@@ -5,6 +5,7 @@ import ClusterMembership
 import ClusterState
 import ConfigurationFiles
 import Logging
+import Operations
 import Problems
 import ServiceLifecycle
 import Threads
@@ -55,6 +56,10 @@ extension Agent {
             try await reload(isAskedFor: false)
         } catch {
             logger.error("cannot use the configuration, keeping the old one: \(error)")
+            // Nobody asked, so a person may still be writing the file.
+            stateStore.failures.set(
+                [Problem(.configurationUnusable, .file(files.path), error: error)],
+                of: .usingConfiguration)
         }
     }
 
@@ -72,15 +77,7 @@ extension Agent {
         try ClusterChangeWatch(cluster: cluster).check()
         _ = try ClusterSettings(new.configuration).resolvedZones()
         Self.log(new, to: logger)
-        let waiting = new.configuration.changesNeedingRestart(since: loaded.configuration)
-        if !waiting.isEmpty {
-            let keys = waiting.joined(separator: ", ")
-            if isAskedFor {
-                logger.warning("\(keys): these change with a restart, ignoring until then")
-            } else {
-                logger.notice("\(keys): these change with the next restart")
-            }
-        }
+        noteRestart(for: new.configuration, isAskedFor: isAskedFor)
         if cluster.current != nil, loaded.configuration.cluster.role == .full {
             let activity = try await activity(for: new)
             do {
@@ -96,8 +93,21 @@ extension Agent {
             try await files.replace(with: new)
         }
         parts.set(new.problems, of: .configuration)
+        stateStore.failures.clear(.usingConfiguration)
         threshold.level = new.configuration.loggerLevel
         logger.notice("configuration read again", metadata: ["configuration": "\(new.path)"])
+    }
+
+    /// Reports the changes of a new configuration that wait for a restart.
+    private func noteRestart(for new: Configuration, isAskedFor: Bool) {
+        let keys = new.changesNeedingRestart(since: loaded.configuration).joined(separator: ", ")
+        guard !keys.isEmpty else { return stateStore.failures.clear(.awaitingRestart) }
+        stateStore.failures.set([.restartNeeded(for: keys)], of: .awaitingRestart)
+        if isAskedFor {
+            logger.warning("\(keys): these change with a restart, ignoring until then")
+        } else {
+            logger.notice("\(keys): these change with the next restart")
+        }
     }
 
     static func log(_ loaded: ConfigurationFile.Loaded, to logger: Logger) {

@@ -22,6 +22,7 @@ extension Agent {
             BackgroundService { await problems.run() },
             BackgroundService { await units.run() },
             BackgroundService { [watch = subjects.resolverWatch] in await watch.run() },
+            BackgroundService { [states = subjects.stateComparison] in await states.run() },
             BackgroundService { [survey = subjects.survey] in
                 var notifier = Notifier(survey: survey, members: mail, logger: logger)
                 await notifier.run()

@@ -22,6 +22,7 @@ extension StateStore: StateMachine {
                 }
                 recordDigests(applied.changes.map(\.apex))
                 changes += applied.changes
+                if !applied.steps.allSatisfy(\.onlyMovesTime) { changedIndex = entry.index }
             case .configuration(_, let context, let now, let tookEffect):
                 let change = try MembershipChange(
                     context: tookEffect ? context : [], voters: now.voters.map(\.number),
@@ -29,9 +30,11 @@ extension StateStore: StateMachine {
                 let effect = try state.apply(change, index: entry.index)
                 recorder?.record(change, effect, in: state)
                 summary.changesMembers = true
+                changedIndex = entry.index
             case .empty:
                 try state.skip(to: entry.index)
             }
+            if entry.index == awaitedDigestIndex { beginHashing() }
         }
         preparer?(state)
         publishChanges(changes)
@@ -111,6 +114,7 @@ extension StateStore: StateMachine {
         while let chunk = try nextChunk() { try reader.append(chunk) }
         let before = Set(state.zones.zones.keys)
         state = try reader.finish()
+        changedIndex = state.index
         recorder?.restored(state, atSeconds: WallClock.nowSeconds())
         digests = DigestHistory()
         recordDigests(state.zones.zones.keys)

@@ -1,5 +1,6 @@
 package import ClusterState
 import Inventory
+import Problems
 import Threads
 
 extension StateStore {
@@ -46,7 +47,25 @@ extension StateStore {
         return Receipt(index: state.index, outcomes: bodies.map { _ in outcome })
     }
 
+    /// Submits commands, and records whether the cluster takes this node's proposals.
     private func submit(_ commands: [Command], isOrdered: Bool, reportsStep: Bool)
+        async throws(StateStoreError) -> (receipt: Receipt, step: AppliedStep?)
+    {
+        do {
+            let result = try await send(commands, isOrdered: isOrdered, reportsStep: reportsStep)
+            failures.clear(.proposing)
+            return result
+        } catch {
+            switch error {
+            case .left, .unknown, .expired, .busy:
+                failures.set([.proposalsFailing(reason: "\(error)")], of: .proposing)
+            default: break
+            }
+            throw error
+        }
+    }
+
+    private func send(_ commands: [Command], isOrdered: Bool, reportsStep: Bool)
         async throws(StateStoreError) -> (receipt: Receipt, step: AppliedStep?)
     {
         guard !isStopped else { throw .stopped }

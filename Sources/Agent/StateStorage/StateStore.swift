@@ -2,6 +2,7 @@ package import ClusterState
 import Consensus
 package import Inventory
 import Planning
+import Records
 import Threads
 package import Zones
 
@@ -56,6 +57,12 @@ package actor StateStore {
     let publish: Publisher
     /// The digests of the zones at their latest serials.
     package var digests = DigestHistory()
+    /// The index of the last entry that did more than move the cluster's time.
+    package internal(set) var changedIndex: UInt64 = 0
+    /// The index at which the state is to be hashed when this node gets there.
+    var awaitedDigestIndex: UInt64?
+    /// The latest state that was hashed, or is being hashed.
+    var hashing: (index: UInt64, digest: Task<Digest128?, Never>)?
     /// Zones that were removed while publishing failed.
     var removedZones: Set<DomainName> = []
     var listener: Listener = { _ in }

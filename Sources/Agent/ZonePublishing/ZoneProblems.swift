@@ -16,6 +16,18 @@ extension SigningHealth {
         }.compactMap(\.self)
     }
 
+    /// The zones that are served without their latest changes, each as the problem that it becomes
+    /// if this node applies no signatures for minutes.
+    ///
+    /// - `others`: the present problems, which may name the cause.
+    package func outdatedZones(beside others: [Problem]) -> [Problem] {
+        let unsigned = Set(others.filter { $0.code == .zoneNotSigned }.map(\.subject))
+        let remedies = others.first { $0.code == .statesDiffer }?.remedies
+        return zones.filter { $0.isServed && $0.waiting > 0 }
+            .map { Problem.zoneOutdated($0.apex, round: $0.round, remedies: remedies) }
+            .filter { !unsigned.contains($0.subject) }
+    }
+
     private func keyProblem(of zone: Zone, _ knows: (UInt64) -> Bool) -> Problem? {
         let unsafe = zone.secrets.compactMap { spreads[$0] }.filter { !$0.isSafe }
         if let spread = unsafe.min(by: { $0.holders < $1.holders }) {
@@ -95,6 +107,20 @@ extension Problem {
                 ? "signatures have expired: validating resolvers get no answer"
                 : "signatures expire on \(UTCText.minute(end)), and no host renews them",
             remedies: [remedy])
+    }
+
+    /// - `round`: how many signed batches this host has applied.
+    /// - `remedies`: those of the cause, if it is known.
+    static func zoneOutdated(_ apex: DomainName, round: UInt64, remedies: [Remedy]?) -> Problem {
+        let search = Remedy(
+            "run `pipamctl cluster status`, which compares the hosts' data",
+            "if it finds no difference, run `systemctl restart pipam` on the leader")
+        var problem = Problem(
+            .zonesNotServed, .zone("\(apex)"),
+            "this host serves the signed zone \(domain: apex) without its latest changes",
+            remedies: remedies ?? [search])
+        problem.variant = "\(round)"
+        return problem
     }
 
     static func zoneWithheld(_ apex: DomainName, serial: UInt32) -> Problem {

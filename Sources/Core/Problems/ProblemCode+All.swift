@@ -10,7 +10,8 @@ extension ProblemCode {
         hostRemoved, hostRolledBack, logNotWritable, memberPortClosed, joinRefused, noQuorum,
         voterDead,
         removedHostBack, hostSplitOff, hostTooOld,
-        statesDiffer, workFailing, sharedSettingsUnusable, providersDiffer, memberCertificateEnding,
+        statesDiffer, memberStalled, workFailing, sharedSettingsUnusable, settingsNotInForce,
+        providersDiffer, memberCertificateEnding,
         settingsWaiting, joinWaiting, zoneWithheld, zoneDisputed, zoneDiffersElsewhere,
         configurationUnusable, apiNotConfigured, apiFailing, apiNotReadYet, tokenLacksPrivilege,
         apiCallFailed, proxmoxNoQuorum, proxmoxHostOffline, guestNotListed, guestTooLarge, noDomain,
@@ -29,7 +30,7 @@ extension ProblemCode {
         guestAddressReused, guestPrefixEnded, networkUnmapped, networkSplit, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestAliasTaken, guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts,
-        recordsLeftBehind, accessListIgnored, apiCaution, providerLacksPermission,
+        recordsLeftBehind, restartNeeded, accessListIgnored, apiCaution, providerLacksPermission,
         entryMoved, entrySplit, recordOutsideZones, recordTargetMissing,
         addressTagRemoved, addressTagsFailing,
     ]
@@ -68,7 +69,7 @@ extension ProblemCode {
     package static let zonesNotServed = Self(
         "zones_not_served", .error, .cluster, title: "Outdated zones served",
         "The name server serves outdated zones.",
-        remedies: "run `systemctl restart pipam`")
+        remedies: "run `systemctl restart pipam`", see: "The members' data differs")
     package static let noCluster = Self(
         "no_cluster", .error, .cluster, title: "No cluster yet",
         "This host belongs to no cluster yet.",
@@ -125,9 +126,11 @@ extension ProblemCode {
     package static let statesDiffer = Self(
         "states_differ", .error, .cluster, title: "Members' data differs",
         "Members have different data at the same log index.",
-        remedies: "report this bug, with the logs of all hosts",
-        "`pipamctl cluster status` shows which hosts differ",
-        see: "A zone is withheld")
+        remedies: .copyState(on: "NAME"), .reportDifference, see: "The members' data differs")
+    package static let memberStalled = Self(
+        "member_stalled", .error, .cluster, title: "Member makes no progress",
+        "A member's replacement, change of vote or catching up has stood still for two minutes.",
+        remedies: "run `pipamctl status` on NAME", see: "Work makes no progress")
     package static let workFailing = Self(
         "work_failing", .error, .agent, title: "Work makes no progress",
         "Something that the agent retries has been failing for two minutes.",
@@ -139,6 +142,11 @@ extension ProblemCode {
         remedies: "correct the file, and test it with `pipam check-config`",
         "if /etc/pve is not mounted, see `systemctl status pve-cluster`",
         see: "The shared settings cannot be seen")
+    package static let settingsNotInForce = Self(
+        "settings_not_in_force", .error, .settings, title: "Settings not in force",
+        "The settings file has a change that is neither in force nor waiting for approval.",
+        remedies: Remedy("see `pipamctl config diff`", "take that change out of the file"),
+        "if you want it, run `pipamctl config apply`", see: "Settings wait")
     package static let providersDiffer = Self(
         "providers_differ", .error, .settings, title: "Provider settings differ",
         "A host's provider settings differ from the leader's, and would apply if it became leader.",

@@ -134,6 +134,10 @@ extension ProblemCode {
         "records_left_behind", .notice, .cluster, title: "Records left behind",
         "This host had records of your own before it joined its Proxmox cluster.",
         remedies: "import those that you need, then delete the file that lists them")
+    package static let restartNeeded = Self(
+        "restart_needed", .notice, .configuration, title: "Restart needed",
+        "The configuration has a change that takes effect only with a restart.",
+        remedies: "run `systemctl restart pipam`")
     package static let accessListIgnored = Self(
         "access_list_ignored", .notice, .agent, title: "Access list ignored",
         "After an upgrade, the page is open to addresses that Proxmox bars.",

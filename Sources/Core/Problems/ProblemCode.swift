@@ -59,6 +59,7 @@ package struct ProblemCode: Sendable {
     package var isKnownToLeader: Bool {
         part == .provider && self != .providerAbandoned || self == .proxmoxHostOffline
             || [.resolverFailing, .hostSplitOff, .hostTooOld].contains(self)
+            || [.statesDiffer, .memberStalled, .settingsNotInForce].contains(self)
             || [.voterDead, .memberSilent, .zoneNotSigned, .providersDiffer, .removedHostBack]
                 .contains(self)
     }

@@ -84,11 +84,11 @@ extension ProblemCode {
     package var keyHead: KeyHead {
         switch self {
         case .noQuorum, .proxmoxNoQuorum, .statesDiffer, .settingsWaiting, .noDomain,
-            .publishingPaused, .versionsDiffer, .twoHosts:
+            .publishingPaused, .versionsDiffer, .twoHosts, .settingsNotInForce:
             .cluster
         case .voterDead, .memberSilent, .leaderSilent, .leaderProblem, .proxmoxHostOffline,
             .removedHostBack, .providersDiffer, .joinWaiting, .networkNotApplied, .apiCallFailed,
-            .hostRolledBack, .hostSplitOff, .hostTooOld:
+            .hostRolledBack, .hostSplitOff, .hostTooOld, .memberStalled:
             .host
         case .firewallBlocks, .firewallLimits, .zoneWithheld, .keysNotReadable, .apiFailing,
             .apiNotReadYet, .listeningFailed:

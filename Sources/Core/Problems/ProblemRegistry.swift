@@ -17,7 +17,7 @@ package struct ProblemRegistry: Sendable {
         case leader
         /// On hosts other than the leader: fetches the problems that only the leader detects.
         case relayed
-        /// Compares the members' states for `pipamctl cluster status`.
+        /// Compares the members' states: on the leader, and for `pipamctl cluster status`.
         case digests
         /// On the leader: compares the members' settings of providers.
         case providerSettings

@@ -2,6 +2,7 @@ import ClusterState
 import ConfigurationFiles
 import Inventory
 import Logging
+import Problems
 import StateStorage
 import Synchronization
 import Testing
@@ -124,6 +125,58 @@ import Testing
         try await poll()
         #expect(await alone.stateStore.read { $0.pendingSettings == nil })
         #expect(await skipped() == ["10.9.0.0/16"])
+    }
+
+    /// The problems that the present failures become if they last.
+    private var lasting: [ProblemCode] {
+        alone.stateStore.failures.lasting(atSeconds: 1 << 40).map(\.code)
+    }
+
+    private var isWaiting: Bool {
+        get async { await alone.stateStore.read { $0.pendingSettings != nil } }
+    }
+
+    /// Writes a file that would remove a name, and approves or withdraws that change.
+    private func skipTheGuest(isApproved: Bool) async throws {
+        let guest = try SampleCluster().report(101, "web1", ["10.8.0.1/16"])
+        try await alone.stateStore.propose([.reportGuests([guest])], atSeconds: 1_700_000_000)
+        try proxmox.write("skip_cidrs = [\"10.8.0.0/16\"]", to: "pipam/cluster.toml")
+        try await poll()
+        #expect(lasting.isEmpty)
+        let version = try #require(await alone.stateStore.read { $0.pendingSettings?.version })
+        try await alone.stateStore.propose(
+            [.settleSettings(version: version, isApproved: isApproved)], atSeconds: 1_700_000_000)
+        try await poll()
+    }
+
+    @Test func aChangeThatWasWithdrawnAndIsMadeAgainWaitsAgain() async throws {
+        try await skipTheGuest(isApproved: false)
+        #expect(await !isWaiting && lasting == [.settingsNotInForce])
+        try proxmox.write("skip_cidrs = [\"10.9.0.0/16\"]", to: "pipam/cluster.toml")
+        try await poll()
+        #expect(await !isWaiting && lasting.isEmpty)
+        try proxmox.write("skip_cidrs = [\"10.8.0.0/16\"]", to: "pipam/cluster.toml")
+        try await poll()
+        #expect(await isWaiting && lasting.isEmpty)
+    }
+
+    @Test func anApprovedFileCountsAgainAfterOtherSettingsHaveReplacedIt() async throws {
+        let former = await alone.stateStore.read(\.fileSettings)
+        try await skipTheGuest(isApproved: true)
+        try await alone.stateStore.propose([.configure(former)], atSeconds: 1_700_000_000)
+        try await poll()
+        #expect(await isWaiting && lasting.isEmpty)
+    }
+
+    @Test func aValidFileThatTheAgentCannotUseIsReported() async throws {
+        struct MissingSecret: Error {}
+        try proxmox.write("skip_cidrs = []", to: "pipam/cluster.toml")
+        await #expect(throws: MissingSecret.self) {
+            try await files.adopt(files.loaded.shared?.file.read()) { _ in throw MissingSecret() }
+        }
+        #expect(lasting == [.sharedSettingsUnusable])
+        try await poll()
+        #expect(lasting.isEmpty)
     }
 
     @Test func aFileThatChangedMeanwhileCountsOnceItIsSeen() async throws {

@@ -161,20 +161,43 @@ import Testing
         #expect(relayed.map(\.remedy) == ["run pipamctl publish resume"])
     }
 
-    @Test func statesDifferUntilEveryMemberWasComparedAgain() {
-        let codes = { [self] (third: (index: Int, digest: String)) in
-            let replies = [(7, "a"), (7, "a"), third].enumerated().map { offset, reply in
-                let text = #"{"index": \#(reply.0), "digest": "\#(reply.1)"}"#
-                let decoded = PeerJSON.decode(StateReply.self, Array(text.utf8))
-                return (member(UInt64(offset) + 1), decoded)
-            }
-            _ = agent.control.survey.compare(replies, at: 7)
-            return agent.parts.current.problems.problems(of: .digests).map(\.code)
+    /// The problems after a comparison at index 7; `nil` stands for a member at another index.
+    private func compare(_ digests: String?...) -> [Problem] {
+        let replies = digests.enumerated().map { offset, digest in
+            let text = #"{"index": \#(digest == nil ? 6 : 7), "digest": "\#(digest ?? "c")"}"#
+            return (member(UInt64(offset) + 1), PeerJSON.decode(StateDigest.self, Array(text.utf8)))
         }
-        #expect(codes((6, "b")) == [])
-        #expect(codes((7, "b")) == [.statesDiffer])
-        #expect(codes((6, "a")) == [.statesDiffer])
-        #expect(codes((7, "a")) == [])
+        _ = agent.control.stateComparison.compare(replies, at: 7)
+        return agent.parts.current.problems.problems(of: .digests)
+    }
+
+    @Test func statesDifferUntilThatMemberWasComparedAgain() {
+        #expect(compare("a", "a", nil).isEmpty)
+        #expect(compare("a", "a", "b").map(\.code) == [.statesDiffer])
+        #expect(compare("a", "a", nil).map(\.code) == [.statesDiffer])
+        #expect(compare(nil, nil, "a").map(\.code) == [.statesDiffer])
+        #expect(compare("a", nil, "a").isEmpty)
+        #expect(compare("a", "a", "b").map(\.code) == [.statesDiffer])
+        // It has left the cluster.
+        #expect(compare("a", nil).isEmpty)
+    }
+
+    @Test func aHostIsToldToResetOnlyIfMostOthersAgree() throws {
+        #expect(try #require(compare("b", "a", "a").first).remedy.contains("pipam reset on pve1;"))
+        let tie = try #require(compare("b", "a", nil).first)
+        #expect(tie.message.contains("pve1, pve2") && !tie.remedy.contains("pve"))
+    }
+
+    @Test func workThatFailsWithoutALeaderIsNoFurtherProblem() async throws {
+        let failures = agent.control.store.stateStore.failures
+        let failsForLong = { [self] in
+            failures.set(
+                [.proposalsFailing(reason: "lost")], of: .proposing, atSeconds: agent.now - 600)
+            return await agent.control.survey.overview().errors.contains { $0.code == .workFailing }
+        }
+        #expect(await failsForLong())
+        agent.log.lead = Lead()
+        #expect(await !failsForLong())
     }
 
     @Test(arguments: [false, true])

@@ -147,6 +147,35 @@ import Zones
         #expect(try #require(later).isLater(than: try #require(serial)))
     }
 
+    @Test func aZoneIsOutdatedWhileNoSignaturesArrive() async throws {
+        let lab = try await Lab()
+        _ = try await lab.control.dnssec.enable(.init(zone: "example.com."))
+        _ = try await sees("signed", lab, isSigned)
+        var state = await lab.alone.stateStore.state
+        let outdated = { (state: ReplicatedState, others: [Problem]) in
+            SigningHealth(state, nowSeconds: lab.now).outdatedZones(beside: others)
+        }
+        #expect(outdated(state, []).isEmpty)
+        let report = try SampleCluster().report(102, "web2", ["10.0.0.2/24"])
+        _ = try state.apply(Command(.reportGuests([report]), atSeconds: lab.now))
+        #expect(outdated(state, []).map(\.code) == [.zonesNotServed])
+        #expect(outdated(state, [.zoneNotSigned(apex, reason: "")]).isEmpty)
+        let cause = Problem.statesDiffer(on: ["pve1"], isDecided: true)
+        #expect(outdated(state, [cause]).map(\.remedy) == [cause.remedy])
+    }
+
+    @Test func theNextSerialIsLaterThanAnImportedOne() async throws {
+        let lab = try await Lab()
+        _ = try await lab.control.dnssec.enable(.init(zone: "example.com."))
+        let first = try await sees("signed", lab, isSigned)
+        let imported = SerialNumber(UInt32(lab.now) + 200_000_000)
+        try await lab.alone.stateStore.propose(
+            [.restoreState(Restoration(serials: [apex: imported]))], atSeconds: lab.now)
+        _ = try await sees("signed again", lab) { isSigned($0) && $0.round > first.round }
+        let served = await lab.alone.stateStore.read { $0.zones.journals[apex]?.serial }
+        #expect(served?.number == imported.number + 1)
+    }
+
     @Test func signaturesAreMadeAnewBeforeTheyEnd() async throws {
         let lab = try await Lab()
         _ = try await lab.control.dnssec.enable(.init(zone: "example.com."))

@@ -5,10 +5,7 @@ import Testing
 /// Every code has a case in Tests/Scenarios/problems/problem_cases.
 @Suite struct StagedProblemTests {
     /// The codes whose cause cannot be brought about, each with the reason.
-    private static let unstaged: [ProblemCode: String] = [
-        .zonesNotServed:
-            "only a bug makes the name server refuse a zone that the state has accepted"
-    ]
+    private static let unstaged: [ProblemCode: String] = [:]
 
     /// The quoted words in the arguments of each `@case`.
     private static func stagedNames() throws -> Set<String> {

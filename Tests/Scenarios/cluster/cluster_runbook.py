@@ -156,12 +156,16 @@ def snapshot(agent):
     return max(agent.state.glob('log/snapshots/*.state'), key=lambda path: path.name)
 
 
-def falsify(path):
-    """Changes an address in a snapshot, and corrects all checksums."""
+def change_address(record):
+    return record.replace(RIGHT, WRONG)
+
+
+def falsify(path, change=change_address):
+    """Changes the records of a snapshot, but not their lengths, and corrects all checksums."""
     octets, new, start, number = path.read_bytes(), b'', 0, 0
     while start < len(octets):
         size = int.from_bytes(octets[start:start + 4], 'little')
-        record = octets[start + 8:start + 8 + size].replace(RIGHT, WRONG)
+        record = change(octets[start + 8:start + 8 + size])
         head = octets[start:start + 4]
         crc = zlib.crc32(number.to_bytes(8, 'little') + head + record)
         new += head + crc.to_bytes(4, 'little') + record

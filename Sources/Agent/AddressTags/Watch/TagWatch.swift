@@ -51,6 +51,7 @@ package actor TagWatch {
         rollbacks: @Sendable () -> Set<UInt32>
     ) async {
         guard configuration.writesAddressTags != nil else { return show([:], problems: []) }
+        defer { stateStore.failures.clear(.keepingTagLedger) }
         let folder = try? DataDirectory.open(configuration.dataDirectory)
         var saved = folder.flatMap { try? TagLedger.read(TagLedger.fileName, in: $0, remedy: "") }
         if isOn, let saved { ledger = saved }
@@ -60,14 +61,23 @@ package actor TagWatch {
             var next: Attempt?
             if let picture = picture() { next = await compare(picture) }
             if let next { await send(next) }
-            if ledger != saved,
-                (try? folder?.replace(TagLedger.fileName, with: ledger.octets)) != nil
-            {
-                saved = ledger
-            }
+            if ledger != saved { saved = save() ? ledger : nil }
             guard next == nil else { continue }
             await changed.wait(untilBeat: Beat.interval)
             await Task.pause(for: .milliseconds(300))
+        }
+    }
+
+    /// Writes the ledger, and returns whether that worked.
+    private func save() -> Bool {
+        do {
+            try DataDirectory.open(configuration.dataDirectory)
+                .replace(TagLedger.fileName, with: ledger.octets)
+            stateStore.failures.clear(.keepingTagLedger)
+            return true
+        } catch {
+            stateStore.failures.set([.notWritten(.tags, reason: "\(error)")], of: .keepingTagLedger)
+            return false
         }
     }
 

@@ -2,6 +2,7 @@ import ClusterState
 import Consensus
 import Inventory
 import Logging
+import Problems
 import StateStorage
 import Threads
 
@@ -43,6 +44,7 @@ struct LeaderTasks: Sendable {
                 term = lead.term
                 aheadSince = nil
                 silences = Silences()
+                stateStore.failures.clear(.changingMembers)
             }
             do {
                 let isSettled = try await keepMembers(&silences)
@@ -52,7 +54,9 @@ struct LeaderTasks: Sendable {
                 try await updateNameServers(under: term)
                 let nextBeat = WallClock.nowSeconds() + UInt64(Beat.interval.components.seconds)
                 isIdle = await stateStore.read(\.nextAdvanceSeconds) >= nextBeat && isSettled
+                stateStore.failures.clear(.leading)
             } catch {
+                stateStore.failures.set([.leaderTasksFailing(reason: "\(error)")], of: .leading)
                 // The next round, in a second, tries again.
                 logger.debug("leader tasks failed: \(error), trying again")
             }
@@ -133,9 +137,18 @@ struct LeaderTasks: Sendable {
                 successor: member.successor.flatMap { members[$0]?.replica },
                 joinedAtSeconds: member.joinedAtSeconds)
         }
-        switch MembershipPlan.next(
+        let step = MembershipPlan.next(
             seats, foreign: foreign, leader: status.id.number, wanted: voters)
-        {
+        let open = OpenMemberWork(
+            members: members, step: step, lagging: lagging(status).filter { silent[$0.key] == nil })
+        stateStore.failures.set(open.problems, of: .changingMembers)
+        guard let step else { return seats.allSatisfy { $0.isVoter && $0.isReady } }
+        await carryOut(step, among: members)
+        return false
+    }
+
+    private func carryOut(_ step: MembershipPlan.Step, among members: [NodeID: Member]) async {
+        switch step {
         case .remove(let number): await change(number, { .remove($0) }, "a member goes")
         case .promote(let number):
             await change(number, { .addVoter($0) }, "a member becomes a voter")
@@ -145,9 +158,14 @@ struct LeaderTasks: Sendable {
             let name = members.values.first { $0.replica == number }?.name ?? ""
             logger.notice("this member should not lead; handing over", metadata: ["to": "\(name)"])
             if let heir = ReplicaID(number) { replica.transferLeadership(to: heir) }
-        case nil: return seats.allSatisfy { $0.isVoter && $0.isReady }
         }
-        return false
+    }
+
+    /// The last entry of each replica that lacks committed ones, keyed by the replica.
+    private func lagging(_ status: ReplicaStatus) -> [UInt64: UInt64] {
+        status.progress.reduce(into: [:]) { lagging, entry in
+            if entry.value.match < status.commit { lagging[entry.key.number] = entry.value.match }
+        }
     }
 
     /// Whether a member answers, and is not shutting down.

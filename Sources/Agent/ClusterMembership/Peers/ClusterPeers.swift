@@ -64,7 +64,10 @@ struct ClusterPeers: PeerHandler {
             return await handlers.answerForwarded(octets)
         case (.mail(let octets), .member): return await handlers.answerMail(octets)
         case (.stateDigest, .member):
-            return PeerJSON.encode(await stateStore.read { StateReply($0) })
+            return await stateStore.digest().map(PeerJSON.encode) ?? []
+        case (.stateDigestAt(let index), .member):
+            return await stateStore.digest(at: index, within: PeerRequest.indexTimeout)
+                .map(PeerJSON.encode) ?? []
         case (.digests(let requests), .member):
             return PeerJSON.encode(await stateStore.digests.answer(requests))
         case (.list(let notice), .member):

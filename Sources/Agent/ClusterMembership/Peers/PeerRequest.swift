@@ -1,4 +1,4 @@
-package import ClusterState
+import ClusterState
 import Consensus
 import ControlServing
 import FoundationEssentials
@@ -37,6 +37,12 @@ package enum PeerRequest: Hashable, Sendable {
     case place(ProxmoxPlace)
     /// A backup was restored. The answer comes when that has taken effect on the member.
     case restored
+    /// Asks for the digest of a node's state at an index. The answer has no octets if the node is
+    /// past it, does not get there within `indexTimeout`, or is older than 0.8.0.
+    case stateDigestAt(UInt64)
+
+    /// How long a node waits for the index of `stateDigestAt`.
+    package static let indexTimeout = Duration.seconds(3)
 
     package var octets: [UInt8] {
         switch self {
@@ -54,6 +60,7 @@ package enum PeerRequest: Hashable, Sendable {
         case .mail(let octets): [12] + octets
         case .place(let place): [13] + PeerJSON.encode(place)
         case .restored: [14]
+        case .stateDigestAt(let index): [15] + PeerJSON.encode(index)
         }
     }
 
@@ -77,6 +84,7 @@ package enum PeerRequest: Hashable, Sendable {
             case 12: .mail(rest)
             case 13: PeerJSON.decode(ProxmoxPlace.self, rest).map(Self.place)
             case 14 where rest.isEmpty: .restored
+            case 15: PeerJSON.decode(UInt64.self, rest).map(Self.stateDigestAt)
             default: nil
             }
         guard let request else { return nil }
@@ -167,20 +175,6 @@ package struct JoinReply: Codable, Hashable, Sendable {
                 identity: MemberURI(cluster: cluster, node: member.node).text,
                 addresses: member.addresses)
         }
-    }
-}
-
-/// The index and digest of a node's state, to compare nodes.
-package struct StateReply: Codable, Hashable, Sendable {
-    /// The index of the last applied entry.
-    package let index: UInt64
-    /// The digest of the state, which has to be equal on all nodes at the same index.
-    package let digest: String
-
-    /// Computes the digest of the present state.
-    package init(_ state: borrowing ReplicatedState) {
-        index = state.index
-        digest = "\(state.digest)"
     }
 }
 

@@ -3,6 +3,7 @@ import ConfigurationFiles
 import GuardedFiles
 import Logging
 import NodeEnrolment
+import Problems
 import StateStorage
 import Synchronization
 import Threads
@@ -47,7 +48,10 @@ final class RosterKeeper: Sendable {
             do throws(OperationError) {
                 if roster != written { try roster.write(in: DataDirectory.open(dataDirectory)) }
                 written = roster
+                stateStore.failures.clear(.keepingRoster)
             } catch {
+                stateStore.failures.set(
+                    [.notWritten(.roster, reason: "\(error)")], of: .keepingRoster)
                 logger.debug("cannot record the members: \(error), trying again")
             }
             guard !Task.isCancelled else { return }

@@ -199,7 +199,8 @@ extension ClusterRuntime {
                 && known.addresses == member.addresses && known.sealingKey == sealingKey
                 && known.isUninstalled == isUninstalled && !isRenamed
         }
-        guard !isReported else { return }
+        // After a failure, the report finds out whether proposals work again.
+        guard !isReported || stateStore.failures.isFailing(.proposing) else { return }
         // A leader that does not reach this node at its new address learns it from this request.
         if let view = start.view, await stateStore.lead.leader == nil,
             await stateStore.read({ $0.members.count > 1 })

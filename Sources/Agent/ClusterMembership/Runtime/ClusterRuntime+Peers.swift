@@ -6,6 +6,7 @@ import Logging
 import NodeEnrolment
 import OpenSSL
 package import PeerConnections
+import Problems
 import StateStorage
 import Synchronization
 import Threads
@@ -185,16 +186,19 @@ extension ClusterRuntime {
         guard
             let credentials = try? NodeCredentials(dataDirectory: configuration.dataDirectory)
         else { return }
-        await credentials.watch { [logger] change in
+        await credentials.watch { [logger, failures = stateStore.failures] change in
             switch change {
-            case .none: return
+            case .none: failures.clear(.usingCredentials)
             case .unusable(let reason):
+                failures.set([.credentialsUnusable(reason: reason)], of: .usingCredentials)
                 logger.error("cannot use the new credentials, keeping the old ones: \(reason)")
             case .renewed:
                 do {
                     try network.reload()
+                    failures.clear(.usingCredentials)
                     logger.notice("the credentials were renewed")
                 } catch {
+                    failures.set([.credentialsUnusable(reason: "\(error)")], of: .usingCredentials)
                     logger.error("cannot use the new credentials, ignoring them: \(error)")
                 }
             }

@@ -1,6 +1,8 @@
+import AgentStatus
 package import ClusterState
 package import ConfigurationFiles
 package import Logging
+import Problems
 package import StateStorage
 import Synchronization
 import TerminalText
@@ -22,8 +24,13 @@ package final class SettingsProposer: Sendable {
 
     private struct State {
         var loaded: ConfigurationFile.Loaded
-        /// The last proposed settings, so that they are not proposed again.
+        /// The file's settings if they were proposed and have not come into force. They are not
+        /// proposed again until the file changes, so that a person can withdraw them.
         var proposed: ClusterSettings?
+        /// Why the cluster refused `proposed`; `nil` if it let them wait for approval.
+        var refusal: String?
+        /// Whether the copy of the shared settings is on the disk.
+        var isKept = true
         /// The settings that a person applied, if the rest of their file needs a higher feature
         /// level.
         var awaited: ClusterSettings?
@@ -79,6 +86,9 @@ package final class SettingsProposer: Sendable {
     /// choose.
     package func replace(with loaded: ConfigurationFile.Loaded) async throws {
         state.withLock {
+            if ClusterSettings($0.loaded.configuration) != ClusterSettings(loaded.configuration) {
+                $0.proposed = nil
+            }
             $0.loaded = loaded
             $0.problem = loaded.sharedProblem
         }
@@ -94,6 +104,7 @@ package final class SettingsProposer: Sendable {
             if let file = loaded.shared?.file {
                 await FileCopies.awaitSharedSettings(at: file.path)
             }
+            if !state.withLock({ $0.isKept }) { keeping.withLock { _ in keep(loaded) } }
             let sight = loaded.shared?.file.read()
             if failed == nil || failed?.sight != sight || .now >= failed?.retryAt ?? .now {
                 do {
@@ -143,6 +154,7 @@ package final class SettingsProposer: Sendable {
         } else {
             state.withLock { $0.problem = nil }
         }
+        stateStore.failures.clear(.usingSettings)
         try await proposeIfDue()
     }
 
@@ -160,26 +172,76 @@ package final class SettingsProposer: Sendable {
         guard new.sharedProblem == nil else { return }
         guard new.configuration != known.configuration else { return try await replace(with: new) }
         logger.notice("the settings that hosts share have changed")
-        try await apply(new)
+        do {
+            try await apply(new)
+        } catch {
+            // A file that they name, such as a secret, may be on its way.
+            let path = new.sharedPath ?? new.path
+            stateStore.failures.set(
+                [Problem(.sharedSettingsUnusable, .file(path), error: error)], of: .usingSettings)
+            throw error
+        }
     }
 
     /// Saves a copy of the shared settings, for a start at which their file cannot be read.
     private func keep(_ loaded: ConfigurationFile.Loaded) {
+        var problems: [Problem] = []
         do {
             try KeptSharedSettings.keep(loaded.shared, in: dataDirectory)
         } catch {
-            logger.warning("cannot keep a copy of the shared settings: \(error)")
+            problems = [.notWritten(.settings, reason: "\(error)")]
+            if state.withLock({ $0.isKept }) {
+                logger.warning("cannot keep a copy of the shared settings: \(error)")
+            }
+        }
+        state.withLock { $0.isKept = problems.isEmpty }
+        stateStore.failures.set(problems, of: .keepingSettings)
+    }
+
+    /// Proposes the file's settings if that is due, and records whether they are left aside.
+    private func proposeIfDue() async throws {
+        var reason: String?
+        defer {
+            let path = loaded.sharedPath ?? path
+            stateStore.failures.set(
+                reason.map { [.settingsNotInForce(path: path, reason: $0)] } ?? [],
+                of: .proposingSettings)
+        }
+        guard let candidate = await candidate() else { return }
+        guard candidate.isDue else {
+            let refusal = state.withLock { $0.refusal }
+            reason = candidate.isNew ? refusal ?? "it was withdrawn" : nil
+            return
+        }
+        do {
+            try await propose(candidate.settings)
+        } catch {
+            reason = "\(error)"
+            throw error
         }
     }
 
-    private func proposeIfDue() async throws {
+    /// The file's settings as far as every member can read them.
+    private struct Candidate {
+        let settings: ClusterSettings
+        /// They are neither in force nor waiting for approval.
+        let isNew: Bool
+        let isDue: Bool
+    }
+
+    /// `nil` unless this host's file counts now.
+    private func candidate() async -> Candidate? {
         let isLeader = await stateStore.lead.isOurs
         let (loaded, proposed, awaited, isKnown) = state.withLock {
             ($0.loaded, $0.proposed, $0.awaited, $0.problem == nil)
         }
-        guard isKnown, isLeader || awaited != nil else { return }
+        if let proposed, await stateStore.read({ $0.fileSettings == proposed }) {
+            // They were approved, and a restore may replace them.
+            state.withLock { if $0.proposed == proposed { $0.proposed = nil } }
+        }
+        guard isKnown, isLeader || awaited != nil else { return nil }
         let whole = ClusterSettings(loaded.configuration)
-        let (settings, counts, isDue) = await stateStore.read { state in
+        let candidate = await stateStore.read { state -> Candidate? in
             let settings = state.rules.readable(whole)
             let isOwn = isLeader && (loaded.isShared || state.members.count <= 1)
             let isAwaited = awaited == state.fileSettings && settings == whole
@@ -188,19 +250,25 @@ package final class SettingsProposer: Sendable {
             // The cluster has this very file, as a version before level 5 read it.
             let isUpgraded =
                 isLeader && isNew && state.latestFileSettings == settings.withoutZoneChoices
-            let counts = state.cluster != nil && (isOwn || isAwaited || isUpgraded)
-            return (settings, counts, isUpgraded || isNew && settings != proposed)
+            guard state.cluster != nil, isOwn || isAwaited || isUpgraded else { return nil }
+            return Candidate(
+                settings: settings, isNew: isNew, isDue: isUpgraded || isNew && settings != proposed
+            )
         }
-        guard counts else { return }
-        logWaiting(whole.differences(from: settings).map(\.key))
-        guard isDue else { return }
+        if let candidate { logWaiting(whole.differences(from: candidate.settings).map(\.key)) }
+        return candidate
+    }
+
+    private func propose(_ settings: ClusterSettings) async throws {
         let receipt = try await stateStore.submit(
             [.configure(settings)], atSeconds: WallClock.nowSeconds())
+        let outcome = receipt.outcomes.first
         state.withLock {
             $0.proposed = settings
+            $0.refusal = outcome?.refusal.map { "\($0)" }
             $0.awaited = nil
         }
-        log(receipt.outcomes.first)
+        log(outcome)
     }
 
     private func logWaiting(_ keys: [String]) {
@@ -239,5 +307,17 @@ extension ConfigurationFile.Loaded {
     /// Why the shared file is not in force; `nil` if it is, or if there is none.
     fileprivate var sharedProblem: String? {
         shared?.problem.map { "\(shared?.file.path ?? ""): \($0)" }
+    }
+}
+
+extension Problem {
+    /// The file that counts has a change that is neither in force nor waiting for approval.
+    static func settingsNotInForce(path: String, reason: String) -> Problem {
+        Problem(
+            .settingsNotInForce, .agent, "a change in \(path) is not in force: \(reason)",
+            remedies: [
+                Remedy("see `pipamctl config diff`", "take that change out of \(path)"),
+                "if you want it, run `pipamctl config apply`",
+            ])
     }
 }

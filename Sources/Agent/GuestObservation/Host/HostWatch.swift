@@ -73,6 +73,8 @@ package struct HostWatch: Sendable {
             ) { view.apply($0) }
         } catch {
             logger.error("cannot read this host's guests: \(error)")
+            let hasAPI = !parts.current.source.isOff
+            parts.set([.observerDown(reason: "\(error)", hasAPI: hasAPI)], of: .observer)
             return
         }
         view.bridges.hearRouters(configuration.listensToGuests == true)
@@ -83,6 +85,7 @@ package struct HostWatch: Sendable {
         var isRepeating = false
         while !Task.isCancelled {
             let isDone = await turn(&progress)
+            if isDone { stateStore.failures.clear(.reportingOwnGuests) }
             if let vmids = await vmsToListenTo(&progress) { connection.listen(to: vmids) }
             connection.hold(proposer.orders)
             // A report may have freed the address that another guest of this host waits for.
@@ -137,6 +140,7 @@ package struct HostWatch: Sendable {
             if let missing { requestProof(of: missing, &progress) }
             return true
         } catch {
+            stateStore.failures.setGuestsNotRecorded(error, by: .reportingOwnGuests)
             logger.debug("cannot report this host's guests to the cluster: \(error), trying again")
             if missing?.isEmpty == false { view.withValues { $0.changesPlaces = true } }
             return false

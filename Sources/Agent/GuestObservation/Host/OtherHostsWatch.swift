@@ -49,6 +49,7 @@ package struct OtherHostsWatch: Sendable {
     package func run() async {
         let reported = OtherGuests()
         var progress = Progress()
+        defer { stop(reported, &progress) }
         while !Task.isCancelled {
             await turn(reported, &progress)
             await reported.signal.wait(untilBeat: Self.interval)
@@ -60,7 +61,7 @@ package struct OtherHostsWatch: Sendable {
         let assignment = await assignment()
         let places = view.withValues { $0.isAuthority(at: .now) ? $0.picture.places : nil }
         let own = view.withValues(\.picture.node)
-        guard assignment.isLeader, let places else { return disconnect(reported, &progress) }
+        guard assignment.isLeader, let places else { return stop(reported, &progress) }
         // When the last guest is gone, that still has to be reported.
         let hasOthers = places.nodes.values.contains { $0 != own && assignment.scope.contains($0) }
         if !hasOthers {
@@ -82,6 +83,11 @@ package struct OtherHostsWatch: Sendable {
         progress.assignment = isTaken ? assignment : nil
     }
 
+    private func stop(_ reported: OtherGuests, _ progress: inout Progress) {
+        disconnect(reported, &progress)
+        stateStore.failures.clear(.reportingOtherGuests)
+    }
+
     /// Drops the stream of other hosts' guests while this node does not report them, to save
     /// memory.
     private func disconnect(_ reported: OtherGuests, _ progress: inout Progress) {
@@ -89,6 +95,7 @@ package struct OtherHostsWatch: Sendable {
         progress.assignment = nil
         progress.pending = []
         reported.clear()
+        stateStore.failures.clear(.readingOtherGuests)
     }
 
     private func connect(_ reported: OtherGuests, _ progress: inout Progress) {
@@ -96,7 +103,9 @@ package struct OtherHostsWatch: Sendable {
             progress.connection = try ObserverConnection(path: path, requests: [.others]) {
                 reported.apply($0)
             }
+            stateStore.failures.clear(.readingOtherGuests)
         } catch {
+            stateStore.failures.setGuestsNotRecorded(error, by: .readingOtherGuests)
             logger.error("other hosts' guests are not read: \(error), retrying")
         }
     }
@@ -112,8 +121,10 @@ package struct OtherHostsWatch: Sendable {
         do throws(StateStoreError) {
             try await proposer.propose(
                 Findings(time: .now, facts: facts, gone: gone), assignment: assignment)
+            stateStore.failures.clear(.reportingOtherGuests)
             return true
         } catch {
+            stateStore.failures.setGuestsNotRecorded(error, by: .reportingOtherGuests)
             logger.debug("telling the cluster of other hosts' guests: \(error), retrying")
             return false
         }

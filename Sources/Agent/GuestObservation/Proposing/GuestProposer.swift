@@ -90,12 +90,18 @@ package final class GuestProposer: Sendable {
                 return (values.pending.union(values.merge.due(at: now)), values.merge.nextReview)
             }
             guard !vmids.isEmpty else {
+                stateStore.failures.clear(.reviewingGuests)
                 await signal.wait(until: next ?? now + Self.idleInterval)
                 continue
             }
-            // What fails is pending again.
-            _ = try? await propose(
-                vmids.sorted(), beside: Findings(time: now), assignment: await assignment())
+            do {
+                _ = try await propose(
+                    vmids.sorted(), beside: Findings(time: now), assignment: await assignment())
+                stateStore.failures.clear(.reviewingGuests)
+            } catch {
+                // What has failed is pending again.
+                stateStore.failures.setGuestsNotRecorded(error, by: .reviewingGuests)
+            }
             await Task.pause(for: Self.reviewPause)
         }
     }

@@ -73,6 +73,8 @@ package final class NodeCredentials: Sendable {
         }
     }
 
+    private var isUnusable: Bool { state.withLock { $0.problem != nil } }
+
     /// Whether the files are valid and have not changed.
     private var isUnchanged: Bool {
         guard let directory = try? GuardedDirectory(path: path),
@@ -83,14 +85,15 @@ package final class NodeCredentials: Sendable {
     }
 
     /// Calls `refresh` every `interval` until the task is cancelled, and `report` after each
-    /// change.
+    /// change. It gets `.none` if unusable files were replaced by those in use.
     package func watch(report: @Sendable (Change) async -> Void) async {
         while !Task.isCancelled {
             // Cancellation ends the wait, and the loop with it.
             await Task.pause(untilBeat: Self.interval)
             guard !Task.isCancelled else { return }
+            let wasUnusable = isUnusable
             let change = refresh()
-            if change != .none { await report(change) }
+            if change != .none || wasUnusable && !isUnusable { await report(change) }
         }
     }
 

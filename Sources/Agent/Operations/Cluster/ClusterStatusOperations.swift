@@ -13,6 +13,7 @@ struct ClusterStatusOperations: Sendable {
     let peers: Peers
     let cluster: ClusterRuntime?
     let survey: ProblemSurvey
+    let states: StateComparison
 
     var routes: [Route] { [Route(ClusterAPI.status, status)] }
 
@@ -22,7 +23,7 @@ struct ClusterStatusOperations: Sendable {
         let view = await store.read { ClusterFacts($0) }
         let node = ownNode(view)
         let own = view.members[cluster?.identity.node ?? NodeID(high: 0, low: 0)]
-        let digests = await survey.compareDigests(view)
+        let digests = await states.compareNow(view)
         let overview = await survey.overview()
         return ClusterStatusAnswer(
             time: now, id: cluster?.current.map { "\($0.cluster)" }, name: cluster?.current?.name,

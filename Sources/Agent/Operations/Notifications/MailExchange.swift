@@ -102,7 +102,10 @@ package actor MailExchange {
             try DataDirectory.open(cluster.configuration.dataDirectory)
                 .replace(File.name, with: file.octets)
             isSaved = true
+            cluster.stateStore.failures.clear(.keepingMailLedger)
         } catch {
+            cluster.stateStore.failures.set(
+                [.notWritten(.mail, reason: "\(error)")], of: .keepingMailLedger)
             if isSaved {
                 logger.warning("cannot save which problems were sent: \(error), retrying")
             }

@@ -31,23 +31,26 @@ package struct Notifier: Sendable {
         self.logger = logger
     }
 
+    private var failures: OngoingFailures { survey.store.stateStore.failures }
+
     /// Runs until the task is cancelled. While nothing is due, it asks nobody and writes nothing.
     package mutating func run() async {
         var leader: ReplicaID?
         while true {
             await Task.pause(untilBeat: Self.interval)
             guard !Task.isCancelled else { return }
+            await members.save()
             guard survey.files?.loaded.configuration.sendsMail == true else {
                 policy = MailPolicy()
+                failures.clear(.sendingMail)
                 continue
             }
             let present = await survey.store.lead.leader
             if present != leader { await members.exchange() }
             leader = present
-            await members.save()
-            guard await !decide().isEmpty, pause?.contains(survey.store.clock()) != true else {
-                continue
-            }
+            let due = await decide()
+            if !due.hasMessage { failures.clear(.sendingMail) }
+            guard !due.isEmpty, pause?.contains(survey.store.clock()) != true else { continue }
             let others = await members.exchange(isSending: true)
             let isContested = others.contains(where: \.isSending)
             if !isContested { await act(page: members.page() ?? others.compactMap(\.page).min()) }
@@ -60,11 +63,6 @@ package struct Notifier: Sendable {
     /// Sends the mail that is still due given what other members have sent, and records it.
     private mutating func act(page: String?) async {
         await survey.reviewProblems()
-        if await members.ledger[.host].contains(where: { $0.code == "\(ProblemCode.statesDiffer)" })
-        {
-            // After a restart, nothing else would find it again.
-            _ = await survey.compareDigests(await survey.store.read { ClusterFacts($0) })
-        }
         let action = await decide()
         if action.hasMessage {
             let host = survey.peers.nodeName
@@ -78,7 +76,9 @@ package struct Notifier: Sendable {
                 try await LocalMail(host: host, subject: text.subject, lines: text.lines).send()
                 logger.notice("mail sent to root", metadata: ["subject": "\(text.subject)"])
                 pause = nil
+                failures.clear(.sendingMail)
             } catch {
+                failures.set([.mailNotSent(reason: "\(error)")], of: .sendingMail)
                 if pause == nil, !Task.isCancelled {
                     logger.warning("cannot send a notification: \(error), retrying")
                 }
@@ -95,8 +95,10 @@ package struct Notifier: Sendable {
         let lead = await survey.store.lead
         let ledger = await members.ledger
         let parts = survey.parts.current
+        // That mail cannot be sent is over when a mail could say so.
+        let own = Problem.mailNotSent(reason: "")
         policy.observe(
-            parts.problems.all,
+            parts.problems.all.filter { $0.code != own.code || $0.variant != own.variant },
             as: lead.isOurs ? .leader : lead.leader == nil ? .leaderless : .follower,
             atSeconds: survey.store.clock())
         let isSettled = .now > lead.since + Self.settling

@@ -15,7 +15,7 @@ extension ProblemSurvey {
     private static let doubt = Duration.seconds(3)
 
     /// On the leader: reports the hosts whose provider settings differ from its own.
-    func compareProviderSettings() async {
+    package func compareProviderSettings() async {
         var problems = await differingHosts()
         if !problems.isEmpty, parts.current.problems.problems(of: .providerSettings).isEmpty {
             await Task.pause(for: Self.settingsLag)

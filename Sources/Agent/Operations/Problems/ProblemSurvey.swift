@@ -85,7 +85,6 @@ package struct ProblemSurvey: Sendable {
                 + view.problems(parts.current)
                 + zoneProblems(signing, nowSeconds: now) + hostProblems(nowSeconds: now),
             of: .state)
-        parts.set(store.stateStore.failures.lasting(atSeconds: now), of: .retries)
         let isListening = files?.loaded.configuration.hearsDevices ?? false
         parts.set(
             await store.read {
@@ -94,6 +93,7 @@ package struct ProblemSurvey: Sendable {
             },
             of: .devices)
         let reported = await providers
+        await surveyFailures(signing, nowSeconds: now)
         return Overview(
             parts: parts.current, state: view, signing: signing, providers: reported,
             nowSeconds: now)
@@ -102,15 +102,6 @@ package struct ProblemSurvey: Sendable {
     /// Updates the problem registry in the background, so that events need no status request.
     package func reviewProblems() async {
         _ = await overview(thrift: 200)
-    }
-
-    /// Runs the checks that need requests to other members: compares provider settings, and
-    /// compares state digests again if they differed before.
-    package func repeatProbes() async {
-        await compareProviderSettings()
-        if !parts.current.problems.problems(of: .digests).isEmpty {
-            _ = await compareDigests(await store.read { ClusterFacts($0) })
-        }
     }
 
     /// Asks every provider now, with this host's configuration, and returns those that fail. The

@@ -7,6 +7,7 @@ import GuardedFiles
 import Inventory
 import Logging
 import NodeEnrolment
+import Operations
 import Problems
 import Records
 import StateStorage
@@ -28,14 +29,18 @@ struct FormerRecords {
     func run() async {
         let root = "\(dataDirectory)/\(FormerCluster.folder)"
         let folders = (FolderListing.names(in: root) ?? []).map { "\(root)/\($0)" }
+        var notices: [(path: String, problem: Problem)] = []
         for folder in folders where !FileContent.exists("\(folder)/\(FormerCluster.backupName)") {
             do {
                 try await save(folder)
             } catch {
                 logger.warning("cannot make a backup of the former cluster: \(error)")
+                // `pipam reset` is also the remedy for a log that cannot be read.
+                guard !FileContent.exists("\(folder)/\(FormerCluster.resetMark)") else { continue }
+                notices.append((folder, .formerStateNotSaved(in: folder, reason: "\(error)")))
             }
         }
-        var notices = folders.compactMap(Self.notice)
+        notices += folders.compactMap(Self.notice)
         parts.set(notices.map(\.problem), of: .formerCluster)
         while !Task.isCancelled, !notices.isEmpty {
             await Task.pause(untilBeat: Self.interval)

@@ -20,7 +20,7 @@ struct ProblemWatch {
             if .now < restEnd { try? await Task.sleep(until: restEnd) }
             guard !Task.isCancelled else { return }
             if .now >= nextRound {
-                await survey.repeatProbes()
+                await survey.compareProviderSettings()
                 nextRound = Beat.next(every: Self.interval)
             }
             let woken = ContinuousClock.now

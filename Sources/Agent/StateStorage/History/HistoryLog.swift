@@ -36,6 +36,8 @@ package final class HistoryLog: Sendable {
 
     /// How many items may wait for the disk; further ones are recorded as a gap.
     static let limit = 20_000
+    /// The pause before a write that failed is tried again.
+    private static let retryMilliseconds: Int32 = 10_000
 
     private let queue = Mutex(Queue())
     private let renewals = Mutex(RenewalFilter())
@@ -45,6 +47,7 @@ package final class HistoryLog: Sendable {
     private let files = Mutex<HistoryFiles?>(nil)
     private let waiters = Mutex<[ObjectIdentifier: Signal]>([:])
     private let thread = Mutex<OwnThread?>(nil)
+    private let lastProblem = Mutex<String?>(nil)
     /// A pipe: an octet in it means that there is work.
     private let ends: (read: Int32, write: Int32)
     private let directory: String
@@ -75,6 +78,9 @@ package final class HistoryLog: Sendable {
         close(ends.write)
     }
 
+    /// Why the history is not written; `nil` if it is.
+    package var problem: String? { lastProblem.withLock { $0 } }
+
     /// Opens the files of a cluster. Returns the index of the last log entry that they cover; `nil`
     /// if there are none yet.
     func begin(_ cluster: ClusterID) -> UInt64? {
@@ -90,6 +96,7 @@ package final class HistoryLog: Sendable {
             do throws(OwnThreadError) {
                 thread = try OwnThread("pipam-history") { [self] in write() }
             } catch {
+                lastProblem.withLock { $0 = error.reason }
                 logger.error("the history is not written: \(error.reason)")
             }
         }
@@ -145,6 +152,8 @@ extension HistoryLog {
         var problem: String?
         /// Log entries that could not be written; the next successful write records them as a gap.
         var missing: HistoryGap?
+        /// The log index of the last snapshot, whose mark in the files may be what has failed.
+        var unsettled: UInt64?
     }
 
     /// The writer thread's loop: writes queued work until `finish` is called.
@@ -152,9 +161,12 @@ extension HistoryLog {
         var failure = Failure()
         while true {
             var end = pollfd(fd: ends.read, events: Int16(POLLIN), revents: 0)
-            if poll(&end, 1, unwritten.isEmpty ? -1 : 500) > 0 {
+            let idle = failure.problem == nil ? -1 : Self.retryMilliseconds
+            if poll(&end, 1, unwritten.isEmpty ? idle : 500) > 0 {
                 var octets = [UInt8](repeating: 0, count: 64)
                 _ = read(ends.read, &octets, octets.count)
+            } else if failure.problem != nil {
+                retry(&failure)
             }
             let (work, isClosed) = queue.withLock { queue in
                 defer { queue.work = [] }
@@ -165,6 +177,12 @@ extension HistoryLog {
             for signal in waiters.withLock({ Array($0.values) }) { signal.send() }
             if isClosed { return files.withLock { $0?.finish() } }
         }
+    }
+
+    /// Repeats what has failed, so that the problem ends although nothing changes.
+    private func retry(_ failure: inout Failure) {
+        if let missing = failure.missing { return append([], of: missing.until, &failure) }
+        tell(store([], 0, settled: failure.unsettled), &failure)
     }
 
     private func write(_ work: [Work], _ failure: inout Failure) {
@@ -207,6 +225,7 @@ extension HistoryLog {
     private func settle(before next: UInt64, _ failure: inout Failure) {
         guard let index = unsettled.withLock({ $0 }), index < next else { return }
         unsettled.withLock { $0 = nil }
+        failure.unsettled = index
         if failure.missing != nil { append([], of: index, &failure) }
         tell(store([], 0, settled: index), &failure)
     }
@@ -224,6 +243,7 @@ extension HistoryLog {
     private func tell(_ problem: String?, _ failure: inout Failure) {
         guard problem != failure.problem else { return }
         failure.problem = problem
+        lastProblem.withLock { $0 = problem }
         guard let problem else { return logger.notice("the history is written again") }
         logger.error("the history is not written: \(problem)")
     }

@@ -2,6 +2,7 @@ package import ClusterState
 import Inventory
 package import Logging
 package import OpenSSL
+import Problems
 import Threads
 
 /// Makes the cluster's secret, and gives every full member a copy. Only the leader makes secrets.
@@ -47,7 +48,9 @@ package struct SecretTask: Sendable {
             do {
                 try await task.perform()
                 isIdle = task.misses == 0
+                stateStore.failures.set(task.unopened, of: .sharingSecrets)
             } catch {
+                stateStore.failures.set([.secretFailing(reason: "\(error)")], of: .sharingSecrets)
                 // The next check, in a second, tries again.
                 logger.debug("cannot share the cluster's secret: \(error), retrying")
             }
@@ -69,6 +72,11 @@ package struct SecretTask: Sendable {
     }
 
     // MARK: Copies for this node
+
+    /// The problem of a copy that this node's key does not open.
+    private var unopened: [Problem] {
+        unreadable.isEmpty ? [] : [.secretFailing(reason: "sealing.key does not open its copy")]
+    }
 
     /// Decrypts this node's copies of the secrets, and proposes nothing.
     package func openCopies() async {
@@ -108,6 +116,7 @@ package struct SecretTask: Sendable {
     /// Decrypts and stores this node's copies of the secrets that it does not know yet.
     private mutating func learn(from view: View) {
         var isNew = false
+        unreadable.formIntersection(view.secrets.compactMap { $0.copies[node] })
         for secret in view.secrets where !secretStore.knows(secret.id) {
             guard let copy = secret.copies[node], !unreadable.contains(copy) else { continue }
             do {

@@ -17,6 +17,8 @@ package struct SigningHealth: Sendable {
         package let signatures: Int
         /// How many record sets changed and are not signed yet.
         package let waiting: Int
+        /// How many signed batches this node has applied.
+        let round: UInt64
         /// When the first signature expires, to the hour, in seconds since 1970.
         package let expiresSeconds: UInt64?
         /// The tag of the key whose DS record must be in the parent before the rollover continues.
@@ -62,6 +64,7 @@ extension SigningHealth.Zone {
         keys = signed.keys
         signatures = signed.signatureCount
         waiting = signed.open.count
+        round = signed.round
         expiresSeconds = signed.firstExpirySeconds(near: nowSeconds)
         parentTag =
             signed.isServed

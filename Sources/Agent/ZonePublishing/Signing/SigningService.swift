@@ -70,12 +70,17 @@ package struct SigningService: Service {
         _ apex: DomainName, _ signers: inout [DomainName: CachedZoneSigner], under term: UInt64
     ) async -> Duration {
         let former = results.current[apex]
+        let before = await stateStore.read { SigningView(apex, $0) }
         do {
             for _ in 0..<Self.stepsInTurn {
                 guard let step = try await step(of: apex, &signers, under: term) else { continue }
                 results.put(step, of: apex)
                 let now = clock()
                 return .seconds(Int(clamping: max(step.nextSeconds ?? now, now) - now))
+            }
+            let after = await stateStore.read { SigningView(apex, $0) }
+            guard after?.round != before?.round || after?.version != before?.version else {
+                throw SigningProblem.refused
             }
             return .zero
         } catch {
@@ -230,16 +235,19 @@ extension ZoneSet {
     }
 }
 
-/// Why this node must not sign.
+/// Why this node does not sign.
 enum SigningProblem: Error, Hashable, CustomStringConvertible {
     /// This host's clock differs from most voters'.
     case clock(aheadSeconds: Int64)
+    /// No step of a whole turn has changed the zone.
+    case refused
 
     var description: String {
         switch self {
         case .clock(let seconds):
             "this host's clock is \(abs(seconds)) s \(seconds > 0 ? "ahead of" : "behind") what "
                 + "most voters say; set it by NTP"
+        case .refused: "the cluster refuses this host's signatures; restart pipam here"
         }
     }
 }

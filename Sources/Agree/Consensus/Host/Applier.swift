@@ -31,6 +31,10 @@ struct Applier {
     /// Whether the log has been replayed after the start. No snapshot is taken before that, since
     /// it would delay the first answers.
     private var isRestored = false
+    /// From when on the next entry repeats a snapshot that was not written.
+    private var nextRetry = ContinuousClock.now
+
+    private static let retryPause = Duration.seconds(60)
 
     init(
         settings: HostSettings, machine: any StateMachine, store: SnapshotStore,
@@ -83,9 +87,11 @@ struct Applier {
             isWanted || !waiting.isEmpty || progress.entries >= settings.snapshotEntries
             || progress.octets >= settings.snapshotOctets || progress.leavesMembersOut
             || progress.cost >= max(settings.snapshotCost, writing.lastDuration * 2)
+            || outlet.snapshotProblem != nil && .now >= nextRetry
         // A log that is opened again passes on entries that the state machine already has.
         if isDue, isRestored, progress.position.index == applied, writing.begin() {
             try await beginSnapshot()
+            nextRetry = .now + Self.retryPause
             progress.known = progress.configuration
             progress.entries = 0
             progress.octets = 0
@@ -155,8 +161,10 @@ struct Applier {
                 let descriptor = try store.write(
                     capture, at: position, configuration: configuration)
                 _ = outlet.mailbox.put(.wroteSnapshot(descriptor), isUrgent: true)
+                outlet.snapshotProblem = nil
             } catch {
-                // Without the snapshot the log only grows; the next one may succeed.
+                defer { outlet.snapshotProblem = "\(error)" }
+                guard outlet.snapshotProblem == nil else { return }
                 outlet.logger.error(
                     "snapshot not written, trying again later",
                     metadata: [

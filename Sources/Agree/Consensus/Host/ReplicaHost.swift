@@ -124,6 +124,9 @@ extension ReplicaHost {
     /// no part in the cluster, but keeps the applied state. It continues by itself.
     package var problem: String? { outlet.problem }
 
+    /// Why the last snapshot was not written; `nil` if it was. Meanwhile the log only grows.
+    package var snapshotProblem: String? { outlet.snapshotProblem }
+
     /// Writes a snapshot, so that the next start need not apply the entries since the last one.
     /// Waits at most `wait`. Call it before a stop.
     package func saveForRestart(within wait: Duration) async {

@@ -24,6 +24,7 @@ final class ReplicaOutput: Sendable {
         var lastWatcher: UInt64 = 0
         var isOver = false
         var problem: String?
+        var snapshotProblem: String?
     }
 
     init(
@@ -82,6 +83,12 @@ final class ReplicaOutput: Sendable {
 
     /// Why the log cannot be written; `nil` if it can.
     var problem: String? { state.withLock { $0.problem } }
+
+    /// Why the last snapshot was not written; `nil` if it was.
+    var snapshotProblem: String? {
+        get { state.withLock { $0.snapshotProblem } }
+        set { state.withLock { $0.snapshotProblem = newValue } }
+    }
 
     /// Records that the log cannot be written, and publishes a status without a leader.
     func halt(_ error: ConsensusError) {

@@ -21,6 +21,16 @@ extension Remedy {
         return "to part them, run \(chain: commands) on \(host)"
     }
 
+    /// How a member gives up its state, and gets that of the others.
+    package static func copyState(on host: Phrase) -> Remedy {
+        let commands: [ShellCommand] = ["pipamctl cluster leave", "pipam reset"]
+        return "to copy the others' data, run \(chain: commands) on \(host)"
+    }
+
+    /// What to do about the bug that made the members' states differ.
+    package static let reportDifference: Remedy =
+        "report this bug, with the output of `pipamctl cluster status` and the logs of all hosts"
+
     /// How a host goes on that waits to join members which no longer exist.
     package static let foundAnew: Remedy = """
         if all members are lost for good, run `pipam reset --alone --yes-i-lost-the-others`, and \

@@ -5,9 +5,11 @@ import Nameserver
 import NodeEnrolment
 import PeerConnections
 import Problems
+import StateStorage
 import Testing
 
 @testable import AgentStatus
+@testable import ClusterMembership
 @testable import Operations
 @testable import Proxmox
 
@@ -22,7 +24,9 @@ extension ProblemSamples {
         let mistake =
             "/etc/pipam/config.toml:3: colect_interval: unknown key; did you mean collect_interval?"
         return [
-            .agentStopped, .clockOff(bySeconds: 3_660), .statesDiffer, .twoHosts,
+            .agentStopped, .clockOff(bySeconds: 3_660), .twoHosts,
+            .statesDiffer(on: ["pve3"], isDecided: true),
+            .statesDiffer(on: ["pve1", "pve2"], isDecided: false),
             .zonesNotServed(reason: "the table of names is full"),
             .logNotWritable(
                 in: "/var/lib/pipam",
@@ -52,6 +56,24 @@ extension ProblemSamples {
             .recordsLeftBehind(
                 count: 1, examples: ["nas.example.com."],
                 path: "/var/lib/pipam/former/1/records.txt"),
+        ]
+    }
+
+    static var stalls: [Problem] {
+        let lost = "\(StateStoreError.unknown)"
+        return [
+            .proposalsFailing(reason: lost), .leaderTasksFailing(reason: lost),
+            .secretFailing(reason: "sealing.key does not open its copy"),
+            .credentialsUnusable(reason: "no CA of the bundle issued the certificate"),
+            .notWritten(.history, reason: "/var/lib/pipam/history: Permission denied"),
+            .mailNotSent(reason: "nothing listens at localhost:25"),
+            .formerStateNotSaved(in: "/var/lib/pipam/former/1", reason: "no space left on device"),
+            .replacementStalled(
+                "pve3", former: "0b6f3a52-7c1e-4d09-9a41-5e2f8c7d1b36",
+                addresses: ["10.77.0.3:8553"]),
+            .memberBehind("pve2", lastIndex: 4_711), .memberChangeStalled("remove", "pve3"),
+            .settingsNotInForce(path: "/etc/pve/pipam/cluster.toml", reason: "it was withdrawn"),
+            .restartNeeded(for: "[nameserver]"),
         ]
     }
 

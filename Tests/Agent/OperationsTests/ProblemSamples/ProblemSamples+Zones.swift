@@ -51,6 +51,7 @@ extension ProblemSamples {
             .keysOnTooFewHosts(apex, holders: 1, members: 3), .keysNotReadable(apex),
             .keyWaitsForParent(apex, tag: 4_711),
             .signaturesEnding(apex, atSeconds: now, nowSeconds: now),
+            .zoneOutdated(apex, round: 3, remedies: nil),
             .zoneWithheld(apex, serial: 7), .zoneDisputed(apex, serial: 7),
             .zoneDiffers(apex, on: ["pve3"]),
             .resolverFailing(

@@ -22,7 +22,8 @@ enum ProblemSamples {
     /// Sorted by code, and each as a registry has it.
     static func all() throws -> [Sample] {
         let plain = try [
-            cluster, proxmox, servers(), providers, zones(), updates(), networks(), records(),
+            cluster, stalls, proxmox, servers(), providers, zones(), updates(), networks(),
+            records(),
         ]
         let samples = try plain.joined().map { Sample(problem: $0) } + guests()
         return samples.sorted { $0.problem.code.name < $1.problem.code.name }.map { sample in

@@ -1,96 +1,9 @@
 """Problems reach root's .forward, where Proxmox takes them, through Debian's postfix."""
 
-import contextlib
-import email
-import email.policy
-import signal
-import time
-
 from home_resolvers import Dnsmasq
-from problem_hosts import ROOT, write
 from problem_lab import SETUP, case, shown
+from problem_mail import Mailbox, parse
 from rig.waiting import wait
-
-# An agent decides every ten seconds.
-ROUND_SECONDS = 11
-POSTFIX = ROOT / '.build/servers/postfix'
-SETTINGS = f'''compatibility_level = 3.6
-daemon_directory = {POSTFIX}/usr/lib/postfix/sbin
-import_environment = LD_LIBRARY_PATH={POSTFIX}/usr/lib/postfix
-queue_directory = /run/postfix
-data_directory = /run/postfix
-mail_owner = mail
-setgid_group = news
-inet_interfaces = loopback-only
-inet_protocols = ipv4
-alias_maps =
-myorigin = origin.example
-forward_path = /run/forward.$user
-'''
-FORWARD = '"|cd /run/mail && cat > .$$ && mv .$$ $(date +%s%N)"\n'
-PREPARE = f'''set -e
-sed -E 's/^(([^ #]+ +){{4}})y/\\1n/' {POSTFIX}/usr/share/postfix/master.cf.dist \\
-    > /etc/postfix/master.cf
-install -d -m 777 /run/mail
-install -d -o mail /run/postfix/{{,pid,public,private,incoming,active,deferred,defer,maildrop}}
-'''
-
-
-class Mailbox:
-    """Root's mail on all hosts, and their clocks."""
-
-    def __init__(self, lab):
-        self.lab, self.seconds, self.read, self.servers = lab, 0, set(), {}
-        for host in lab.hosts:
-            host.use_clock()
-            host.environment['smtp_proxy'] = 'http://127.0.0.1:9'
-            write(host.directory / 'etc/postfix/main.cf', SETTINGS)
-            write(host.directory / 'run/forward.root', FORWARD)
-            host.run(PREPARE)
-        lab.start()
-        lab.set_up()
-
-    def serve(self, host):
-        self.servers[host] = host.spawn(
-            f'env LD_LIBRARY_PATH={POSTFIX}/usr/lib/postfix {POSTFIX}/usr/lib/postfix/sbin/master')
-        wait('postfix listens', lambda: host.run('ss -Hlt sport = 25'))
-
-    @contextlib.contextmanager
-    def hanging(self, host):
-        """Postfix, which has had no client yet, takes connections and says nothing."""
-        self.servers[host].send_signal(signal.SIGSTOP)
-        yield
-        self.servers[host].send_signal(signal.SIGCONT)
-
-    def unread(self):
-        return {path: host for host in self.lab.hosts
-                for path in host.directory.glob('run/mail/[0-9]*') if path not in self.read}
-
-    def skip(self, minutes):
-        """Moves the clocks, and returns the mail of the next round."""
-        self.seconds += 60 * minutes
-        self.lab.proxmox.api.seconds_ahead = self.seconds
-        for host in self.lab.hosts:
-            host.set_clock(self.seconds)
-        time.sleep(ROUND_SECONDS)
-        return self.unread()
-
-    def expect(self, *words):
-        """Lets time pass until a message has these words; returns the host that sent it."""
-        while True:
-            path, host = min(wait(f'mail: {words}', lambda: self.unread() or self.skip(16), 180)
-                             .items())
-            self.read.add(path)
-            text = parse(path).get_content()
-            if all(word in text for word in words):
-                return host
-
-    def count(self, words):
-        return sum(words in parse(path).get_content() for path in {*self.read, *self.unread()})
-
-
-def parse(path):
-    return email.message_from_bytes(path.read_bytes(), policy=email.policy.strict)
 
 
 @case(hosts=1, bare=True)
@@ -104,12 +17,14 @@ def a_mail_server_that_is_absent_or_hangs_holds_up_nothing(lab):
     assert 'cannot send a notification' not in host.log(), 'mail is off at first'
     host.run(f'{SETUP} --notify --web')
     wait('an attempt fails', lambda: mail.skip(6) or 'cannot send a notification' in host.log())
+    mail.see('work_failing', words='pipamctl notify test')
     mail.serve(host)
     with mail.hanging(host):
         wait('an attempt hangs', lambda: mail.skip(6) or host.run('ss -Ht dport = 25'))
         lab.change(host, 'meanwhile')
         host.run('pipamctl notify test', refused='Timeout')
     mail.expect('Run pipamctl publish resume', 'küche', f'https://{host.address}:8053/')
+    wait('mail works again', lambda: not shown(host, 'work_failing'))
     host.run(f'{SETUP} --no-notify')
     said = host.run('pipamctl notify test')
     assert 'system-mail' in said and 'are off' in said, said

@@ -1,12 +1,15 @@
 """A disk that has changed a record without anybody noticing."""
 
+import re
+
 import cluster_runbook
 from problem_lab import DOMAIN, case
+from problem_mail import Mailbox
 from rig.waiting import wait
 
 
-def falsify(lab, host):
-    """Changes an address in the snapshot that the agent writes when it stops. It writes one only
+def falsify(lab, host, change=cluster_runbook.change_address):
+    """Changes a record in the snapshot that the agent writes when it stops. It writes one only
     if its log would take a while to apply, so a large zone is imported, as often as it takes."""
     lab.change(host, 'www')
     earlier = set(host.state.glob('log/snapshots/*.state'))
@@ -19,7 +22,7 @@ def falsify(lab, host):
         host.run('systemctl stop pipam')
         written = set(host.state.glob('log/snapshots/*.state')) - earlier
         if written:
-            cluster_runbook.falsify(max(written))
+            cluster_runbook.falsify(max(written), change)
         host.run('systemctl start pipam')
         if written:
             return
@@ -42,9 +45,7 @@ def a_host_with_a_wrong_zone_joins_anew(lab):
         falsify(lab, host)
         elsewhere = lab.see('zone_differs_elsewhere', on=others)
         withheld = lab.see('zone_withheld', on=[host])
-        wait('the states are compared', lambda: [
-            one.run('pipamctl cluster status') for one in lab.hosts])
-        states = lab.see('states_differ', on=others)
+        states = lab.see('states_differ', on=others, words=f'pipam reset on {host}')
         states.type('pipamctl cluster status', others[0])
         assert 'most voters' in elsewhere.type('pipamctl status', host)
         join_anew(lab, withheld, host)
@@ -62,3 +63,29 @@ def two_hosts_find_out_which_is_wrong(lab):
     assert '10.0.9.1' in right and '10.0.9.9' in wrong
     join_anew(lab, problem, lab.follower)
     problem.ends()
+
+
+def miscount_signatures(record):
+    """Raises the count of publications in a signed zone's record, so later ones are refused."""
+    if not record.startswith(b'\xf2\x01'):
+        return record
+    return re.sub(rb'(?s)\x28.\x30\x01$', b'\x28\x7f\x30\x01', record)
+
+
+@case('zones_not_served', 'states_differ', bare=True, slow=True)
+def a_host_that_takes_no_signatures_copies_the_others_data(lab):
+    mail, host, name = Mailbox(lab).begin(), lab.follower, f'later.{DOMAIN}'
+    wait('signing is enabled', lambda: lab.leader.run(f'pipamctl zone dnssec enable {DOMAIN}'))
+    wait('the zone is signed', lambda: host.dns.resolve(DOMAIN, 'DNSKEY'))
+    falsify(lab, host, miscount_signatures)
+    states = lab.see('states_differ', words=f'pipam reset on {host}')
+    lab.change(lab.leader, 'later')
+    assert not host.dns.resolve(name)
+    outdated = mail.see('zones_not_served', on=[host])
+    mail.expect_codes('states_differ', 'zones_not_served')
+    outdated.type('pipamctl cluster leave && pipam reset', host)
+    states.typed = outdated.typed
+    for problem in (outdated, states):
+        problem.ends()
+    wait('it has the record', lambda: host.dns.resolve(name))
+    lab.await_health()

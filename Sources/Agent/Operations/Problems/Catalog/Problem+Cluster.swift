@@ -1,6 +1,7 @@
 import Inventory
 import NodeEnrolment
-import Problems
+package import Problems
+import StateStorage
 import TerminalText
 
 private let clusterManual = "/usr/share/doc/pipam/operating/cluster.md"
@@ -43,6 +44,23 @@ extension Problem {
         Problem(
             .sharedSettingsUnusable, .file(path), "the shared settings cannot be used",
             details: "\(unstructured: error)", message: error)
+    }
+
+    /// - `keys`: the keys and sections that have changed.
+    package static func restartNeeded(for keys: String) -> Problem {
+        Problem(
+            .restartNeeded, .agent, "the changes of \(keys) in the configuration wait for a restart"
+        )
+    }
+
+    /// The state from before this host joined a Proxmox cluster has no backup and no list.
+    package static func formerStateNotSaved(in folder: String, reason: String) -> Problem {
+        .workFailing(
+            "backup", "this host cannot make a backup of its former cluster", reason: reason,
+            remedies: [
+                "free space on the disk, and run `systemctl restart pipam`",
+                "if you need nothing of that cluster, delete \(folder)",
+            ])
     }
 
     static func accessListIgnored(path: String) -> Problem {
@@ -157,8 +175,21 @@ extension Problem {
 // MARK: - The other members
 
 extension Problem {
-    static let statesDiffer = Problem(
-        .statesDiffer, .agent, "the members' copies of the cluster's data differ")
+    /// - `isDecided`: most members agree, and `hosts` are the others. Otherwise they are all that
+    ///   were compared.
+    static func statesDiffer(on hosts: [String], isDecided: Bool) -> Problem {
+        let names = hosts.joined(separator: ", ")
+        guard isDecided else {
+            let host: Phrase = "the host that gives outdated or wrong answers"
+            return Problem(
+                .statesDiffer, .agent, "the copies of the cluster's data on \(names) differ",
+                remedies: [.copyState(on: host), .reportDifference])
+        }
+        return Problem(
+            .statesDiffer, .agent,
+            "the copy of the cluster's data on \(names) differs from that of most members",
+            remedies: [.copyState(on: "\(names)"), .reportDifference])
+    }
 
     static let twoHosts = Problem(
         .twoHosts, .agent,

@@ -1,18 +1,10 @@
 package import Problems
 import Synchronization
-package import Threads
+import Threads
 
 /// What the agent's retrying loops are failing at, and since when. A failure becomes a problem once
 /// it has lasted, so an election or a server's restart raises nothing.
 package final class OngoingFailures: Sendable {
-    /// A loop that retries. Each replaces its own failures after every attempt.
-    package enum Work: Hashable, Comparable, Sendable {
-        /// Removing the addresses of ended claims from IPAM servers.
-        case removingAddresses
-        /// Restoring claimed addresses that were deleted at IPAM servers.
-        case restoringAddresses
-    }
-
     /// Identifies a failure across attempts, even if its wording changes.
     private struct Identity: Hashable {
         let code: ProblemCode
@@ -59,6 +51,19 @@ package final class OngoingFailures: Sendable {
     /// Records that the work has succeeded, or is not this node's to do any more.
     package func clear(_ work: Work) {
         failures.withLock { $0[work] = nil }
+    }
+
+    /// Forgets the failures of all work that needs something which this node lacks now. That has a
+    /// problem of its own, and the work gets its full time once it is back.
+    package func clear(needing lacking: Set<Work.Need>) {
+        failures.withLock { failures in
+            failures = failures.filter { work, _ in !lacking.contains { $0 == work.need } }
+        }
+    }
+
+    /// Whether the latest attempt at some work has failed.
+    package func isFailing(_ work: Work) -> Bool {
+        failures.withLock { $0[work]?.isEmpty == false }
     }
 
     /// The failures that have lasted long enough to be problems.

@@ -1,0 +1,42 @@
+extension OngoingFailures {
+    /// A loop that retries. Each replaces its own failures after every attempt.
+    package enum Work: Hashable, Comparable, Sendable {
+        case proposing, sharingSecrets, servingSignedZones
+        case reportingOwnGuests, reviewingGuests, readingOtherGuests, reportingOtherGuests
+        case leading, changingMembers, proposingSettings
+        /// Removing the addresses of ended claims from IPAM servers.
+        case removingAddresses
+        /// Restoring claimed addresses that were deleted at IPAM servers.
+        case restoringAddresses
+        case writingHistory, writingSnapshots, keepingRoster, keepingSettings, keepingMailLedger
+        case keepingTagLedger
+        case usingSettings, usingConfiguration, usingCredentials, awaitingRestart, sendingMail
+
+        /// Something without which work is bound to fail.
+        package enum Need: Hashable, Sendable {
+            /// This node is a member that knows a leader.
+            case quorum
+            /// This node is the leader.
+            case lead
+            /// The log can be written, so its disk works.
+            case disk
+        }
+
+        var need: Need? {
+            switch self {
+            case .proposing, .sharingSecrets, .servingSignedZones, .reportingOwnGuests,
+                .reviewingGuests:
+                .quorum
+            case .readingOtherGuests, .reportingOtherGuests, .leading, .changingMembers,
+                .proposingSettings, .removingAddresses, .restoringAddresses:
+                .lead
+            case .writingHistory, .writingSnapshots, .keepingRoster, .keepingSettings,
+                .keepingMailLedger, .keepingTagLedger:
+                .disk
+            case .usingSettings, .usingConfiguration, .usingCredentials, .awaitingRestart,
+                .sendingMail:
+                nil
+            }
+        }
+    }
+}

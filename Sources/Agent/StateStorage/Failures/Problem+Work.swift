@@ -1,0 +1,77 @@
+package import Problems
+
+/// The failures of retrying loops that have no code of their own.
+extension Problem {
+    /// A file or folder in `data_dir`, beside the log.
+    package enum KeptFile: String, Sendable {
+        case history, snapshot, roster, settings, mail, tags
+
+        fileprivate var phrase: Phrase {
+            switch self {
+            case .history: "the history"
+            case .snapshot: "a snapshot of its state"
+            case .roster: "its list of members"
+            case .settings: "its copy of the shared settings"
+            case .mail: "its list of the problems that were sent"
+            case .tags: "its list of address tags"
+            }
+        }
+    }
+
+    private static let restart: Remedy = "run `systemctl restart pipam`"
+
+    /// Work that keeps failing.
+    ///
+    /// - `name`: one word for the work, by which the operator mutes the problem.
+    package static func workFailing(
+        _ name: String, _ summary: Phrase, reason: String, remedies: [Remedy]
+    ) -> Problem {
+        var problem = Problem(
+            .workFailing, .agent, summary, details: "\(unstructured: reason)", remedies: remedies,
+            items: [name], namesAllItems: true)
+        problem.variant = name
+        return problem
+    }
+
+    /// This host knows a leader, but its proposals are refused or get lost.
+    package static func proposalsFailing(reason: String) -> Problem {
+        workFailing(
+            "changes", "the cluster takes no change from this host", reason: reason,
+            remedies: [restart, "if it stays, run `pipam reset`"])
+    }
+
+    /// The leader's regular commands fail.
+    package static func leaderTasksFailing(reason: String) -> Problem {
+        workFailing(
+            "leader", "this host leads, but cannot advance the cluster's time or level",
+            reason: reason, remedies: [restart])
+    }
+
+    /// This host cannot make, open or pass on the cluster's secret.
+    package static func secretFailing(reason: String) -> Problem {
+        workFailing(
+            "secret", "this host cannot open or share the cluster's secret", reason: reason,
+            remedies: [restart])
+    }
+
+    /// This host's member certificate or key was replaced by files that it cannot use.
+    package static func credentialsUnusable(reason: String) -> Problem {
+        workFailing(
+            "credentials", "this host's member certificate cannot be used after a restart",
+            reason: reason, remedies: ["run `pipam enroll` as root"])
+    }
+
+    /// A file in `data_dir` cannot be written, although the log can.
+    package static func notWritten(_ file: KeptFile, reason: String) -> Problem {
+        workFailing(
+            file.rawValue, "this host cannot write \(file.phrase)", reason: reason,
+            remedies: ["free space on the disk, and let the user pipam write to all of data_dir"])
+    }
+
+    /// A notification is due, and the local mail server does not take it.
+    package static func mailNotSent(reason: String) -> Problem {
+        workFailing(
+            "notifications", "this host cannot send problems by mail", reason: reason,
+            remedies: ["start its mail server, and try it with `pipamctl notify test`"])
+    }
+}
