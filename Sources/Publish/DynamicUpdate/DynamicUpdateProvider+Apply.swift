@@ -38,6 +38,7 @@ extension DynamicUpdateProvider {
             }
             return (queue, nil)
         }
+        for _ in 0..<queue.accepted { finder.watch.noteWrite(to: copy.apex) }
         suspects = queue.suspects
         serverFailures[zone] = queue.failures
         if let failure { throw failure }

@@ -20,7 +20,8 @@ extension DynamicUpdateProvider {
         // Old answers are renewed, since a zone that was created meanwhile hides names of others.
         let outdated = finder.outdated(Self.maximumQuestions, now: .now)
         let asked = Set(probes).union(listed)
-        let failed = try await find(asked.union(outdated)).filter { asked.contains($0.key) }
+        let failed = try await find(asked.union(outdated), anew: finder.unwatched(now: .now))
+            .filter { asked.contains($0.key) }
         let answered = asked.filter { failed[$0] == nil }
         let found = Set(answered.compactMap { finder.zone(around: $0) })
         var doubts = ZoneDoubts(failed)
@@ -75,12 +76,15 @@ extension DynamicUpdateProvider {
     /// Zones that were added, removed or restored since the last call.
     package func drainChangedZones() -> Set<DomainName> { finder.drainChanges() }
 
-    /// Asks which zones hold these names; with `anew`, also where that is known. Returns the names
-    /// whose zone the server cannot determine.
+    /// Zones that got a serial since the last call which our own updates do not explain.
+    package func drainForeignChanges() -> Set<DomainName> { finder.watch.drain() }
+
+    /// Asks which zones hold these names, and those of `anew` even if that is known. Returns the
+    /// names whose zone the server cannot determine.
     func find(
-        _ names: Set<DomainName>, anew: Bool = false
+        _ names: Set<DomainName>, anew: Set<DomainName>
     ) async throws(ProviderError) -> [DomainName: ProviderError] {
-        var open = anew ? names.sorted() : finder.unknown(names, now: .now)
+        var open = anew.union(finder.unknown(names, now: .now)).sorted()
         guard !open.isEmpty else { return [:] }
         let client = client
         let finder = finder

@@ -74,6 +74,6 @@ package actor DynamicUpdateProvider: Provider {
         guard let apex = DomainName(zone) else { return }
         await turn.begin()
         defer { turn.end() }
-        if let failure = try await find([apex], anew: true)[apex] { throw failure }
+        if let failure = try await find([], anew: [apex])[apex] { throw failure }
     }
 }

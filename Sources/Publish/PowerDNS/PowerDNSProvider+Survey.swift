@@ -22,7 +22,11 @@ extension PowerDNSProvider {
             creation: settings.createsZones ? .allowed : .forbidden)
         let (placed, created) = placement.place(keys, in: &survey)
         let used = placed.union(listed.intersection(present.keys))
-        remember(present, changed: changes.note(ServerZone.serials(document)))
+        let found = ServerZone.serials(document)
+        let changed = changes.note(found)
+        for zone in changed where found[zone] == nil { serials.forget(zone) }
+        for (zone, serial) in found { serials.see(serial, of: zone) }
+        remember(present, changed: changed)
         try await readDetails(
             of: used.sorted(), variants: ServerZone.variants(document), into: &survey)
         for zone in created { survey.zones["\(zone)"] = plan(creationOf: zone) }
@@ -31,6 +35,9 @@ extension PowerDNSProvider {
 
     /// Zones that were added, removed or restored since the last call.
     package func drainChangedZones() -> Set<DomainName> { changes.drain() }
+
+    /// Zones that got a serial since the last call which our own writes do not explain.
+    package func drainForeignChanges() -> Set<DomainName> { serials.drain() }
 
     private func traits() async throws(ProviderError) -> ServerTraits {
         if let server, !server.isOld(now: .now) { return server }

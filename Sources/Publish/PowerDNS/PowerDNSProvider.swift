@@ -37,6 +37,8 @@ package actor PowerDNSProvider: Provider {
     var server: ServerTraits?
     /// The serials of all zones, to detect those that were added, removed or restored.
     var changes = ZoneChanges()
+    /// The serials that our own writes explain.
+    var serials = SerialWatch()
 
     /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
     package init(_ settings: PowerDNSSettings) throws(ProviderError) {

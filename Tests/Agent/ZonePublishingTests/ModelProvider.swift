@@ -4,7 +4,7 @@ import Records
 import ZonePublishing
 
 /// A provider in memory, with a transaction for each chunk, that fails on demand.
-actor ModelProvider: Provider, ZoneObserver {
+actor ModelProvider: Provider, ZoneObserver, ForeignChangeObserver {
     typealias Key = RecordSetKey
     typealias Content = RecordSet
 
@@ -34,6 +34,10 @@ actor ModelProvider: Provider, ZoneObserver {
     var unclear: DomainName?
     /// Zones that were added, removed or restored.
     var changed: Set<DomainName> = []
+    /// Zones that somebody else has changed.
+    var foreign: Set<DomainName> = []
+    /// The same, while the next zone is read.
+    var foreignWhileRead: Set<DomainName> = []
 
     init(_ apexes: [DomainName], chunkSteps: Int = 100) {
         self.apexes = apexes
@@ -77,6 +81,8 @@ actor ModelProvider: Provider, ZoneObserver {
         _ zone: String, places: Set<DomainName>?
     ) async throws(ProviderError) -> Reading<RecordSetKey, RecordSet> {
         reads += 1
+        foreign.formUnion(foreignWhileRead)
+        foreignWhileRead = []
         return Reading(
             entries.filter { key, _ in
                 apexes.contains { "\($0)" == zone && key.owner.isAtOrBelow($0) }
@@ -122,5 +128,10 @@ actor ModelProvider: Provider, ZoneObserver {
     func drainChangedZones() -> Set<DomainName> {
         defer { changed = [] }
         return changed
+    }
+
+    func drainForeignChanges() -> Set<DomainName> {
+        defer { foreign = [] }
+        return foreign
     }
 }

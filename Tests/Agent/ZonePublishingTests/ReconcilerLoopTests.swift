@@ -20,6 +20,8 @@ import Threads
         private struct State {
             var hasPending = false
             var failures: Int
+            var isBusy = false
+            var seconds: UInt64 = 1_000
         }
 
         let name = "model"
@@ -38,6 +40,15 @@ import Threads
         func finish() { continuation.finish() }
 
         func markPending() { state.withLock { $0.hasPending = true } }
+
+        /// From now on, others change a zone all the time.
+        func makeBusy() { state.withLock { $0.isBusy = true } }
+
+        var seconds: UInt64 { state.withLock { $0.seconds } }
+
+        func advance(_ seconds: UInt64) { state.withLock { $0.seconds += seconds } }
+
+        func hasForeignChanges() async -> Bool { state.withLock { $0.isBusy } }
 
         func perform(_ request: PublishingRequest) async -> PublishingReport {
             var report = PublishingReport(provider: name)
@@ -109,6 +120,59 @@ import Threads
                 signal.send()
                 #expect(await requests.next() == PublishingRequest(.write, .pending))
             }
+            group.cancelAll()
+        }
+    }
+
+    @Test func changesOfOthersBringTheCheckForwardAtABoundedRate() async throws {
+        let reconciler = ModelReconciler()
+        reconciler.makeBusy()
+        var schedule = schedule
+        schedule.retryDelay = .milliseconds(5)
+        schedule.clock = { reconciler.seconds }
+        let loop = try await loop(reconciler, schedule)
+        await withTaskGroup(of: Void.self) { group in
+            group.addTask { await loop.run() }
+            var requests = reconciler.requests.makeAsyncIterator()
+            #expect(await requests.next() == PublishingRequest(.show))
+            for _ in 1...2 {
+                while let request = await requests.next(), request != PublishingRequest(.show) {}
+                for _ in 1...10 { #expect(await requests.next()?.depth == .pending) }
+                reconciler.advance(3_000)
+            }
+            group.cancelAll()
+        }
+    }
+
+    @Test func aSlowComparisonIsBroughtForwardLessOften() {
+        for (took, pause) in [(1, EarlyChecks.pauseSeconds), (10, 1_000)] {
+            var early = EarlyChecks()
+            early.end(took: .seconds(took), atSeconds: 500)
+            var allowed = [early.begin(atSeconds: 500)]
+            early.end(took: .seconds(took), atSeconds: 500)
+            for now in [500, 499 + pause, 500 + pause, 499] {
+                allowed.append(early.begin(atSeconds: now))
+            }
+            #expect(allowed == [true, false, false, true, true])
+        }
+    }
+
+    @Test func aBusyClusterDoesNotPutOffThePoll() async throws {
+        let reconciler = ModelReconciler()
+        let signal = Signal()
+        var schedule = schedule
+        schedule.retryDelay = .milliseconds(500)
+        let loop = try await loop(reconciler, schedule, signal: signal)
+        await withTaskGroup(of: Void.self) { group in
+            group.addTask { await loop.run() }
+            group.addTask {
+                while !Task.isCancelled {
+                    signal.send()
+                    await Task.pause(for: .milliseconds(5))
+                }
+            }
+            var requests = reconciler.requests.makeAsyncIterator()
+            for _ in 1...3 { #expect(await requests.next() != nil) }
             group.cancelAll()
         }
     }

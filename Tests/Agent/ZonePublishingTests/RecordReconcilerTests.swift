@@ -162,6 +162,29 @@ import ZonePublishing
         #expect(await bench.pending() == 0)
     }
 
+    @Test func aForeignChangeCountsUntilEverythingWasComparedAfterIt() async throws {
+        let bench = try await Bench()
+        #expect(await bench.perform(.write).written == 6)
+        let ours = try #require(DomainName("example.com"))
+        let other = try #require(DomainName("example.org"))
+        await bench.provider.set { $0.foreign = [other] }
+        #expect(await !bench.reconciler.hasForeignChanges())
+        await bench.provider.set { $0.foreign = [ours] }
+        _ = await bench.perform(.write, .pending)
+        #expect(await bench.reconciler.hasForeignChanges())
+        await bench.provider.set { $0.failure = ProviderError(.transient, reason: "down") }
+        _ = await bench.perform(.show)
+        #expect(await bench.reconciler.hasForeignChanges())
+        await bench.provider.set {
+            $0.failure = nil
+            $0.foreignWhileRead = [ours]
+        }
+        _ = await bench.perform(.show)
+        #expect(await bench.reconciler.hasForeignChanges())
+        _ = await bench.perform(.show)
+        #expect(await !bench.reconciler.hasForeignChanges())
+    }
+
     @Test func aHandMadeRecordIsAConflictAndSetAside() async throws {
         let bench = try await Bench()
         try await bench.provider.put(Self.set("web2.example.com", [192, 0, 2, 1]))

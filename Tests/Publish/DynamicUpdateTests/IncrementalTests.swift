@@ -30,6 +30,24 @@ import Testing
         }
     }
 
+    @Test(arguments: [UpdateServer.Kind.bind, .knot])
+    func onlySerialsOfOthersAreForeign(kind: UpdateServer.Kind) async throws {
+        let rig = try await UpdateRig(kind)
+        let changes = { () async throws -> [String] in
+            try await rig.provider.finish(HandMade.forward)
+            return await rig.provider.drainForeignChanges().map { "\($0)" }
+        }
+        for number in 1...3 {
+            try await rig.cycle([try Sample.set("h\(number).example.net.", .a, "192.0.2.1")])
+        }
+        #expect(try await changes().isEmpty)
+        // A write of ours right after it does not hide it.
+        try await rig.cycle(
+            [], between: { try rig.server.change("add t.example.net. 60 A 198.51.100.1") })
+        #expect(try await changes() == [HandMade.forward])
+        #expect(try await changes().isEmpty)
+    }
+
     /// Somebody else makes some twenty changes, of many kinds.
     private static func churn(_ round: Int, at server: UpdateServer) throws {
         try server.change(

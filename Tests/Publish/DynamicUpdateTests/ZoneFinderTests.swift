@@ -207,4 +207,15 @@ import Testing
         #expect(finder.unknown(known, now: now).count == 100)
         #expect(finder.zone(around: try name(ZoneFinder.maximum)) == zone)
     }
+
+    @Test func serialsAreAskedForAgainWhileTheZoneIsThere() throws {
+        var finder = ZoneFinder()
+        let now = ContinuousClock.now
+        let zone = try Sample.name("example.net.")
+        finder.note(serial: 7, of: zone, now: now)
+        #expect(finder.unwatched(now: now + ZoneFinder.serialLifetime).isEmpty)
+        #expect(finder.unwatched(now: now + .seconds(60)) == [zone])
+        finder.note(zone, zone: nil, now: now)
+        #expect(finder.unwatched(now: now + .seconds(60)).isEmpty)
+    }
 }

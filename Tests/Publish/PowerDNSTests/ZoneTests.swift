@@ -183,4 +183,27 @@ import Testing
         #expect(try await changes() == ["example.net."])
         #expect(try await rig.cycle(desired).steps == 2)
     }
+
+    @Test(arguments: ["DEFAULT", "INCREASE", ""])
+    func onlySerialsOfOthersAreForeign(policy: String) async throws {
+        let rig = try await Rig(present: [], zones: ["example.net."])
+        try await Rig.create(
+            "example.net.", at: rig.server, extra: ",\"soa_edit_api\":\"\(policy)\"")
+        let changes = { () async throws -> [String] in
+            _ = try await rig.provider.survey([RecordSetKey]())
+            return await rig.provider.drainForeignChanges().map { "\($0)" }
+        }
+        for count in 1...3 { try await rig.cycle(try Sample.hosts(count)) }
+        #expect(try await changes().isEmpty)
+        try await rig.server.call(
+            .patch, "/zones/example.net.",
+            """
+            {"rrsets":[{"name":"example.net.","type":"SOA","ttl":60,"changetype":"REPLACE",\
+            "records":[{"content":"ns1.example.net. hm.example.net. 2140000000 1 1 1 1"}]}]}
+            """)
+        // A write of ours in between does not hide it.
+        try await rig.cycle(try Sample.hosts(4))
+        #expect(try await changes() == ["example.net."])
+        #expect(try await changes().isEmpty)
+    }
 }

@@ -18,4 +18,12 @@ package protocol Reconciler: Sendable {
 
     /// Tries everything that is pending again with the next request.
     func retryEverything() async
+
+    /// Whether somebody else has changed a zone of ours since everything was last compared.
+    func hasForeignChanges() async -> Bool
+}
+
+extension Reconciler {
+    /// Returns `false`, for servers that do not show changes until everything is read.
+    package func hasForeignChanges() async -> Bool { false }
 }

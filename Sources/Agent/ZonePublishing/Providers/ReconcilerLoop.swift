@@ -7,7 +7,7 @@ package import StateStorage
 package import Threads
 
 /// Decides when a provider is compared and written to: soon after a change, again after a failure,
-/// and completely at fixed intervals.
+/// and completely at fixed intervals, or sooner if somebody else has changed a zone there.
 package struct ReconcilerLoop: Sendable {
     /// The intervals of the loop.
     package struct Schedule: Sendable {
@@ -21,6 +21,8 @@ package struct ReconcilerLoop: Sendable {
         var retryDelay = Duration.seconds(60)
         /// The time between two checks while there is an error that somebody may fix at the server.
         var recheck = Duration.seconds(8)
+        /// The time in seconds since 1970, for `EarlyChecks`.
+        var clock: @Sendable () -> UInt64 = { WallClock.nowSeconds() }
     }
 
     /// The pause after a request that a leader election cancelled, whichever node won.
@@ -59,6 +61,7 @@ package struct ReconcilerLoop: Sendable {
         var nextCheck = clock.now
         var last = clock.now..<clock.now
         var checkedZones: Set<DomainName> = []
+        var early = EarlyChecks()
         while !Task.isCancelled {
             await signal.wait(until: min(nextPoll, nextCheck, nextRecheck(after: last) ?? nextPoll))
             if Task.isCancelled { return }
@@ -86,10 +89,8 @@ package struct ReconcilerLoop: Sendable {
             if request == nil, let due = nextRecheck(after: last), now >= due {
                 request = await recheck()
             }
-            guard let request else {
-                nextPoll = now + schedule.retryDelay
-                continue
-            }
+            // The poll stays due: every command of the cluster wakes the loop.
+            guard let request else { continue }
             nextPoll = clock.now + schedule.retryDelay
             let began = clock.now
             let pause = await attempt(request, &backOff)
@@ -102,6 +103,12 @@ package struct ReconcilerLoop: Sendable {
                 nextCheck = now + (schedule.fullReconcile ?? schedule.driftCheck)
                 // The server answers, so entries that could not be written before may work now.
                 nextPoll = clock.now
+                early.end(took: last.upperBound - began, atSeconds: schedule.clock())
+            }
+            if !isCheck, await reconciler.hasForeignChanges(),
+                early.begin(atSeconds: schedule.clock())
+            {
+                nextCheck = clock.now
             }
         }
     }

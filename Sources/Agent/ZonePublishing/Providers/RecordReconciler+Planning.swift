@@ -85,6 +85,9 @@ extension PublishingRequest {
         }
     }
 
+    /// The request compares every zone completely with the state.
+    var comparesAll: Bool { comparesWithState && depth == .everything && zone == nil }
+
     /// The request adopts records that equal ours.
     var isAdopting: Bool {
         if case .adopt = intent { true } else { false }

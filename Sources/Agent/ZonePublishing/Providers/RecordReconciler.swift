@@ -31,6 +31,8 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
     /// Zones that were added, removed or restored at the provider, and whose records still have to
     /// be marked as pending.
     private var changedZones: Set<DomainName> = []
+    /// How often somebody else was seen to change a zone of ours since everything was compared.
+    private var foreignChanges = 0
 
     /// Creates the reconciler for one provider.
     ///
@@ -76,6 +78,25 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
         parked = [:]
         refusals = [:]
     }
+
+    /// Whether the surveys have shown that somebody else changed a zone of ours since everything
+    /// was last compared.
+    package func hasForeignChanges() async -> Bool {
+        await noteForeignChanges()
+        return foreignChanges > 0
+    }
+
+    private func noteForeignChanges() async {
+        guard let observer = provider as? any ForeignChangeObserver else { return }
+        let zones = await observer.drainForeignChanges().map(\.description)
+        guard !zones.isEmpty else { return }
+        let name = provider.name
+        // The server may have many zones that are nothing to us.
+        let isOurs = await stateStore.read { state in
+            zones.contains { state.providers[name]?.zones[$0] != nil }
+        }
+        if isOurs { foreignChanges += 1 }
+    }
 }
 
 // MARK: - One request
@@ -95,6 +116,9 @@ extension RecordReconciler {
         let work = await work(for: request, under: term)
         await (provider as? any ZoneListing)?.list(added: work.addedZones)
         let survey = try await provider.survey(work.keys)
+        // Changes that only a later survey shows may have come after their zone was read.
+        if request.comparesAll { await noteForeignChanges() }
+        let foreignChangesBefore = foreignChanges
         report.server = survey.server
         if request.comparesWithState { try await markChangedZonesPending(work) }
         report.checked = work.keys
@@ -127,6 +151,7 @@ extension RecordReconciler {
             report.failure = failure
         }
         if request.bringsIntoStep { park(work, survey, report) }
+        if request.comparesAll { foreignChanges -= foreignChangesBefore }
     }
 
     /// Why the provider's answers forbid to compare a zone; `nil` if they do not.

@@ -22,6 +22,8 @@ struct ZoneFinder: Sendable {
     /// How long an answer is cached. A negative answer expires sooner, since somebody may be about
     /// to create the zone.
     static let lifetimes: (zone: Duration, none: Duration) = (.seconds(600), .seconds(50))
+    /// How long a serial is taken to stay: a little less than the time between two surveys at rest.
+    static let serialLifetime = Duration.seconds(50)
     /// How many answers are remembered.
     static let maximum = 200_000
 
@@ -30,6 +32,10 @@ struct ZoneFinder: Sendable {
     private var changed: Set<DomainName> = []
     /// The last serial that was seen of each zone.
     private var serials: [DomainName: UInt32] = [:]
+    /// When the server last told each zone's serial.
+    private var serialTimes: [DomainName: ContinuousClock.Instant] = [:]
+    /// The serials that our own updates explain.
+    var watch = SerialWatch()
 
     /// The names whose zone has to be asked for, sorted.
     func unknown(_ names: Set<DomainName>, now: ContinuousClock.Instant) -> [DomainName] {
@@ -43,6 +49,11 @@ struct ZoneFinder: Sendable {
         Array(answers.lazy.filter { $0.value.isOld(now) }.map(\.key).prefix(limit))
     }
 
+    /// The zones whose serial has to be asked for again.
+    func unwatched(now: ContinuousClock.Instant) -> Set<DomainName> {
+        Set(serialTimes.filter { now - $0.value > Self.serialLifetime }.keys)
+    }
+
     /// Zones that were added, removed or restored since the last call.
     mutating func drainChanges() -> Set<DomainName> {
         defer { changed = [] }
@@ -50,11 +61,13 @@ struct ZoneFinder: Sendable {
     }
 
     /// Records a zone's serial. One that is lower than before comes from a backup.
-    mutating func note(serial: UInt32, of zone: DomainName) {
+    mutating func note(serial: UInt32, of zone: DomainName, now: ContinuousClock.Instant = .now) {
         if let earlier = serials[zone], ZoneChanges.isEarlier(serial, than: earlier) {
             changed.insert(zone)
         }
         serials[zone] = serial
+        serialTimes[zone] = now
+        watch.see(serial, of: zone)
     }
 
     /// The zone around a name; `nil` if the server has none, or was not asked.
@@ -88,6 +101,7 @@ struct ZoneFinder: Sendable {
         if let known = answers[name], known.zone != zone {
             changed.formUnion([known.zone, zone].compactMap(\.self))
         }
+        if zone != name { serialTimes[name] = nil }
         answers[name] = Answer(zone: zone, at: now, isVerified: isVerified)
     }
 

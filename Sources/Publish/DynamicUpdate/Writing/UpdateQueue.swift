@@ -27,7 +27,8 @@ struct UpdateQueue {
     private(set) var suspects: Suspects
     /// Failures of the server, to be kept for the next chunk.
     private(set) var failures: ServerFailures<UpdateGroup>
-    private var isAnythingAccepted = false
+    /// How many updates the server has carried out.
+    private(set) var accepted = 0
     private var waiting: [[UpdateGroup]]
     private var refusals = 0
     private var requests = 0
@@ -63,6 +64,8 @@ struct UpdateQueue {
 
     var isEmpty: Bool { waiting.isEmpty }
 
+    private var isAnythingAccepted: Bool { accepted > 0 }
+
     /// What to send now; `nil` if nothing is left, or after too many requests or refusals.
     mutating func next() -> [UpdateGroup]? {
         requests += 1
@@ -72,7 +75,7 @@ struct UpdateQueue {
 
     /// Called when the server carried out an update.
     mutating func accept(_ groups: [UpdateGroup]) {
-        isAnythingAccepted = true
+        accepted += 1
         suspects.clear(groups)
         outcome.done += groups.flatMap(\.keys)
         waiting += groups.flatMap(\.repairs).map { [$0] }
