@@ -1,4 +1,4 @@
-"""A provider for external-dns of the tests' own, at a free port of 127.0.0.1.
+"""A provider for external-dns of the tests' own, at a free port of 127.0.0.1, or of its argument.
 
 It speaks the webhook protocol and keeps record sets in memory. Real providers deviate from the
 protocol in many ways, which options imitate. Options of the command "set", all off at first:
@@ -14,6 +14,7 @@ protocol in many ways, which options imitate. Options of the command "set", all 
     room         the zone holds so many sets
     null         an empty list is sent as null
     blind        no record is listed, as by a provider that may not read its host
+    expired      listing and writing fail, as with a token that the DNS host no longer accepts
     joins        a new set is joined with the existing one, as with dynamic updates
     rules        sets are kept as filtering rules, as for AdGuard Home: "important" for the flag at
                  their ends, else "plain", where a text loses what stands after its last comma
@@ -32,10 +33,12 @@ Faults of the command "fault", for the next "count" changes or for all, after "a
     drop         do them, and hang up instead of answering
     drop_before  hang up
     empty        list no record at all, for the next "count" looks
+    no_list      answer 500, for the next "count" looks
 """
 
 import asyncio
 import json
+import sys
 
 from serving import obey, say
 
@@ -61,6 +64,7 @@ class Provider:
         self.fault = {'kind': 'pass'}
         self.looks = 0
         self.changes = []
+        self.lists = 0
 
     def told(self):
         """The endpoints as this provider lists them."""
@@ -143,7 +147,7 @@ class Provider:
     def next_fault(self, of_looks=False):
         """The fault for this request."""
         fault = self.fault
-        if (fault['kind'] == 'empty') != of_looks:
+        if (fault['kind'] in ('empty', 'no_list')) != of_looks:
             return {'kind': 'pass'}
         if fault.get('after', 0) > 0:
             fault['after'] -= 1
@@ -178,9 +182,12 @@ class Provider:
         """Returns status and document, or None to hang up."""
         if (method, path) == ('GET', '/'):
             return 200, self.options.get('filter', {})
+        self.lists += (method, path) == ('GET', '/records')
+        if path == '/records' and self.options.get('expired'):
+            return 500, None
         if (method, path) == ('GET', '/records'):
-            empty = self.next_fault(of_looks=True)['kind'] == 'empty'
-            return 200, [] if empty else self.told()
+            kind = self.next_fault(of_looks=True)['kind']
+            return {'empty': (200, []), 'no_list': (500, None)}.get(kind) or (200, self.told())
         if (method, path) == ('POST', '/adjustendpoints'):
             refused = self.options.get('refused_type')
             taken = [one for one in json.loads(body) if one['recordType'] != refused]
@@ -228,15 +235,19 @@ class Provider:
         if command.get('take_changes'):
             taken, self.changes = self.changes, []
             return taken
+        if command.get('take_lists'):
+            taken, self.lists = self.lists, 0
+            return taken
         return [one for _, one in sorted(self.sets.items())]
 
 
 async def main():
     """Serve until standard input closes."""
     provider = Provider()
-    server = await asyncio.start_server(provider.serve, '127.0.0.1', 0)
+    host = sys.argv[1] if len(sys.argv) > 1 else '127.0.0.1'
+    server = await asyncio.start_server(provider.serve, host, 0)
     port = server.sockets[0].getsockname()[1]
-    say(url='http://127.0.0.1:{0}'.format(port))
+    say(url='http://{0}:{1}'.format(host, port))
     await obey(provider.obey)
 
 

@@ -8,6 +8,8 @@ extension WebhookProvider {
     private static let maximumFailures = 2
     /// How many suspects are remembered; if there are more, all are forgotten.
     private static let maximumSuspects = 20_000
+    /// How long no TXT record is tried after the host has dropped one without an error.
+    static let textPauseSeconds: UInt64 = 3_600
 
     /// Writes the groups of a chunk together, or separately if the provider fails. A change counts
     /// as done once the provider lists it.
@@ -25,7 +27,8 @@ extension WebhookProvider {
             retriesFailures: failures < Self.maximumFailures, suspects: suspects, records: records)
         var writer = ChunkWriter(
             store: store, stamp: stamp, endpoints: endpoints, sender: sender,
-            storesTexts: storesTexts, kept: await store.marks())
+            storesTexts: storesTexts || records.hasMarks,
+            triesTexts: !textPause.contains(clock()), kept: await store.marks())
         // The failure is thrown later, so that the results before it are kept.
         var failure: ProviderError?
         do {
@@ -34,6 +37,10 @@ extension WebhookProvider {
             failure = error
         }
         storesTexts = writer.storesTexts
+        if writer.wasTextDropped {
+            let now = clock()
+            textPause = now..<now + Self.textPauseSeconds
+        }
         counts[zone] = writer.sender.records.endpoints.count
         if let failure, writer.outcome.done.isEmpty {
             failures += 1

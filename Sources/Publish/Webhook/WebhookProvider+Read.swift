@@ -11,7 +11,8 @@ extension WebhookProvider {
     /// How many adjusted sets are remembered; if there are more, only those asked for are kept.
     private static let maximumAdjusted = 20_000
 
-    /// Finds the zone of each record set, and checks it against the provider's domain filter.
+    /// Finds the zone of each record set, and checks it against the provider's domain filter. If
+    /// none has a zone, so that no read follows, it also checks that the DNS host can be read.
     package func survey(
         _ keys: some Sequence<RecordSetKey> & Sendable
     ) async throws(ProviderError) -> Survey<RecordSetKey> {
@@ -43,6 +44,7 @@ extension WebhookProvider {
                     "the provider's domain filter leaves the name out; add it there"
             }
         }
+        if survey.destinations.isEmpty { try await checkAccess() }
         return survey
     }
 
@@ -127,7 +129,14 @@ extension WebhookProvider {
         guard let apex = DomainName(zone) else {
             throw ProviderError("\(zone) is not a zone name")
         }
-        return try await client.records(of: apex, settings)
+        do {
+            let records = try await client.records(of: apex, settings)
+            noteListing(failure: nil)
+            return records
+        } catch {
+            noteListing(failure: error)
+            throw error
+        }
     }
 }
 
@@ -139,12 +148,17 @@ extension WebhookClient {
         try await list(.post, "/adjustendpoints", .array(endpoints.map(\.json)), deadline: deadline)
     }
 
+    /// What the provider has in all zones.
+    func endpoints(_ settings: WebhookSettings) async throws(ProviderError) -> [Endpoint] {
+        try await list(.get, "/records", nil, deadline: settings.readDeadline)
+    }
+
     /// What the provider has in a zone.
     func records(
         of apex: DomainName, _ settings: WebhookSettings
     ) async throws(ProviderError) -> ZoneRecords {
         ZoneRecords(
-            try await list(.get, "/records", nil, deadline: settings.readDeadline), apex: apex,
+            try await endpoints(settings), apex: apex,
             inner: zones.filter { $0 != apex && $0.isAtOrBelow(apex) }, cluster: settings.cluster,
             interim: settings.interim)
     }

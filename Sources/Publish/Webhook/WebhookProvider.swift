@@ -39,8 +39,18 @@ package actor WebhookProvider: Provider {
     var wanted: [String: Set<RecordSetKey>] = [:]
     /// Our sets, as the provider would store them.
     var adjusted: [RecordSetKey: Adjustment] = [:]
-    /// Whether the host stores TXT records; `nil` until that is known.
-    var storesTexts: Bool?
+    /// Whether the host was seen to store TXT records.
+    var storesTexts = false
+    /// While no TXT record is tried, since the host dropped the last one; in seconds since 1970.
+    var textPause: Range<UInt64> = 0..<0
+    /// The time in seconds since 1970.
+    let clock: @Sendable () -> UInt64
+    /// The latest attempt to list the records; `nil` before the first.
+    var listing: Listing?
+    /// The probe that is under way.
+    var probing: Task<Void, Never>?
+    /// Zones that a probe found empty, though they had records.
+    var emptied: Set<DomainName> = []
     /// Sets that were refused, and not written since.
     var suspects: Set<RecordSetKey> = []
     /// Calls in a row that failed and wrote nothing.
@@ -57,8 +67,10 @@ package actor WebhookProvider: Provider {
 
     /// Sets up the HTTP client without connecting. Throws if the URL is unusable.
     package init(
-        _ settings: WebhookSettings, store: any MarkStore
+        _ settings: WebhookSettings, store: any MarkStore,
+        clock: @escaping @Sendable () -> UInt64 = { WallClock.nowSeconds() }
     ) throws(ProviderError) {
+        self.clock = clock
         self.settings = settings
         self.store = store
         name = settings.name

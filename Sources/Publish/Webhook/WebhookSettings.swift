@@ -18,6 +18,8 @@ package struct WebhookSettings: Sendable {
     package var readDeadline: Duration = .seconds(30)
     /// The pauses between reads after a write, since some hosts show changes late.
     package var retryDelays: [Duration] = [.milliseconds(250), .seconds(1), .seconds(2)]
+    /// How long a survey waits for a probe's list of records: half of what `pipam health` allows.
+    package var probePatience: Duration = .seconds(5)
 
     /// Creates settings from the required values, with defaults for the rest.
     package init(name: String, baseURL: String, cluster: ClusterID, zones: [DomainName]) {

@@ -26,6 +26,8 @@ struct WebhookRig {
     /// The marks in the replicated state.
     let marks: KeptMarks
     let provider: WebhookProvider
+    /// The wall clock of `provider`.
+    let clock = MovedClock()
 
     /// - `options`: see webhook_provider.py.
     init(_ options: String = "{}", marks: KeptMarks = KeptMarks()) async throws {
@@ -33,13 +35,14 @@ struct WebhookRig {
         try await server.command("{\"set\": \(options)}")
         try await server.command(Self.others)
         self.marks = marks
-        provider = try Self.provider(server, marks)
+        provider = try Self.provider(server, marks, clock: clock)
     }
 
     /// A new provider, which knows only the server's records and the marks that were kept.
     static func provider(
         _ server: TestServer, _ marks: KeptMarks, deadline: Duration = .seconds(60),
-        zones: [DomainName] = [], cluster: ClusterID = cluster, interim: ClusterID? = nil
+        zones: [DomainName] = [], cluster: ClusterID = cluster, interim: ClusterID? = nil,
+        clock: MovedClock = MovedClock()
     ) throws -> WebhookProvider {
         var settings = WebhookSettings(
             name: "webhook.test", baseURL: try server.text("url"), cluster: cluster,
@@ -47,7 +50,8 @@ struct WebhookRig {
         settings.retryDelays = [.milliseconds(1), .milliseconds(1), .milliseconds(1)]
         settings.writeDeadline = deadline
         settings.interim = interim
-        return try WebhookProvider(settings, store: marks)
+        settings.probePatience = .seconds(60)
+        return try WebhookProvider(settings, store: marks) { clock.seconds }
     }
 
     /// One set below example.com.
@@ -117,6 +121,15 @@ struct WebhookRig {
     func writes() async throws -> Int {
         try await server.command("{\"take_changes\": true}").elements?.count ?? 0
     }
+}
+
+/// A clock that only a test moves.
+final class MovedClock: Sendable {
+    private let now = Mutex<UInt64>(1_000)
+
+    var seconds: UInt64 { now.withLock { $0 } }
+
+    func advance(_ seconds: UInt64) { now.withLock { $0 += seconds } }
 }
 
 /// Marks as the replicated state keeps them.

@@ -1,6 +1,7 @@
 package import DynamicUpdate
 package import Inventory
 package import PowerDNS
+package import Webhook
 
 /// A provider whose surveys show that somebody else has changed a zone, though not what in it.
 package protocol ForeignChangeObserver: Actor {
@@ -11,3 +12,5 @@ package protocol ForeignChangeObserver: Actor {
 extension PowerDNSProvider: ForeignChangeObserver {}
 
 extension DynamicUpdateProvider: ForeignChangeObserver {}
+
+extension WebhookProvider: ForeignChangeObserver {}

@@ -77,7 +77,9 @@ struct WebhookClient: Sendable {
             isPassing ? .transient : .permanent,
             reason: "\(name) \(isPassing ? "failed" : "refuses"): \(method.rawValue) "
                 + "\(base)\(path): \(response.status) \(ServerText.body(of: response))",
-            remedy: "see the provider's log")
+            remedy: path == "/records"
+                ? "see the provider's log, and whether its token for the DNS host is still valid"
+                : "see the provider's log")
     }
 
     /// An answer that lacks the form of the protocol.

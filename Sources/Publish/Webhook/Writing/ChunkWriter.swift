@@ -6,6 +6,9 @@ import Records
 /// Writes a chunk in three steps, each of which is read back before the next:
 ///
 ///     marks of what will be there ---> the sets themselves ---> marks of what is gone
+///
+/// If the host takes no marks, `store` keeps them. Its failure may have been a passing one, so they
+/// are offered to it again whenever it has taken a change.
 struct ChunkWriter {
     typealias Group = Plan<RecordSetKey, RecordSet>.Group
     typealias Step = Plan<RecordSetKey, RecordSet>.Step
@@ -15,17 +18,22 @@ struct ChunkWriter {
     /// The sets as the provider would store them.
     let endpoints: [RecordSetKey: Endpoint]
     var sender: ChangeSender
-    /// Whether the DNS host stores TXT records; `nil` until that is known.
-    var storesTexts: Bool?
+    /// Whether the DNS host was seen to store TXT records.
+    var storesTexts: Bool
+    /// Whether one may be written to find that out, although `store` has marks.
+    let triesTexts: Bool
     /// Marks that `store` has.
     var kept: [RecordSetKey: String]
     private(set) var outcome = ChunkOutcome<RecordSetKey>()
+    /// Whether the host took a change, and then dropped a TXT record without an error.
+    private(set) var wasTextDropped = false
 
     mutating func write(_ groups: [Group]) async throws(ProviderError) {
         let isUnlisted = { [unlisted = sender.records.unlisted] (group: Group) in
             group.steps.allSatisfy { unlisted.contains($0.key) }
         }
         try await writeUnlisted(groups.filter(isUnlisted).flatMap(\.steps))
+        try await tryMarkOfPointer(among: groups)
         let marked = try await mark(groups.filter { !isUnlisted($0) })
         if marked.isEmpty { return }
         let open = marked.filter { isAsPlanned($0) }
@@ -46,6 +54,7 @@ struct ChunkWriter {
         }
         try await markAsSent(taken)
         try await unmark(gone)
+        if !outcome.done.isEmpty { try await moveKeptMarks() }
     }
 
     /// False if somebody changed the records since the plan was made.
@@ -168,7 +177,7 @@ extension ChunkWriter {
     private mutating func storesMarks(
         _ first: [RecordChange]
     ) async throws(ProviderError) -> Bool {
-        if storesTexts == true || sender.records.hasMarks { return true }
+        if storesTexts || sender.records.hasMarks { return true }
         for _ in 1...2 where kept.isEmpty {
             let failure = try await sender.post(first)
             if sender.records.hasMarks { return true }
@@ -199,7 +208,14 @@ extension ChunkWriter {
             throw error
         }
         let isSeen = sender.records.endpoints[set.key] != nil
+        if isSeen {
+            // With a mark, a test record that stays is reported, and removed by a later plan.
+            var sealer = Sealer(cluster: sender.settings.cluster)
+            let mark = WrittenMark(.init(of: set, &sealer), after: nil, cluster: sealer.clusterText)
+            try await keep([set.key: mark.text])
+        }
         _ = try await sender.post([removal])
+        if isSeen, sender.records.endpoints[set.key] == nil { try await keep([set.key: ""]) }
         if isSeen { return }
         throw failure
             ?? ProviderError(
@@ -210,7 +226,7 @@ extension ChunkWriter {
 
     /// The mark that has to be there before a step; `nil` if it is there, or none is needed.
     private func markText(for step: Step, _ sealer: inout Sealer) -> String? {
-        let known = sender.records.markText(of: step.key) ?? kept[step.key]
+        let known = sender.records.markText(of: step.key) ?? (storesTexts ? nil : kept[step.key])
         let mark = known.flatMap(WrittenMark.init)
         let wanted: WrittenMark
         switch step {
@@ -255,6 +271,62 @@ extension ChunkWriter {
         _ = try await sender.send(changes.map { [$0] })
         try await keep(
             Dictionary(uniqueKeysWithValues: Set(gone).filter { kept[$0] != nil }.map { ($0, "") }))
+    }
+}
+
+// MARK: - Marks that the host did not take
+
+extension ChunkWriter {
+    /// The most kept marks that are sent to the host together.
+    private static let movedTogether = 50
+
+    /// Writes kept marks to the host while there is time, and forgets those that it has.
+    private mutating func moveKeptMarks() async throws(ProviderError) {
+        guard !kept.isEmpty, storesTexts || triesTexts else { return }
+        // Another mark is tried each time, since the host may refuse one for its name.
+        let done = Set(outcome.done)
+        let keys = kept.keys.sorted()
+        var sealer = Sealer(cluster: sender.settings.cluster, interim: sender.settings.interim)
+        var changes = (keys.filter(done.contains) + keys.filter { !done.contains($0) })
+            .filter { describes(kept[$0], $0, &sealer) }.compactMap(keptMarkChange)[...]
+        if !storesTexts, sender.end > .now, let first = changes.popFirst() {
+            let failure = try await sender.post([first])
+            storesTexts = sender.records.hasMarks
+            wasTextDropped = failure == nil && !storesTexts
+        }
+        while storesTexts, !changes.isEmpty, sender.end > .now {
+            let portion = changes.prefix(Self.movedTogether)
+            changes.removeFirst(portion.count)
+            _ = try await sender.send(portion.map { [$0] })
+        }
+        let moved = keys.filter { sender.records.markText(of: $0) != nil }
+        try await keep(Dictionary(uniqueKeysWithValues: moved.map { ($0, "") }))
+    }
+
+    /// Offers the host the kept mark of a PTR set that is still to be created: if the host does not
+    /// list the set, only a mark there can show that it was written.
+    private mutating func tryMarkOfPointer(among groups: [Group]) async throws(ProviderError) {
+        guard !storesTexts, triesTexts else { return }
+        let pointers = groups.filter(\.isCreation).flatMap(\.steps).map(\.key)
+            .filter { $0.type == .ptr }
+        guard let change = pointers.compactMap(keptMarkChange).first else { return }
+        _ = try await sender.post([change])
+        storesTexts = sender.records.hasMarks
+    }
+
+    /// Whether a mark is ours, and fits what the host has.
+    private func describes(_ text: String?, _ key: RecordSetKey, _ sealer: inout Sealer) -> Bool {
+        guard let mark = text.flatMap(WrittenMark.init), let data = sender.records.data(of: key)
+        else { return false }
+        return mark.content(key, data, &sealer) != nil
+    }
+
+    /// The creation of a kept mark at the host; `nil` if there is none, or its name is taken.
+    private func keptMarkChange(_ key: RecordSetKey) -> RecordChange? {
+        guard let text = kept[key], let change = markChange(key, text), change.old.isEmpty else {
+            return nil
+        }
+        return change
     }
 }
 
