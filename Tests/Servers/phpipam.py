@@ -4,7 +4,8 @@ It was compared with phpIPAM 1.8.2; `--version` makes it behave like older ones.
 returns the numbers of writes and logins, `expire` ends all tokens, `fail` answers with nothing
 after some writes, `app` changes what the app may do, `password` the user's password, and `block`
 refuses all logins, as after many wrong ones from an address. `column` adds a custom field with a
-default, `memory` makes PHP die at long lists, and `renumber` changes an address.
+default, `memory` makes PHP die at long lists, `renumber` changes an address, and `stick`
+keeps one from being deleted.
 """
 
 import argparse
@@ -57,6 +58,7 @@ class PHPIPAM(canned.CannedServer):
         self.vrfs, self.subnets, self.addresses = {}, {}, {}
         self.last = 0
         self.writes, self.writes_left = 0, None
+        self.stuck = None, None
 
     # HTTP
 
@@ -293,6 +295,11 @@ class PHPIPAM(canned.CannedServer):
         return 200, {'message': 'Address updated'}
 
     def delete_addresses(self, parts, values):
+        ip, status = self.stuck
+        if ip and self.addresses.get(int(parts[0]), {}).get('ip') == ip:
+            if status:
+                raise Refused(status, 'Failed to delete address')
+            return None, {}
         if not self.addresses.pop(int(parts[0]), None):
             raise Refused(404, 'Address does not exist')
         return 200, {'message': 'Address deleted'}
@@ -356,6 +363,10 @@ class PHPIPAM(canned.CannedServer):
     def do_renumber(self, row, ip):
         """Somebody gives a row another address, which only phpIPAM's form allows."""
         self.addresses[int(row)]['ip'] = ip
+
+    def do_stick(self, ip=None, status=None):
+        """The deletion of this address is refused with a status; without one, PHP dies at it."""
+        self.stuck = ip, status
 
     def do_expire(self):
         """Ends all tokens."""

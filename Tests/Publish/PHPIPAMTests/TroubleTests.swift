@@ -112,6 +112,30 @@ import Testing
         }
     }
 
+    /// PHP dies at the first row, or phpIPAM refuses it as versions before 1.5 do.
+    @Test(arguments: ["null", "404"]) func aRowThatStaysKeepsNoOther(status: String) async throws {
+        var rig = try await Rig()
+        for vmid in 101...103 { try rig.add(vmid) }
+        try await rig.run()
+        try await rig.server?.command(
+            "{\"do\":\"stick\",\"ip\":\"\(rig.address(101))\",\"status\":\(status)}")
+        let plan = try await rig.plan(.clean)
+        let outcome = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
+        #expect(outcome.done.count == 2)
+        #expect(outcome.failure != nil || outcome.refused.count == 1)
+    }
+
+    @Test func aClaimedRowThatStaysIsNotTakenForGone() async throws {
+        let rig = try await Rig()
+        let server = try PHPIPAMAddresses(rig.settings)
+        let pool = ClaimPool(try #require(CIDR("\(rig.address(0))/24")))
+        _ = try await server.allocate(nil, in: pool, as: AddressLabel(7, for: "web"))
+        try await rig.server?.command(
+            "{\"do\":\"stick\",\"ip\":\"\(rig.address(1))\",\"status\":404}")
+        let error = await #expect(throws: ProviderError.self) { try await server.remove(7) }
+        #expect(error?.reason.contains("Failed to delete address") == true)
+    }
+
     /// Databases from before version 1.5 keep 32 characters of an owner, and some cut it silently.
     @Test func anOwnerThatIsTooShortForMarksLeavesNothing() async throws {
         var rig = try await Rig(["--field", "", "--owner-length", "32", "--cuts"])

@@ -147,7 +147,11 @@ package struct PHPIPAMAddresses: AddressServer {
             body?[PHPIPAMField.tag.rawValue] = .string(row.fields[.tag] ?? "")
             let answer = try await client.send(
                 body == nil ? .delete : .patch, "addresses/\(row.id)/", body: body)
-            guard answer.isSuccess || answer.isNothing else { throw ProviderError(refusal: answer) }
+            if answer.isSuccess { continue }
+            // Before 1.5, a refusal has the same status as a row that is gone.
+            if answer.isNothing, try await reader.row(row.id, networks) == nil { continue }
+            // The remedies for the app do not help with one row.
+            throw ProviderError(ProviderError(refusal: answer).reason)
         }
         return rows.compactMap { $0.kept(claims) }
     }

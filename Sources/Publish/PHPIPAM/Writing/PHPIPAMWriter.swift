@@ -17,6 +17,9 @@ struct PHPIPAMWriter {
         case outdated
     }
 
+    /// After so many steps in a row that PHP dies at, the server is at fault and not the rows.
+    private static let failuresInARow = 3
+
     let client: PHPIPAMClient
     let networks: PHPIPAMNetworks
     let mayWrite: Licence
@@ -25,28 +28,32 @@ struct PHPIPAMWriter {
 
     private var reader: PHPIPAMReader { PHPIPAMReader(client: client) }
 
-    /// Carries out the steps until each is done or refused, or a failure stops the run. Removals
-    /// come last, and are skipped for a guest with a refused step.
+    /// Carries out the steps until each is done or refused, or failures stop the run. Removals
+    /// come last, and are skipped for a guest with a refused or failed step.
     mutating func run(_ steps: [Step]) async -> IPAMOutcome {
         var outcome = IPAMOutcome()
         let order =
             steps.indices.filter { steps[$0].shown.action != .remove }
             + steps.indices.filter { steps[$0].shown.action == .remove }
+        var troubled: Set<GuestID?> = []
+        var failures = 0
         for place in order {
             let step = steps[place]
-            let isTroubled = outcome.refused.keys.contains {
-                steps[$0].shown.guest == step.shown.guest
-            }
-            if step.shown.action == .remove, isTroubled { continue }
+            if step.shown.action == .remove, troubled.contains(step.shown.guest) { continue }
             do throws(ProviderError) {
                 switch try await perform(step.work) {
                 case .done: outcome.done.insert(place)
-                case .refused(let reason): outcome.refused[place] = reason
+                case .refused(let reason):
+                    outcome.refused[place] = reason
+                    troubled.insert(step.shown.guest)
                 case .outdated: break
                 }
+                failures = 0
             } catch {
                 outcome.failure = error
-                return outcome
+                troubled.insert(step.shown.guest)
+                failures += 1
+                guard error.isTransient, failures < Self.failuresInARow else { return outcome }
             }
         }
         return outcome
@@ -118,6 +125,9 @@ struct PHPIPAMWriter {
             now.addition(ClaimedAddresses()) == row.addition(ClaimedAddresses())
         else { return .outdated }
         let answer = try await client.send(.delete, "addresses/\(row.id)/")
-        return answer.isSuccess || answer.isNothing ? .done : .refused(answer.message)
+        if answer.isSuccess { return .done }
+        // Before 1.5, a refusal has the same status as a row that is gone.
+        if answer.isNothing, try await reader.row(row.id, networks) == nil { return .done }
+        return .refused(answer.message)
     }
 }
