@@ -307,7 +307,7 @@ let tests: [Target] = [
         "OpenSSL", "Threads", "AgentTestSupport", log),
     suite(
         "Agent/AddressAllocationTests", "StateStorage", "AddressAllocation", "Inventory",
-        "Planning", "ClusterState", "Threads", "AgentTestSupport", log),
+        "Planning", "ClusterState", "Threads", "AgentTestSupport", "Problems", log),
     suite(
         "Agent/AgentStatusTests", "Problems", "Control", "ConfigurationFiles", "AgentStatus",
         "Inventory", "Planning", "Records", "Zones", "ClusterState", "PeerConnections",
@@ -336,7 +336,7 @@ let tests: [Target] = [
         "Signing", "Control", "ControlText", "ControlServing", "OpenSSL", "Threads",
         "AgentTestSupport", "TestServers", "Consensus", "Nameserver", "Proxmox", "TerminalText",
         "TestSupport", "HTTPClient", "ClusterMembership", "ConfigurationFiles", "NodeEnrolment",
-        "PeerConnections", log),
+        "PeerConnections", "AddressAllocation", log),
     suite(
         "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent", "Inventory",

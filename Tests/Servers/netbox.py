@@ -3,7 +3,7 @@
 `make netbox-test` runs the same tests against a real NetBox, which keeps this one true. Commands:
 `store` returns all objects, `forbid` takes a permission away, `fail` answers 503 after some writes,
 `refuse` answers as a proxy in front would, `rule` refuses objects that lack a field, as validators,
-protection rules and permissions do.
+protection rules and permissions do, and `protect` the deletion of one address.
 """
 
 import argparse
@@ -99,6 +99,7 @@ class NetBox(canned.CannedServer):
         self.forbidden = set()
         # Fields that objects have to have, by action and model.
         self.rules = {}
+        self.protected = None
         self.writes = 0
         self.writes_left = None
         # Answers of a proxy to the next requests.
@@ -524,6 +525,9 @@ class NetBox(canned.CannedServer):
 
     def delete(self, model, item):
         self.check_rule('delete', model, self.objects[model][item['id']])
+        if model == IP and self.objects[IP][item['id']]['address'] == self.protected:
+            raise Refused(409, {'detail': 'Unable to delete object. 1 dependent objects were '
+                                          'found: gateway (1)'})
         row = self.objects[model].pop(item['id'])
         below = {VM: (INTERFACE, 'virtual_machine'), INTERFACE: (IP, 'assigned_object_id')}
         if model in below:
@@ -550,6 +554,10 @@ class NetBox(canned.CannedServer):
         """Requires a field of objects for this action; None removes the rule."""
         self.rules[action, model] = field and {
             'field': field, 'is_permission': is_permission, 'fails': fails}
+
+    def do_protect(self, address=None):
+        """Another object depends on this address, with its prefix length; None for no address."""
+        self.protected = address
 
     def do_refuse(self, status, times, page='', headers=None):
         """A proxy in front answers the next requests itself."""

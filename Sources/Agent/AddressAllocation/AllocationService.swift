@@ -2,126 +2,85 @@ package import ClusterState
 import Inventory
 package import Logging
 import Planning
+import Problems
 import ServiceLifecycle
 package import StateStorage
 package import Threads
 
 /// On the leader: removes addresses from IPAM servers when their claim has ended or their request
 /// was interrupted, and restores those of entries and permanent claims that were deleted there.
-package struct AllocationService: Service {
-    private static let interval = Duration.seconds(30)
-    private static let restoringInterval = Duration.seconds(3600)
-    /// The most unused allocations that are removed in one batch.
-    private static let portion = 100
+///
+/// A row that fails keeps no other row, and a server no other server. What keeps failing is
+/// reported through `OngoingFailures`.
+package actor AllocationService: Service {
+    /// The latest search for deleted rows at one server.
+    private struct Restoring {
+        let atSeconds: UInt64
+        /// The time until the next one.
+        let pauseSeconds: UInt64
+        let problems: [Problem]
+    }
 
-    let stateStore: StateStore
-    let servers: AddressServers
-    let changed: Signal
-    let logger: Logger
+    private static let interval = Duration.seconds(30)
+    private static let restoringSeconds: UInt64 = 3_600
+    /// The shortest time until a failed restoring is repeated.
+    private static let restoringRetrySeconds: UInt64 = 60
+    /// From the second failure on, the pause is at least this multiple of the attempt's duration.
+    private static let restoringThrift: UInt64 = 5
+
+    private let stateStore: StateStore
+    private let servers: AddressServers
+    private let changed: Signal
+    private let logger: Logger
+    private let clock: @Sendable () -> UInt64
+    /// Both are keyed by the server's name.
+    private var backlogs: [String: RemovalBacklog] = [:]
+    private var restorings: [String: Restoring] = [:]
 
     /// Creates the service. `changed` signals that claims may have ended.
     package init(
-        stateStore: StateStore, servers: AddressServers, changed: Signal, logger: Logger
+        stateStore: StateStore, servers: AddressServers, changed: Signal, logger: Logger,
+        clock: @escaping @Sendable () -> UInt64 = { WallClock.nowSeconds() }
     ) {
         self.stateStore = stateStore
         self.servers = servers
         self.changed = changed
         self.logger = logger
+        self.clock = clock
     }
 
     /// Runs until the agent ends.
     package func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var reported: String?
-            var nextRestoring = ContinuousClock.now + Self.interval
-            while !Task.isCancelled {
-                await changed.wait(until: .now + Self.interval)
-                do {
-                    while try await removeSome() {}
-                    reported = nil
-                    if nextRestoring <= .now {
-                        nextRestoring = .now + Self.restoringInterval
-                        await restoreDeleted()
-                    }
-                } catch {
-                    let problem = "\(error)"
-                    if problem != reported, !Task.isCancelled {
-                        logger.warning(
-                            "cannot remove addresses of claims that are over: \(problem), retrying")
-                    }
-                    reported = problem
-                    await Task.pause(for: Self.interval)
-                }
-            }
-        }
+        await cancelWhenGracefulShutdown { await self.keepUp() }
         // A service that ends before the agent would end the agent.
         try? await gracefulShutdown()
     }
 
-    /// Deletes one batch of unused allocations at the IPAM servers. Returns whether there may be
-    /// more.
-    func removeSome() async throws -> Bool {
-        let seconds = WallClock.nowSeconds()
-        let all = await stateStore.read { state in
-            isWritable(state) ? state.idleAllocations(atSeconds: seconds, limit: .max) : []
-        }
-        let known = Dictionary(
-            (servers.current ?? []).map { ($0.server.name, $0.server) }, uniquingKeysWith: { $1 })
-        // Those at servers that left the configuration stay, and must not take the others' place.
-        let idle = all.filter { known[$0.server] != nil }.prefix(Self.portion)
-        guard !idle.isEmpty, let term = await stateStore.confirmedTerm() else { return false }
-        // After this command, no claim can use these allocations any more.
-        try await stateStore.propose(
-            [.allocate(.end(idle.map(\.number)))], atSeconds: seconds, underTerm: term)
-        let ending = Set(
-            await stateStore.read { state in
-                state.idleAllocations(atSeconds: seconds, limit: .max)
-            }.filter(\.isEnding).map(\.number))
-        var gone: [UInt64] = []
-        var failure: ProviderError?
-        for allocation in idle where ending.contains(allocation.number) {
-            do throws(ProviderError) {
-                for kept in try await known[allocation.server]?.remove(allocation.number) ?? [] {
-                    logger.notice("\(allocation.warning(of: kept))")
-                }
-                gone.append(allocation.number)
-            } catch {
-                failure = error
-                break
-            }
-        }
-        if !gone.isEmpty {
-            try await stateStore.propose([.allocate(.forget(gone))], atSeconds: seconds)
-        }
-        if let failure { throw failure }
-        return idle.count == Self.portion
-    }
-
-    /// Creates deleted addresses again. Like a claim, this needs no approval.
-    func restoreDeleted() async {
-        for entry in servers.current ?? [] {
-            do throws(ProviderError) { try await restoreDeleted(at: entry) } catch {
-                logger.warning("cannot restore claimed addresses at \(entry.name): \(error)")
-            }
+    private func keepUp() async {
+        let firstRestoring = ContinuousClock.now + Self.interval
+        while !Task.isCancelled {
+            await changed.wait(until: .now + Self.interval)
+            // A failure is reported already, and its server is left out of the next round.
+            while !Task.isCancelled, (try? await removeSome()) ?? true {}
+            if firstRestoring <= .now { await restoreDeleted() }
         }
     }
 
-    private func restoreDeleted(at entry: AddressServers.Entry) async throws(ProviderError) {
-        guard await mayWrite() else { return }
-        let rows = ClaimedRows(at: entry, stateStore: stateStore)
-        for row in try await rows.review().missing {
-            guard await mayWrite() else { return }
-            do throws(ProviderError) { try await rows.restore(row) } catch {
-                if error.isTransient { throw error }
-                let object = row.step.object
-                let server = entry.name
-                logger.warning("cannot restore the claimed \(object) at \(server): \(error)")
-            }
-        }
+    /// The servers that this node has to look after: none unless it leads and may write.
+    private func serversInCharge() async -> [AddressServers.Entry] {
+        guard let entries = servers.current, !entries.isEmpty, await stateStore.lead.isOurs,
+            await stateStore.read({ isWritable($0) })
+        else { return [] }
+        return entries
+    }
+
+    /// Records what some work fails at. Returns the problems to log: none if they are as before.
+    private func report(_ problems: [Problem], of work: OngoingFailures.Work) -> [Problem] {
+        stateStore.failures.set(problems, of: work, atSeconds: clock()) ? problems : []
     }
 
     /// Whether publishing is not paused, and the servers know the state's marks as ours.
-    private func isWritable(_ state: borrowing ReplicatedState) -> Bool {
+    private nonisolated func isWritable(_ state: borrowing ReplicatedState) -> Bool {
         let marks = state.markingCluster
         return !state.isPublishingPaused && servers.use(marksOf: marks)
     }
@@ -130,6 +89,179 @@ package struct AllocationService: Service {
     private func mayWrite() async -> Bool {
         guard await stateStore.read({ isWritable($0) }) else { return false }
         return await stateStore.confirmedTerm() != nil
+    }
+}
+
+// MARK: - Removing
+
+extension AllocationService {
+    /// Deletes one batch of unused allocations at each IPAM server. Returns whether there may be
+    /// more. If a server fails as a whole, throws its error after the others had their turn.
+    func removeSome() async throws(ProviderError) -> Bool {
+        // Allocations at servers that left the configuration stay.
+        let entries = await serversInCharge()
+        var idle = entries.isEmpty ? [:] : await idleAllocations()
+        backlogs = backlogs.filter { name, _ in entries.contains { $0.name == name } }
+        var mayBeMore = false
+        var failure: ProviderError?
+        for entry in entries {
+            let name = entry.name
+            backlogs[name, default: RemovalBacklog()].keep(only: idle[name] ?? [])
+            let due = backlogs[name]?.due(among: idle[name] ?? [], atSeconds: clock()) ?? []
+            guard !due.isEmpty, let term = await stateStore.confirmedTerm() else { continue }
+            do throws(ProviderError) {
+                if try await remove(due, at: entry.server, under: term) { mayBeMore = true }
+            } catch {
+                backlogs[name]?.noteOutage(error, at: nil, atSeconds: clock())
+                failure = error
+            }
+            idle = await idleAllocations()
+        }
+        if Task.isCancelled { return false }
+        let problems = entries.flatMap { entry in
+            backlogs[entry.name]?.problems(among: idle[entry.name] ?? [], at: entry.name) ?? []
+        }
+        for problem in report(problems, of: .removingAddresses) {
+            logger.warning("retrying to remove addresses at \(problem.subject): \(problem)")
+        }
+        if let failure { throw failure }
+        return mayBeMore
+    }
+
+    /// The allocations to be removed, by server.
+    private func idleAllocations() async -> [String: [Allocation]] {
+        let seconds = clock()
+        let all = await stateStore.read { $0.idleAllocations(atSeconds: seconds, limit: .max) }
+        return Dictionary(grouping: all, by: \.server)
+    }
+
+    /// Removes rows, and notes those that the server refuses. Returns whether any went, or was
+    /// refused for the first time. Throws if the server fails as a whole.
+    private func remove(
+        _ due: [Allocation], at server: any AddressServer, under term: UInt64
+    ) async throws(ProviderError) -> Bool {
+        let name = server.name
+        let open = due.filter { !$0.isEnding }.map(\.number)
+        // After this command, no claim can use these allocations any more.
+        if !open.isEmpty { try await propose(.end(open), under: term) }
+        let ending = await stateStore.read { state in
+            due.compactMap { state.allocation($0.number) }.filter(\.isEnding)
+        }
+        let hasFresh = ending.contains { backlogs[name]?.hasTried($0.number) != true }
+        var gone: [UInt64] = []
+        var streak = FailureStreak()
+        var outage: ProviderError?
+        for row in ending where outage == nil {
+            do throws(ProviderError) {
+                for kept in try await server.remove(row.number) {
+                    logger.notice("\(row.warning(of: kept))")
+                }
+                gone.append(row.number)
+                backlogs[name]?.noteRemoval(of: row.number)
+                streak = FailureStreak()
+            } catch {
+                outage = streak.blamesServer(error) ? error : await server.failure(at: row.number)
+                if let outage {
+                    backlogs[name]?.noteOutage(outage, at: row.number, atSeconds: clock())
+                } else {
+                    backlogs[name]?.noteRefusal(of: row.number, error, atSeconds: clock())
+                }
+            }
+        }
+        if !gone.isEmpty { try await propose(.forget(gone), under: nil) }
+        if let outage { throw outage }
+        return hasFresh || !gone.isEmpty
+    }
+
+    private func propose(_ step: AllocationStep, under term: UInt64?) async throws(ProviderError) {
+        do {
+            try await stateStore.propose([.allocate(step)], atSeconds: clock(), underTerm: term)
+        } catch {
+            throw ProviderError(
+                .transient, reason: "the cluster does not record it: \(error)",
+                remedies: ["see `pipamctl cluster status`"])
+        }
+    }
+}
+
+extension AddressServer {
+    /// Why the server cannot even be asked for a row; `nil` if it can.
+    fileprivate func failure(at number: UInt64) async -> ProviderError? {
+        do {
+            _ = try await find(number)
+            return nil
+        } catch {
+            return error
+        }
+    }
+}
+
+/// Counts transient failures of rows that follow each other.
+private struct FailureStreak {
+    /// After so many, the server is at fault and not the rows.
+    private static let longest = 3
+
+    private var count = 0
+
+    /// Counts a row's failure. Returns whether no further row should be tried for now.
+    mutating func blamesServer(_ error: ProviderError) -> Bool {
+        count = error.isTransient ? count + 1 : 0
+        return count >= Self.longest || error.kind == .cancelled
+    }
+}
+
+// MARK: - Restoring
+
+extension AllocationService {
+    /// Creates deleted addresses again, at the servers where that is due. Like a claim, this needs
+    /// no approval.
+    func restoreDeleted() async {
+        let entries = await serversInCharge()
+        restorings = restorings.filter { name, _ in entries.contains { $0.name == name } }
+        for entry in entries {
+            let last = restorings[entry.name]
+            let began = clock()
+            if let last, (last.atSeconds..<last.atSeconds + last.pauseSeconds).contains(began) {
+                continue
+            }
+            guard let problems = await restoreDeleted(at: entry) else { continue }
+            let now = clock()
+            let took = last?.problems.isEmpty == false ? now - min(began, now) : 0
+            let retry = max(Self.restoringRetrySeconds, took * Self.restoringThrift)
+            let pause = problems.isEmpty ? Self.restoringSeconds : min(retry, Self.restoringSeconds)
+            restorings[entry.name] = Restoring(
+                atSeconds: now, pauseSeconds: pause, problems: problems)
+        }
+        let problems = entries.flatMap { restorings[$0.name]?.problems ?? [] }
+        for problem in report(problems, of: .restoringAddresses) {
+            logger.warning("retrying to restore addresses at \(problem.subject): \(problem)")
+        }
+    }
+
+    /// Returns what failed; `nil` if this node had to stop.
+    private func restoreDeleted(at entry: AddressServers.Entry) async -> [Problem]? {
+        guard await mayWrite() else { return nil }
+        let rows = ClaimedRows(at: entry, stateStore: stateStore)
+        var refused: [RefusedRow] = []
+        var outage: Problem?
+        var streak = FailureStreak()
+        do throws(ProviderError) {
+            for row in try await rows.review().missing {
+                guard await mayWrite() else { return nil }
+                do throws(ProviderError) {
+                    try await rows.restore(row)
+                    streak = FailureStreak()
+                } catch {
+                    if streak.blamesServer(error) { throw error }
+                    refused.append(RefusedRow(address: row.step.object.name, error: error))
+                }
+            }
+        } catch {
+            guard error.kind != .cancelled else { return nil }
+            outage = .claimedAddressesFailing(.restore, at: entry.name, error)
+        }
+        return [outage, .claimedAddressesRefused(.restore, at: entry.name, refused)]
+            .compactMap(\.self)
     }
 }
 

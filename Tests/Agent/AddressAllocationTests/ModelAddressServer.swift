@@ -10,14 +10,20 @@ actor ModelAddressServer: AddressServer {
         let number: UInt64?
     }
 
-    nonisolated let name = "netbox"
+    nonisolated let name: String
     private(set) var entries: [Entry] = []
     /// What every request throws.
     var failure: ProviderError?
     /// The next request makes an entry, and its answer gets lost.
     var losesAnswer = false
     private(set) var lookups = 0
+    /// What the creation or removal of single entries throws, by their allocation's number.
+    var refusals: [UInt64: ProviderError] = [:]
+    /// The numbers whose removal was asked for.
+    var removals: [UInt64] = []
     private var last = 0
+
+    init(name: String = "netbox") { self.name = name }
 
     func set(_ change: @Sendable (isolated ModelAddressServer) -> Void) { change(self) }
 
@@ -40,7 +46,7 @@ actor ModelAddressServer: AddressServer {
     func allocate(
         _ address: IPAddress?, in place: ClaimPool, as label: AddressLabel
     ) async throws(ProviderError) -> AllocatedAddress? {
-        if let failure { throw failure }
+        if let failure = failure ?? refusals[label.number] { throw failure }
         let taken = Set(entries.map(\.address))
         let free = (1...254).lazy.compactMap { IPAddress("10.0.5.\($0)") }.first {
             !taken.contains($0)
@@ -71,7 +77,8 @@ actor ModelAddressServer: AddressServer {
 
     @discardableResult
     func remove(_ number: UInt64) async throws(ProviderError) -> [KeptAddress] {
-        if let failure { throw failure }
+        removals.append(number)
+        if let failure = failure ?? refusals[number] { throw failure }
         entries.removeAll { $0.number == number }
         return []
     }

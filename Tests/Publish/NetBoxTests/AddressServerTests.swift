@@ -27,6 +27,18 @@ import Testing
         try #require(IPAddress(rig.address(number)))
     }
 
+    @Test(
+        .enabled(if: !Rig.isReal), arguments: [(false, "as the rule requires"), (true, "plugin")])
+    func aRowThatStaysHasItsOwnRemedy(fails: Bool, remedy: String) async throws {
+        let (rig, server, place) = try await start()
+        _ = try await server.allocate(nil, in: place, as: AddressLabel(1, for: "web"))
+        try await rig.server?.command(
+            "{\"do\":\"rule\",\"action\":\"delete\",\"model\":\"ipam.ipaddress\","
+                + "\"field\":\"role\",\"fails\":\(fails)}")
+        let error = await #expect(throws: ProviderError.self) { try await server.remove(1) }
+        #expect(error?.kind == .permanent && error?.remedy.contains(remedy) == true)
+    }
+
     @Test func whatOthersHoldIsKnown() async throws {
         var (rig, server, place) = try await start()
         try await rig.call(.post, .address, nil, "{\"address\":\"\(rig.address(7))/32\"}")

@@ -89,7 +89,8 @@ extension NetBoxRefusal {
             + "there" + (isNew ? ", or set what they ask for with ipam.netbox.defaults" : "")
     }
 
-    private static func remedy(_ text: String, isNew: Bool) -> String? {
+    /// What a person can do about a refusal; `nil` if its text does not tell.
+    static func remedy(_ text: String, isNew: Bool) -> String? {
         if text.contains("protection rule") {
             return "change the object in NetBox as the rule requires; pipam then deletes it"
         }

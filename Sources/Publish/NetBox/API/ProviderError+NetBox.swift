@@ -25,6 +25,24 @@ extension ProviderError {
         }
     }
 
+    /// The same for the change or removal of one object, which may itself be the cause.
+    init(aboutOneObject response: HTTPResponse, to call: String, needing permission: String) {
+        let text = NetBoxRefusal.text(of: response)
+        let reason = "\(call): \(response.status) \(text)"
+        if NetBoxRefusal.mayBeObjects(response) {
+            self.init(
+                NetBoxRefusal.failure + reason,
+                remedy: "see NetBox's log, and mend the validator, plugin or script that fails")
+        } else if response.status == 409 {
+            self.init("NetBox refuses: \(reason)", remedy: "delete there what depends on it")
+        } else if response.status == 400 {
+            self.init(
+                "NetBox refuses: \(reason)", remedy: NetBoxRefusal.remedy(text, isNew: false) ?? "")
+        } else {
+            self.init(response, to: call, needing: permission)
+        }
+    }
+
     /// An answer that lacks the documented form. `place` is where in the document.
     init(malformed call: String, at place: String) {
         self = NetBoxClient.server.malformed(call, at: place)

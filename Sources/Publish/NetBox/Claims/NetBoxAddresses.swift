@@ -292,7 +292,7 @@ package struct NetBoxAddresses: AddressServer {
                 headers: client.precondition(row))
             guard response.isSuccess || response.status == 404 else {
                 throw ProviderError(
-                    response, to: "\(isUsed ? "PATCH" : "DELETE") \(path)",
+                    aboutOneObject: response, to: "\(isUsed ? "PATCH" : "DELETE") \(path)",
                     needing: NetBoxModel.address.permission(to: isUsed ? "change" : "delete"))
             }
         }

@@ -5,6 +5,7 @@ import Problems
 import Records
 import ResolverSetup
 
+@testable import AddressAllocation
 @testable import AgentStatus
 @testable import Nameserver
 @testable import Operations
@@ -40,7 +41,24 @@ extension ProblemSamples {
             .providerLacksPermission("netbox", ["dcim.view_device"]),
             .providersDiffer(on: "pve3", leader: "pve1", keys: ["dns.webhook.own.url"]),
             .providerNeedsAttention("powerdns", leader: "pve1"),
-        ]
+        ] + claimedAddresses
+    }
+
+    private static var claimedAddresses: [Problem] {
+        let away = ProviderError(
+            .transient, reason: "NetBox does not answer", remedy: "check that it runs")
+        let depended = ProviderError(
+            "NetBox refuses: DELETE ipam/ip-addresses/7/: 409 Unable to delete object. 1 dependent "
+                + "objects were found: gateway (1)", remedy: "delete there what depends on it")
+        let failed = ProviderError("phpIPAM refuses: POST addresses/: 500 Failed to create address")
+        return [
+            .claimedAddressesFailing(.remove, at: "netbox", away),
+            .claimedAddressesRefused(
+                .remove, at: "netbox", [RefusedRow(address: "10.0.5.50", error: depended)]),
+            .claimedAddressesRefused(
+                .restore, at: "phpipam",
+                (50...56).map { RefusedRow(address: "10.0.6.\($0)", error: failed) }),
+        ].compactMap(\.self)
     }
 
     static func zones() throws -> [Problem] {
