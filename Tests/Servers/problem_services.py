@@ -135,16 +135,28 @@ class PowerDNS:
             'records': [{'content': address, 'disabled': False} for address in addresses]}]})
 
 
-class NetBox:
+class Fake:
+    """A fake server of this folder, which takes commands."""
+
+    def __init__(self, script, *arguments):
+        self.process = subprocess.Popen([sys.executable, HERE / script, *arguments],
+                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.ready = json.loads(self.process.stdout.readline())
+
+    def command(self, **fields):
+        print(json.dumps(fields), file=self.process.stdin, flush=True)
+        answer = json.loads(self.process.stdout.readline())
+        assert answer['ok'], answer
+        return answer['result']
+
+
+class NetBox(Fake):
     """The fake of netbox.py, with pipam's custom fields."""
 
     TOKEN = 'a' * 40
 
     def __init__(self, lab):
-        self.process = subprocess.Popen(
-            [sys.executable, HERE / 'netbox.py', '--host', HUB],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        self.ready = json.loads(self.process.stdout.readline())
+        super().__init__('netbox.py', '--host', HUB)
         share_secret(lab, 'netbox-token', self.TOKEN)
         self.settings = {'ipam': {'netbox': {
             'url': self.ready['url'], 'insecure': True, 'delay': 0, 'timeout': 5,
@@ -154,15 +166,25 @@ class NetBox:
         lab.leader.run(f'PIPAM_NETBOX_TOKEN=$(cat {token}) pipam setup netbox --yes '
                        f'--config /run/netbox.toml --admin-token-file {token}')
 
+    def call(self, method, path, body=None):
+        request = urllib.request.Request(
+            f'{self.ready["url"]}/api/{path}', body and json.dumps(body).encode(),
+            {'Authorization': f'Token {self.TOKEN}', 'Content-Type': 'application/json'},
+            method=method)
+        with urllib.request.urlopen(request, timeout=30) as answer:
+            return json.loads(answer.read() or 'null')
+
     def addresses(self):
         """The list of addresses, as text."""
-        request = urllib.request.Request(f'{self.ready["url"]}/api/ipam/ip-addresses/',
-                                         headers={'Authorization': f'Token {self.TOKEN}'})
-        with urllib.request.urlopen(request, timeout=30) as answer:
-            return answer.read().decode()
+        return json.dumps(self.call('GET', 'ipam/ip-addresses/'))
 
-    def command(self, **fields):
-        print(json.dumps(fields), file=self.process.stdin, flush=True)
-        answer = json.loads(self.process.stdout.readline())
-        assert answer['ok'], answer
-        return answer['result']
+
+class Webhook(Fake):
+    """The fake of webhook_provider.py, whose DNS host has a record of somebody else."""
+
+    def __init__(self):
+        super().__init__('webhook_provider.py', HUB)
+        self.command(put=[{'dnsName': DOMAIN, 'recordType': 'A', 'targets': ['203.0.113.1']}])
+        self.settings = {'dns': {'webhook': {'outside': {
+            'url': self.ready['url'], 'private_addresses': True, 'delay': 0,
+            'auto_approve': True}}}}
