@@ -13,6 +13,10 @@ import Zones
     init() throws {
         apex = try StateUnderTest.name("example.com")
         cluster = try ClusterUnderTest()
+        try addGuests()
+    }
+
+    private mutating func addGuests() throws {
         cluster.settings.providers["powerdns"] = ProviderSettings()
         try cluster.apply(
             .configure(cluster.settings, ConfigureTerms(isApproved: true)), by: 1)
@@ -46,7 +50,7 @@ import Zones
         let zones = cluster.state.zones
         let zone = try #require(zones.zones[apex])
         let signed = try #require(zones.signed[apex])
-        let serial = zone.serial.next(atSeconds: cluster.time)
+        let serial = try #require(zones.serials[apex]).next(atSeconds: cluster.time)
         let keys = signed.open.subtracting([soaKey]).sorted().prefix(limit)
         var changed = keys.compactMap { zone.set($0) }.map { $0.signed(with: [[1, 2, 3]]) }
         if isComplete {
@@ -285,5 +289,57 @@ import Zones
         #expect(cluster.state.zones.isServedSigned(apex) == false)
         _ = try publish(try publication())
         #expect(cluster.state.zones.isServedSigned(apex))
+    }
+
+    /// Signs the zone in a cluster of a level, and imports a later serial, which it returns.
+    private mutating func importSerial(atLevel level: UInt32) throws -> SerialNumber {
+        cluster = try ClusterUnderTest(level: level)
+        try addGuests()
+        try signAll()
+        let imported = SerialNumber(2_025_010_101)
+        #expect(try changes(of: .restoreState(Restoration(serials: [apex: imported]))).isEmpty)
+        return imported
+    }
+
+    @Test(arguments: [Level.v070, Level.v080])
+    mutating func aRestartAfterAnImportedSerialChangesNothing(level: UInt32) throws {
+        let imported = try importSerial(atLevel: level)
+        var restarted = cluster
+        try restarted.restart()
+        #expect(restarted.state.zones.zones == cluster.state.zones.zones)
+        #expect(restarted.state.zones.signed == cluster.state.zones.signed)
+        let next = try publication()
+        #expect(next.serial.isLater(than: imported))
+        let proposal = cluster.propose([.publishZone(next)], by: 1, term: 1)
+        #expect(try cluster.apply(proposal).outcomes == [.done])
+        #expect(try restarted.apply(proposal).outcomes == [.done])
+        #expect(restarted.state.zones.journals == cluster.state.zones.journals)
+        #expect(restarted.state.digest == cluster.state.digest)
+    }
+
+    /// A leader of version 0.7.0 goes on from the serial that is served.
+    @Test mutating func atLevelSevenASerialBelowTheImportedOneIsAcceptedAlike() throws {
+        let imported = try importSerial(atLevel: Level.v070)
+        var restarted = cluster
+        try restarted.restart()
+        let zone = try #require(cluster.state.zones.zones[apex])
+        let serial = zone.serial.next(atSeconds: cluster.time)
+        #expect(imported.isLater(than: serial))
+        let next = ZonePublication(
+            apex: apex, round: try publication().round, serial: serial,
+            changed: [zone.soa(at: serial).signed(with: [[1]])], removed: [], isComplete: true)
+        let proposal = cluster.propose([.publishZone(next)], by: 1, term: 1)
+        #expect(try cluster.apply(proposal).outcomes == [.done])
+        #expect(try restarted.apply(proposal).outcomes == [.done])
+        #expect(restarted.state.digest == cluster.state.digest)
+    }
+
+    @Test mutating func fromLevelEightAnImportedSerialIsToBeSigned() throws {
+        let imported = try importSerial(atLevel: Level.v080)
+        #expect(cluster.state.zones.zones[apex]?.serial == imported)
+        #expect(cluster.state.zones.signed[apex]?.open == [soaKey])
+        _ = try publish(try publication())
+        #expect(cluster.state.zones.journals[apex]?.serial.isLater(than: imported) == true)
+        #expect(cluster.state.zones.signed[apex]?.open.isEmpty == true)
     }
 }
