@@ -286,7 +286,7 @@ let tests: [Target] = [
     suite("Core/ZonesTests", "Inventory", "Planning", "Records", "Zones", "TestSupport"),
     suite(
         "Core/ClusterStateTests", "Inventory", "Planning", "Records", "Zones", "ClusterState",
-        "TestSupport"),
+        "Problems", "TestSupport"),
     // Hosts, a log and a small cluster for the tests of the agent's targets.
     .target(
         name: "AgentTestSupport",

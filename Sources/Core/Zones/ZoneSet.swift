@@ -139,7 +139,8 @@ package struct ZoneSet: Sendable {
         for apex in zones.keys.sorted() {
             let own = serials[apex] ?? SerialNumber(0)
             if let other = others[apex], other.isLater(than: own) { serials[apex] = other }
-            _ = advance(apex, atSeconds: seconds)
+            let authority = advance(apex, atSeconds: seconds)
+            review(authority.map(\.key), in: apex)
         }
     }
 

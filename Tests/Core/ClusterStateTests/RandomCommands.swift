@@ -114,7 +114,7 @@ enum RandomCommands {
                 lifeSeconds: UInt64(random.number(in: 1...7_200))))
     }
 
-    private static func settings(_ random: inout RandomInventory) -> ClusterSettings {
+    static func settings(_ random: inout RandomInventory) -> ClusterSettings {
         var settings = ClusterSettings()
         settings.naming = random.policy()
         settings.reverseNetworks = [CIDR("10.0.0.0/8"), CIDR("2001:db8::/32")].compactMap(\.self)

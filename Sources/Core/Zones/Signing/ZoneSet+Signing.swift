@@ -122,6 +122,7 @@ extension ZoneSet {
         review([RecordSetKey(owner: apex, type: .soa)], in: apex)
         guard let zone = signed[apex], zone.open.isEmpty else {
             if let former { setSerial(former, of: apex) }
+            review([RecordSetKey(owner: apex, type: .soa)], in: apex)
             return []
         }
         signed[apex]?.isServed = true

@@ -1,0 +1,123 @@
+import ClusterState
+import Inventory
+import Records
+import TestSupport
+import Testing
+import Zones
+
+/// A snapshot at any index, and the entries after it, give what the whole log gives.
+@Suite struct SnapshotPropertyTests {
+    private static let allSeeds: ClosedRange<UInt64> = 1...16
+
+    @Test func everyKindOfEntryIsAccepted() throws {
+        var accepted: Set<EntryKind> = []
+        for seed in Self.allSeeds.prefix(Self.allSeeds.count / 4) {
+            accepted.formUnion(
+                try RandomLog(seed: seed).steps.filter(\.effect.isAccepted).map(\.kind))
+        }
+        #expect(EntryKind.all.filter { !accepted.contains($0) } == [])
+        #expect(accepted.isSubset(of: EntryKind.all))
+    }
+
+    /// One node starts from its snapshot after every entry, so whatever any snapshot loses is
+    /// missing for all later entries. Others start from a snapshot once, and keep running.
+    @Test(arguments: seeds(allSeeds))
+    func aSnapshotLosesNothing(seed: UInt64) throws {
+        let log = try RandomLog(seed: seed)
+        var check = Comparison(seed: seed)
+        var restarting = try ReplicatedState(snapshot: log.start.snapshot())
+        var running: [ReplicatedState] = []
+        for (place, step) in zip(Int(seed)..., log.steps) {
+            restarting = try check.following(step, from: restarting)
+            running = try running.map { try check.following(step, from: $0) }
+            let restored = try ReplicatedState(snapshot: restarting.snapshot())
+            // Equal properties give equal answers, which take longer to compare.
+            let isAlike = check.isAlike(restored, after: step, asking: place.isMultiple(of: 10))
+            restarting = isAlike ? restored : step.state
+            if place.isMultiple(of: 70) { running.append(restarting) }
+        }
+        let last = try #require(log.steps.last)
+        for state in running + [restarting] { _ = check.isAlike(state, after: last, asking: true) }
+    }
+}
+
+/// Compares nodes with the one that has applied the whole log, and reports each difference once.
+private struct Comparison {
+    let seed: UInt64
+    var reported: Set<String> = []
+    var hasMetKnownIssue = false
+
+    private static let states = StoredValues(
+        ignored: [
+            // What the last command did. The next one sets each before it reads it.
+            "expiredClaims", "lastSteps", "devices.changes", "behindGuests.changes",
+            "zones.origins", "zones.lastTouchedCount", "zones.index.visitCount",
+            // Where to look for addresses; one that has none any more does no harm.
+            "zones.index.routingDomains",
+            // Of a refusal only the reason is kept. The snapshots' bytes compare the rest.
+            "ledgers.entries.outcomes",
+        ],
+        unordered: [
+            "zones.index.claimants", "zones.index.places", "entries.addressesByName",
+            "devices.addressesByMAC", "behindGuests.addressesByMAC",
+        ])
+
+    /// Where `hasUnstoredSerial` shows.
+    private static let serialPaths = [
+        "zones.zones.serial.number", "zones.signed.open", "toBeSigned",
+    ]
+
+    /// The state after an entry. After a difference it is that of the whole log, so that later
+    /// reports have causes of their own.
+    mutating func following(
+        _ step: RandomLog.Step, from state: ReplicatedState
+    ) throws -> ReplicatedState {
+        var state = state
+        let found = StoredValues().differences(step.effect, try step.entry.apply(to: &state))
+        report(found, after: step)
+        return found.isEmpty ? state : step.state
+    }
+
+    /// Whether a node stores what the whole log gives and, if asked, answers alike.
+    mutating func isAlike(
+        _ state: ReplicatedState, after step: RandomLog.Step, asking: Bool
+    ) -> Bool {
+        var found = Self.states.differences(step.state, state)
+        if asking {
+            let answers = StoredValues().differences(StateAnswers(step.state), StateAnswers(state))
+            found.merge(answers) { $1 }
+        }
+        let known = found.filter {
+            step.state.hasUnstoredSerial && Self.serialPaths.contains($0.key)
+        }
+        report(found.filter { known[$0.key] == nil }, after: step)
+        if !known.isEmpty, !hasMetKnownIssue {
+            hasMetKnownIssue = true
+            withKnownIssue("below level 8, a snapshot has one of a signed zone's two serials") {
+                #expect(known.keys.sorted() == [])
+            }
+        }
+        return found.isEmpty
+    }
+
+    private mutating func report(_ found: [String: String], after step: RandomLog.Step) {
+        let new = found.filter { !reported.contains($0.key) }.values.sorted()
+        guard !new.isEmpty else { return }
+        reported.formUnion(found.keys)
+        let place = "seed \(seed), level \(step.state.level), index \(step.state.index)"
+        let title = "\(place), after \(step.kind): the whole log against a snapshot"
+        Issue.record(Comment(rawValue: ([title] + new).joined(separator: "\n")))
+    }
+}
+
+extension ReplicatedState {
+    /// Whether a signed zone has an imported serial that its journal lacks. Below level 8 that
+    /// lasts from a rebuild of the zones until the next publication, and a snapshot cannot tell it
+    /// from the time before the rebuild.
+    fileprivate var hasUnstoredSerial: Bool {
+        !rules.raisesSignedSerials
+            && zones.zones.contains { apex, zone in
+                zones.isServedSigned(apex) && zone.serial != zones.journals[apex]?.serial
+            }
+    }
+}
