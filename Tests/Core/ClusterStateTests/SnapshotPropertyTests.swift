@@ -39,6 +39,23 @@ import Zones
         let last = try #require(log.steps.last)
         for state in running + [restarting] { _ = check.isAlike(state, after: last, asking: true) }
     }
+
+    /// The second import makes the time a later serial, though it is earlier than the first.
+    @Test(arguments: [Level.v070, Level.v080])
+    func importsMayTakeASerialRoundTheCircle(level: UInt32) throws {
+        var cluster = try ClusterUnderTest(level: level)
+        let reports = try (101...110).map {
+            try ClusterUnderTest.report($0, on: "pve1", "10.0.0.\($0)")
+        }
+        try cluster.apply(.reportGuests(reports), by: 1)
+        let apex = try StateUnderTest.name("example.com")
+        for serial in [2_025_010_101, 4_000_000_000].map(SerialNumber.init) {
+            try cluster.apply(.restoreState(Restoration(serials: [apex: serial])), by: 1)
+        }
+        let serials = cluster.state.zones.journals[apex]?.steps.suffix(2).map(\.serial.number)
+        #expect(serials == [2_025_010_102, UInt32(cluster.time)])
+        try cluster.restart()
+    }
 }
 
 /// Compares nodes with the one that has applied the whole log, and reports each difference once.

@@ -16,12 +16,12 @@ extension ZoneJournal {
             ?? ZoneJournal(
                 startingAt: SerialNumber(message.serial), authority: Array(message.authority))
         guard var journal = start else { throw .meaningless(field: "zone_journal.authority") }
+        // A serial need not be later than the one before: an import can take it round the circle.
         for step in message.steps {
             guard
                 let step = Step(
                     serial: SerialNumber(step.serial), authority: Array(step.authority),
-                    removed: Array(step.removed), added: Array(step.added)),
-                step.serial.isLater(than: journal.serial)
+                    removed: Array(step.removed), added: Array(step.added))
             else { throw .meaningless(field: "zone_journal.steps") }
             journal.append(step)
         }
