@@ -83,7 +83,7 @@ package struct Subjects: Sendable {
             stateStore: store.stateStore, servers: addressServers, clock: store.clock)
         return .init(store: store, files: files, addressClaims: claims, network: network)
     }
-    var addresses: AddressListOperations { .init(store: store, hints: network.hints) }
+    var addresses: AddressListOperations { .init(store: store, files: files, hints: network.hints) }
     var networks: NetworkOperations {
         .init(store: store, files: files, memberList: memberList, hints: network.hints)
     }
@@ -94,7 +94,7 @@ package struct Subjects: Sendable {
     var search: SearchOperations {
         .init(store: store, hosts: hosts, files: files, hints: network.hints)
     }
-    var zones: ZoneOperations { .init(store: store, parts: parts) }
+    var zones: ZoneOperations { .init(store: store, parts: parts, files: files) }
     var zoneEdits: ZoneEditOperations {
         .init(store: store, editor: editor, newDomains: newDomains)
     }
@@ -107,7 +107,9 @@ package struct Subjects: Sendable {
     var provisioning: ProvisioningOperations { .init(store: store, proxyLog: proxyLog) }
     var dnssec: SigningOperations { .init(store: store, signing: signing) }
     var plans: PlanOperations {
-        .init(store: store, parts: parts, reconcilers: reconcilers, settings: settings)
+        .init(
+            store: store, parts: parts, reconcilers: reconcilers, settings: settings,
+            hints: network.hints)
     }
     package var providers: ProviderOperations {
         .init(store: store, reconcilers: reconcilers, plans: plans, collection: collection)
@@ -116,7 +118,9 @@ package struct Subjects: Sendable {
         .init(store: store, peers: peers, cluster: cluster, parts: parts, collectNow: collectNow)
     }
     var settings: SettingsOperations { .init(store: store, files: files, environment: environment) }
-    var history: HistoryOperations { .init(store: store, peers: peers, cluster: cluster) }
+    var history: HistoryOperations {
+        .init(store: store, peers: peers, cluster: cluster, files: files)
+    }
     var muting: MuteOperations { .init(editor: editor, survey: survey) }
     var undo: UndoOperations { .init(editor: editor) }
     var backups: BackupOperations {

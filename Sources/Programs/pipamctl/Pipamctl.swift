@@ -243,8 +243,8 @@ struct Conflicts: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "List conflicts at providers, and addresses that are in conflict.",
         discussion: """
-            Only conflicts at providers count for --json and --exit-code. In a pipe, the addresses \
-            go to standard error; pipamctl address list --state conflict has them for scripts.
+            Only conflicts at providers count for --exit-code. In a pipe, the addresses go to \
+            standard error; --json has them under the key "addresses".
             """)
 
     @OptionGroup var common: CommonOptions

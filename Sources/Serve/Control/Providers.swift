@@ -12,7 +12,7 @@ package enum ProviderAPI {
             Field("zone", \.zone, .domainName),
         ])
 
-    /// List conflicts at the providers.
+    /// List conflicts at the providers, and addresses that are in conflict.
     /// - ID: listConflicts
     package static let conflicts = ControlOperation<Void, ConflictListAnswer>(
         .get("/v1/conflicts", remote: .readOnly, membersMayAsk: true, answeredBy: .leader))

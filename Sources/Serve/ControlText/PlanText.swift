@@ -80,8 +80,13 @@ extension ZonePlan {
 extension ConflictListAnswer: TabularAnswer {
     package static var headings: [String] { Conflict.headings }
 
+    /// The table of the providers' conflicts, or else one line.
     package var text: String {
-        conflicts.isEmpty ? "No conflicts.\n" : tableText
+        guard conflicts.isEmpty else { return tableText }
+        guard let addresses else { return "No conflicts at providers.\n" }
+        guard let first = addresses.first else { return "No conflicts.\n" }
+        let rest = addresses.count > 1 ? " and \(addresses.count - 1) more are" : " is"
+        return "The address \(first.place)\(rest) in conflict, but nothing at providers.\n"
     }
 
     /// The conflicts; empty if there are none.

@@ -1,4 +1,5 @@
 import ClusterState
+import Control
 import Inventory
 import Problems
 import Testing
@@ -42,6 +43,25 @@ import Testing
         #expect(notices(after: 599).map(\.code) == [.addressUsedByDevice])
         #expect(notices().map(\.subject) == [.guest(101)])
         #expect(notices(after: 600).isEmpty)
+    }
+
+    @Test(arguments: [0, 599, 600] as [UInt64])
+    mutating func listsMarkADuplicateForAsLongAsItsNoticeLasts(seconds: UInt64) throws {
+        var twin = try device(at: 250)
+        let guest = try #require(MACAddress(bits: 0xBC24_1100_0000 + 101))
+        twin.conflict = Device.Conflict(holderMAC: guest, seconds: cluster.seconds)
+        try apply(.reportDevices(DeviceReport([try device(at: 7), twin], in: pool)))
+        let conflicts = AddressConflicts(
+            in: state, isListening: true, atSeconds: cluster.seconds + seconds)
+        let wanted = notices(after: seconds).map { _ in ScopedAddress(twin.address) }
+        let used = state.usedAddresses { _ in true }
+        var filter = ListFilter()
+        filter.state = .conflict
+        let selection = ListSelection(filter, pool: nil, among: conflicts)
+        #expect(conflicts.addresses() == wanted)
+        #expect(used.filter { AddressRow($0, among: conflicts).isConflict } == wanted)
+        #expect(used.filter { selection.admits([$0], of: []) } == wanted)
+        #expect(state.guests.values.count(where: selection.admits) == wanted.count)
     }
 
     @Test mutating func theNoticeOfADuplicateHasTheDevicesHints() throws {

@@ -47,6 +47,20 @@ import Testing
         #expect(try await agent.control.status.status().text.contains("Muted: 4 subjects"))
     }
 
+    @Test func conflictsHasMutedAddressesToo() async throws {
+        #expect(await agent.control.plans.conflicts().text == "No conflicts.\n")
+        let reports = try [100, 101].map { (vmid: UInt32) in
+            try agent.cluster.report(vmid, "g\(vmid)", ["10.0.0.50/24"])
+        }
+        try await agent.apply(.reportGuests(reports))
+        try await mute("address_in_use_twice")
+        let answer = await agent.control.plans.conflicts()
+        #expect(answer.addresses?.map(\.address) == ["10.0.0.50"] && !answer.needsAttention)
+        #expect(answer.text.contains("10.0.0.50") && !answer.text.contains("No conflicts"))
+        // An earlier version says nothing of addresses.
+        #expect(ConflictListAnswer().text == "No conflicts at providers.\n")
+    }
+
     @Test func oneDuplicateDoesNotHideTheNext() async throws {
         let reports = try (100..<142).map { (vmid: UInt32) in
             try agent.cluster.report(vmid, "g\(vmid)", ["10.0.0.\(vmid / 2)/24"])

@@ -1,3 +1,4 @@
+import ClusterMembership
 import ClusterState
 import Control
 import ControlServing
@@ -6,6 +7,7 @@ import Inventory
 /// Lists the addresses in use and the claims.
 struct AddressListOperations: Sendable {
     let store: ControlStore
+    let files: SettingsProposer?
     let hints: DeviceHints
 
     var routes: [Route] { [Route(ClaimAPI.list, list)] }
@@ -21,6 +23,7 @@ struct AddressListOperations: Sendable {
         let owner = RemoteCaller.current.flatMap { $0.user.right == .nothing ? $0.user.name : nil }
         let filterPool = try await store.pool(of: query.filter)
         let state = await store.state
+        let conflicts = AddressConflicts(in: state, files: files, atSeconds: store.clock())
         let claims = state.claims.filter { claim in
             (owner == nil || claim.user == owner)
                 && subnet?.contains(claim.address) ?? true
@@ -34,21 +37,22 @@ struct AddressListOperations: Sendable {
             answer.addresses = state.usedAddresses { address in
                 subnet?.contains(address.address) ?? true
                     && address.routingDomain == domain ?? address.routingDomain
-            }.map { hints.adding(to: AddressRow(state.addressTable.entry(of: $0), in: state)) }
+            }.map { hints.adding(to: AddressRow($0, among: conflicts)) }
         }
         return select(
             from: query.kind.map(answer.only) ?? answer, by: query.filter, pool: filterPool,
-            in: state)
+            among: conflicts)
     }
 
     /// Applies a filter to a list of addresses. If the list has only claims, the caller may not see
     /// guests, so no address is matched by its guest.
     private func select(
         from list: AddressListAnswer, by filter: ListFilter, pool: ClaimPool?,
-        in state: ReplicatedState
+        among conflicts: AddressConflicts
     ) -> AddressListAnswer {
         guard !filter.isEmpty else { return list }
-        let selection = ListSelection(filter, pool: pool, in: state)
+        let state = conflicts.state
+        let selection = ListSelection(filter, pool: pool, among: conflicts)
         func admits(_ text: String, in domain: String) -> Bool {
             guard let number = IPAddress(text), let domain = RoutingDomain(domain) else {
                 return false

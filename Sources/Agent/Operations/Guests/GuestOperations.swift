@@ -30,7 +30,8 @@ struct GuestOperations: Sendable {
     func list(_ query: GuestQuery) async throws(ControlError) -> GuestListAnswer {
         let pool = try await store.pool(of: query.filter)
         let state = await store.state
-        let selection = ListSelection(query.filter, pool: pool, in: state)
+        let conflicts = AddressConflicts(in: state, files: files, atSeconds: store.clock())
+        let selection = ListSelection(query.filter, pool: pool, among: conflicts)
         let aliases = AliasIndex(state)
         let ids = query.name.map { TypedName($0).guests(in: state) } ?? Array(state.guests.keys)
         var validator = HeardAddressValidator(state)

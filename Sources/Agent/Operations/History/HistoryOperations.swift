@@ -18,6 +18,7 @@ struct HistoryOperations: Sendable {
     let store: ControlStore
     let peers: Peers
     let cluster: ClusterRuntime?
+    let files: SettingsProposer?
 
     var routes: [Route] { [Route(HistoryAPI.list, list)] }
 
@@ -54,8 +55,9 @@ struct HistoryOperations: Sendable {
     private func holders(of address: IPAddress) async -> [AddressRow] {
         await store.read { state in
             let used = state.usedAddresses { $0.address == address }
+            let conflicts = AddressConflicts(in: state, files: files, atSeconds: store.clock())
             return (used.isEmpty ? [ScopedAddress(address)] : used).map {
-                AddressRow(state.addressTable.entry(of: $0), in: state)
+                AddressRow($0, among: conflicts)
             }
         }
     }

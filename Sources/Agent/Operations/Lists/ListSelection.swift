@@ -7,6 +7,7 @@ import Zones
 struct ListSelection {
     private let filter: ListFilter
     private let state: ReplicatedState
+    private let conflicts: AddressConflicts
     /// The filter's network.
     private let pool: ClaimPool?
     /// The networks in the filter's VLAN, for addresses that are no guest's.
@@ -16,7 +17,9 @@ struct ListSelection {
 
     /// Prepares a filter for matching.
     /// - `pool`: the network that the filter names.
-    init(_ filter: ListFilter, pool: ClaimPool?, in state: ReplicatedState) {
+    init(_ filter: ListFilter, pool: ClaimPool?, among conflicts: AddressConflicts) {
+        let state = conflicts.state
+        self.conflicts = conflicts
         self.filter = filter
         self.pool = pool
         self.state = state
@@ -93,7 +96,8 @@ struct ListSelection {
                 && (!isNamed || address.routingDomain == pool.routingDomain)
         }
         switch filter.state {
-        case .conflict: return inside.contains { state.addressTable.entry(of: $0).isConflict }
+        case .conflict:
+            return inside.contains { conflicts.includes(state.addressTable.entry(of: $0)) }
         case .held, .confirmed:
             let claims = inside.compactMap { state.claim(on: $0) }
             return claims.contains { ($0.expiresAtSeconds == nil) == (filter.state == .confirmed) }

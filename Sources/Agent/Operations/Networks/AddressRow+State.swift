@@ -1,5 +1,5 @@
 package import ClusterState
-package import Control
+import Control
 import ControlServing
 import Inventory
 import Records
@@ -10,22 +10,25 @@ import Zones
 
 extension AddressRow {
     /// The API's row for one address of the address table, with its holder and other uses.
-    package init(_ entry: AddressEntry, in state: ReplicatedState) {
-        let address = entry.address
+    ///
+    /// - `showsKeys`: whether claims have the keys that the caller may see.
+    init(_ address: ScopedAddress, among conflicts: AddressConflicts, showsKeys: Bool = true) {
+        let state = conflicts.state
+        let entry = state.addressTable.entry(of: address)
+        let shown = { AddressHolder($0, at: address, in: state, showsKey: showsKeys) }
         self.init(address: "\(address.address)", routingDomain: address.routingDomain.name)
-        holder = entry.holder.map { AddressHolder($0, at: address, in: state) }
+        holder = entry.holder.map(shown)
         // An entry stands for the records that were made for it.
         let own = state.ownEntry(at: address)?.name?.description
-        others = entry.others.prefix(Self.maximumOthers)
-            .map { AddressHolder($0, at: address, in: state) }
+        others = entry.others.prefix(Self.maximumOthers).map(shown)
             .filter { $0.kind != .record || $0.name != own }
-        isConflict = entry.isConflict
+        isConflict = conflicts.includes(entry)
     }
 
-    init(_ row: NetworkUsage.Row, of network: Network, in state: ReplicatedState) {
+    init(_ row: NetworkUsage.Row, of network: Network, among conflicts: AddressConflicts) {
         switch row {
         case .address(let address):
-            self.init(state.addressTable.entry(of: address), in: state)
+            self.init(address, among: conflicts)
             // Only this host's file knows why it is used.
             guard holder == nil, others.isEmpty else { return }
             let kind: AddressHolder.Kind =
@@ -36,13 +39,16 @@ extension AddressRow {
             self.init(address: "\(range.first)", routingDomain: network.routingDomain.name)
             last = "\(range.last)"
             count = UInt64(shown: min(range.last.number - range.first.number, .max - 1) + 1)
-            holder = kept.map { AddressHolder($0, at: first, in: state) }
+            holder = kept.map { AddressHolder($0, at: first, in: conflicts.state) }
         }
     }
 }
 
 extension AddressHolder {
-    fileprivate init(_ use: AddressUse, at address: ScopedAddress, in state: ReplicatedState) {
+    fileprivate init(
+        _ use: AddressUse, at address: ScopedAddress, in state: ReplicatedState,
+        showsKey: Bool = true
+    ) {
         switch use.usedBy {
         case .host(let name): self.init(.host, name: name, evidence: "a Proxmox host")
         case .guest(let id, let key, let mac, let origin):
@@ -62,7 +68,7 @@ extension AddressHolder {
             mac = reservation.key.mac?.description
         case .claim(let claim):
             self.init(
-                .claim, name: claim.guest?.description ?? claim.shownKey ?? "",
+                .claim, name: claim.guest?.description ?? (showsKey ? claim.shownKey : nil) ?? "",
                 evidence: claim.evidence)
             mac = claim.key.mac?.description
             fence = claim.grantedAtIndex

@@ -67,7 +67,10 @@ struct NetworkEditOperations: Sendable {
             let outcome = isSame ? .unchanged : isHeld ? .held : done
             var subject = subject
             if isHeld { subject.prefix = CIDR(request.network) ?? subject.prefix }
-            return NetworkChangeAnswer(subject, outcome, index: result.index, in: state, file: file)
+            let conflicts = AddressConflicts(
+                in: state, files: files, atSeconds: editor.store.clock())
+            return NetworkChangeAnswer(
+                subject, outcome, index: result.index, among: conflicts, file: file)
         }
         planned.warnings = warnings(about: change, of: edit, subject)
         return planned.about(
@@ -128,9 +131,10 @@ extension KnownNetwork {
 
 extension NetworkChangeAnswer {
     fileprivate init(
-        _ subject: Network, _ outcome: Outcome, index: UInt64, in state: ReplicatedState,
+        _ subject: Network, _ outcome: Outcome, index: UInt64, among conflicts: AddressConflicts,
         file: NetworkFile
     ) {
+        let state = conflicts.state
         let prefix = "\(subject.prefix)"
         self.init(index: index, outcome: outcome, name: subject.name ?? prefix, prefix: prefix)
         guard outcome != .held else {
@@ -138,7 +142,7 @@ extension NetworkChangeAnswer {
             return
         }
         guard outcome != .removed else { return }
-        network = state.summaries(of: [NetworkResolver(state, file: file)[subject.pool]]).first
+        network = conflicts.summaries(of: [NetworkResolver(state, file: file)[subject.pool]]).first
         namedGuests = state.guests.count { id, entry in
             entry.usedAddresses.contains { address in
                 subject.contains(state.published(address))

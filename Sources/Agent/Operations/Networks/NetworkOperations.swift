@@ -18,9 +18,11 @@ struct NetworkOperations: Sendable {
 
     func list() async throws(ControlError) -> NetworkListAnswer {
         let state = await store.state
+        let conflicts = AddressConflicts(in: state, files: files, atSeconds: store.clock())
         return NetworkListAnswer(
             index: state.index,
-            networks: state.summaries(of: NetworkResolver(state, file: files.networkFile).listed))
+            networks: conflicts.summaries(
+                of: NetworkResolver(state, file: files.networkFile).listed))
     }
 
     func show(_ query: NetworkQuery) async throws(ControlError) -> NetworkAnswer {
@@ -35,16 +37,16 @@ struct NetworkOperations: Sendable {
         let answer = { @Sendable (state: ReplicatedState) -> NetworkAnswer in
             let known = NetworkResolver(state, file: files.networkFile)[pool]
             let usage = NetworkUsage(of: known, in: state)
-            let table = state.addressTable
-            let conflicts = table.conflicts(where: known.network.contains)
+            let all = AddressConflicts(in: state, files: files, atSeconds: store.clock())
+            let conflicts = all.addresses(where: known.network.contains)
             let (rows, next) = usage.rows(from: from, limit: query.limit)
             var answer = NetworkAnswer(
                 index: state.index, time: store.clock(),
                 network: NetworkSummary(known, usage, conflicts: conflicts.count),
                 conflicts: conflicts.prefix(query.limit).map {
-                    hints.adding(to: AddressRow(table.entry(of: $0.address), in: state))
+                    hints.adding(to: AddressRow($0, among: all))
                 },
-                rows: rows.map { hints.adding(to: AddressRow($0, of: known.network, in: state)) },
+                rows: rows.map { hints.adding(to: AddressRow($0, of: known.network, among: all)) },
                 next: next?.description,
                 unheard: HearingGaps(of: known, in: state, down: down).phrases)
             answer.origins = known.originList(path: files.settingsPath)
@@ -64,15 +66,15 @@ struct NetworkOperations: Sendable {
     }
 }
 
-extension ReplicatedState {
+extension AddressConflicts {
     /// Summarises the utilisation and conflicts of each of these networks.
     func summaries(of networks: some Collection<KnownNetwork>) -> [NetworkSummary] {
         guard !networks.isEmpty else { return [] }
-        let conflicts = PrefixIndex(addressTable.conflicts, address: \.address)
-        let seen = SeenInfrastructure(self)
+        let conflicts = PrefixIndex(addresses(), address: \.self)
+        let seen = SeenInfrastructure(state)
         return networks.map {
             NetworkSummary(
-                $0, NetworkUsage(of: $0, in: self, seen: seen),
+                $0, NetworkUsage(of: $0, in: state, seen: seen),
                 conflicts: conflicts.overlapping($0.network.pool).count)
         }
     }

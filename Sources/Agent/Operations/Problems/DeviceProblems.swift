@@ -12,8 +12,8 @@ struct DeviceProblems {
 
     var notices: [Problem] {
         var pairs: Set<[String]> = []
-        let conflicts = state.deviceConflicts(isListening: isListening, atSeconds: nowSeconds)
-            .filter { pairs.insert(["\($0.address)", "\($0.deviceMAC)"]).inserted }
+        let conflicts = AddressConflicts(in: state, isListening: isListening, atSeconds: nowSeconds)
+            .ofDevices.filter { pairs.insert(["\($0.address)", "\($0.deviceMAC)"]).inserted }
         let overflows = state.deviceOverflows(atSeconds: nowSeconds)
         return state.mutes.bounded(conflicts, .addressUsedByDevice, notice, item: item)
             + state.mutes.bounded(overflows, .tooManyDevices, notice) { "\($0.pool)" }

@@ -85,7 +85,7 @@ package struct ProblemSurvey: Sendable {
                 + view.problems(parts.current)
                 + zoneProblems(signing, nowSeconds: now) + hostProblems(nowSeconds: now),
             of: .state)
-        let isListening = files?.loaded.configuration.hearsDevices ?? false
+        let isListening = files.hearsDevices
         parts.set(
             await store.read {
                 DeviceProblems(state: $0, isListening: isListening, nowSeconds: now, hints: hints)

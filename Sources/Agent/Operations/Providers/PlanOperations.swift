@@ -14,6 +14,7 @@ struct PlanOperations: Sendable {
     let parts: PartStatus
     let reconcilers: Reconcilers
     let settings: SettingsOperations
+    let hints: DeviceHints
 
     var routes: [Route] {
         [
@@ -165,7 +166,11 @@ struct PlanOperations: Sendable {
             isWhole: request.zone == nil)
     }
 
-    func conflicts() -> ConflictListAnswer {
+    func conflicts() async -> ConflictListAnswer {
+        let all = AddressConflicts(
+            in: await store.state, files: settings.files, atSeconds: store.clock())
+        // The leader is not told who asks, so it cannot know whose keys that user may see.
+        let addresses = all.addresses().map { AddressRow($0, among: all, showsKeys: false) }
         let providers = parts.current.providers.values.sorted { $0.name < $1.name }
         return ConflictListAnswer(
             conflicts: providers.flatMap { provider in
@@ -176,6 +181,6 @@ struct PlanOperations: Sendable {
                         isAdoptable: entry.open.isAdoptable, standing: entry.open.current,
                         wanted: entry.open.wanted)
                 }
-            })
+            }, addresses: addresses.map(hints.adding))
     }
 }

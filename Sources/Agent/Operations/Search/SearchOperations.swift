@@ -30,7 +30,8 @@ struct SearchOperations: Sendable {
         let search = Search(
             pattern: SearchPattern(query.text), limit: query.isUnlimited ? .max : query.limit,
             state: state,
-            aliases: AliasIndex(state), hints: hints, nowSeconds: store.clock())
+            aliases: AliasIndex(state), hints: hints, nowSeconds: store.clock(),
+            conflicts: AddressConflicts(in: state, files: files, atSeconds: store.clock()))
         guard !query.isForRecords else { return (search.recordAnswer, []) }
         guard !query.isForDevices else { return (search.deviceAnswer, []) }
         return (search.answer(files.networkFile), search.hosts.prefix(search.limit).map(\.item))
@@ -48,6 +49,7 @@ private struct Search {
     let aliases: AliasIndex
     let hints: DeviceHints
     let nowSeconds: UInt64
+    let conflicts: AddressConflicts
 
     func answer(_ file: NetworkFile) -> SearchAnswer {
         var answer = SearchAnswer(index: state.index, time: nowSeconds)
@@ -66,9 +68,9 @@ private struct Search {
         let networks = networks(file)
         let records = records.filter { $0.item.type != .ptr || matchesTarget(of: $0.item) }
         answer.addresses = addresses.prefix(limit).map {
-            hints.adding(to: AddressRow(state.addressTable.entry(of: $0.item), in: state))
+            hints.adding(to: AddressRow($0.item, among: conflicts))
         }
-        answer.networks = state.summaries(of: networks.prefix(limit).map(\.item))
+        answer.networks = conflicts.summaries(of: networks.prefix(limit).map(\.item))
         answer.records = shown(records.map(\.item))
         answer.isCut = max(guests.count, addresses.count, networks.count, records.count) > limit
         let best: [SearchAnswer.Section: SearchPattern.Match?] = [
@@ -100,7 +102,9 @@ private struct Search {
         let devices = found.filter { state.ownEntry(at: $0)?.name != nil }
             .map { state.addressTable.entry(of: $0) }
             .filter { $0.holder?.guest == nil || $0.isConflict }
-        answer.addresses = devices.prefix(limit).map { hints.adding(to: AddressRow($0, in: state)) }
+        answer.addresses = devices.prefix(limit).map {
+            hints.adding(to: AddressRow($0.address, among: conflicts))
+        }
         answer.isCut = devices.count > limit
         return answer
     }

@@ -1,4 +1,5 @@
 import AgentStatus
+import ClusterMembership
 import ClusterState
 import Control
 import ControlServing
@@ -10,6 +11,7 @@ import Zones
 struct ZoneOperations: Sendable {
     let store: ControlStore
     let parts: PartStatus
+    let files: SettingsProposer?
 
     var routes: [Route] {
         [
@@ -65,9 +67,10 @@ struct ZoneOperations: Sendable {
             return zone.allSets.filter { isAsked($0.key) }.flatMap { list.items($0, in: zone) }
                 + list.coveredItems(in: zone, where: isAsked)
         }
+        let conflicts = AddressConflicts(in: state, files: files, atSeconds: store.clock())
         return RecordListAnswer(
             index: state.index,
-            records: ListSelection(query.filter, pool: pool, in: state).select(records))
+            records: ListSelection(query.filter, pool: pool, among: conflicts).select(records))
     }
 
     private static func zone(

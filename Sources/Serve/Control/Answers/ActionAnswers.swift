@@ -98,9 +98,13 @@ package struct EntryItem: Codable, Hashable, Sendable {
 package struct ConflictListAnswer: Codable, Hashable, Sendable {
     /// Sorted by provider, zone and name.
     package let conflicts: [Conflict]
+    /// The addresses whose uses exclude each other, sorted, without the keys of claims. Missing if
+    /// the leader runs version 0.7.0 or earlier.
+    package let addresses: [AddressRow]?
 
-    package init(conflicts: [Conflict] = []) {
+    package init(conflicts: [Conflict] = [], addresses: [AddressRow]? = nil) {
         self.conflicts = conflicts
+        self.addresses = addresses
     }
 }
 

@@ -1,5 +1,6 @@
 """Devices that are no guests, on the hosts' switch."""
 
+import json
 import socket
 
 import cluster_network
@@ -19,6 +20,14 @@ def send_until(lab, code, frames):
         wait(code, lambda: all(map(wire.send, frames)) and shown(lab.leader, code))
 
 
+def conflicts(host):
+    """The addresses in conflict, by `conflicts`, by the list of addresses, and on the map."""
+    answers = [json.loads(host.run(f'pipamctl {words} --json')) for words in (
+        'conflicts', 'address list --state conflict', 'network show 10.77.0.0/24')]
+    return [[row['address'] for row in answer[key] if row['is_conflict']]
+            for answer, key in zip(answers, ('addresses', 'addresses', 'rows'), strict=True)]
+
+
 @case('address_used_by_device', slow=True)
 def a_device_leaves_the_address_of_a_host(lab):
     # A second address, since the other hosts would send the cluster's traffic to the device.
@@ -28,8 +37,14 @@ def a_device_leaves_the_address_of_a_host(lab):
     send_until(lab, 'address_used_by_device', [request])
     problem = lab.see('address_used_by_device', words=DEVICE)
     problem.says('give one of the two another address')
+    for asked in lab.both:
+        assert conflicts(asked) == [['10.77.0.99']] * 3, conflicts(asked)
+        said = asked.shell('pipamctl conflicts --exit-code')
+        assert '10.77.0.99' in said.stdout and DEVICE in said.stderr, said
     problem.type(SCAN, lab.leader)
     problem.ends()
+    assert conflicts(host) == [[]] * 3, conflicts(host)
+    assert host.run('pipamctl conflicts').strip() == 'No conflicts.'
     host.ip('address delete 10.77.0.99/24 dev vmbr0')
 
 

@@ -1,0 +1,41 @@
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import Inventory
+
+/// The addresses that are in conflict at one moment, for problems, lists and the page's map alike.
+/// The address table knows the conflicts of guests. Those of devices also depend on the time and
+/// on this host's settings, so the table cannot have them.
+struct AddressConflicts {
+    let state: ReplicatedState
+    /// The devices that answer at somebody else's address, sorted.
+    let ofDevices: [DeviceConflict]
+    private let deviceAddresses: Set<ScopedAddress>
+
+    /// - `isListening`: whether `listening.devices` is on.
+    init(in state: ReplicatedState, isListening: Bool, atSeconds now: UInt64) {
+        self.state = state
+        ofDevices = state.deviceConflicts(isListening: isListening, atSeconds: now)
+        deviceAddresses = Set(ofDevices.map(\.address))
+    }
+
+    init(in state: ReplicatedState, files: SettingsProposer?, atSeconds now: UInt64) {
+        self.init(in: state, isListening: files.hearsDevices, atSeconds: now)
+    }
+
+    /// Whether two uses of an address exclude each other.
+    func includes(_ entry: AddressEntry) -> Bool {
+        entry.isConflict || deviceAddresses.contains(entry.address)
+    }
+
+    /// The addresses in conflict that meet a condition, sorted.
+    func addresses(where isWanted: (ScopedAddress) -> Bool = { _ in true }) -> [ScopedAddress] {
+        deviceAddresses.filter(isWanted)
+            .union(state.addressTable.conflicts(where: isWanted).map(\.address)).sorted()
+    }
+}
+
+extension SettingsProposer? {
+    /// Whether `listening.devices` is on.
+    var hearsDevices: Bool { self?.loaded.configuration.hearsDevices ?? false }
+}
