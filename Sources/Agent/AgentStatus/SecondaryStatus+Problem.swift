@@ -1,6 +1,7 @@
 import Inventory
 package import Nameserver
 package import Problems
+import Records
 import TerminalText
 
 extension SecondaryStatus {
@@ -12,21 +13,49 @@ extension SecondaryStatus {
                 "gets no NOTIFY: this host has no \(family) address to send it from",
                 remedy: "add one to nameserver.listen")
         }
+        if let refusedTransfers { return refusedTransfers }
         if isSilent {
             return problem(
                 "does not answer NOTIFY for \(Wording.count(unheard.count, "zone"))",
                 remedy: "check that it runs, has this host as its primary, and has the same key")
         }
-        guard let (zone, refusal) = lastingRefusal else { return lateness }
-        let others = refusals.count(where: \.value.isLasting) - 1
-        let rest = others > 0 ? " and \(Wording.count(others, "other zone"))" : ""
+        guard let (zone, refusal) = lastingRefusal else { return lateness ?? lagging }
+        let rest = Self.others(refusals.count(where: \.value.isLasting))
         return problem("answers \(refusal) to NOTIFY for \(zone)\(rest)", remedy: refusal.remedy)
+    }
+
+    /// The problem if the secondary lacks our serial, and this host keeps refusing its requests.
+    private var refusedTransfers: Problem? {
+        let refused = lags.compactMapValues(\.refusal)
+        guard let (zone, refusal) = refused.min(by: { $0.key < $1.key }) else { return nil }
+        let (reason, remedy) = refusal.advice(for: self)
+        let source = refusal.client.flatMap { $0 == endpoint.address ? nil : $0 }
+        let requests = source.map { "transfers from \($0)" } ?? "its transfers"
+        return problem(
+            "lacks the current serial of \(zone)\(Self.others(refused.count)), and this host "
+                + "refuses \(requests): \(reason)",
+            remedy: remedy)
+    }
+
+    /// The notice that the secondary has lacked our serial for minutes, for a reason of its own or
+    /// of another host.
+    private var lagging: Problem? {
+        guard let (zone, lag) = lags.min(by: { $0.key < $1.key }) else { return nil }
+        let held = lag.served.map { "stays at the old serial \($0) of" } ?? "has no copy of"
+        return .secondaryLagging(
+            "\(endpoint)", "\(held) \(zone)\(Self.others(lags.count))", hasTimedOut: lag.hasTimedOut
+        )
+    }
+
+    /// What follows the first of so many zones.
+    private static func others(_ zones: Int) -> String {
+        zones > 1 ? " and \(Wording.count(zones - 1, "other zone"))" : ""
     }
 
     /// The problem if the secondary has a higher serial than ours, which another primary gave it.
     private var lateness: Problem? {
         guard let (zone, serial) = ahead.min(by: { $0.key < $1.key }) else { return nil }
-        let rest = ahead.count > 1 ? " and \(Wording.count(ahead.count - 1, "other zone"))" : ""
+        let rest = Self.others(ahead.count)
         return problem(
             "has \(zone) at the later serial \(serial)\(rest), and copies no change",
             remedy: "let it copy the whole zone again (rndc retransfer, knotc zone-retransfer, "
@@ -46,5 +75,22 @@ extension Problem {
         Problem(
             .secondaryBehind, .secondary(endpoint), "secondary \(endpoint) \(fault)",
             message: fault, remedies: ["\(prose: remedy)"])
+    }
+
+    /// A secondary name server keeps serving an old zone, or none.
+    ///
+    /// - `hasTimedOut`: this host broke off a transfer that took too long.
+    static func secondaryLagging(_ endpoint: String, _ fault: String, hasTimedOut: Bool) -> Problem
+    {
+        let remedies: [Remedy] =
+            hasTimedOut
+            ? ["raise nameserver.transfer.timeout, which ended its transfer"]
+            : [
+                "look in its log why it does not transfer the zone",
+                "check that it has the hosts as its primaries, and reaches them over TCP",
+            ]
+        return Problem(
+            .secondaryLagging, .secondary(endpoint), "secondary \(endpoint) \(fault)",
+            message: fault, remedies: remedies)
     }
 }

@@ -292,7 +292,8 @@ extension ProblemCode {
     package static let secondaryBehind = Self(
         "secondary_behind", .error, .secondaries, title: "Secondary is behind",
         "A secondary name server misses changes.",
-        remedies: "start it, and let it accept NOTIFY from this host")
+        remedies: "start it, and let it accept NOTIFY from this host",
+        "if this host refuses its transfers, correct what the message names")
     package static let updateRefused = Self(
         "update_refused", .notice, .zones, title: "Update refused",
         "A host refused a signed dynamic update within the last hour.",

@@ -20,6 +20,15 @@ import Testing
         var refused = Self.answer
         refused[3] = 5
         #expect(SerialReply(refused)?.serial == nil && SerialReply(refused)?.id == 0x1234)
+        refused[7] = 0
+        for code: UInt8 in 0...9 {
+            refused[3] = code
+            #expect(
+                SerialReply(refused)?.holding == ([0, 2, 3].contains(code) ? .nothing : .untold))
+        }
+        refused[2] |= 0x02
+        refused[3] = 0
+        #expect(SerialReply(refused)?.holding == .untold)
     }
 
     @Test func whatIsCutOrIsNoAnswerIsNot() {

@@ -13,6 +13,8 @@ extension ProblemCode {
     package var mailScope: MailScope? {
         if self == .noQuorum { return .quorum }
         if self == .addressTagRemoved || self == .addressTagsFailing { return .host }
+        // Each host has its own list of secondaries, so the leader may not know this one.
+        if self == .secondaryLagging { return .host }
         if isKnownToLeader || Self.ofCluster.contains(self) { return .cluster }
         return severity == .error && self != .leaderProblem ? .host : nil
     }

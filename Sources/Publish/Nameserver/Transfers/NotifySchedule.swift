@@ -81,6 +81,17 @@ struct NotifySchedule {
         }
     }
 
+    /// Schedules a NOTIFY without a change. One that is being repeated keeps its pauses.
+    mutating func remind(
+        _ secondary: Int, of apex: DomainName, _ reminder: ZoneCopy.Reminder, now: Int64
+    ) {
+        let key = Key(secondary: secondary, apex: apex)
+        guard authorities[apex] != nil,
+            entries[key].map({ $0.attempts == 0 && reminder == .urgent }) ?? true
+        else { return }
+        entries[key] = Entry(dueMilliseconds: now)
+    }
+
     /// The NOTIFY messages that are due now, the longest overdue first.
     mutating func due(now: Int64, id: () -> UInt16) -> [Notify] {
         let due = entries.filter { $0.value.dueMilliseconds <= now }

@@ -71,8 +71,8 @@ final class NotifyService: Sendable {
 
 /// Sends NOTIFY messages on schedule and handles the replies. Belongs to one event loop.
 private final class NotifyCore {
-    /// How often secondaries that are ahead are asked for their serials.
-    private static let serialInterval = TimeAmount.seconds(10)
+    /// How often secondaries that are ahead or behind are asked for their serials.
+    private static let serialInterval = TimeAmount.seconds(5)
 
     private let secondaries: [TransferSettings.Secondary]
     private let admission: TransferAdmission
@@ -88,14 +88,21 @@ private final class NotifyCore {
     private var sessions: [Sent: TSIGSession] = [:]
     /// The serial of the last NOTIFY.
     private var serials: [Sent: SerialNumber] = [:]
-    /// The ids of queries for a secondary's own serial that it has not answered.
-    private var questions: [Sent: UInt16] = [:]
+    /// The queries for a secondary's own serial that it has not answered.
+    private var questions: [Sent: Question] = [:]
     private var timer: Scheduled<Void>?
 
     /// A dictionary key: the index of a secondary, and a zone that it is notified of.
     private struct Sent: Hashable {
         let secondary: Int
         let apex: DomainName
+    }
+
+    private struct Question {
+        let id: UInt16
+        /// Whether a later serial than ours counts as ahead. It does not in a routine query, since
+        /// other members may have a change before this host has.
+        let findsAhead: Bool
     }
 
     init(
@@ -133,6 +140,7 @@ private final class NotifyCore {
         schedule.enqueue(changes, now: now)
         for (apex, authority) in changes {
             let serial = authority?.serial
+            admission.watching { $0.serve(apex, at: serial, now: $1) }
             for index in secondaries.indices {
                 if authority == nil { forget(Sent(secondary: index, apex: apex)) }
                 admission.update(secondary: index) { status in
@@ -157,7 +165,7 @@ private final class NotifyCore {
         }
     }
 
-    private var now: Int64 { Int64(NIODeadline.now().uptimeNanoseconds / 1_000_000) }
+    private var now: Int64 { NIODeadline.nowMilliseconds }
 
     /// Sets the timer that sends the next due NOTIFY messages.
     private func wind() {
@@ -217,6 +225,9 @@ private final class NotifyCore {
         serials[Sent(secondary: notify.secondary, apex: notify.apex)] =
             notify.authority.serial
         admission.update(secondary: notify.secondary) { $0.unheard[notify.apex, default: 0] += 1 }
+        admission.watching { watch, now in
+            watch.update(notify.apex, at: notify.secondary) { $0.notified(now: now) }
+        }
     }
 
     /// Handles a datagram. It is ignored unless it is the answer to the last NOTIFY, from the
@@ -261,24 +272,31 @@ private final class NotifyCore {
             status.refusals[sent.apex] = nil
             status.heard[sent.apex] = serial ?? status.heard[sent.apex]
         }
-        ask(sent)
+        ask(sent, findsAhead: true)
     }
 
     /// Asks for the serial that a secondary has. If that is later than ours, because it had the
     /// zone from another server, it accepts every NOTIFY and copies nothing (RFC 1034 section
-    /// 4.3.5). If the answer is lost, the next change asks again.
-    private func ask(_ sent: Sent) {
+    /// 4.3.5).
+    private func ask(_ sent: Sent, findsAhead: Bool) {
         let id = UInt16.random(in: .min ... .max)
-        questions[sent] = id
+        let wasOpen = questions[sent]?.findsAhead ?? false
+        questions[sent] = Question(id: id, findsAhead: findsAhead || wasOpen)
+        admission.watching { watch, now in
+            watch.update(sent.apex, at: sent.secondary) { $0.asked(now: now) }
+        }
         send(SerialReply.question(sent.apex, id: id), to: sent.secondary)
     }
 
-    /// Periodically queries the serials of secondaries that are ahead of us. Their operator is
-    /// advised to transfer the zone again, and no NOTIFY would show that until the zone changes.
+    /// Periodically queries the serials that are due, and those that are ahead of ours: there, the
+    /// operator is advised to transfer the zone again, which no NOTIFY would show.
     private func askAgainLater() {
         eventLoop.assumeIsolated().scheduleTask(in: Self.serialInterval) { [self] in
             for (index, status) in admission.secondaries.enumerated() {
-                for apex in status.ahead.keys { ask(Sent(secondary: index, apex: apex)) }
+                let due = admission.watching { $0.due(at: index, now: $1) }
+                for apex in Set(due).union(status.ahead.keys) {
+                    ask(Sent(secondary: index, apex: apex), findsAhead: status.ahead[apex] != nil)
+                }
             }
             askAgainLater()
         }
@@ -287,9 +305,18 @@ private final class NotifyCore {
     private func record(_ reply: SerialReply, from senders: [Int]) {
         for index in senders {
             let sent = Sent(secondary: index, apex: reply.zone)
-            guard questions[sent] == reply.id, let own = schedule.authority(of: reply.zone)?.serial
+            guard let question = questions[sent], question.id == reply.id,
+                let own = schedule.authority(of: reply.zone)?.serial
             else { continue }
             questions[sent] = nil
+            let reminder = admission.watching { watch, now in
+                watch.answered(reply.holding, of: reply.zone, by: index, now: now)
+            }
+            if let reminder {
+                schedule.remind(index, of: reply.zone, reminder, now: now)
+                wind()
+            }
+            guard question.findsAhead else { continue }
             let later = reply.serial.flatMap { $0.isLater(than: own) ? $0 : nil }
             admission.update(secondary: index) { $0.ahead[reply.zone] = later }
         }

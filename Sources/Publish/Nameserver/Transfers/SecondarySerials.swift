@@ -113,10 +113,27 @@ package enum SecondarySerials {
 
 /// Another name server's answer to an SOA query.
 struct SerialReply: Equatable, Sendable {
+    /// What a server has of a zone.
+    enum Holding: Equatable, Sendable {
+        case serial(SerialNumber)
+        /// It never got the zone, or its copy has expired.
+        case nothing
+        /// It does not let us ask.
+        case untold
+    }
+
+    /// The response codes of a server that would answer if it had the zone. An access list gives
+    /// REFUSED, or NOTAUTH in Knot.
+    private static let lackingCodes: [ResponseCode] = [.noError, .serverFailure, .nameError]
+
     let id: UInt16
     let zone: DomainName
-    /// The zone's serial; `nil` if the server does not have the zone.
-    let serial: SerialNumber?
+    let holding: Holding
+
+    /// The zone's serial; `nil` if the server gave none.
+    var serial: SerialNumber? {
+        if case .serial(let serial) = holding { serial } else { nil }
+    }
 
     /// The SOA query, without EDNS: an answer of one record is short.
     static func question(_ zone: DomainName, id: UInt16) -> [UInt8] {
@@ -134,9 +151,16 @@ struct SerialReply: Equatable, Sendable {
         id = Self.number(octets, at: 0)
         self.zone = zone
         let hasAnswer = octets[3] & 0xF == 0 && Self.number(octets, at: 6) > 0
-        serial = hasAnswer ? Self.serial(octets, at: end + 4) : nil
+        guard hasAnswer else {
+            // A rate limit sends empty, truncated answers.
+            let isTruncated = octets[2] & 0x02 != 0
+            let isLacking = Self.lackingCodes.contains { $0.rawValue == UInt16(octets[3] & 0xF) }
+            holding = isLacking && !isTruncated ? .nothing : .untold
+            return
+        }
         // An answer that counts a record and has no SOA record is malformed.
-        if hasAnswer, serial == nil { return nil }
+        guard let serial = Self.serial(octets, at: end + 4) else { return nil }
+        holding = .serial(serial)
     }
 
     /// The serial of the SOA record that begins at an offset (RFC 1035 section 3.3.13).

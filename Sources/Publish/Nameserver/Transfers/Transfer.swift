@@ -23,6 +23,8 @@ final class Transfer {
     struct Subject {
         let apex: DomainName
         let client: IPAddress?
+        /// The key that the request was signed with.
+        var key: DomainName?
     }
 
     private let subject: Subject
@@ -44,6 +46,13 @@ final class Transfer {
         self.place = place
         self.session = session
         deadline = .now() + TimeAmount(place.admission.settings.timeout)
+        place.admission.watching { watch, _ in watch.began(subject) }
+    }
+
+    deinit {
+        let subject = subject
+        let hasTimedOut = NIODeadline.now() >= deadline
+        place.admission.watching { watch, _ in watch.ended(subject, hasTimedOut: hasTimedOut) }
     }
 
     /// The next message; `nil` behind the last one.

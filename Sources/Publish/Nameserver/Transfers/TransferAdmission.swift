@@ -1,6 +1,7 @@
 import DNSWire
 import Glibc
 import Inventory
+import NIOCore
 import Synchronization
 
 /// The access control and concurrency limit of zone transfers, shared by all workers.
@@ -17,6 +18,7 @@ final class TransferAdmission: Sendable {
     private let counts = InlineArray<9, Atomic<UInt64>> { _ in Atomic(0) }
     private let notes = Mutex<[TransferNote]>([])
     private let statuses: Mutex<[SecondaryStatus]>
+    private let watch: Mutex<SecondaryWatch>
 
     /// How many notes are kept between two calls of `drainNotes`. The counts have all events.
     private static let noteLimit = 64
@@ -26,7 +28,12 @@ final class TransferAdmission: Sendable {
         keys = Dictionary(settings.keys.map { ($0.name, $0) }) { first, _ in first }
         allowedKeys = settings.allowedKeys.union(settings.secondaries.compactMap(\.key))
         statuses = Mutex(
-            settings.secondaries.map { SecondaryStatus(endpoint: $0.endpoint) })
+            settings.secondaries.map { secondary in
+                SecondaryStatus(
+                    endpoint: secondary.endpoint,
+                    key: secondary.key.flatMap { DomainName(wire: $0) })
+            })
+        watch = Mutex(SecondaryWatch(settings))
         allowedAddresses = Set(
             settings.secondaries.lazy.filter { $0.key == nil }.map(\.endpoint.address))
         let demands = settings.secondaries.filter { $0.demand != .none }
@@ -41,27 +48,27 @@ final class TransferAdmission: Sendable {
     /// The key of a name in wire form.
     func key(_ name: [UInt8]) -> TSIGKey? { keys[name] }
 
-    /// Whether a client may transfer zones, by its TSIG key or by its address. A secondary's TLS
-    /// requirements apply to every client with its key, and to every client from its address
-    /// without an allowed key, unless `isGranted`.
+    /// Why a client may not transfer zones; `nil` if it may, by its TSIG key or by its address. A
+    /// secondary's TLS requirements apply to every client with its key, and to every client from
+    /// its address without an allowed key, unless `isGranted`.
     ///
     /// - `shown`: what TLS shows about the client; `nil` without TLS.
     /// - `isGranted`: its key may update the zone.
-    func mayTransfer(
-        from client: IPAddress?, key: TSIGKey?, shown: SecurePeer? = nil, isGranted: Bool = false
-    ) -> Bool {
-        if settings.isOverTLSOnly, shown == nil { return false }
+    func objection(
+        to client: IPAddress?, key: TSIGKey?, shown: SecurePeer? = nil, isGranted: Bool = false
+    ) -> TransferRefusal.Cause? {
+        if settings.isOverTLSOnly, shown == nil { return .withoutTLS }
         // Over TLS, a client has to name DNS as its protocol (RFC 9103 section 7.1).
-        if let shown, !shown.speaksDNS { return false }
-        if isGranted { return true }
+        if let shown, !shown.speaksDNS { return .withoutALPN }
+        if isGranted { return nil }
         if let key, allowedKeys.contains(key.name) {
-            return (demandsOnKeys[key.name] ?? .none).isMet(by: shown)
+            return demandsOnKeys[key.name]?.objection(to: shown)
         }
-        guard let client, (demandsOnAddresses[client] ?? .none).isMet(by: shown) else {
-            return false
-        }
-        return allowedAddresses.contains(client)
-            || settings.networks.contains { $0.contains(client) }
+        guard let client else { return .notAllowed }
+        if let cause = demandsOnAddresses[client]?.objection(to: shown) { return cause }
+        let isAllowed =
+            allowedAddresses.contains(client) || settings.networks.contains { $0.contains(client) }
+        return isAllowed ? nil : .notAllowed
     }
 
     func count(_ event: TransferEvent) {
@@ -88,8 +95,17 @@ final class TransferAdmission: Sendable {
         statuses.withLock { change(&$0[index]) }
     }
 
-    /// The NOTIFY status of each secondary, in the order of the settings.
-    var secondaries: [SecondaryStatus] { statuses.withLock { $0 } }
+    /// Reads or changes what is known of the secondaries' copies, at the present time.
+    func watching<Value: Sendable>(_ body: (inout SecondaryWatch, _ now: Int64) -> Value) -> Value {
+        watch.withLock { body(&$0, NIODeadline.nowMilliseconds) }
+    }
+
+    /// The status of each secondary, in the order of the settings.
+    var secondaries: [SecondaryStatus] {
+        var all = statuses.withLock { $0 }
+        for (index, lags) in watch.withLock({ $0.lags }).enumerated() { all[index].lags = lags }
+        return all
+    }
 
     /// How many transfers there are now.
     var underWay: Int { running.load(ordering: .relaxed) }
@@ -122,14 +138,18 @@ final class TransferAdmission: Sendable {
 }
 
 extension TransferSettings.Demand {
-    /// Whether a client's connection meets this TLS requirement. `peer` is `nil` without TLS.
-    fileprivate func isMet(by peer: SecurePeer?) -> Bool {
-        switch self {
-        case .none: true
-        case .tls: peer != nil
-        case .publicKeys(let digests): peer?.publicKeyDigest.map(digests.contains) ?? false
-        }
+    /// What a client's connection lacks for this TLS requirement. `peer` is `nil` without TLS.
+    fileprivate func objection(to peer: SecurePeer?) -> TransferRefusal.Cause? {
+        guard self != .none else { return nil }
+        guard let peer else { return .withoutTLS }
+        guard case .publicKeys(let digests) = self else { return nil }
+        return peer.publicKeyDigest.map(digests.contains) == true ? nil : .certificate
     }
+}
+
+extension NIODeadline {
+    /// The time since the host started, which nobody sets.
+    static var nowMilliseconds: Int64 { Int64(now().uptimeNanoseconds / 1_000_000) }
 }
 
 /// The outcomes of transfer requests and NOTIFY messages, as statistics count them.

@@ -70,8 +70,15 @@ final class TransferHandler {
                 key: { admission.key($0) ?? store.updates.grant($0)?.key })
             switch verdict {
             case .verified(let verified): session = verified
-            case .malformed: return .message(frame.empty(.formatError))
+            case .malformed:
+                note(TransferRefusal(.malformed, client: client), of: query, over: transport)
+                return .message(frame.empty(.formatError))
             case .refused(let refusal):
+                let cause = store.updates.cause(of: refusal, admission)
+                let key = DomainName(wire: refusal.record.keyName)
+                note(
+                    TransferRefusal(.signature(cause), client: client, key: key), of: query,
+                    over: transport)
                 return store.updates.reply(to: refusal, frame, from: client, admission)
             }
         }
@@ -102,6 +109,8 @@ final class TransferHandler {
         var reservedOctets: Int { session?.key.answerRecordOctets ?? 0 }
 
         var isIncremental: Bool { query.type == RecordTypeNumber.ixfr }
+
+        var keyName: DomainName? { session.flatMap { DomainName(wire: $0.key.name) } }
 
         /// A reply of one message, signed if the request was.
         func message(_ octets: [UInt8]) -> Reply {
@@ -150,11 +159,10 @@ extension TransferHandler {
 
 extension TransferHandler {
     private func reply(to request: Request, of snapshot: TableSnapshot) -> Reply {
-        guard
-            admission.mayTransfer(
-                from: request.client, key: request.session?.key, shown: request.shown,
-                isGranted: isGranted(request))
-        else { return refuse(request, .refused) }
+        let objection = admission.objection(
+            to: request.client, key: request.session?.key, shown: request.shown,
+            isGranted: isGranted(request))
+        if let objection { return refuse(request, .refused, for: objection) }
         // There is no AXFR over UDP (RFC 5936 section 4.2).
         guard request.isIncremental || request.transport.isStream else {
             return refuse(request, .refused)
@@ -168,7 +176,9 @@ extension TransferHandler {
             let walk = ZoneWalk(zone: zone, of: snapshot.view)
             return transfer(.zone(walk), of: apex, request, snapshot)
         }
-        guard let serial = request.serial else { return refuse(request, .formatError) }
+        guard let serial = request.serial else {
+            return refuse(request, .formatError, for: .malformed)
+        }
         return changes(since: serial, request, apex, zone, snapshot)
     }
 
@@ -180,7 +190,28 @@ extension TransferHandler {
         return grant.key == key && grant.zones.contains(name)
     }
 
-    private func refuse(_ request: Request, _ code: ResponseCode) -> Reply {
+    /// Records a refusal, if a secondary would send such a request to keep its copy up to date.
+    private func note(
+        _ refusal: TransferRefusal, of query: Query, over transport: Transport,
+        having serial: SerialNumber? = nil
+    ) {
+        guard !admission.settings.secondaries.isEmpty,
+            query.type == TypeNumber.soa || query.type == RecordTypeNumber.ixfr
+                || query.type == RecordTypeNumber.axfr && transport.isStream,
+            let apex = DomainName(wire: question.prefix(query.nameOctets))
+        else { return }
+        admission.watching { $0.refused(refusal, of: apex, having: serial, now: $1) }
+    }
+
+    /// - `cause`: `nil` if the refusal cannot explain why a secondary lacks a zone that we offer.
+    private func refuse(
+        _ request: Request, _ code: ResponseCode, for cause: TransferRefusal.Cause? = nil
+    ) -> Reply {
+        if let cause {
+            note(
+                TransferRefusal(cause, client: request.client, key: request.keyName),
+                of: request.query, over: request.transport, having: request.serial)
+        }
         let name = DomainName(wire: question.prefix(request.query.nameOctets))
         admission.count(.refused, zone: name, client: request.client)
         return request.message(
@@ -229,10 +260,13 @@ extension TransferHandler {
         _ source: Transfer.Source, of apex: DomainName, _ request: Request,
         _ snapshot: TableSnapshot
     ) -> Reply {
-        guard let place = admission.place() else { return refuse(request, .serverFailure) }
+        guard let place = admission.place() else {
+            return refuse(request, .serverFailure, for: .busy)
+        }
         return .transfer(
             Transfer(
-                source, of: Transfer.Subject(apex: apex, client: request.client),
+                source,
+                of: Transfer.Subject(apex: apex, client: request.client, key: request.keyName),
                 frame: request.frame, snapshot: snapshot, place: place,
                 session: request.session))
     }

@@ -11,10 +11,23 @@ package struct TransferStatistics: Sendable {
     package let secondaries: [SecondaryStatus]
 }
 
-/// Which NOTIFY messages one secondary has acknowledged, refused or left unanswered.
+/// Which NOTIFY messages one secondary has acknowledged, refused or left unanswered, and which
+/// zones it lags behind in.
 package struct SecondaryStatus: Hashable, Sendable {
+    /// A secondary has lacked our serial of a zone for too long, and has not got a later one.
+    package struct Lag: Hashable, Sendable {
+        /// The serial that it serves; `nil` if it does not have the zone.
+        package var served: SerialNumber?
+        /// The latest of its requests, if this host keeps refusing them.
+        package var refusal: TransferRefusal?
+        /// Whether this host broke off a transfer to it that took too long.
+        package var hasTimedOut = false
+    }
+
     /// The secondary's address and port for NOTIFY messages.
     package let endpoint: Endpoint
+    /// The TSIG key that its transfers need.
+    package var key: DomainName?
     /// The serial of the last NOTIFY that the secondary acknowledged, keyed by zone.
     package var heard: [DomainName: SerialNumber] = [:]
     /// The number of unanswered NOTIFY messages since the last acknowledged one, keyed by zone.
@@ -24,6 +37,8 @@ package struct SecondaryStatus: Hashable, Sendable {
     /// The secondary's serials that are ahead of ours, from another primary, keyed by zone. It
     /// transfers no changes of these zones.
     package var ahead: [DomainName: SerialNumber] = [:]
+    /// The zones that it lags behind in. A zone whose serial it does not tell is not among them.
+    package var lags: [DomainName: Lag] = [:]
     /// Whether the secondary gets no NOTIFY because we listen on no address of its IP family.
     package var isOutOfReach = false
 

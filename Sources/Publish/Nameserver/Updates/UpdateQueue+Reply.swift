@@ -41,23 +41,28 @@ extension UpdateQueue {
         let record = refusal.record
         let now = WallClock.nowSeconds()
         let isConfigured = admission.key(record.keyName) != nil
-        let cause: SignatureFailure.Cause =
-            switch refusal.error {
-            case .badKey where isConfigured || grant(record.keyName) != nil: .algorithm
-            case .badKey: wasRemoved(record.keyName) ? .removedKey : .unknownKey
-            case .badSignature: .secret
-            case .badTime: .clock
-            case .badTruncation: .truncation
-            }
         admission.count(.badSignature)
         failures.add(
             SignatureFailure(
-                cause: cause, key: DomainName(wire: record.keyName) ?? .root,
+                cause: cause(of: refusal, admission),
+                key: DomainName(wire: record.keyName) ?? .root,
                 isConfigured: isConfigured, sender: client,
                 algorithm: DomainName(wire: record.algorithmName) ?? .root,
                 aheadSeconds: Int64(record.timeSeconds) - Int64(clamping: now)))
         var answer = frame.empty(.notAuthorized)
         refusal.sign(&answer, atSeconds: now)
         return .message(answer)
+    }
+
+    /// Why a signature is refused, as far as the known keys tell.
+    func cause(of refusal: TSIGRefusal, _ admission: TransferAdmission) -> SignatureFailure.Cause {
+        let name = refusal.record.keyName
+        return switch refusal.error {
+        case .badKey where admission.key(name) != nil || grant(name) != nil: .algorithm
+        case .badKey: wasRemoved(name) ? .removedKey : .unknownKey
+        case .badSignature: .secret
+        case .badTime: .clock
+        case .badTruncation: .truncation
+        }
     }
 }

@@ -143,6 +143,9 @@ extension ProblemSamples {
             .secondaryBehind(
                 "10.77.0.254:53", "does not answer NOTIFY for 2 zones", remedy: "check that it runs"
             ),
+            .secondaryLagging(
+                "10.77.0.254:53", "stays at the old serial 1799999000 of example.com.",
+                hasTimedOut: false),
             .pageUnusable(error: "there is no /etc/open/page.pem for the page; put it there"),
             .accessListIgnored(path: "/etc/default/pveproxy"),
             .unitDown(

@@ -1,0 +1,200 @@
+"""Real secondaries that accept every NOTIFY, and do not get the zone."""
+
+import contextlib
+import itertools
+import subprocess
+import time
+
+import cluster_network
+from cluster_network import HUB
+from problem_hosts import write
+from problem_lab import DOMAIN, case, shown
+from rig.name_server import NameServer
+from rig.waiting import wait
+
+SECRET = 'dGVzdC10ZXN0LXRlc3QtdGVzdC10ZXN0LXRlc3QtMTI='
+# A second address of the secondary.
+OTHER = '10.77.0.253'
+NUMBERS = itertools.count()
+
+
+def bind(directory, primaries, key, source=HUB, more=''):
+    servers = ''.join(f'{address} {f"key {key}" if key else ""};' for address in primaries)
+    keys = ''.join(f'key {name} {{ algorithm hmac-sha256; secret "{SECRET}"; }};'
+                   for name in ('xfr', 'other'))
+    return ['named', '-g', '-n', '1', '-c'], f'''
+        {keys} controls {{}};
+        options {{ directory "{directory}"; pid-file none; session-keyfile none; recursion no;
+            notify no; dnssec-validation no; listen-on {{ {HUB}; }}; listen-on-v6 {{ none; }};
+            transfer-source {source}; allow-notify {{ any; }}; {more} }};
+        zone {DOMAIN} {{ type secondary; primaries {{ {servers} }}; }};'''
+
+
+def knot(directory, primaries, key):
+    return ['knotd', '--config'], f'''
+server:
+  listen: {HUB}@53
+  rundir: {directory}
+database:
+  storage: {directory}
+key:
+  - id: xfr
+    algorithm: hmac-sha256
+    secret: {SECRET}
+remote:
+  - id: pipam
+    address: [{', '.join(primaries)}]
+    {f'key: {key}' if key else ''}
+acl:
+  - id: pipam
+    key: xfr
+    action: notify
+zone:
+  - domain: {DOMAIN}
+    storage: {directory}
+    master: pipam
+    acl: pipam
+'''
+
+
+def nsd(directory, primaries, key):
+    requests = '\n'.join(f'request-xfr: {address} {key or "NOKEY"}' for address in primaries)
+    return ['nsd', '-d', '-c'], f'''
+        server:
+            ip-address: {HUB}
+            username: ""
+            database: ""
+            zonesdir: "{directory}"
+            pidfile: "{directory}/pid"
+            xfrdfile: "{directory}/xfrd"
+            zonelistfile: "{directory}/zones"
+            xfrdir: "{directory}"
+        remote-control:
+            control-enable: no
+        key:
+            name: xfr
+            algorithm: hmac-sha256
+            secret: "{SECRET}"
+        zone:
+            name: {DOMAIN}
+            allow-notify: 10.77.0.0/24 xfr
+            {requests}
+'''
+
+
+@contextlib.contextmanager
+def running(lab, server, primaries, key, **options):
+    """Runs a secondary that has no zone yet."""
+    directory = lab.directory / f'secondary-{next(NUMBERS)}'
+    command, text = server(directory, [host.address for host in primaries], key, **options)
+    write(directory / 'conf', text)
+    with open(directory / 'log', 'w') as log:
+        process = subprocess.Popen([*command, directory / 'conf'], stdout=log, stderr=log)
+    try:
+        yield
+    finally:
+        process.terminate()
+        process.wait()
+
+
+def declare(lab, key):
+    lab.reconfigure({'nameserver': {
+        'keys': {'xfr': {'secret': SECRET}},
+        'secondaries': {'ns2': {'address': HUB, 'key': key, 'zones': [DOMAIN]}}}})
+    lab.await_health()
+
+
+def follows(lab):
+    """Changes the zone, and waits until the secondary has that."""
+    label = f'copied{next(NUMBERS)}'
+    lab.change(lab.leader, label)
+    wait('it has the record', lambda: NameServer(HUB).resolve(f'{label}.{DOMAIN}'))
+
+
+def forget(lab):
+    lab.reconfigure({'nameserver': {'secondaries': None, 'keys': None}})
+
+
+def is_refused(lab, words):
+    """Sees the problem, within 30 seconds of the secondary's start."""
+    start = time.monotonic()
+    wait(words, lambda: shown(lab.leader, 'secondary_behind', words))
+    assert time.monotonic() < start + 30, f'it took {time.monotonic() - start:.0f} s'
+    return lab.see('secondary_behind', words=words)
+
+
+def stays_quiet(lab, meanwhile):
+    end = time.monotonic() + 30
+    while time.monotonic() < end:
+        meanwhile()
+        for host in lab.both:
+            assert not shown(host, 'secondary_behind'), host.problems()
+        time.sleep(2)
+
+
+@case('secondary_behind', slow=True)
+def secondaries_get_the_key_for_their_transfers(lab):
+    declare(lab, 'xfr')
+    # With an unknown key, BIND's SOA query is refused already, and no transfer follows.
+    for server, key, reason in ((bind, None, 'no key'), (knot, None, 'no key'),
+                                (nsd, None, 'no key'), (bind, 'other', 'unknown key other')):
+        with running(lab, server, lab.both, key):
+            problem = is_refused(lab, reason)
+        problem.says('sign its transfers with the key xfr')
+        with running(lab, server, lab.both, 'xfr'):
+            follows(lab)
+            problem.ends()
+    # The hosts tell each other of the refused signatures for an hour, unless all forget them.
+    lab.each('systemctl stop pipam', lab.hosts)
+    lab.each('systemctl start pipam', lab.hosts)
+    forget(lab)
+
+
+@case('secondary_behind', slow=True)
+def a_secondary_transfers_from_its_own_address(lab):
+    cluster_network.run('ip', 'address', 'add', f'{OTHER}/24', 'dev', 'br0')
+    declare(lab, None)
+    with running(lab, bind, lab.both, None, source=OTHER):
+        problem = is_refused(lab, f'transfers from {OTHER}')
+    problem.says(f'let it transfer from {HUB}')
+    with running(lab, bind, lab.both, None):
+        follows(lab)
+        problem.ends()
+    cluster_network.run('ip', 'address', 'delete', f'{OTHER}/24', 'dev', 'br0')
+    forget(lab)
+
+
+@case(slow=True)
+def refusals_alone_raise_nothing(lab):
+    def ask_and_change():
+        for host in lab.both:
+            said = subprocess.run(['dig', f'@{host.address}', DOMAIN, 'AXFR'], check=True,
+                                  capture_output=True, text=True).stdout
+            assert 'Transfer failed' in said, said
+        lab.change(lab.leader, f'busy{next(NUMBERS)}')
+    with running(lab, bind, [lab.follower], 'xfr'):
+        declare(lab, 'xfr')
+        follows(lab)
+        stays_quiet(lab, ask_and_change)
+    with running(lab, knot, [lab.follower], 'xfr'):
+        follows(lab)
+        stays_quiet(lab, ask_and_change)
+    forget(lab)
+
+
+@case('secondary_lagging', slow=True)
+def a_secondary_gets_a_primary_that_serves_it(lab):
+    # The third host knows no secondary, so the other two see no request.
+    with running(lab, bind, lab.hosts[2:], None):
+        declare(lab, 'xfr')
+        end = time.monotonic() + 200
+        while time.monotonic() < end:
+            assert not shown(lab.leader, 'secondary_lagging'), 'too early'
+            time.sleep(10)
+        problem = lab.see('secondary_lagging', words=f'has no copy of {DOMAIN}')
+        assert not shown(lab.leader, 'secondary_behind')
+    problem.says('has the hosts as its primaries')
+    with running(lab, bind, lab.both, 'xfr'):
+        follows(lab)
+        problem.ends()
+    forget(lab)
