@@ -44,7 +44,8 @@ extension Agent {
         return (certificate.map { [$0] } ?? []) + [
             NameserverService(
                 configuration: configuration, firstSettings: settings, store: store,
-                identity: identity, parts: parts, statistics: statistics, logger: logger,
+                identity: identity, parts: parts, statistics: statistics,
+                failures: stateStore.failures, logger: logger,
                 restored: restored),
             BackgroundService { await keepCookieKeys() },
             updates,

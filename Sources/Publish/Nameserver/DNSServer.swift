@@ -51,6 +51,12 @@ package final class DNSServer: Sendable {
         return all
     }
 
+    /// Why connections over TCP or TLS cannot be accepted; `nil` if they can.
+    package var acceptFailure: String? {
+        streams.plain.limits.statistics.acceptFailure
+            ?? streams.secure?.limits.statistics.acceptFailure
+    }
+
     /// Returns the queries sampled for the log since the last call. One caller at a time.
     package func drainSamples() -> [QuerySample] {
         allCounters.flatMap { $0.drainSamples() }

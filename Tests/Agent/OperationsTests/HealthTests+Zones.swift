@@ -4,6 +4,7 @@ import Inventory
 @testable import Nameserver
 import Problems
 import Records
+import StateStorage
 import Testing
 import Zones
 
@@ -47,6 +48,55 @@ extension HealthTests {
         let problem = try #require(secondary.problem)
         #expect(problem.message.contains("answers \(answer) to NOTIFY"))
         #expect(problem.message.contains("example.com") && problem.remedy.contains(remedy))
+    }
+
+    @Test(arguments: [
+        (TransferRefusal.Cause.notAllowed, "no key", "the key xfr"),
+        (.signature(.unknownKey), "unknown key", "the key xfr"),
+        (.signature(.algorithm), "wrong algorithm", "nameserver.keys"),
+        (.signature(.secret), "wrong secret", "nameserver.keys"),
+        (.signature(.clock), "clock", "NTP"),
+        (.withoutTLS, "TLS", "over TLS"),
+        (.certificate, "certificate", "tls_keys"),
+        (.busy, "too many", "nameserver.transfer.limit"),
+    ])
+    func aLagIsAnErrorWithItsReasonOnlyIfWeRefuse(
+        cause: TransferRefusal.Cause, reason: String, remedy: String
+    ) throws {
+        let address = try #require(IPAddress("192.0.2.53"))
+        let zone = try #require(DomainName("example.com"))
+        var secondary = SecondaryStatus(
+            endpoint: Endpoint(address: address, port: 53), key: DomainName("xfr"))
+        secondary.lags[zone] = SecondaryStatus.Lag(served: SerialNumber(7))
+        let notice = try #require(secondary.problem)
+        #expect(notice.code == .secondaryLagging && !notice.isError)
+        #expect(notice.code.mailScope == .host && notice.message.contains("serial 7"))
+        secondary.lags[zone]?.refusal = TransferRefusal(cause, client: address)
+        let error = try #require(secondary.problem)
+        #expect(error.code == .secondaryBehind)
+        #expect(error.message.contains(reason) && error.remedy.contains(remedy))
+    }
+
+    @Test func aNoticeOfLagHidesNoError() throws {
+        let address = try #require(IPAddress("192.0.2.53"))
+        let zone = try #require(DomainName("example.com"))
+        var secondary = SecondaryStatus(endpoint: Endpoint(address: address, port: 53))
+        secondary.lags[zone] = SecondaryStatus.Lag()
+        secondary.ahead[try #require(DomainName("example.net"))] = SerialNumber(9)
+        #expect(secondary.problem?.code == .secondaryBehind)
+    }
+
+    @Test func dnstapThatKeepsLosingMessagesIsReportedAfterTwoMinutes() {
+        let failures = OngoingFailures()
+        let unread = DnstapStatistics(isRead: false, written: 0, lost: 0, problem: "no such file")
+        let slow = DnstapStatistics(isRead: true, written: 5, lost: 9, problem: nil)
+        for (seconds, status) in [(now, unread), (now + 60, slow)] {
+            let problems = [status.problem(at: "/run/tap", lostBefore: 0)].compactMap(\.self)
+            failures.set(problems, of: .sendingDnstap, atSeconds: seconds)
+        }
+        #expect(failures.lasting(atSeconds: now + 119).isEmpty)
+        #expect(failures.lasting(atSeconds: now + 120).map(\.code) == [.workFailing])
+        #expect(slow.problem(at: "/run/tap", lostBefore: 9) == nil)
     }
 
     @Test func aSecondaryOfAFamilyThatWeLackIsReported() throws {

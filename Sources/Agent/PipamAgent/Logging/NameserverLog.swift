@@ -3,20 +3,34 @@ import Inventory
 import Logging
 import Nameserver
 import Problems
+import StateStorage
 import Threads
 
-/// Logs what a running name server does: sampled queries, transfers, and who reads dnstap.
+/// Logs what a running name server does: sampled queries, transfers, and who reads dnstap. Reports
+/// the failures that the server only retries.
 struct NameserverLog {
     private static let sampleInterval = Duration.seconds(1)
 
     let settings: NameserverSettings
+    let failures: OngoingFailures
     let logger: Logger
 
     /// Runs until the task is cancelled.
     func follow(_ server: DNSServer) async {
         async let _ = logSamples(of: server)
         async let _ = logDnstap(of: server)
+        async let _ = reportAccepting(of: server)
         await logTransfers(of: server)
+    }
+
+    /// Reports for how long the server has been unable to accept connections.
+    private func reportAccepting(of server: DNSServer) async {
+        defer { failures.clear(.acceptingConnections) }
+        while !Task.isCancelled {
+            await Task.pause(untilBeat: Beat.interval)
+            let problems = server.acceptFailure.map { [Problem.connectionsNotAccepted($0)] }
+            failures.set(problems ?? [], of: .acceptingConnections)
+        }
     }
 
     /// Logs sampled queries once a second. They are fetched, since notifying this task would slow
@@ -43,12 +57,17 @@ struct NameserverLog {
     private func logDnstap(of server: DNSServer) async {
         guard let socket = settings.dnstap?.socketPath else { return }
         var reported: Logger.Message?
+        var lost: UInt64 = 0
+        defer { failures.clear(.sendingDnstap) }
         while !Task.isCancelled {
             await Task.pause(for: Self.sampleInterval)
             // There is no problem before the first attempt.
             guard let status = server.dnstap, status.isRead || status.problem != nil else {
                 continue
             }
+            let problem = status.problem(at: socket, lostBefore: lost)
+            failures.set(problem.map { [$0] } ?? [], of: .sendingDnstap)
+            lost = status.lost
             let message: Logger.Message =
                 status.isRead
                 ? "dnstap is read"
@@ -61,7 +80,7 @@ struct NameserverLog {
         }
     }
 
-    /// Logs transfers, and secondaries that do not get NOTIFY messages.
+    /// Logs transfers, and secondaries that do not get changes.
     private func logTransfers(of server: DNSServer) async {
         var reported: [Endpoint: String] = [:]
         var isUsed = false
@@ -100,7 +119,7 @@ struct NameserverLog {
             logger.warning(
                 "a secondary \(problem.message); \(problem.remedy)", metadata: metadata)
         } else {
-            logger.notice("a secondary answers NOTIFY again", metadata: metadata)
+            logger.notice("a secondary is no longer reported", metadata: metadata)
         }
     }
 }

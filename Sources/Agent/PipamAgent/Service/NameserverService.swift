@@ -6,6 +6,7 @@ import Logging
 import Nameserver
 import Problems
 import ServiceLifecycle
+import StateStorage
 import Threads
 
 /// Answers DNS until the agent stops. If it cannot listen at an endpoint, for example because the
@@ -21,6 +22,7 @@ struct NameserverService: Service {
     let identity: ServedIdentity
     let parts: PartStatus
     let statistics: StatisticsSource
+    let failures: OngoingFailures
     let logger: Logger
     /// Returns when there are zones to answer from.
     var restored: @Sendable () async -> Void = {}
@@ -55,7 +57,8 @@ struct NameserverService: Service {
         let server = DNSServer(settings: settings, store: store, identity: identity)
         statistics.replace(with: server)
         // Cancelled when the server ends and this scope is left.
-        async let _ = NameserverLog(settings: settings, logger: logger).follow(server)
+        async let _ = NameserverLog(settings: settings, failures: failures, logger: logger).follow(
+            server)
         do {
             try await server.run { listeners throws(NameserverError) in
                 try await tend(listeners, of: settings, &record)

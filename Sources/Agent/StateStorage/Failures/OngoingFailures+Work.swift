@@ -4,13 +4,11 @@ extension OngoingFailures {
         case proposing, sharingSecrets, servingSignedZones
         case reportingOwnGuests, reviewingGuests, readingOtherGuests, reportingOtherGuests
         case leading, changingMembers, proposingSettings
-        /// Removing the addresses of ended claims from IPAM servers.
-        case removingAddresses
-        /// Restoring claimed addresses that were deleted at IPAM servers.
-        case restoringAddresses
+        case removingAddresses, restoringAddresses
         case writingHistory, writingSnapshots, keepingRoster, keepingSettings, keepingMailLedger
         case keepingTagLedger
         case usingSettings, usingConfiguration, usingCredentials, awaitingRestart, sendingMail
+        case sendingDnstap, acceptingConnections
 
         /// Something without which work is bound to fail.
         package enum Need: Hashable, Sendable {
@@ -34,7 +32,7 @@ extension OngoingFailures {
                 .keepingMailLedger, .keepingTagLedger:
                 .disk
             case .usingSettings, .usingConfiguration, .usingCredentials, .awaitingRestart,
-                .sendingMail:
+                .sendingMail, .sendingDnstap, .acceptingConnections:
                 nil
             }
         }

@@ -57,6 +57,9 @@ final class ConnectionLimits: Sendable {
     /// Counts a connection that was not admitted.
     func countRefusal() { counts.withLock { $0.all.refused += 1 } }
 
+    /// Records why the kernel hands over no connection; `nil` when it does again.
+    func setAcceptFailure(_ reason: String?) { counts.withLock { $0.all.acceptFailure = reason } }
+
     /// Counts a connection that ended before its handshake was over.
     func countFailedHandshake() { counts.withLock { $0.all.failedHandshakes += 1 } }
 
@@ -99,4 +102,6 @@ package struct ConnectionStatistics: Equatable, Sendable {
     package var refused: UInt64 = 0
     /// Connections that ended before their handshake was over; 0 without TLS.
     package var failedHandshakes: UInt64 = 0
+    /// Why connections wait and cannot be accepted, such as for want of file descriptors.
+    package var acceptFailure: String?
 }

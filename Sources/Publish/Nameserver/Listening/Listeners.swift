@@ -32,6 +32,7 @@ package final class Listeners {
     private let dnstap: DnstapService?
     private let alarm = Alarm()
     private var datagrams: [DatagramService] = []
+    private var accepting: [Listener] = []
     private var notifier: (service: NotifyService, sources: [IPAddress?])?
 
     init(
@@ -60,6 +61,7 @@ package final class Listeners {
                 try await listener.accept()
                 if !place.isTLS { datagrams.append(try workers(index, at: listener.endpoint)) }
                 places[index].bound = listener.endpoint
+                accepting.append(listener)
                 return
             } catch {
                 await listener.close()
@@ -93,10 +95,13 @@ package final class Listeners {
     }
 
     /// Sleeps until the next `Beat` tick or until the task is cancelled. Throws as soon as a UDP
-    /// worker fails.
+    /// worker fails, and after the sleep if a TCP socket was closed.
     package func pause() async throws(NameserverError) {
         await alarm.signal.wait(untilBeat: Beat.interval)
         if let failure = alarm.failure.withLock({ $0 }) { throw failure }
+        if let closed = accepting.first(where: { !$0.isOpen }) {
+            throw .workerFailed(reason: "accepting connections on \(closed.endpoint) has ended")
+        }
     }
 
     func close() async {
@@ -104,6 +109,7 @@ package final class Listeners {
         for service in datagrams { service.stop() }
         notifier = nil
         datagrams = []
+        accepting = []
         await streams.stop()
     }
 

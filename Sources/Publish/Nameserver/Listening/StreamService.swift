@@ -1,3 +1,4 @@
+import Glibc
 import Inventory
 import NIOCore
 import NIOPosix
@@ -73,7 +74,7 @@ final class StreamService: Sendable {
             .serverChannelOption(.autoRead, value: false)
             .serverChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(RefusalSink())
+                    try channel.pipeline.syncOperations.addHandler(RefusalSink(gate.limits))
                 }
             }
             .childChannelOption(.autoRead, value: false)
@@ -104,6 +105,7 @@ private struct Gate: Sendable {
 
     /// Gives a new connection its handlers, or throws.
     func admit(_ channel: any Channel) throws {
+        limits.setAcceptFailure(nil)
         do {
             let admission = try place(for: channel)
             channel.closeFuture.whenComplete { _ in admission.release() }
@@ -185,6 +187,9 @@ struct Listener: Sendable {
     /// Where it is bound, with the port that the kernel chose if none was asked for.
     let endpoint: Endpoint
 
+    /// SwiftNIO closes the socket after an error of `accept` that it does not expect.
+    var isOpen: Bool { channel.isActive }
+
     /// Begins to accept connections; those that came meanwhile waited in the backlog.
     func accept() async throws(NameserverError) {
         do {
@@ -201,9 +206,21 @@ struct Listener: Sendable {
     }
 }
 
-/// Discards the errors of refused connections, which are already closed.
+/// Records errors of `accept` that can last. Discards those of refused connections, which are
+/// already closed.
 private final class RefusalSink: ChannelInboundHandler {
     typealias InboundIn = any Channel
 
-    func errorCaught(context: ChannelHandlerContext, error: any Error) {}
+    private let limits: ConnectionLimits
+
+    init(_ limits: ConnectionLimits) {
+        self.limits = limits
+    }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) {
+        guard let code = (error as? IOError)?.errnoCode,
+            [EMFILE, ENFILE, ENOBUFS, ENOMEM].contains(code)
+        else { return }
+        limits.setAcceptFailure(String(cString: strerror(code)))
+    }
 }

@@ -135,6 +135,19 @@ def a_secondary_is_started(lab):
     wait('it has the record', lambda: '10.0.9.1' in NameServer(HUB).resolve(f'notified.{DOMAIN}'))
 
 
+@case('work_failing', slow=True)
+def the_reader_of_dnstap_is_started(lab):
+    lab.reconfigure({'nameserver': {'dnstap': {'socket': '/run/dnstap.sock'}}})
+    problem = lab.see('work_failing', words='nobody reads dnstap')
+    problem.says('start the program that reads dnstap')
+    readers = [host.spawn('sh -c "umask 0; exec fstrm_capture -t protobuf:dnstap.Dnstap'
+                          ' -u /run/dnstap.sock -w /run/queries.dnstap"') for host in lab.both]
+    problem.ends()
+    lab.reconfigure({'nameserver': {'dnstap': None}})
+    for reader in readers:
+        reader.kill()
+
+
 @case('update_refused', 'signature_refused')
 def a_key_gets_the_rights_and_secret_that_its_client_needs(lab):
     settings = lab.leader.run(f'pipamctl key add script --for nsupdate --zone apps.{DOMAIN}')
