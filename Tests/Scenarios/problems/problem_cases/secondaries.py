@@ -18,7 +18,7 @@ OTHER = '10.77.0.253'
 NUMBERS = itertools.count()
 
 
-def bind(directory, primaries, key, source=HUB, more=''):
+def bind(directory, primaries, key):
     servers = ''.join(f'{address} {f"key {key}" if key else ""};' for address in primaries)
     keys = ''.join(f'key {name} {{ algorithm hmac-sha256; secret "{SECRET}"; }};'
                    for name in ('xfr', 'other'))
@@ -26,11 +26,11 @@ def bind(directory, primaries, key, source=HUB, more=''):
         {keys} controls {{}};
         options {{ directory "{directory}"; pid-file none; session-keyfile none; recursion no;
             notify no; dnssec-validation no; listen-on {{ {HUB}; }}; listen-on-v6 {{ none; }};
-            transfer-source {source}; allow-notify {{ any; }}; {more} }};
+            allow-notify {{ any; }}; }};
         zone {DOMAIN} {{ type secondary; primaries {{ {servers} }}; }};'''
 
 
-def knot(directory, primaries, key):
+def knot(directory, primaries, key, source=HUB):
     return ['knotd', '--config'], f'''
 server:
   listen: {HUB}@53
@@ -44,16 +44,20 @@ key:
 remote:
   - id: pipam
     address: [{', '.join(primaries)}]
+    via: {source}
     {f'key: {key}' if key else ''}
 acl:
   - id: pipam
     key: xfr
     action: notify
+  - id: unsigned
+    address: 10.77.0.0/24
+    action: notify
 zone:
   - domain: {DOMAIN}
     storage: {directory}
     master: pipam
-    acl: pipam
+    acl: [pipam, unsigned]
 '''
 
 
@@ -154,10 +158,10 @@ def secondaries_get_the_key_for_their_transfers(lab):
 def a_secondary_transfers_from_its_own_address(lab):
     cluster_network.run('ip', 'address', 'add', f'{OTHER}/24', 'dev', 'br0')
     declare(lab, None)
-    with running(lab, bind, lab.both, None, source=OTHER):
+    with running(lab, knot, lab.both, None, source=OTHER):
         problem = is_refused(lab, f'transfers from {OTHER}')
     problem.says(f'let it transfer from {HUB}')
-    with running(lab, bind, lab.both, None):
+    with running(lab, knot, lab.both, None):
         follows(lab)
         problem.ends()
     cluster_network.run('ip', 'address', 'delete', f'{OTHER}/24', 'dev', 'br0')
@@ -172,8 +176,8 @@ def refusals_alone_raise_nothing(lab):
                                   capture_output=True, text=True).stdout
             assert 'Transfer failed' in said, said
         lab.change(lab.leader, f'busy{next(NUMBERS)}')
+    declare(lab, 'xfr')
     with running(lab, bind, [lab.follower], 'xfr'):
-        declare(lab, 'xfr')
         follows(lab)
         stays_quiet(lab, ask_and_change)
     with running(lab, knot, [lab.follower], 'xfr'):
