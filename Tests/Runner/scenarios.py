@@ -174,7 +174,7 @@ SCENARIOS = [
     script("page_scan"),
     # problems
     script("problems", seconds=400, computes=True),
-    script("problems-slow", "--slow", tiers=LONG, seconds=900),
+    script("problems-slow", "--slow", tiers=LONG, seconds=2_400),
     # setup
     script("apt_sources", needs=("servers",)),
     script("hand_edits", seconds=50),

@@ -35,7 +35,7 @@
  *   cluster_codes?: string[]}} ClusterStatusAnswer
  * @typedef {{provider: string, zone: string, name: string, type: string, reason: string,
  *   is_adoptable: boolean, standing: string[], wanted: string[]}} Conflict
- * @typedef {{conflicts: Conflict[]}} ConflictListAnswer
+ * @typedef {{conflicts: Conflict[], addresses?: AddressRow[]}} ConflictListAnswer
  * @typedef {{name: string, listed: string[], answered: string[],
  *   records: KeepingRecord[]}} DifferingName
  * @typedef {{index: number, is_equal: boolean, nodes: NodeDigest[]}} DigestComparison

@@ -1,22 +1,14 @@
 """What goes wrong at a provider while pipam has nothing to write there."""
 
-from problem_cases.mail import Mailbox
-from problem_lab import DOMAIN, NETWORK, SETUP, case, shown
+from problem_lab import DOMAIN, NETWORK, case, shown
+from problem_mail import Mailbox
 from problem_services import NetBox, PowerDNS, Webhook
 from rig.waiting import wait
 
 
-def with_mail(lab):
-    """Starts the cluster with clocks that can be moved, and with mail."""
-    mail = Mailbox(lab)
-    mail.serve(lab.leader)
-    lab.leader.run(f'{SETUP} --notify')
-    return mail
-
-
 @case('provider_failing', bare=True, slow=True)
 def rows_that_netbox_refuses_keep_no_others(lab):
-    mail, netbox = with_mail(lab), NetBox(lab)
+    mail, netbox = Mailbox(lab).begin(), NetBox(lab)
     netbox.call('POST', 'ipam/prefixes/', {'prefix': NETWORK})
     netbox.settings['ipam']['netbox']['claim_networks'] = [NETWORK]
     lab.proxmox.configure(netbox.settings)
@@ -56,7 +48,7 @@ def rows_that_netbox_refuses_keep_no_others(lab):
 
 @case('provider_drift', bare=True, slow=True)
 def a_zone_that_was_made_anew_is_filled(lab):
-    mail, server = with_mail(lab), PowerDNS.of(lab)
+    mail, server = Mailbox(lab).begin(), PowerDNS.of(lab)
     server.call('DELETE', f'/{DOMAIN}.')
     server.call('POST', '', {'name': f'{DOMAIN}.', 'kind': 'Native', 'rrsets': [{
         'name': f'{DOMAIN}.', 'type': 'SOA', 'ttl': 300,
@@ -70,7 +62,7 @@ def a_zone_that_was_made_anew_is_filled(lab):
 
 @case('provider_failing', bare=True, slow=True)
 def the_token_of_a_dns_host_is_renewed(lab):
-    mail, webhook = with_mail(lab), Webhook()
+    mail, webhook = Mailbox(lab).begin(), Webhook()
     webhook.command(fault={'kind': 'fail'})
     lab.proxmox.configure(webhook.settings)
     # By then, pipam has given up on the marks and tried the records.
