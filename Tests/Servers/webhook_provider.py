@@ -5,6 +5,7 @@ protocol in many ways, which options imitate. Options of the command "set", all 
 
     filter       the domain filter that it sends
     no_txt       TXT records are dropped without an error; "hidden": none is listed either
+    no_txt_in    TXT records in this zone are refused
     case         names are sent with capital letters and a dot at the end
     bare         texts are sent without quotes
     ttl          every set has this time to live; 0: none is sent
@@ -122,6 +123,8 @@ class Provider:
             raise Refusal('{0} is there already'.format(place))
         elif kind == 'create' and len(self.sets) >= self.options.get('room', float('inf')):
             raise Refusal('the zone is full')
+        elif place[1] == 'TXT' and place[0].endswith('.' + self.options.get('no_txt_in', '.')):
+            raise Refusal('the policy allows no TXT record there')
         if kind == 'delete':
             del self.sets[place]
         elif not (endpoint['recordType'] == 'TXT' and self.options.get('no_txt')):

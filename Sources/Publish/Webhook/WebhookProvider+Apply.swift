@@ -27,8 +27,8 @@ extension WebhookProvider {
             retriesFailures: failures < Self.maximumFailures, suspects: suspects, records: records)
         var writer = ChunkWriter(
             store: store, stamp: stamp, endpoints: endpoints, sender: sender,
-            storesTexts: storesTexts || records.hasMarks,
-            triesTexts: !textPause.contains(clock()), kept: await store.marks())
+            storesTexts: textZones.contains(zone) || records.hasMarks,
+            triesTexts: textPauses[zone]?.contains(clock()) != true, kept: await store.marks())
         // The failure is thrown later, so that the results before it are kept.
         var failure: ProviderError?
         do {
@@ -36,10 +36,10 @@ extension WebhookProvider {
         } catch {
             failure = error
         }
-        storesTexts = writer.storesTexts
+        if writer.storesTexts { textZones.insert(zone) }
         if writer.wasTextDropped {
             let now = clock()
-            textPause = now..<now + Self.textPauseSeconds
+            textPauses[zone] = now..<now + Self.textPauseSeconds
         }
         counts[zone] = writer.sender.records.endpoints.count
         if let failure, writer.outcome.done.isEmpty {

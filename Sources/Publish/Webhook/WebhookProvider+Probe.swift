@@ -10,6 +10,8 @@ extension WebhookProvider {
     struct Listing {
         let atSeconds: UInt64
         let failure: ProviderError?
+        /// It is the first failure of a provider that was well, and may be a passing one.
+        let isDoubtful: Bool
 
         /// Whether it is time for another. A clock that was set back makes it so.
         func isOld(atSeconds now: UInt64) -> Bool {
@@ -41,13 +43,18 @@ extension WebhookProvider {
             }
             await done.wait(until: .now + settings.probePatience)
         }
-        if let failure = listing?.failure { throw failure }
+        guard let listing, let failure = listing.failure, !listing.isDoubtful else { return }
+        // A host that does not lead probes only when it is asked, perhaps days later.
+        if probing == nil || clock() < listing.atSeconds + Self.probeSeconds { throw failure }
     }
 
     /// Records the outcome of an attempt to list the records.
     func noteListing(failure: ProviderError?) {
         guard failure?.kind != .cancelled else { return }
-        listing = Listing(atSeconds: clock(), failure: failure)
+        let wasWell = listing.map { $0.failure == nil } ?? false
+        listing = Listing(
+            atSeconds: clock(), failure: failure,
+            isDoubtful: wasWell && failure?.isTransient == true)
     }
 
     private func probe() async {
@@ -62,12 +69,12 @@ extension WebhookProvider {
         }
     }
 
-    /// Lists the records. One failure of a provider that was well is no reason for an alarm.
+    /// Lists the records. The very first list is tried twice, since no later probe may follow.
     private func listForgivingly() async throws(ProviderError) -> [Endpoint] {
         do {
             return try await client.endpoints(settings)
         } catch {
-            guard error.isTransient, listing?.failure == nil else { throw error }
+            guard error.isTransient, listing == nil else { throw error }
             await Task.pause(for: settings.retryDelays.last ?? .zero)
             return try await client.endpoints(settings)
         }

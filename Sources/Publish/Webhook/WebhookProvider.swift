@@ -39,10 +39,11 @@ package actor WebhookProvider: Provider {
     var wanted: [String: Set<RecordSetKey>] = [:]
     /// Our sets, as the provider would store them.
     var adjusted: [RecordSetKey: Adjustment] = [:]
-    /// Whether the host was seen to store TXT records.
-    var storesTexts = false
-    /// While no TXT record is tried, since the host dropped the last one; in seconds since 1970.
-    var textPause: Range<UInt64> = 0..<0
+    /// The zones in which the host was seen to store TXT records. It may refuse them in others.
+    var textZones: Set<String> = []
+    /// While no TXT record is tried in a zone, since the host dropped the last one; in seconds
+    /// since 1970, keyed by the zone.
+    var textPauses: [String: Range<UInt64>] = [:]
     /// The time in seconds since 1970.
     let clock: @Sendable () -> UInt64
     /// The latest attempt to list the records; `nil` before the first.

@@ -58,6 +58,18 @@ import Testing
         #expect(try await rig.lines() == ["h1.example.com A 192.0.2.1"])
     }
 
+    @Test func aZoneThatTakesMarksSaysNothingOfAnother() async throws {
+        let rig = try await WebhookRig("{\"no_txt_in\": \"sub.example.com\"}")
+        let inner = try #require(DomainName("sub.example.com"))
+        let provider = try WebhookRig.provider(rig.server, rig.marks, zones: [inner])
+        let sets = try (1...2).map { try WebhookRig.set("h\($0).sub", .a, "192.0.2.\($0)") }
+        for _ in 1...4 { _ = try? await rig.cycle([sets[0]], with: provider, in: "\(inner)") }
+        #expect(await rig.marks.marks().count == 1)
+        #expect(try await rig.cycle(try Self.hosts(1), with: provider).done.count == 1)
+        #expect(try await marksAtHost(rig) == 1)
+        #expect(try await rig.cycle(sets, with: provider, in: "\(inner)").done == [sets[1].key])
+    }
+
     @Test func aHostThatDropsTextsIsTriedAgainAfterAPause() async throws {
         let rig = try await WebhookRig("{\"no_txt\": true}")
         try await rig.cycle(try Self.hosts(60))

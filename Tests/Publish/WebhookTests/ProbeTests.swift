@@ -27,13 +27,17 @@ import Testing
         rig.clock.advance(WebhookProvider.probeSeconds - 1)
         try await probe(rig)
         #expect(try await lists(rig) == 0)
-        for (pause, asked) in [(1, 2), (WebhookProvider.failingProbeSeconds, 1)] {
-            rig.clock.advance(pause)
+        // A rate limit may be over in a minute.
+        rig.clock.advance(1)
+        for _ in 1...5 { try await probe(rig) }
+        #expect(try await lists(rig) == 1)
+        for _ in 1...2 {
+            rig.clock.advance(WebhookProvider.failingProbeSeconds)
             for _ in 1...5 {
                 let error = await #expect(throws: ProviderError.self) { try await probe(rig) }
                 #expect(error?.remedy.contains("token") == true)
             }
-            #expect(try await lists(rig) == asked)
+            #expect(try await lists(rig) == 1)
         }
         try await rig.server.command("{\"set\": {\"expired\": false}}")
         rig.clock.advance(WebhookProvider.failingProbeSeconds)
@@ -57,6 +61,19 @@ import Testing
         _ = try await provider.survey([RecordSetKey]())
         await provider.probing?.value
         await #expect(throws: ProviderError.self) { try await provider.survey([RecordSetKey]()) }
+    }
+
+    @Test func anOldFailureDoesNotCountWhileASlowProbeIsUnderWay() async throws {
+        let rig = try await WebhookRig("{\"expired\": true}")
+        var settings = await rig.provider.settings
+        settings.probePatience = .zero
+        let provider = try WebhookProvider(settings, store: rig.marks) { rig.clock.seconds }
+        await provider.noteListing(failure: ProviderError("the token has expired"))
+        await #expect(throws: ProviderError.self) { try await provider.survey([RecordSetKey]()) }
+        try await rig.server.command("{\"set\": {\"expired\": false}}")
+        rig.clock.advance(86_400)
+        _ = try await provider.survey([RecordSetKey]())
+        await provider.probing?.value
     }
 
     @Test func aProviderThatListsNothingAnyMoreIsCompared() async throws {

@@ -68,24 +68,25 @@ struct WebhookRig {
     /// Plans, and carries the plan out.
     @discardableResult
     func cycle(
-        _ desired: [RecordSet], with other: WebhookProvider? = nil, adopts: Bool = false
+        _ desired: [RecordSet], with other: WebhookProvider? = nil, adopts: Bool = false,
+        in zone: String = zone
     ) async throws -> Cycle {
         let provider = other ?? provider
         let wanted = Dictionary(uniqueKeysWithValues: desired.map { ($0.key, $0) })
         let survey = try await provider.survey(wanted.keys)
-        let adjusted = try await provider.adjusted(wanted, in: Self.zone)
-        let reading = try await provider.read(Self.zone, places: nil)
+        let adjusted = try await provider.adjusted(wanted, in: zone)
+        let reading = try await provider.read(zone, places: nil)
         var context = Planner<RecordSetKey, RecordSet>.ZoneContext()
         context.isForced = true
         context.adopts = adopts
         let plan = Planner(
-            zone: Self.zone, desired: adjusted, found: reading.entries,
+            zone: zone, desired: adjusted, found: reading.entries,
             impossible: reading.impossible(among: wanted.keys)
         ).plan(context)
         var cycle = Cycle(plan: plan, withoutZone: survey.withoutZone)
         for chunk in plan.chunks(provider.chunkLimit, octets: provider.octets) {
             let outcome = try await provider.apply(
-                chunk, to: Self.zone, stamp: FencingStamp(term: 1, index: 1))
+                chunk, to: zone, stamp: FencingStamp(term: 1, index: 1))
             cycle.done += outcome.done
             cycle.refused.merge(outcome.refused) { $1 }
         }

@@ -18,7 +18,7 @@ struct ChunkWriter {
     /// The sets as the provider would store them.
     let endpoints: [RecordSetKey: Endpoint]
     var sender: ChangeSender
-    /// Whether the DNS host was seen to store TXT records.
+    /// Whether the DNS host was seen to store TXT records in this zone.
     var storesTexts: Bool
     /// Whether one may be written to find that out, although `store` has marks.
     let triesTexts: Bool
