@@ -24,10 +24,10 @@ import Testing
         for code: UInt8 in 0...9 {
             refused[3] = code
             #expect(
-                SerialReply(refused)?.holding == ([0, 2, 3].contains(code) ? .nothing : .untold))
+                SerialReply(refused)?.holding == (code == 2 ? .nothing : .untold))
         }
         refused[2] |= 0x02
-        refused[3] = 0
+        refused[3] = 2
         #expect(SerialReply(refused)?.holding == .untold)
     }
 

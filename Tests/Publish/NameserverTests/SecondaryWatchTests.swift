@@ -194,7 +194,9 @@ import Testing
         #expect(lag?.refusal == refusal)
     }
 
-    @Test mutating func aStrangerExplainsNoLag() {
+    @Test(arguments: [SerialReply.Holding.serial(SerialNumber(1)), .nothing])
+    mutating func aStrangerExplainsNoLag(held: SerialReply.Holding) {
+        holding = held
         change(to: 2)
         let refusal = TransferRefusal(.notAllowed, client: stranger)
         pass(600) { test in

@@ -122,10 +122,6 @@ struct SerialReply: Equatable, Sendable {
         case untold
     }
 
-    /// The response codes of a server that would answer if it had the zone. An access list gives
-    /// REFUSED, or NOTAUTH in Knot.
-    private static let lackingCodes: [ResponseCode] = [.noError, .serverFailure, .nameError]
-
     let id: UInt16
     let zone: DomainName
     let holding: Holding
@@ -152,9 +148,10 @@ struct SerialReply: Equatable, Sendable {
         self.zone = zone
         let hasAnswer = octets[3] & 0xF == 0 && Self.number(octets, at: 6) > 0
         guard hasAnswer else {
-            // A rate limit sends empty, truncated answers.
+            // Only SERVFAIL comes from a zone that is declared and not loaded. An access list gives
+            // REFUSED or NOTAUTH, another view may deny the name, and a rate limit truncates.
             let isTruncated = octets[2] & 0x02 != 0
-            let isLacking = Self.lackingCodes.contains { $0.rawValue == UInt16(octets[3] & 0xF) }
+            let isLacking = UInt16(octets[3] & 0xF) == ResponseCode.serverFailure.rawValue
             holding = isLacking && !isTruncated ? .nothing : .untold
             return
         }

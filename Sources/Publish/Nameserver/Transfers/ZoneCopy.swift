@@ -144,7 +144,7 @@ struct ZoneCopy {
         if namesSerial || isReaction && (having == nil || served == nil) {
             suspected = Self.adding(refusal, to: former, now: now)
             if namesSerial { suspected?.namesSerial = true }
-        } else if served != nil, former?.namesSerial == false {
+        } else if former?.namesSerial == false {
             // Whoever asks all the time also asks just after a NOTIFY.
             suspected = nil
         }
