@@ -85,7 +85,7 @@ extension ConflictListAnswer: TabularAnswer {
         guard conflicts.isEmpty else { return tableText }
         guard let addresses else { return "No conflicts at providers.\n" }
         guard let first = addresses.first else { return "No conflicts.\n" }
-        let rest = addresses.count > 1 ? " and \(addresses.count - 1) more are" : " is"
+        let rest = addresses.count > 1 ? " and others are" : " is"
         return "The address \(first.place)\(rest) in conflict, but nothing at providers.\n"
     }
 

@@ -10,6 +10,9 @@ import Zones
 /// Shows and approves pending changes: those at providers, and those held back in pipam's own zones
 /// and settings.
 struct PlanOperations: Sendable {
+    /// The most addresses in the list of conflicts, which has to fit in an answer between members.
+    private static let conflictLimit = 500
+
     let store: ControlStore
     let parts: PartStatus
     let reconcilers: Reconcilers
@@ -170,7 +173,9 @@ struct PlanOperations: Sendable {
         let all = AddressConflicts(
             in: await store.state, files: settings.files, atSeconds: store.clock())
         // The leader is not told who asks, so it cannot know whose keys that user may see.
-        let addresses = all.addresses().map { AddressRow($0, among: all, showsKeys: false) }
+        let addresses = all.addresses().prefix(Self.conflictLimit).map {
+            AddressRow($0, among: all, showsKeys: false)
+        }
         let providers = parts.current.providers.values.sorted { $0.name < $1.name }
         return ConflictListAnswer(
             conflicts: providers.flatMap { provider in

@@ -98,8 +98,8 @@ package struct EntryItem: Codable, Hashable, Sendable {
 package struct ConflictListAnswer: Codable, Hashable, Sendable {
     /// Sorted by provider, zone and name.
     package let conflicts: [Conflict]
-    /// The addresses whose uses exclude each other, sorted, without the keys of claims. Missing if
-    /// the leader runs version 0.7.0 or earlier.
+    /// The first 500 addresses whose uses exclude each other, sorted, without the keys of claims.
+    /// Missing if the leader runs version 0.7.0 or earlier.
     package let addresses: [AddressRow]?
 
     package init(conflicts: [Conflict] = [], addresses: [AddressRow]? = nil) {
