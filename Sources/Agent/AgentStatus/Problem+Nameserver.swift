@@ -7,23 +7,23 @@ extension DnstapStatistics {
     /// - `lostBefore`: how many were lost at the last look.
     package func problem(at socket: String, lostBefore: UInt64) -> Problem? {
         guard isRead else {
-            return .dnstapFailing(
+            return .dnstapUnread(
                 "nobody reads dnstap", reason: problem, at: socket,
                 remedy: "start the program that reads dnstap, or unset nameserver.dnstap")
         }
         guard lost > lostBefore else { return nil }
-        return .dnstapFailing(
+        return .dnstapUnread(
             "the reader of dnstap is too slow, and keeps missing messages", at: socket,
             remedy: "raise nameserver.dnstap.sample, or use a faster reader")
     }
 }
 
 extension Problem {
-    fileprivate static func dnstapFailing(
+    static func dnstapUnread(
         _ summary: Phrase, reason: String? = nil, at socket: String, remedy: Remedy
     ) -> Problem {
         var problem = Problem(
-            .workFailing, .file(socket), summary, details: reason.map { "\(unstructured: $0)" },
+            .dnstapUnread, .file(socket), summary, details: reason.map { "\(unstructured: $0)" },
             remedies: [remedy])
         problem.variant = "dnstap"
         return problem
@@ -31,13 +31,8 @@ extension Problem {
 
     /// The kernel hands the name server no connections over TCP or TLS.
     package static func connectionsNotAccepted(_ reason: String) -> Problem {
-        var problem = Problem(
-            .workFailing, .agent, "the name server cannot accept connections",
-            details: "\(unstructured: reason)",
-            remedies: [
-                "free memory or files on this host, or raise LimitNOFILE of pipam.service"
-            ], items: ["connections"])
-        problem.variant = "connections"
-        return problem
+        .workFailing(
+            "connections", "the name server cannot accept connections", reason: reason,
+            remedies: ["free memory or files on this host, or raise LimitNOFILE of pipam.service"])
     }
 }

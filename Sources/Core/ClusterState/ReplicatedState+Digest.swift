@@ -5,8 +5,8 @@ import Zones
 
 extension ReplicatedState {
     /// A hash of everything that must be equal on every node at one index. Claims and static record
-    /// sets are hashed as they change, the rest at each call, which takes about a second for
-    /// 100,000 guests.
+    /// sets are hashed as they change, the rest at each call, so call it on a copy and not in
+    /// the state store.
     ///
     /// Two versions of the program give the same digest only if they encode the same messages, as
     /// they do at one level.

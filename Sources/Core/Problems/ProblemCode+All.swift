@@ -30,7 +30,8 @@ extension ProblemCode {
         guestAddressReused, guestPrefixEnded, networkUnmapped, networkSplit, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestAliasTaken, guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts,
-        recordsLeftBehind, restartNeeded, accessListIgnored, apiCaution, providerLacksPermission,
+        recordsLeftBehind, restartNeeded, dnstapUnread, accessListIgnored, apiCaution,
+        providerLacksPermission,
         entryMoved, entrySplit, recordOutsideZones, recordTargetMissing,
         addressTagRemoved, addressTagsFailing,
     ]

@@ -138,6 +138,10 @@ extension ProblemCode {
         "restart_needed", .notice, .configuration, title: "Restart needed",
         "The configuration has a change that takes effect only with a restart.",
         remedies: "run `systemctl restart pipam`")
+    package static let dnstapUnread = Self(
+        "dnstap_unread", .notice, .nameServer, title: "dnstap is not read",
+        "For two minutes, dnstap has had no reader, or one that misses messages.",
+        remedies: "start the program that reads dnstap, or unset nameserver.dnstap")
     package static let accessListIgnored = Self(
         "access_list_ignored", .notice, .agent, title: "Access list ignored",
         "After an upgrade, the page is open to addresses that Proxmox bars.",

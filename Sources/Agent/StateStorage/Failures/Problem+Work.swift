@@ -20,19 +20,6 @@ extension Problem {
 
     private static let restart: Remedy = "run `systemctl restart pipam`"
 
-    /// Work that keeps failing.
-    ///
-    /// - `name`: one word for the work, by which the operator mutes the problem.
-    package static func workFailing(
-        _ name: String, _ summary: Phrase, reason: String, remedies: [Remedy]
-    ) -> Problem {
-        var problem = Problem(
-            .workFailing, .agent, summary, details: "\(unstructured: reason)", remedies: remedies,
-            items: [name], namesAllItems: true)
-        problem.variant = name
-        return problem
-    }
-
     /// This host knows a leader, but its proposals are refused or get lost.
     package static func proposalsFailing(reason: String) -> Problem {
         workFailing(

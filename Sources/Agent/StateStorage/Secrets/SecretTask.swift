@@ -75,7 +75,7 @@ package struct SecretTask: Sendable {
 
     /// The problem of a copy that this node's key does not open.
     private var unopened: [Problem] {
-        unreadable.isEmpty ? [] : [.secretFailing(reason: "sealing.key does not open its copy")]
+        unreadable.isEmpty ? [] : [.secretFailing(reason: "its sealing.key does not open its copy")]
     }
 
     /// Decrypts this node's copies of the secrets, and proposes nothing.

@@ -63,7 +63,7 @@ extension ProblemSamples {
         let lost = "\(StateStoreError.unknown)"
         return [
             .proposalsFailing(reason: lost), .leaderTasksFailing(reason: lost),
-            .secretFailing(reason: "sealing.key does not open its copy"),
+            .secretFailing(reason: "its sealing.key does not open its copy"),
             .credentialsUnusable(reason: "no CA of the bundle issued the certificate"),
             .notWritten(.history, reason: "/var/lib/pipam/history: Permission denied"),
             .mailNotSent(reason: "nothing listens at localhost:25"),
@@ -73,7 +73,10 @@ extension ProblemSamples {
                 addresses: ["10.77.0.3:8553"]),
             .memberBehind("pve2", lastIndex: 4_711), .memberChangeStalled("remove", "pve3"),
             .settingsNotInForce(path: "/etc/pve/pipam/cluster.toml", reason: "it was withdrawn"),
-            .restartNeeded(for: "[nameserver]"),
+            .dnstapUnread(
+                "nobody reads dnstap", at: "/run/dnstap/socket",
+                remedy: "start the program that reads dnstap, or unset nameserver.dnstap"),
+            .connectionsNotAccepted("Too many open files"), .restartNeeded(for: "[nameserver]"),
         ]
     }
 

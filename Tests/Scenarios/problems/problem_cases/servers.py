@@ -135,10 +135,10 @@ def a_secondary_is_started(lab):
     wait('it has the record', lambda: '10.0.9.1' in NameServer(HUB).resolve(f'notified.{DOMAIN}'))
 
 
-@case('work_failing', slow=True)
+@case('dnstap_unread', slow=True)
 def the_reader_of_dnstap_is_started(lab):
     lab.reconfigure({'nameserver': {'dnstap': {'socket': '/run/dnstap.sock'}}})
-    problem = lab.see('work_failing', words='nobody reads dnstap')
+    problem = lab.see('dnstap_unread', words='nobody reads dnstap')
     problem.says('start the program that reads dnstap')
     readers = [host.spawn('sh -c "umask 0; exec fstrm_capture -t protobuf:dnstap.Dnstap'
                           ' -u /run/dnstap.sock -w /run/queries.dnstap"') for host in lab.both]
