@@ -53,7 +53,7 @@ import Testing
             file.path.hasPrefix("Sources/")
                 && file.code.contains { $0.hasPrefix("extension ReplicatedState") }
         }
-        #expect(files.count == 72)
+        #expect(files.count == 71)
     }
 
     @Test func concurrencyIsChecked() throws {

@@ -23,6 +23,7 @@ extension Agent {
                 reload: { try await reload(isAskedFor: true) }),
             BackgroundService { await access.run() },
             BackgroundService { await followRestoredMarks() },
+            BackgroundService { await retryReading() },
         ]
     }
 
@@ -55,11 +56,19 @@ extension Agent {
         do {
             try await reload(isAskedFor: false)
         } catch {
-            logger.error("cannot use the configuration, keeping the old one: \(error)")
             // Nobody asked, so a person may still be writing the file.
-            stateStore.failures.set(
-                [Problem(.configurationUnusable, .file(files.path), error: error)],
-                of: .usingConfiguration)
+            let problem = Problem(.configurationUnusable, .file(files.path), error: error)
+            guard stateStore.failures.set([problem], of: .usingConfiguration) else { return }
+            logger.error("cannot use the configuration, keeping the old one: \(error)")
+        }
+    }
+
+    /// Repeats a reload that nobody had asked for, until it succeeds.
+    private func retryReading() async {
+        while true {
+            await Task.pause(untilBeat: .seconds(10))
+            guard !Task.isCancelled else { return }
+            if stateStore.failures.isFailing(.usingConfiguration) { await readAgain() }
         }
     }
 
@@ -77,7 +86,6 @@ extension Agent {
         try ClusterChangeWatch(cluster: cluster).check()
         _ = try ClusterSettings(new.configuration).resolvedZones()
         Self.log(new, to: logger)
-        noteRestart(for: new.configuration, isAskedFor: isAskedFor)
         if cluster.current != nil, loaded.configuration.cluster.role == .full {
             let activity = try await activity(for: new)
             do {
@@ -92,6 +100,7 @@ extension Agent {
             // The settings are proposed once there is a cluster.
             try await files.replace(with: new)
         }
+        noteRestart(for: new.configuration, isAskedFor: isAskedFor)
         parts.set(new.problems, of: .configuration)
         stateStore.failures.clear(.usingConfiguration)
         threshold.level = new.configuration.loggerLevel

@@ -32,10 +32,10 @@ extension StateStore {
     /// Hashes a copy of the state on another thread, unless that was done at this index.
     func beginHashing() {
         guard hashing?.index != state.index else { return }
-        hashing = (
-            state.index,
-            Task.detached { [state] in try? await OwnThread.run("pipam-digest") { state.digest } }
-        )
+        let digest = Task.detached { [state] in
+            try? await OwnThread.run("pipam-digest") { state.digest }
+        }
+        hashing = (state.index, digest)
     }
 
     private func hashed(at index: UInt64) async -> StateDigest? {

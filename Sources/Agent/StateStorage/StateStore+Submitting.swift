@@ -58,7 +58,7 @@ extension StateStore {
         } catch {
             switch error {
             case .left, .unknown, .expired, .busy:
-                failures.set([.proposalsFailing(reason: "\(error)")], of: .proposing)
+                failures.set([.proposalsFailing(error)], of: .proposing)
             default: break
             }
             throw error

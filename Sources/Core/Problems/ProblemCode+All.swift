@@ -70,7 +70,7 @@ extension ProblemCode {
     package static let zonesNotServed = Self(
         "zones_not_served", .error, .cluster, title: "Outdated zones served",
         "The name server serves outdated zones.",
-        remedies: "run `systemctl restart pipam`", see: "The members' data differs")
+        remedies: "run `systemctl restart pipam`", see: "Hosts have different data")
     package static let noCluster = Self(
         "no_cluster", .error, .cluster, title: "No cluster yet",
         "This host belongs to no cluster yet.",
@@ -127,7 +127,7 @@ extension ProblemCode {
     package static let statesDiffer = Self(
         "states_differ", .error, .cluster, title: "Members' data differs",
         "Members have different data at the same log index.",
-        remedies: .copyState(on: "NAME"), .reportDifference, see: "The members' data differs")
+        remedies: .copyState(on: "NAME"), .reportDifference, see: "Hosts have different data")
     package static let memberStalled = Self(
         "member_stalled", .error, .cluster, title: "Member makes no progress",
         "A member's replacement, change of vote or catching up has stood still for two minutes.",

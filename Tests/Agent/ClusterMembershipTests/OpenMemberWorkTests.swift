@@ -35,6 +35,8 @@ import Testing
 
     @Test func aMemberThatKeepsCatchingUpIsNoProblem() {
         #expect(round(at: 0, lagging: [2: 10]).isEmpty)
+        // The clock steps before the leader's next round.
+        #expect(failures.lasting(atSeconds: 500).isEmpty)
         #expect(round(at: 500, lagging: [2: 11]).isEmpty)
         let stalled = round(at: 620, lagging: [2: 11])
         #expect(stalled == ["host pve2 answers, but takes no changes after entry 11 of the log"])

@@ -192,7 +192,7 @@ import Testing
         let failures = agent.control.store.stateStore.failures
         let failsForLong = { [self] in
             failures.set(
-                [.proposalsFailing(reason: "lost")], of: .proposing, atSeconds: agent.now - 600)
+                [.proposalsFailing(.unknown)], of: .proposing, atSeconds: agent.now - 600)
             return await agent.control.survey.overview().errors.contains { $0.code == .workFailing }
         }
         #expect(await failsForLong())

@@ -95,7 +95,7 @@ extension HealthTests {
             failures.set(problems, of: .sendingDnstap, atSeconds: seconds)
         }
         #expect(failures.lasting(atSeconds: now + 119).isEmpty)
-        #expect(failures.lasting(atSeconds: now + 120).map(\.code) == [.workFailing])
+        #expect(failures.lasting(atSeconds: now + 120).map(\.code) == [.dnstapUnread])
         #expect(slow.problem(at: "/run/tap", lostBefore: 9) == nil)
     }
 

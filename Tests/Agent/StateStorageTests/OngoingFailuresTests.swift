@@ -42,7 +42,7 @@ import Threads
 
     @Test func onlyWorkThatNeedsWhatIsLackingIsForgotten() {
         _ = fail(at: 1_000)
-        failures.set([.proposalsFailing(reason: "lost")], of: .proposing, atSeconds: 1_000)
+        failures.set([.proposalsFailing(.unknown)], of: .proposing, atSeconds: 1_000)
         failures.set([.mailNotSent(reason: "refused")], of: .sendingMail, atSeconds: 1_000)
         failures.clear(needing: [.quorum, .lead])
         #expect(failures.lasting(atSeconds: 2_000).map(\.variant) == ["history", "notifications"])

@@ -14,8 +14,8 @@ package struct StateComparison: Sendable {
     private static let interval = Duration.seconds(10)
     /// How long the other members may take to answer while a person waits.
     private static let statusTimeout = Duration.seconds(2)
-    /// How long they may take otherwise.
-    private static let timeout = Duration.seconds(30)
+    /// How long they may take otherwise. A stop of the agent waits for that, too.
+    private static let timeout = Duration.seconds(15)
 
     let store: ControlStore
     let cluster: ClusterRuntime?
@@ -49,8 +49,8 @@ package struct StateComparison: Sendable {
             )
         }
         guard let own = list.first(where: { $0.node == cluster.identity.node }) else { return }
+        let silent = await store.lead.isOurs ? cluster.silentMembers : [:]
         // Another version may derive or encode something in another way.
-        let silent = cluster.silentMembers
         let members = list.filter {
             silent[$0.node] == nil && $0.version == own.version && $0.level == own.level
         }

@@ -22,8 +22,14 @@ package final class OngoingFailures: Sendable {
     /// owner hears of it within ten.
     package static let lastingSeconds: UInt64 = 120
 
-    /// Each problem has the time of the first of its failed attempts.
-    private let failures = Mutex<[Work: [Problem]]>([:])
+    /// The latest attempt at some work.
+    private struct Attempt {
+        /// Each has the time of the first attempt that failed in this way.
+        let problems: [Problem]
+        let atSeconds: UInt64
+    }
+
+    private let failures = Mutex<[Work: Attempt]>([:])
 
     package init() {}
 
@@ -34,16 +40,17 @@ package final class OngoingFailures: Sendable {
         _ problems: [Problem], of work: Work, atSeconds now: UInt64 = WallClock.nowSeconds()
     ) -> Bool {
         failures.withLock { failures in
-            let former = failures[work] ?? []
+            let former = failures[work]?.problems ?? []
             let starts = Dictionary(former.map { (Identity($0), $0.sinceSeconds ?? now) }) {
                 first, _ in first
             }
-            failures[work] = problems.map { problem in
+            let dated = problems.map { problem in
                 var dated = problem
                 // `min` follows a clock that was set back.
                 dated.sinceSeconds = min(starts[Identity(problem)] ?? now, now)
                 return dated
             }
+            failures[work] = Attempt(problems: dated, atSeconds: now)
             return former.map(\.message) != problems.map(\.message)
         }
     }
@@ -63,13 +70,15 @@ package final class OngoingFailures: Sendable {
 
     /// Whether the latest attempt at some work has failed.
     package func isFailing(_ work: Work) -> Bool {
-        failures.withLock { $0[work]?.isEmpty == false }
+        failures.withLock { $0[work]?.problems.isEmpty == false }
     }
 
     /// The failures that have lasted long enough to be problems.
     package func lasting(atSeconds now: UInt64) -> [Problem] {
-        failures.withLock { $0 }.sorted { $0.key < $1.key }.flatMap(\.value).filter {
-            $0.sinceSeconds.map { $0 + Self.lastingSeconds <= now } ?? false
+        failures.withLock { $0 }.sorted { $0.key < $1.key }.flatMap { work, attempt in
+            // A member lags for moments when all is well, and the clock may step meanwhile.
+            let end = work == .changingMembers ? min(attempt.atSeconds, now) : now
+            return attempt.problems.filter { ($0.sinceSeconds ?? end) + Self.lastingSeconds <= end }
         }
     }
 }

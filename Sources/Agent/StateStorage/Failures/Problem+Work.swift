@@ -21,10 +21,14 @@ extension Problem {
     private static let restart: Remedy = "run `systemctl restart pipam`"
 
     /// This host knows a leader, but its proposals are refused or get lost.
-    package static func proposalsFailing(reason: String) -> Problem {
-        workFailing(
-            "changes", "the cluster takes no change from this host", reason: reason,
-            remedies: [restart, "if it stays, run `pipam reset`"])
+    package static func proposalsFailing(_ error: StateStoreError) -> Problem {
+        let network: Remedy =
+            "check that the firewalls let this host connect to the leader's cluster port"
+        var remedies = [network, "if they do, run `systemctl restart pipam`"]
+        if case .left = error { remedies = [restart, "if it stays, run `pipam reset`"] }
+        return workFailing(
+            "changes", "the cluster takes no change from this host", reason: "\(error)",
+            remedies: remedies)
     }
 
     /// The leader's regular commands fail.

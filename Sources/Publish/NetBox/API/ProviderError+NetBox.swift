@@ -32,7 +32,7 @@ extension ProviderError {
         if NetBoxRefusal.mayBeObjects(response) {
             self.init(
                 NetBoxRefusal.failure + reason,
-                remedy: "see NetBox's log, and mend the validator, plugin or script that fails")
+                remedy: "see NetBox's log, and fix the validator, plugin or script that fails")
         } else if response.status == 409 {
             self.init("NetBox refuses: \(reason)", remedy: "delete there what depends on it")
         } else if response.status == 400 {

@@ -1,3 +1,4 @@
+import ClusterState
 import Control
 import HTTPClient
 import Inventory
@@ -62,7 +63,8 @@ extension ProblemSamples {
     static var stalls: [Problem] {
         let lost = "\(StateStoreError.unknown)"
         return [
-            .proposalsFailing(reason: lost), .leaderTasksFailing(reason: lost),
+            .proposalsFailing(.unknown), .proposalsFailing(.left(.staleIncarnation)),
+            .leaderTasksFailing(reason: lost),
             .secretFailing(reason: "its sealing.key does not open its copy"),
             .credentialsUnusable(reason: "no CA of the bundle issued the certificate"),
             .notWritten(.history, reason: "/var/lib/pipam/history: Permission denied"),

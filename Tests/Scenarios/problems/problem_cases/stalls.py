@@ -2,9 +2,8 @@
 
 import re
 
-from problem_lab import case, shown
+from problem_lab import case
 from problem_mail import Mailbox
-from rig.waiting import wait
 
 
 @case('settings_not_in_force', 'restart_needed', 'work_failing', hosts=1, bare=True)
@@ -48,11 +47,11 @@ def a_host_hears_the_leader_but_cannot_propose(lab):
     mail, host = Mailbox(lab).begin(), lab.follower
     rule = f'to {lab.leader.address} ipproto tcp dport 8553 blackhole'
     host.run(f'ip rule add {rule}')
-    mail.see('work_failing', on=[host], words='takes no change')
+    problem = mail.see('work_failing', on=[host], words='takes no change')
     mail.expect_codes('work_failing')
+    problem.says('check that the firewalls let this host connect')
     host.run(f'ip rule delete {rule}')
-    wait('it ends without a further change', lambda: not shown(host, 'work_failing'))
-    lab.ended.add('work_failing')
+    problem.ends()
 
 
 @case('member_stalled', bare=True, slow=True)

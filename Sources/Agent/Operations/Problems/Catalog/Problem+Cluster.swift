@@ -59,7 +59,7 @@ extension Problem {
             "backup", "this host cannot make a backup of its former cluster", reason: reason,
             remedies: [
                 "free space on the disk, and run `systemctl restart pipam`",
-                "if you need nothing of that cluster, delete \(folder)",
+                "if it stays, keep \(folder) in another place",
             ])
     }
 
