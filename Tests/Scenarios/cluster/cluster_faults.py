@@ -28,6 +28,7 @@ from cluster_agents import RESTART_SECONDS
 from cluster_clients import Client
 from cluster_scenario import Cluster, new_directory
 from cluster_trouble import FAULTS, Trouble
+from rig.alarms import alarms
 from rig.errors import NoAnswer, Refused
 from rig.waiting import LATE, wait
 
@@ -271,6 +272,8 @@ class Run:
             wait('equal zones by the agents\' own look', self._compared, COMPARE_SECONDS)
         except TimeoutError as error:
             self.find('{0}: {1}'.format(error, self.difference))
+        for alarm in alarms(self.agents):
+            self.find(alarm)
 
     def _compared(self):
         """Whether every agent has found that most others have its zones. None may withhold one

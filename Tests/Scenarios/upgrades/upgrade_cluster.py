@@ -11,6 +11,7 @@ name server is asked all the time. The script checks what follows, and ends with
     level       it rises once the last host was upgraded, and not before
     unchanged   no zone has another content or serial for it
     answers     no host gave a wrong answer; how long each gave none
+    quiet       no host reports different data or stalled work
 
 `make upgrade-test` runs it.
 """
@@ -23,6 +24,7 @@ import time
 
 import mixed_cluster
 from mixed_cluster import Lab, fail
+from rig.alarms import alarms
 from rig.errors import NoAnswer, Refused
 from rig.name_server import NameServer
 
@@ -143,6 +145,9 @@ def run(lab):
                 thread.agent, thread.wrong, thread.right), lab)
         lab.say('answers: {0}: {1} right, none wrong, silent for {2:.2f} s at most'.format(
             thread.agent.name, thread.right, thread.longest))
+    if found := alarms(lab.running):
+        fail('; '.join(found), lab)
+    lab.say('quiet: no false alarm')
 
 
 def main():
