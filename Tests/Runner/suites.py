@@ -66,7 +66,9 @@ def quick(tests: str) -> Suite:
 
 def slow(target: str) -> Suite:
     """What `quick` leaves out of a target that starts no server."""
-    return replace(suite(target), name=f"{target}-slow", tiers=SYSTEM, slow=True)
+    whole = replace(suite(target), name=f"{target}-slow", tiers=SYSTEM, slow=True)
+    # Beside the scenarios' agents, its minutes of computing get only a part of a core.
+    return replace(whole, seconds=450) if target in SHARDS else whole
 
 
 def plain(target: str) -> Suite:

@@ -18,6 +18,7 @@ def what_was_left_aside_is_reported(lab):
     skip_the_guest()
     host.configure({'history_days': 30})
     host.run('systemctl reload pipam')
+    lab.change(host, 'unrecorded')
     settings = mail.see('settings_not_in_force')
     restart, history = mail.see('restart_needed'), mail.see('work_failing', words='the history')
     mail.expect_codes('settings_not_in_force', 'work_failing')
