@@ -65,11 +65,9 @@ import Testing
         let sets = try (1...2).map { try WebhookRig.set("h\($0).sub", .a, "192.0.2.\($0)") }
         for _ in 1...4 { _ = try? await rig.cycle([sets[0]], with: provider, in: "\(inner)") }
         #expect(await rig.marks.marks().count == 1)
-        await withKnownIssue("it fails for nested zones, and the cause is not known yet") {
-            #expect(try await rig.cycle(try Self.hosts(1), with: provider).done.count == 1)
-            #expect(try await marksAtHost(rig) == 1)
-            #expect(try await rig.cycle(sets, with: provider, in: "\(inner)").done == [sets[1].key])
-        }
+        #expect(try await rig.cycle(try Self.hosts(1), with: provider).done.count == 1)
+        #expect(try await marksAtHost(rig) == 1)
+        #expect(try await rig.cycle(sets, with: provider, in: "\(inner)").done == [sets[1].key])
     }
 
     @Test func aHostThatDropsTextsIsTriedAgainAfterAPause() async throws {

@@ -7,6 +7,8 @@ import Records
 /// The records of one zone as a provider lists them, whoever wrote them.
 struct ZoneRecords: Sendable {
     let apex: DomainName
+    /// Zones within this one that are listed by themselves.
+    private let inner: [DomainName]
     /// The endpoints of each record set. Most providers list one per set, some one per target.
     private(set) var endpoints: [RecordSetKey: [Endpoint]] = [:]
     /// The TXT ownership marks, or what occupies their names, keyed by the marked record set.
@@ -21,18 +23,14 @@ struct ZoneRecords: Sendable {
     /// Selects the records of the zone `apex` from a provider's list.
     ///
     /// - `list`: everything that the provider has, of this zone and of others.
-    /// - `inner`: zones within this one that are listed by themselves.
     init(
         _ list: [Endpoint], apex: DomainName, inner: [DomainName] = [], cluster: ClusterID,
         interim: ClusterID? = nil
     ) {
         self.apex = apex
+        self.inner = inner
         cuts = Cuts(apex: apex, now: .now)
-        for endpoint in list {
-            let owner = endpoint.key.owner
-            guard owner.isAtOrBelow(apex), !inner.contains(where: owner.isAtOrBelow) else {
-                continue
-            }
+        for endpoint in list where contains(endpoint.key.owner) {
             endpoints[endpoint.key, default: []].append(endpoint)
         }
         for (key, found) in endpoints {
@@ -52,6 +50,11 @@ struct ZoneRecords: Sendable {
         }
         cuts.finishAll()
         addUnlisted()
+    }
+
+    /// Whether a name is in this zone, and in none of the inner ones.
+    private func contains(_ name: DomainName) -> Bool {
+        name.isAtOrBelow(apex) && !inner.contains(where: name.isAtOrBelow)
     }
 
     /// Reconstructs, from our marks, the PTR sets that the provider accepted but does not list.
@@ -154,7 +157,7 @@ extension ZoneRecords {
         }
         for key in Set(registry.keys).union(kept.keys).subtracting(wanted)
         where endpoints[key] == nil {
-            guard key.owner.isAtOrBelow(apex), let text = markText(of: key) ?? kept[key],
+            guard contains(key.owner), let text = markText(of: key) ?? kept[key],
                 let owner = MarkRecords.owner(of: key)
             else { continue }
             let content = RecordSet(
