@@ -104,9 +104,10 @@ extension WebhookProvider {
                     + "really empty, pipam accepts that at the next check")
         }
         counts[zone] = records.endpoints.count
+        let kept = await store.marks()
         let entries = records.entries(
-            cluster: settings.cluster, interim: settings.interim, kept: await store.marks(),
-            wanted: wanted[zone] ?? [],
+            cluster: settings.cluster, interim: settings.interim, kept: kept,
+            completed: noteCompleted(in: zone, records, kept: kept), wanted: wanted[zone] ?? [],
             ttls: adjusted.mapValues(\.wanted.ttlSeconds))
         let obstacles = records.obstacles
         let refused = Set(adjusted.filter { $0.value.endpoint == nil }.keys)

@@ -39,6 +39,9 @@ package actor WebhookProvider: Provider {
     var wanted: [String: Set<RecordSetKey>] = [:]
     /// Our sets, as the provider would store them.
     var adjusted: [RecordSetKey: Adjustment] = [:]
+    /// Marks that still describe a former version of their set, although the change was seen to be
+    /// done; keyed by the zone.
+    var completed: [String: [RecordSetKey: WrittenMark]] = [:]
     /// The zones in which the host was seen to store TXT records. It may refuse them in others.
     var textZones: Set<String> = []
     /// While no TXT record is tried in a zone, since the host dropped the last one; in seconds

@@ -65,11 +65,11 @@ struct WebhookRig {
             })
     }
 
-    /// Plans, and carries the plan out.
+    /// Plans, and carries the plan out. Without `settles`, marks stay as 0.7.0 left them.
     @discardableResult
     func cycle(
         _ desired: [RecordSet], with other: WebhookProvider? = nil, adopts: Bool = false,
-        in zone: String = zone
+        in zone: String = zone, settles: Bool = true
     ) async throws -> Cycle {
         let provider = other ?? provider
         let wanted = Dictionary(uniqueKeysWithValues: desired.map { ($0.key, $0) })
@@ -89,6 +89,9 @@ struct WebhookRig {
                 chunk, to: zone, stamp: FencingStamp(term: 1, index: 1))
             cycle.done += outcome.done
             cycle.refused.merge(outcome.refused) { $1 }
+        }
+        if settles {
+            try await provider.settleMarks(in: zone, stamp: FencingStamp(term: 1, index: 1))
         }
         return cycle
     }

@@ -55,6 +55,16 @@ extension RecordReconciler {
         try await record(done, counted: request.isForced ? 0 : guests.count, report.zone, work)
     }
 
+    /// Completes the marks of changes that are done, if the provider writes them separately.
+    func settleMarks(
+        in zone: String, _ request: PublishingRequest, _ work: Work
+    ) async throws(ProviderError) {
+        guard let provider = provider as? any MarkSettling else { return }
+        try await stateStore.checkMayWrite(for: request, under: work.term)
+        try await provider.settleMarks(
+            in: zone, stamp: FencingStamp(term: work.term, index: work.index))
+    }
+
     /// Tells the provider that a change is complete. If that fails and only a person can correct
     /// it, there is a warning but no error, since the records are written.
     func finish(_ report: inout PublishingReport.ZoneReport) async throws(ProviderError) {

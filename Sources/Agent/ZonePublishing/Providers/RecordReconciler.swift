@@ -354,6 +354,7 @@ extension RecordReconciler {
             try await record(settled, counted: 0, zone, work)
         }
         try await carryOut(plan, request, work, &report)
+        try await settleMarks(in: zone, request, work)
     }
 }
 

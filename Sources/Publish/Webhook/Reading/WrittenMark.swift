@@ -63,6 +63,13 @@ struct WrittenMark: Hashable {
         sent = field("sent").flatMap { DomainName(String($0)) }
     }
 
+    /// The mark once its change is done.
+    var settled: WrittenMark {
+        var mark = WrittenMark(present, after: nil, cluster: cluster)
+        mark.sent = sent
+        return mark
+    }
+
     /// The text, between quotes.
     var text: String {
         let rest = sent.map { ",sent=\($0)" } ?? former.map { ",was=\($0.text)" } ?? ""

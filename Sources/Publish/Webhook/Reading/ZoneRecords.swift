@@ -93,6 +93,25 @@ struct ZoneRecords: Sendable {
         return text
     }
 
+    /// Our marks, at the host or in `kept`, that describe a former version of their set too.
+    func marksOfChanges(kept: [RecordSetKey: String]) -> [RecordSetKey: WrittenMark] {
+        var marks: [RecordSetKey: WrittenMark] = [:]
+        for key in endpoints.keys {
+            guard let mark = (markText(of: key) ?? kept[key]).flatMap(WrittenMark.init),
+                mark.former != nil
+            else { continue }
+            marks[key] = mark
+        }
+        return marks
+    }
+
+    /// The change that gives a set the mark `text`; `nil` if its name is too long for one.
+    func markChange(_ key: RecordSetKey, _ text: String) -> RecordChange? {
+        guard let owner = MarkRecords.owner(of: key) else { return nil }
+        let endpoint = Endpoint(mark: text, at: owner)
+        return RecordChange(key: endpoint.key, old: endpoints[endpoint.key] ?? [], new: endpoint)
+    }
+
     /// There are marks of ours, so the host stores TXT records.
     var hasMarks: Bool { registry.values.contains { $0.isOurs } }
 
@@ -106,11 +125,12 @@ extension ZoneRecords {
     /// All record sets except marks whose set exists.
     ///
     /// - `kept`: marks in the `MarkStore`, since the host stores none.
+    /// - `completed`: marks whose former version no longer counts.
     /// - `wanted`: sets that are to be written; their marks may be there already.
     /// - `ttls`: the TTLs of sets for which the provider reports none.
     func entries(
         cluster: ClusterID, interim: ClusterID? = nil, kept: [RecordSetKey: String],
-        wanted: Set<RecordSetKey>,
+        completed: [RecordSetKey: WrittenMark], wanted: Set<RecordSetKey>,
         ttls: [RecordSetKey: UInt32]
     ) -> [RecordSetKey: FoundEntry<RecordSet>] {
         var sealer = Sealer(cluster: cluster, interim: interim)
@@ -119,7 +139,7 @@ extension ZoneRecords {
             if case .another(let mark) = registry[key] {
                 entries[key] = FoundEntry(reported(key, ttls), .another(mark.cluster))
             } else if let text = markText(of: key) ?? kept[key] {
-                let mark = WrittenMark(text)
+                let mark = completed[key]?.settled ?? WrittenMark(text)
                 let content = data(of: key).flatMap { mark?.content(key, $0, &sealer) }
                 entries[key] = FoundEntry(
                     content ?? reported(key, ttls), .ours(isIntact: content != nil))

@@ -131,7 +131,7 @@ extension ChunkWriter {
         for set in sets {
             var mark = WrittenMark(.init(of: set, &sealer), after: nil, cluster: sealer.clusterText)
             mark.sent = set.data.first.flatMap { DomainName(wire: $0) }
-            changes.append([markChange(set.key, mark.text)].compactMap(\.self))
+            changes.append([sender.records.markChange(set.key, mark.text)].compactMap(\.self))
         }
         let sent = try await sender.send(changes)
         outcome.done += sent.done.map { sets[$0].key }
@@ -155,7 +155,9 @@ extension ChunkWriter {
             }
             texts.append(wanted)
         }
-        let changes = texts.map { $0.sorted { $0.key < $1.key }.compactMap(markChange) }
+        let changes = texts.map {
+            $0.sorted { $0.key < $1.key }.compactMap(sender.records.markChange)
+        }
         let open = changes.indices.filter { !sender.isDone(changes[$0]) }
         guard !open.isEmpty else { return groups }
         guard try await storesMarks(open.flatMap { changes[$0] }) else {
@@ -243,13 +245,6 @@ extension ChunkWriter {
         return wanted.text
     }
 
-    private func markChange(_ key: RecordSetKey, _ text: String) -> RecordChange? {
-        guard let owner = MarkRecords.owner(of: key) else { return nil }
-        let endpoint = Endpoint(mark: text, at: owner)
-        return RecordChange(
-            key: endpoint.key, old: sender.records.endpoints[endpoint.key] ?? [], new: endpoint)
-    }
-
     /// Saves marks in the `MarkStore`; an empty text deletes one.
     private mutating func keep(_ marks: [RecordSetKey: String]) async throws(ProviderError) {
         guard !marks.isEmpty else { return }
@@ -323,7 +318,9 @@ extension ChunkWriter {
 
     /// The creation of a kept mark at the host; `nil` if there is none, or its name is taken.
     private func keptMarkChange(_ key: RecordSetKey) -> RecordChange? {
-        guard let text = kept[key], let change = markChange(key, text), change.old.isEmpty else {
+        guard let text = kept[key], let change = sender.records.markChange(key, text),
+            change.old.isEmpty
+        else {
             return nil
         }
         return change
