@@ -127,10 +127,10 @@ class PowerDNS:
                 if (rrset['name'], rrset['type']) == (f'{label}.{zone}.', 'A')
                 for record in rrset['records']]
 
-    def set(self, label, *addresses):
+    def set(self, label, *addresses, kind='A'):
         """Changes the addresses of a name, as somebody else would; none removes them."""
         self.call('PATCH', f'/{DOMAIN}.', {'rrsets': [{
-            'name': f'{label}.{DOMAIN}.', 'type': 'A', 'ttl': 300,
+            'name': f'{label}.{DOMAIN}.', 'type': kind, 'ttl': 300,
             'changetype': 'REPLACE' if addresses else 'DELETE',
             'records': [{'content': address, 'disabled': False} for address in addresses]}]})
 

@@ -1,5 +1,6 @@
 import Planning
 package import Problems
+import Records
 import TerminalText
 
 extension ProviderStatus {
@@ -10,8 +11,13 @@ extension ProviderStatus {
             problems(of: zone, .provider(self.name, zone: name), held: held[name] ?? [])
         }
         let failing = failure.map { Problem(.providerFailing, .provider(name), error: $0) }
-        return [failing, conflictProblem, driftProblem, permissionProblem].compactMap(\.self)
-            + ofZones
+        return [failing, conflictProblem, driftProblem, sharedNameProblem, permissionProblem]
+            .compactMap(\.self) + ofZones
+    }
+
+    private var sharedNameProblem: Problem? {
+        guard !besideForeign.isEmpty else { return nil }
+        return .providerNameShared(name, entries: besideForeign.keys.sorted().map(\.description))
     }
 
     private var permissionProblem: Problem? {
@@ -118,6 +124,18 @@ extension Problem {
     private static func phrase(entry key: String) -> Phrase {
         let owner = key.prefix { $0 != " " }
         return "\(domain: owner)\(key[owner.endIndex...])"
+    }
+
+    /// Guests' address records stand beside somebody else's of the other family.
+    ///
+    /// - `entries`: all such record sets of ours; not empty.
+    static func providerNameShared(_ name: String, entries: [String]) -> Problem {
+        let rest = entries.count > 1 ? " (and \(entries.count - 1) more)" : ""
+        let what: Phrase = "\(phrase(entry: entries[0]))\(rest)"
+        let fault = "stands beside somebody else's address, so the name may lead to two machines"
+        return Problem(
+            .providerNameShared, .provider(name), "at provider \(name), pipam's \(what) \(fault)",
+            message: "pipam's \(what) \(fault)", items: entries.map { "\(name) \($0)" })
     }
 
     /// Somebody else changed pipam's entries at a provider.

@@ -66,6 +66,8 @@ package struct ProviderStatus: Sendable {
     package private(set) var open: [RecordSetKey: OpenEntry] = [:]
     /// Objects at an IPAM server that differ from the plan, and that only a person can correct.
     package private(set) var openObjects: [IPAMObjectName: OpenEntry] = [:]
+    /// Our address records that stand beside somebody else's, each with its zone.
+    private(set) var besideForeign: [RecordSetKey: String] = [:]
     /// When a request last succeeded, in seconds since 1970.
     package private(set) var lastSuccessSeconds: UInt64?
     /// Why the last request failed; `nil` if it succeeded.
@@ -108,6 +110,7 @@ package struct ProviderStatus: Sendable {
             zones = [:]
             open = [:]
             openObjects = [:]
+            besideForeign = [:]
         }
         forget(report)
         for zone in report.zones { record(zone, of: request) }
@@ -122,6 +125,9 @@ package struct ProviderStatus: Sendable {
             report.zones.filter { $0.plan != nil || $0.obstacle != nil }.map(\.zone))
         for key in report.checked where open[key]?.zone.map(seen.contains) ?? true {
             open[key] = nil
+        }
+        besideForeign = besideForeign.filter { key, zone in
+            !(report.checked.contains(key) && seen.contains(zone))
         }
     }
 
@@ -147,6 +153,7 @@ package struct ProviderStatus: Sendable {
             report.zone)
         guard let plan = report.plan else { return }
         let steps = plan.groups.flatMap(\.steps)
+        for key in report.besideForeign { besideForeign[key] = report.zone }
         // Record sets that exist only at the provider are not in `checked`.
         for step in steps { open[step.key] = nil }
         for conflict in plan.conflicts {

@@ -88,6 +88,8 @@ package struct PublishingReport: Sendable {
         package var drifted: Set<RecordSetKey> = []
         /// Pending record sets that were not compared, since the zone waits for its first approval.
         package var unread: Set<RecordSetKey> = []
+        /// Our address records that stand beside somebody else's, which lead elsewhere.
+        package var besideForeign: Set<RecordSetKey> = []
         /// Record sets that the provider refused, with its reason.
         package var refused: [RecordSetKey: String] = [:]
 

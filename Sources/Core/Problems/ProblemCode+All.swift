@@ -31,7 +31,7 @@ extension ProblemCode {
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestAliasTaken, guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts,
         recordsLeftBehind, restartNeeded, dnstapUnread, accessListIgnored, apiCaution,
-        providerLacksPermission,
+        providerLacksPermission, providerNameShared,
         entryMoved, entrySplit, recordOutsideZones, recordTargetMissing,
         addressTagRemoved, addressTagsFailing,
     ]

@@ -157,6 +157,10 @@ extension ProblemCode {
         "provider_lacks_permission", .notice, .provider, title: "Token lacks permissions",
         "The token for an IPAM server lacks view permissions.",
         remedies: "grant these permissions to the token's user")
+    package static let providerNameShared = Self(
+        "provider_name_shared", .notice, .provider, title: "Name may lead to two machines",
+        "A guest's address record stands beside somebody else's, which has another address.",
+        remedies: "rename the guest, or delete the other record at the provider")
 }
 
 // MARK: - Entries and own records

@@ -11,7 +11,8 @@ extension RecordReconciler {
     /// Plans one zone from the state and the provider's records.
     func plan(
         _ request: PublishingRequest, _ work: Work, _ keys: Set<RecordSetKey>,
-        _ reading: Reading<RecordSetKey, RecordSet>, _ zone: String
+        _ reading: Reading<RecordSetKey, RecordSet>, _ foreign: [RecordSetKey: ForeignAddresses],
+        _ zone: String
     ) async -> RecordPlan {
         var desired: [RecordSetKey: RecordSet] = [:]
         var impossible = reading.impossible(among: keys)
@@ -24,6 +25,9 @@ extension RecordReconciler {
         let missing = desired.values.filter { reading.entries[$0.key] == nil }
         for key in await awaited(among: missing, in: zone) {
             impossible[key] = "the upgrade adds this name; pipamctl plan apply writes it"
+        }
+        for (key, addresses) in foreign where reading.entries[key] == nil {
+            impossible[key] = addresses.objection
         }
         let planner = Planner(
             zone: zone, desired: desired, found: reading.entries, impossible: impossible)
@@ -51,6 +55,21 @@ extension RecordReconciler {
                 .count
         }
         return planner.plan(context).limited(to: request)
+    }
+
+    /// Other people's addresses that lead elsewhere than the guest, by our set at the same name.
+    func foreignAddresses(
+        beside keys: some Sequence<RecordSetKey>, _ reading: Reading<RecordSetKey, RecordSet>
+    ) async -> [RecordSetKey: ForeignAddresses] {
+        var found: [RecordSetKey: ForeignAddresses] = [:]
+        for key in keys {
+            found[key] = ForeignAddresses(beside: key, in: reading.entries)
+        }
+        guard !found.isEmpty else { return [:] }
+        let name = provider.name
+        return await stateStore.read { [found] state in
+            found.filter { $0.value.leadElsewhere(than: $0.key, at: name, in: state) }
+        }
     }
 
     /// The record sets that a zone of the provider should have.

@@ -339,7 +339,10 @@ extension RecordReconciler {
         work.wanted.merge(try await provider.adjusted(wanted, in: zone)) { $1 }
         let reading = try await provider.read(
             zone, places: request.depth == .pending ? Set(keys.map(\.owner)) : nil)
-        let plan = await plan(request, work, keys, reading, zone)
+        let foreign = await foreignAddresses(beside: wanted.keys, reading)
+        report.besideForeign = Set(
+            foreign.keys.filter { reading.entries[$0]?.ownership == .ours(isIntact: true) })
+        let plan = await plan(request, work, keys, reading, foreign, zone)
         report.plan = plan
         let steps = plan.groups.flatMap(\.steps)
         report.drifted = Set(steps.map(\.key).filter { work.pending[$0] == nil })

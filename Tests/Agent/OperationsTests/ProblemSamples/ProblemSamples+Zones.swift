@@ -39,6 +39,7 @@ extension ProblemSamples {
             .providerZoneLeft("example.org.", at: "powerdns"),
             .providerAbandoned("powerdns", zones: ["example.com.", "example.net."]),
             .providerLacksPermission("netbox", ["dcim.view_device"]),
+            .providerNameShared("powerdns", entries: ["mail.example.com. AAAA"]),
             .providersDiffer(on: "pve3", leader: "pve1", keys: ["dns.webhook.own.url"]),
             .providerNeedsAttention("powerdns", leader: "pve1"),
         ] + claimedAddresses

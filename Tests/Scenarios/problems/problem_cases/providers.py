@@ -101,6 +101,18 @@ def a_record_of_somebody_else_is_removed_or_adopted(lab):
     problem.ends()
 
 
+@case('provider_name_shared', slow=True)
+def an_address_of_another_machine_is_removed(lab):
+    server = PowerDNS.of(lab)
+    server.set('web1', '2001:db8::99', kind='AAAA')
+    lab.leader.run('pipam reconcile')
+    problem = lab.see('provider_name_shared', words='web1')
+    assert server.addresses('web1') == ['10.0.5.1']
+    server.set('web1', kind='AAAA')
+    lab.leader.run('pipam reconcile')
+    problem.ends()
+
+
 @case('provider_drift', slow=True)
 def a_removed_record_is_written_again(lab):
     lab.proxmox.configure({'drift_check_interval': 60})
