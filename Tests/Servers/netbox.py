@@ -12,6 +12,7 @@ import collections
 import datetime
 import ipaddress
 import json
+import pathlib
 import re
 import urllib.parse
 
@@ -39,6 +40,11 @@ LISTS = {
     'vpn/tunnel-terminations/': 'vpn.tunneltermination',
     'core/object-changes/': 'core.objectchange',
     'dcim/regions/': 'dcim.region',
+    'dcim/device-roles/': 'dcim.devicerole', 'dcim/device-types/': 'dcim.devicetype',
+    'dcim/manufacturers/': 'dcim.manufacturer', 'dcim/platforms/': 'dcim.platform',
+    'extras/config-templates/': 'extras.configtemplate', 'tenancy/tenants/': 'tenancy.tenant',
+    'ipam/vlan-translation-policies/': 'ipam.vlantranslationpolicy', 'users/owners/': 'users.owner',
+    'virtualization/virtual-machine-types/': 'virtualization.virtualmachinetype',
     'extras/tags/': 'extras.tag',
     'extras/custom-fields/': 'extras.customfield',
 }
@@ -71,6 +77,8 @@ STATES = {'offline', 'active', 'planned', 'staged', 'failed', 'decommissioning',
 DONE = {'POST': 'created', 'PATCH': 'updated', 'DELETE': 'deleted'}
 WORDS = {'virtualization.cluster': 'Cluster', VM: 'VirtualMachine', INTERFACE: 'VMInterface',
          IP: 'IPAddress', MAC: 'MACAddress'}
+# What a real NetBox says of its fields; `edited_rows.py --record` writes it.
+SCHEMA = pathlib.Path(__file__).resolve().parents[1] / 'NetBox/schema.json'
 NOT_ALLOWED = 'You do not have permission to perform this action'
 # Roles with which an address may exist several times.
 SHARED_ROLES = {'anycast', 'vip', 'vrrp', 'hsrp', 'glbp', 'carp'}
@@ -136,6 +144,8 @@ class NetBox(canned.CannedServer):
         found = re.fullmatch(r'/api/([a-z-]+/[a-z-]+/)(?:(\d+)/)?', path)
         if not found or found[1] not in LISTS:
             return 404, {'detail': 'Not found.'}
+        if method == 'OPTIONS':
+            return 200, {'actions': {'POST': json.loads(SCHEMA.read_text())[found[1]]}}
         model = LISTS[found[1]]
         action = {'GET': 'view', 'POST': 'add', 'PATCH': 'change', 'DELETE': 'delete'}[method]
         app, name = model.split('.')
@@ -321,7 +331,7 @@ class NetBox(canned.CannedServer):
                 other = self.objects[kind].get(value, {})
                 row[name] = {key: other[key] for key in ('id', 'name', 'address', 'slug', 'vid')
                              if key in other}
-            elif value is not None and name in CHOICES:
+            elif isinstance(value, str) and name in CHOICES:
                 row[name] = {'value': value, 'label': value.title()}
         if model == INTERFACE:
             macs = self.macs_of(row)
@@ -366,7 +376,8 @@ class NetBox(canned.CannedServer):
         if model in (VM, INTERFACE, IP):
             self.create('core.objectchange', {
                 'action': 'create', 'changed_object_type': model, 'changed_object_id': row['id'],
-                'postchange_data': {'custom_fields': dict(row['custom_fields'])}})
+                'postchange_data': {'custom_fields': dict(row['custom_fields']), **{
+                    name: row[name] for name in ('name', 'site', 'vrf') if name in row}}})
         return row
 
     def check_new(self, model, row, item):

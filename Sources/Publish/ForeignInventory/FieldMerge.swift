@@ -5,6 +5,10 @@ package protocol InventoryField: Hashable, Sendable, RawRepresentable where RawV
     /// Only Proxmox knows the value: when an object is taken over, pipam writes the field from then
     /// on, whatever it said.
     var isFact: Bool { get }
+    /// The value that the server gives the field of a new object if pipam writes none.
+    var initial: String { get }
+    /// The texts that say the same as `text`, including itself.
+    func spellings(of text: String) -> [String]
     /// A short text to remember a value by; other values have other digests.
     static func digest(_ text: String) -> String
 }
@@ -36,15 +40,14 @@ package struct FieldMerge<Field: InventoryField>: Sendable {
         for (field, value) in wanted.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
             let now = current[field] ?? ""
             let last = written[field.rawValue]
-            if now == value {
+            if field.spellings(of: now).contains(value) {
                 // A field that is empty on both sides was written by nobody.
                 if !value.isEmpty || last != nil {
                     self.written[field.rawValue] = Field.digest(value)
                 }
                 continue
             }
-            let isFree = now.isEmpty && (last == nil || field.isFreeWhenEmpty)
-            guard last == Field.digest(now) || isFree || isTakenOver && field.isFact else {
+            guard field.isUntouched(now, since: last) || isTakenOver && field.isFact else {
                 kept.append(field)
                 continue
             }
@@ -67,6 +70,22 @@ package struct FieldMerge<Field: InventoryField>: Sendable {
 }
 
 extension InventoryField {
+    /// Most fields begin empty.
+    package var initial: String { "" }
+
+    /// Most texts have only one spelling.
+    package func spellings(of text: String) -> [String] { [text] }
+
+    /// Whether nobody has edited the field. This decides both whether pipam may change the field
+    /// and whether it may delete the object.
+    ///
+    /// - `last`: the digest of what pipam wrote there last; `nil` if it wrote nothing.
+    package func isUntouched(_ now: String, since last: String?) -> Bool {
+        guard let last else { return now.isEmpty || now == initial }
+        return now.isEmpty && isFreeWhenEmpty
+            || spellings(of: now).contains { Self.digest($0) == last }
+    }
+
     /// A hash that shows whether a text was edited; it protects nothing.
     package static func hash(_ text: String) -> UInt64 {
         // FNV-1a

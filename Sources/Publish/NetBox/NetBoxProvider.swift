@@ -61,7 +61,8 @@ package actor NetBoxProvider: IPAMProvider {
         do {
             var comparison = NetBoxComparison(view, request, settings)
             let plan = try comparison.compare()
-            makesObjects = plan.steps.contains { $0.shown.action == .create }
+            makesObjects =
+                comparison.awaitsInspection || plan.steps.contains { $0.shown.action == .create }
             othersAddresses = comparison.othersAddresses
             ending = comparison.ending
             guard makesObjects || !othersAddresses.isEmpty || !ending.isEmpty else { return plan }
@@ -119,14 +120,22 @@ package actor NetBoxProvider: IPAMProvider {
                 row.mark.map { $0.belongs(to: cluster) && !marks.contains($0) } ?? false
             }
             // If an address moves here from another guest, that guest has to be read too.
-            let isMoving = view.addresses.contains(where: isOtherGuests)
+            let nics = Set(view.interfaces.filter { $0.mark != nil }.map(\.id))
+            let isMoving = view.addresses.contains { row in
+                isOtherGuests(row)
+                    || row.releasedMark != nil && row.parent.map(nics.contains) == false
+            }
+            // A conflict names the VRF that somebody has just made for an address.
+            let lacksVRF = view.addresses.contains { row in
+                row.mark != nil && row.vrf.map { context.vrfNames[$0] == nil } ?? false
+            }
             // So has a VM that a guest may inherit.
             let mayInherit =
                 !Set(guests.keys).isSubset(of: view.vms.compactMap(\.mark))
                 && view.vms.map(settings.assumingOurs).contains { row in
                     row.releasedMark != nil || row.needsMark || isOtherGuests(row)
                 }
-            if !isMoving, !mayInherit {
+            if !isMoving, !lacksVRF, !mayInherit {
                 // The VLAN that a NIC moves to may be newer than the context.
                 if view.lacksVLANs(of: guests) {
                     try await reader.readVLANs(&view.context, for: context.place(of: settings))

@@ -75,7 +75,8 @@ extension NetBoxRefusal {
         if text.hasPrefix(failure) {
             return "\(text); see its log: a validator, plugin or script there may not cope with it"
         }
-        guard let remedy = remedy(text, isNew: isNew) else { return text }
+        let own = text.contains("Duplicate IP address") ? operation.duplicateRemedy : nil
+        guard let remedy = own ?? remedy(text, isNew: isNew) else { return text }
         return "\(text.hasSuffix(".") ? String(text.dropLast()) : text); \(remedy)"
     }
 

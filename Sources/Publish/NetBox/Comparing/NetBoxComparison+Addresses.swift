@@ -18,6 +18,11 @@ extension NetBoxComparison {
         row.mark?.belongs(to: settings.cluster) ?? false
     }
 
+    /// Whether an address is ours, and not in use on another guest's VM in another cluster.
+    func mayUse(_ row: NetBoxRow, for guest: IPAMGuest) -> Bool {
+        isOurs(row) && (row.mark == mark(of: guest.id) || row.parent == nil || !isMovedAway(row))
+    }
+
     private func object(_ address: IPAMGuest.Address, _ guest: IPAMGuest) -> IPAMObjectName {
         IPAMObjectName(
             kind: NetBoxModel.address.word, name: "\(guest.label) \(address.scoped)")
@@ -39,7 +44,7 @@ extension NetBoxComparison {
                 continue
             }
             let rows = index.addresses[key] ?? []
-            if let row = rows.first(where: isOurs) {
+            if let row = rows.first(where: { mayUse($0, for: guest) }) {
                 keptAddresses.insert(row.id)
                 if row.mark?.isClaim == true, row.isRenumbered(request.claims) {
                     conflict(
@@ -49,6 +54,8 @@ extension NetBoxComparison {
                 } else if request.purpose == .bringIntoStep {
                     change(address, key, of: guest, row, place)
                 }
+            } else if let row = movedAddress(key, of: guest) {
+                report(moved: row, address, guest)
             } else if let row = rows.first(where: { !$0.mayBeDouble }) {
                 takeOver(address, key, of: guest, row, place)
             } else if let vrf = inOtherTable(key, of: guest) {
@@ -58,50 +65,9 @@ extension NetBoxComparison {
                         + "in proxmox.routing_domains, or, if that is another network, create the "
                         + "prefix of this one in the global table")
             } else if request.purpose == .bringIntoStep, !guest.isDestroyed {
-                if let range = view.details?.fullRange(around: key) {
-                    conflict(
-                        address, guest,
-                        "NetBox has \(range.lowerBound)-\(range.upperBound) marked as populated "
-                            + "and accepts no address in it; clear that mark on the range in "
-                            + "NetBox")
-                } else if !lacksFields(.address, object(address, guest), of: guest) {
-                    create(address, key, of: guest, place)
-                }
+                create(address, key, of: guest, place)
             }
         }
-    }
-
-    /// The name of a VRF that already has an unmarked copy of an address meant for the global
-    /// table. A copy counts only if it is on the guest's VM, or the global table has no prefix for
-    /// it.
-    func inOtherTable(_ key: NetBoxAddressKey, of guest: IPAMGuest) -> String? {
-        guard key.vrf == nil, let rows = index.addressesInVRFs[key.address] else { return nil }
-        let hasPrefix = view.context.prefixLength(around: key.address, vrf: nil) != nil
-        let row = rows.first { row in
-            let vm = row.parent.flatMap { index.interfaces[$0]?.parent }
-                .flatMap { index.vmsByNumber[$0] }
-            let isGuests =
-                vm.map { $0.mark == mark(of: guest.id) || takenVMs.contains($0.id) }
-                ?? false
-            return row.mark == nil && (isGuests || !hasPrefix)
-        }
-        return row?.vrf.map { view.context.vrfNames[$0] ?? "\($0)" }
-    }
-
-    /// Adds a conflict for an address whose routing domain has no VRF, or several. What is ours in
-    /// one of several stays there until the name is clear.
-    private mutating func reportVRFs(for address: IPAMGuest.Address, _ guest: IPAMGuest) {
-        let domain = address.scoped.routingDomain
-        let found = view.context.vrfs(of: domain)
-        for vrf in found {
-            let key = NetBoxAddressKey(vrf: vrf, address: address.scoped.address)
-            keptAddresses.formUnion((index.addresses[key] ?? []).filter(isOurs).map(\.id))
-        }
-        conflict(
-            address, guest,
-            found.isEmpty
-                ? "NetBox has no VRF named \(domain); create it, or change proxmox.routing_domains"
-                : "NetBox has \(found.count) VRFs named \(domain); rename all but one")
     }
 
     /// Adds a conflict if NetBox requires custom fields of new objects that have no value.
@@ -118,7 +84,7 @@ extension NetBoxComparison {
         return true
     }
 
-    private mutating func conflict(
+    mutating func conflict(
         _ address: IPAMGuest.Address, _ guest: IPAMGuest, _ reason: String,
         isAdoptable: Bool = false, current: [String] = []
     ) {
@@ -140,7 +106,7 @@ extension NetBoxComparison {
             if !isFree { othersAddresses.insert(row.id) }
             let isAdoptable = isFree && row.mark == nil
             let whose =
-                row.mark.map { $0.owner(in: clusterName(of: $0)) }
+                row.mark.flatMap { isOurs(row) ? nil : $0.owner(in: clusterName(of: $0)) }
                 ?? view.details?.holders[row.id] ?? "another object"
             return conflict(
                 address, guest,
@@ -156,7 +122,7 @@ extension NetBoxComparison {
         }
         let fields = fields(of: address, key, place)
         var operation = NetBoxOperation(.vmChange, .address, .change(.known(row.id)))
-        operation.mark(mark(of: guest.id), takenOver(row, fields))
+        operation.mark(mark(of: guest.id), takenOver(row, fields).at(key))
         plan.add(.adopt, object(address, guest), of: guest.id, [operation])
     }
 
@@ -169,7 +135,7 @@ extension NetBoxComparison {
 
     /// What to do about an address that another interface has.
     private func remedy(for row: NetBoxRow, _ place: NetBoxReference) -> String {
-        if row.mark != nil { return GuestMark.remedyForSharedAddress }
+        if row.mark != nil, !isOurs(row) { return GuestMark.remedyForSharedAddress }
         let vm = { (interface: Int?) in interface.flatMap { index.interfaces[$0]?.parent } }
         if case .known(let id) = place, let own = vm(id), vm(row.parent) == own {
             return
@@ -193,13 +159,25 @@ extension NetBoxComparison {
         _ address: IPAMGuest.Address, _ key: NetBoxAddressKey, of guest: IPAMGuest,
         _ place: NetBoxReference
     ) {
+        if let range = view.details?.fullRange(around: key) {
+            return conflict(
+                address, guest,
+                "NetBox has \(range.lowerBound)-\(range.upperBound) marked as populated and "
+                    + "accepts no address in it; clear that mark on the range in NetBox")
+        }
+        guard !lacksFields(.address, object(address, guest), of: guest) else { return }
         let merge = FieldMerge(current: [:], wanted: fields(of: address, key, place), written: [:])
         var operation = NetBoxOperation(.address, .address, .create(.address(key)))
         operation.body = merge.writes.filter { $0.key != .interface }.body
         operation.body["status"] = .string("active")
         if let vrf = key.vrf { operation.body["vrf"] = .integer(vrf) }
         operation.assign(to: place)
-        operation.mark(mark(of: guest.id), merge.written.of(.created))
+        operation.mark(mark(of: guest.id), merge.written.of(.created).at(key))
+        operation.duplicateRemedy = index.addresses[key]?.first.map { row in
+            "somebody gave it the role \(row.role) there; if it is this guest's alone, clear the "
+                + "role, and pipamctl adopt \(plan.place) takes it over, or else give the guest "
+                + "another address"
+        }
         plan.add(
             .create, object(address, guest), of: guest.id, fields: shown(merge.writes, from: [:]),
             [operation])
@@ -211,12 +189,14 @@ extension NetBoxComparison {
     ) {
         let mark = mark(of: guest.id)
         let merge = FieldMerge(
-            current: row.fields, wanted: fields(of: address, key, place), written: row.written)
+            current: row.fields, wanted: fields(of: address, key, place),
+            written: lastWritten(row))
+        let written = merge.written.at(key)
         note(merge.kept, of: "\(guest.label) \(address.scoped)")
         // An interface that this plan creates has no id yet.
         let moves = merge.writes[.interface] != nil || isMadeNow(place) && isWhereWePut(row)
         guard
-            !merge.writes.isEmpty || moves || merge.written != row.written || row.mark != mark
+            !merge.writes.isEmpty || moves || written != row.written || row.mark != mark
                 || row.needsMark
         else {
             plan.settled += 1
@@ -228,7 +208,7 @@ extension NetBoxComparison {
             .address, .address, .change(.known(row.id)), lastUpdated: row.lastUpdated)
         operation.body = merge.writes.filter { $0.key != .interface }.body
         if moves { operation.assign(to: place) }
-        operation.mark(mark, row.origin.map(merge.written.of) ?? merge.written)
+        operation.mark(mark, row.origin.map(written.of) ?? written)
         operations.append(operation)
         let isRenamed = merge.writes[.dnsName] != nil && row.fields[.dnsName] != ""
         var shown = shown(merge.writes, from: row.fields)
@@ -236,6 +216,15 @@ extension NetBoxComparison {
         plan.add(
             .change, object(address, guest), of: guest.id, fields: Self.reported(shown),
             isCounted: isRenamed && !guest.hasEndedName(address), operations)
+    }
+
+    /// What pipam wrote to an address. A claim's has the mask of the claim's network.
+    private func lastWritten(_ row: NetBoxRow) -> [String: String] {
+        guard let claim = request.claims[row.mark?.claim], let address = claim.address else {
+            return row.written
+        }
+        let first = "\(address)/\(claim.pool.subnet.prefixLength)"
+        return row.written.merging([NetBoxField.address.rawValue: first]) { own, _ in own }
     }
 
     /// Whether this plan creates the interface, which therefore has no id yet.

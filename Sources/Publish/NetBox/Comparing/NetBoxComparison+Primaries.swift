@@ -42,6 +42,17 @@ extension NetBoxComparison {
             .mapValues { _ in "" }
     }
 
+    /// A VM's fields, without a primary address that its guest now has in another routing domain:
+    /// that one reads the same, but is another object.
+    func currentFields(of vm: NetBoxRow, _ guest: IPAMGuest) -> FieldValues {
+        vm.fields.filter { field, value in
+            guard let id = vm.primaryIDs[field], !vm.isEdited(field),
+                let wanted = reference(toPrimary: value, of: guest)
+            else { return true }
+            return wanted == .known(id)
+        }
+    }
+
     /// For `pipam_written`: the NICs that have the primary addresses, if there are several.
     func primaryNICs(of guest: IPAMGuest) -> [String: String] {
         guard guest.interfaces.count > 1, settings.fields.contains(.primaryIP) else { return [:] }

@@ -59,7 +59,7 @@ extension NetBoxComparison {
     /// Plans to delete or release (unmark) a leftover VM. Returns the action; `nil` if there is
     /// none.
     private mutating func endVM(_ row: NetBoxRow) -> IPAMStep.Action? {
-        guard let end = request.end(of: guest(of: row)) else { return nil }
+        guard let end = end(of: row) else { return nil }
         let object = IPAMObjectName(
             kind: NetBoxModel.machine.word,
             name: "\(row.fields[.name] ?? "") (\(row.mark?.number ?? "?"))")
@@ -68,7 +68,10 @@ extension NetBoxComparison {
         let addresses = interfaces.flatMap { index.addressesByInterface[$0.id] ?? [] }
         for interface in interfaces { ask(about: interface, .interface, end) }
         for address in addresses { ask(about: address, .address, end) }
-        let below = view.inspection?.addition(below: interfaces, addresses, of: settings.cluster)
+        let below =
+            interfaces.first(where: isOnOtherVM).map {
+                "somebody added interface \($0.fields[.name] ?? "")"
+            } ?? view.inspection?.addition(below: interfaces, addresses, of: settings.cluster)
         let offline = FieldMerge(
             current: row.fields, wanted: end == .gone ? wanted.chosen([.status: "offline"]) : [:],
             written: row.written)
@@ -103,11 +106,13 @@ extension NetBoxComparison {
             plan.claimed[claim] = IPAMObjectName(kind: NetBoxModel.address.word, name: name)
             return false
         }
-        guard let end = request.end(of: guest(of: row)), !isAwaited(row) else { return false }
+        guard let end = end(of: row), !isAwaited(row) else { return false }
         let object = IPAMObjectName(
             kind: NetBoxModel.address.word, name: "\(label(of: row)) \(name)")
         let interface = row.parent.flatMap { index.interfaces[$0] }
-        let isElsewhere = row.fields[.interface] != "" && interface.map(isOurs) != true
+        let isElsewhere =
+            row.fields[.interface] != ""
+            && (interface.map(isOurs) != true || row.isEdited(.interface))
         let reason = reasonToRelease(
             row, .address, end, withVM: withVM,
             below: isElsewhere ? "somebody assigned it to something else" : nil)
@@ -147,14 +152,16 @@ extension NetBoxComparison {
         _ row: NetBoxRow, withVM: Bool, without leaving: Set<Int>
     ) {
         let addresses = index.addressesByInterface[row.id] ?? []
-        guard let end = request.end(of: guest(of: row)), !addresses.contains(where: isAwaited)
+        guard let end = end(of: row), !addresses.contains(where: isAwaited)
         else { return }
         let object = IPAMObjectName(
             kind: NetBoxModel.interface.word, name: "\(label(of: row)) \(row.fields[.name] ?? "")")
         let left = addresses.first { !leaving.contains($0.id) && !keptAddresses.contains($0.id) }
         let reason = reasonToRelease(
             row, .interface, end, withVM: withVM,
-            below: left.map { "it has the address \($0.fields[.address] ?? "")" })
+            below: isOnOtherVM(row)
+                ? "somebody moved it to another VM"
+                : left.map { "it has the address \($0.fields[.address] ?? "")" })
         let isCounted = !isSeen(row) && (addresses.isEmpty || !addresses.allSatisfy(isKnownLost))
         if let reason {
             let operation = release(
@@ -174,6 +181,26 @@ extension NetBoxComparison {
 // MARK: - Deciding
 
 extension NetBoxComparison {
+    /// Why a leftover object ends; `nil` if it has to stay for now. The objects of a VM that has
+    /// moved to another cluster end like those of a guest that is left out, once theirs is gone.
+    private func end(of row: NetBoxRow) -> ObjectEnd? {
+        let end = request.end(of: guest(of: row))
+        guard end == .gone, isMovedAway(row) else { return end }
+        return shownGuest(of: row) == nil ? .leftOut : nil
+    }
+
+    /// Whether the object's VM is in another cluster, and its guest does not run here.
+    func isMovedAway(_ row: NetBoxRow) -> Bool {
+        guard let mark = row.mark, movedAway.contains(mark) else { return false }
+        return shownGuest(of: row).map { $0.runState == .stopped } ?? true
+    }
+
+    /// Whether one of our interfaces is on another VM than its guest's.
+    private func isOnOtherVM(_ interface: NetBoxRow) -> Bool {
+        let vm = interface.parent.flatMap { index.vmsByNumber[$0] }
+        return isOurs(interface) && (vm?.mark ?? vm?.releasedMark) != interface.mark
+    }
+
     /// Adds the object to `ending` if it has to be inspected before it is deleted or released.
     private mutating func ask(about row: NetBoxRow, _ model: NetBoxModel, _ end: ObjectEnd) {
         let matters = end == .gone || end == .cleaned || end == .disowned && row.origin == nil
@@ -191,6 +218,9 @@ extension NetBoxComparison {
     ) -> String? {
         ask(about: row, model, end)
         if end == .disowned, withVM { return "its VM was adopted" }
+        if end == .leftOut || end == .cleaned, isMovedAway(row) {
+            return "somebody moved \(model == .machine ? "it" : "its VM") to another cluster"
+        }
         let inspection = view.inspection ?? NetBoxInspection()
         return end.reasonToRelease(
             adoption: inspection.adoption(of: row, model),

@@ -10,6 +10,8 @@ extension NetBoxComparison {
     mutating func compare(_ guest: IPAMGuest) {
         let mark = mark(of: guest.id)
         if let vm = index.vms[mark] {
+            // A guest that has migrated away stops here before it is destroyed.
+            guard guest.runState != .stopped || !movedAway.contains(mark) else { return }
             let guest = withPrimaries(guest, in: vm)
             if request.purpose == .bringIntoStep { change(guest, vm) }
             compareInterfaces(of: guest, in: vm)
@@ -69,6 +71,7 @@ extension NetBoxComparison {
         let tags = TagMerge(current: [], wanted: tags(for: guest), written: "")
         operation.body["tags"] = tags.result.json
         var written = merge.written.of(.created).merging(primaryNICs(of: guest)) { $1 }
+        written[NetBoxField.name.rawValue] = NetBoxField.digest(wanted.name(of: guest))
         if !tags.written.isEmpty { written[TagMerge.name] = tags.written }
         if let cluster {
             operation.body["cluster"] = .integer(cluster.row.id)
@@ -117,7 +120,12 @@ extension NetBoxComparison {
             let key = view.context.key(of: scoped), holders[key] == guest.id
         else { return nil }
         let rows = index.addresses[key] ?? []
-        if let ours = rows.first(where: isOurs) { return .known(ours.id) }
+        if let ours = rows.first(where: { mayUse($0, for: guest) }) {
+            // NetBox refuses every change of a VM that names an address which somebody took off it.
+            let isThere = ours.parent.flatMap { index.interfaces[$0]?.mark } == mark(of: guest.id)
+            return isThere || !ours.isEdited(.interface) ? .known(ours.id) : nil
+        }
+        guard movedAddress(key, of: guest) == nil else { return nil }
         let isTaken = rows.contains { !$0.mayBeDouble } && request.purpose != .adopt
         return isTaken || inOtherTable(key, of: guest) != nil
             || view.details?.fullRange(around: key) != nil ? nil : .made(.address(key))
@@ -174,20 +182,21 @@ extension NetBoxComparison {
         }
         let cleared = fields.filter { isCleared($0.key, $0.value, row) }
         let merge = FieldMerge(
-            current: row.fields, wanted: fields.filter { cleared[$0.key] == nil },
+            current: currentFields(of: row, guest),
+            wanted: fields.filter { cleared[$0.key] == nil },
             written: row.written)
         note(merge.kept + cleared.keys.sorted { $0.rawValue < $1.rawValue }, of: guest.label)
-        if row.attachments > 0, let size = wanted.vm(guest, hasDisks: false)[.disk],
-            size != row.fields[.disk]
-        {
-            keptFields.append("virtual disks of \(guest.label) with \(size) MiB in Proxmox")
-        }
+        noteDisks(of: guest, in: row)
         let before = row.written[TagMerge.name] ?? ""
         let tags = TagMerge(current: row.tags, wanted: self.tags(for: guest), written: before)
         let emptied = merge.writes.filter { $0.key.isPrimary && $0.value.isEmpty }.keys
         var written = merge.written.filter { !emptied.map(Self.nicName).contains($0.key) }
             .merging(primaryNICs(of: guest)) { $1 }
         if !tags.written.isEmpty || !before.isEmpty { written[TagMerge.name] = tags.written }
+        // The name is pipam's from the start, even if the settings do not let it follow the guest.
+        if row.origin == .created, row.fields[.name] == wanted.name(of: guest) {
+            written[NetBoxField.name.rawValue] = NetBoxField.digest(wanted.name(of: guest))
+        }
         let changesTags = !tags.added.isEmpty || !tags.removed.isEmpty
         guard !merge.writes.isEmpty || changesTags || written != row.written || row.needsMark else {
             plan.settled += 1
@@ -213,6 +222,14 @@ extension NetBoxComparison {
         plan.add(
             .change, object(guest), of: guest.id, fields: Self.reported(shown),
             [preparation(merge, guest, row), operation].compactMap(\.self))
+    }
+
+    /// Notes virtual disks at NetBox whose sum is not the guest's size.
+    private mutating func noteDisks(of guest: IPAMGuest, in row: NetBoxRow) {
+        guard row.attachments > 0, let size = wanted.vm(guest, hasDisks: false)[.disk],
+            size != row.fields[.disk]
+        else { return }
+        keptFields.append("virtual disks of \(guest.label) with \(size) MiB in Proxmox")
     }
 
     /// An operation to run before a VM's change: it frees a name that another guest needs, and

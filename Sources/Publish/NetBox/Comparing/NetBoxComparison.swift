@@ -17,6 +17,10 @@ struct NetBoxComparison {
     let index: NetBoxIndex
     /// The guest that holds each address; see `IPAMPlanRequest.holders`.
     let holders: [NetBoxAddressKey: GuestID]
+    /// The marks of VMs that somebody has put into another cluster.
+    let movedAway: Set<GuestMark>
+    /// Whether the plan may create more objects once `ending` has been inspected.
+    var awaitsInspection = false
     /// Leftover objects that have to be inspected (`view.inspection`) before they may be deleted.
     var ending: Set<NetBoxObject> = []
     /// The NetBox ids of our addresses that guests still need.
@@ -43,9 +47,13 @@ struct NetBoxComparison {
         self.view = view
         self.request = request
         self.settings = settings
-        wanted = WantedFields(
-            request.guests, version: view.version, choices: settings.fields)
-        index = NetBoxIndex(view, cluster: settings.cluster)
+        let index = NetBoxIndex(view, cluster: settings.cluster)
+        self.index = index
+        wanted = WantedFields(request.guests, version: view.version, choices: settings.fields) {
+            index.vms[GuestMark($0, of: settings.cluster)]?.fields[.name]
+        }
+        movedAway = Set(index.vms.filter { view.hasMovedAway($0.value, settings) }.keys)
+        ending = view.leftBehind
         holders = request.holders(by: view.context.key)
         plan = Plan(place: Plan.place(of: settings.clusterName))
     }

@@ -9,6 +9,10 @@ extension NetBoxView {
     ///
     /// - A guest that was made anew gets the objects of the destroyed one with its name.
     /// - A guest gets back what was released from it, and what pipam once created and released.
+    /// - A guest gets an address that it holds from a released VM, such as a template's, if pipam
+    ///   created it and nobody edited it.
+    ///
+    /// Nothing passes to another guest from a VM that somebody has put into another cluster.
     func inherited(for request: IPAMPlanRequest, _ settings: NetBoxSettings) -> NetBoxView {
         var view = self
         if settings.interim != nil {
@@ -24,7 +28,11 @@ extension NetBoxView {
         }
         let heirs = view.heirs(among: living, request, settings)
         view.passOn(to: heirs)
-        view.reclaim(for: living, heirs)
+        let holders = request.holders(by: context.key).mapValues {
+            GuestMark($0, of: settings.cluster)
+        }.filter { living[$0.value] != nil }
+        view.reclaim(for: living, heirs, holders)
+        view.passOnLeftBehind(to: holders, settings)
         return view
     }
 
@@ -46,7 +54,8 @@ extension NetBoxView {
         for row in vms.sorted(by: { ($0.mark == nil ? 1 : 0) < ($1.mark == nil ? 1 : 0) }) {
             guard let mark = row.mark ?? (row.origin == .created ? row.releasedMark : nil),
                 heirs[mark] == nil, let id = request.guest(named: mark, in: settings.cluster),
-                request.guests[id]?.isDestroyed ?? !request.leftOut.contains(id)
+                request.guests[id]?.isDestroyed ?? !request.leftOut.contains(id),
+                !hasMovedAway(row, settings)
             else { continue }
             // People often give a VM the name that its guest has in DNS.
             let name = (row.fields[.name] ?? "").lowercased()
@@ -83,7 +92,8 @@ extension NetBoxView {
 
     /// Takes back released interfaces and addresses that guests have, unless somebody moved them.
     private mutating func reclaim(
-        for living: [GuestMark: IPAMGuest], _ heirs: [GuestMark: GuestMark]
+        for living: [GuestMark: IPAMGuest], _ heirs: [GuestMark: GuestMark],
+        _ holders: [NetBoxAddressKey: GuestMark]
     ) {
         guard [interfaces, addresses].joined().contains(where: { $0.releasedMark != nil }) else {
             return
@@ -92,27 +102,55 @@ extension NetBoxView {
             row.releasedMark.map { row.origin == .created || heirs[$0] ?? $0 == mark } ?? false
         }
         let owners = vms.reduce(into: [Int: GuestMark]()) { $0[$1.id] = $1.mark }
+        let present = Set(
+            interfaces.compactMap { row in row.mark.map { NetBoxPlace.interface($0, row.key ?? "") }
+            }
+        )
         var nicOwners: [Int: GuestMark] = [:]
         for (place, row) in interfaces.enumerated() {
             guard let mark = row.parent.flatMap({ owners[$0] }), let guest = living[mark] else {
                 continue
             }
             nicOwners[row.id] = mark
-            if mayHave(mark, row), guest.interfaces.contains(where: { $0.key == row.key }) {
+            if mayHave(mark, row), guest.interfaces.contains(where: { $0.key == row.key }),
+                !present.contains(.interface(mark, row.key ?? ""))
+            {
                 interfaces[place].assume(mark)
             }
         }
-        var users: [NetBoxAddressKey: GuestMark] = [:]
-        for (mark, guest) in living.sorted(by: { $0.value.id > $1.value.id }) {
-            for key in context.keys(of: guest.interfaces) { users[key] = mark }
-        }
         for (place, row) in addresses.enumerated() {
             guard let host = row.host,
-                let mark = users[NetBoxAddressKey(vrf: row.vrf, address: host)],
+                let mark = holders[NetBoxAddressKey(vrf: row.vrf, address: host)],
                 mayHave(mark, row),
                 row.fields[.interface] == "" || row.parent.flatMap({ nicOwners[$0] }) == mark
             else { continue }
             addresses[place].assume(mark)
+        }
+    }
+
+    /// Gives addresses on released VMs to the guests that hold them now, once an inspection has
+    /// shown that nobody edited them. Until then, they are only listed in `leftBehind`.
+    private mutating func passOnLeftBehind(
+        to holders: [NetBoxAddressKey: GuestMark], _ settings: NetBoxSettings
+    ) {
+        let released = vms.filter { vm in
+            let mark = vm.releasedMark?.moved(from: settings.interim, to: settings.cluster)
+            return vm.mark == nil && mark?.belongs(to: settings.cluster) == true
+                && !hasMovedAway(vm, settings)
+        }
+        guard !released.isEmpty else { return }
+        let byID = released.reduce(into: [Int: NetBoxRow]()) { $0[$1.id] = $1 }
+        let byNIC = interfaces.reduce(into: [Int: NetBoxRow]()) { byNIC, nic in
+            byNIC[nic.id] = nic.parent.flatMap { byID[$0] }
+        }
+        for (place, row) in addresses.enumerated() where row.mark == nil {
+            guard let host = row.host, let vm = row.parent.flatMap({ byNIC[$0] }),
+                row.releasedMark == vm.releasedMark,
+                !vm.isEdited(host.isIPv4 ? .primary4 : .primary6),
+                let holder = holders[NetBoxAddressKey(vrf: row.vrf, address: host)]
+            else { continue }
+            leftBehind.insert(NetBoxObject(.address, row.id))
+            if inspection?.isUntouched(address: row) == true { addresses[place].assume(holder) }
         }
     }
 }

@@ -14,20 +14,21 @@ struct WantedFields: Sendable {
     /// The guest of each name, in lower case.
     private let holders: [String: GuestID]
 
+    /// Gives each guest a name. Of guests with one name, the one whose VM has it keeps it; else the
+    /// one that has it in DNS gets it, or the lowest VMID.
+    ///
+    /// - `present`: the name that a guest's VM has now; `nil` if it has no VM.
     init(
         _ guests: [GuestID: IPAMGuest], version: NetBoxVersion,
-        choices: Set<NetBoxField.Choice>
+        choices: Set<NetBoxField.Choice>, present: (GuestID) -> String?
     ) {
         self.version = version
         self.choices = choices
         var taken: Set<String> = []
         var names: [GuestID: String] = [:]
-        for guest in guests.values.sorted(by: {
-            ($0.isDestroyed ? 1 : 0, $0.id) < ($1.isDestroyed ? 1 : 0, $1.id)
-        }) {
-            // NetBox trims white space from both ends of a text.
-            var name = guest.name.withoutBlanksAround
-            name = String(name.prefix(Self.maximumNameLength))
+        let ranked = guests.values.map { (Self.rank(of: $0, named: present($0.id)), $0) }
+        for (_, guest) in ranked.sorted(by: { ($0.0, $0.1.id) < ($1.0, $1.1.id) }) {
+            var name = Self.plainName(of: guest)
             if name.isEmpty || !taken.insert(name.lowercased()).inserted {
                 let suffix = " (\(guest.id.vmid))"
                 name = name.prefix(Self.maximumNameLength - suffix.count) + suffix
@@ -37,6 +38,19 @@ struct WantedFields: Sendable {
         }
         self.names = names
         holders = names.reduce(into: [:]) { $0[$1.value.lowercased()] = $1.key }
+    }
+
+    /// The guest's name as NetBox would store it, which trims white space from both ends.
+    private static func plainName(of guest: IPAMGuest) -> String {
+        String(guest.name.withoutBlanksAround.prefix(maximumNameLength))
+    }
+
+    /// A guest's right to its plain name; the lowest rank wins.
+    private static func rank(of guest: IPAMGuest, named present: String?) -> Int {
+        guard !guest.isDestroyed else { return 3 }
+        let name = plainName(of: guest).lowercased()
+        if present?.lowercased() == name { return 0 }
+        return guest.dnsNames.contains { $0.hasPrefix("\(name).") } ? 1 : 2
     }
 
     /// Another guest's VM gets this name.
@@ -53,7 +67,7 @@ struct WantedFields: Sendable {
     func vm(_ guest: IPAMGuest, hasDisks: Bool) -> FieldValues {
         var fields: FieldValues = [
             .name: name(of: guest),
-            .comments: guest.comment.filter { $0 != "\0" }.withoutBlanksAround,
+            .comments: guest.comment.filter { $0 != "\0" }.withoutBlanksAround.withPlainLineEnds,
         ]
         fields[.status] = status(guest.runState)
         if guest.virtualCPUs > 0 { fields[.vcpus] = "\(guest.virtualCPUs)" }

@@ -18,6 +18,11 @@ struct NetBoxInspection: Sendable {
     var additions: [NetBoxObject: String] = [:]
     /// Objects without an origin that the change log shows were created with our mark.
     var created: Set<NetBoxObject> = []
+    /// The objects that were found and read.
+    var found: Set<NetBoxObject> = []
+    /// The VRFs in which pipam created addresses whose marks do not say so, keyed by the address's
+    /// id. The global table is "".
+    var firstTables: [Int: String] = [:]
     /// Kinds of objects that the token's user may not view.
     var hidden: Set<NetBoxModel> = []
 
@@ -28,6 +33,13 @@ struct NetBoxInspection: Sendable {
         case .adopted: "it was adopted"
         case nil: created.contains(NetBoxObject(model, row.id)) ? nil : "it may have been adopted"
         }
+    }
+
+    /// Whether an address is known to be one that pipam created and nobody edited.
+    func isUntouched(address row: NetBoxRow) -> Bool {
+        let object = NetBoxObject(.address, row.id)
+        return found.contains(object) && additions[object] == nil
+            && adoption(of: row, .address) == nil
     }
 
     /// Why deleting a VM would also delete an interface or address that people made or edited;

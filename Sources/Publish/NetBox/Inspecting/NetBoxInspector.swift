@@ -77,6 +77,9 @@ struct NetBoxInspector: Sendable {
             holders[NetBoxObject(.macAddress, mac)] = entry.key
         }
         found.merge(try await read(Set(holders.keys), details)) { first, _ in first }
+        try await acceptGivenSites(&found)
+        try await readCreations(of: &found, &inspection)
+        inspection.found = Set(found.keys)
         inspection.additions = found.compactMapValues(\.addition)
         for relation in Self.relations + [services] {
             try await follow(relation, to: found.keys, &inspection)
@@ -85,8 +88,6 @@ struct NetBoxInspector: Sendable {
             inspection.additions[interface] =
                 inspection.additions[interface] ?? inspection.additions[mac]
         }
-        let unknown = found.filter { $0.key.model != .macAddress && $0.value.row.origin == nil }
-        try await readOrigins(of: Set(unknown.keys), &inspection)
         return inspection
     }
 
@@ -175,12 +176,51 @@ struct NetBoxInspector: Sendable {
             inspection.additions[object] = reason
         }
     }
+}
 
-    /// Looks up in NetBox's change log which of the objects pipam created. By default, NetBox keeps
-    /// that log for 90 days.
-    private func readOrigins(
-        of objects: Set<NetBoxObject>, _ inspection: inout NetBoxInspection
+// MARK: - What marks do not say
+
+extension NetBoxInspector {
+    /// Accepts the sites that NetBox has given VMs from their clusters or devices.
+    private func acceptGivenSites(
+        _ found: inout [NetBoxObject: WholeObject]
     ) async throws(ProviderError) {
+        let vms = found.filter { $0.value.doubts[WholeObject.site] != nil }
+        guard !vms.isEmpty else { return }
+        let clusters = try await client.list(.cluster, fields: "id,scope_type,scope_id")
+        let ids = Set(vms.values.compactMap { $0.row.fields[.device] }).subtracting([""])
+        var devices: [JSONValue] = []
+        if !ids.isEmpty {
+            let filters = ids.sorted().map { (name: "id", value: $0) }
+            devices =
+                try await client.listIfPermitted(.device, fields: "id,site", where: filters) ?? []
+        }
+        for (object, vm) in vms {
+            let cluster = clusters.first { $0["id"]?.text == vm.row.fields[.cluster] }
+            let device = devices.first { $0["id"]?.text == vm.row.fields[.device] }
+            // In a cluster with a site or a location, NetBox lets no VM have another site.
+            let scope = cluster.flatMap { NetBoxContext.Scope($0) }?.kind
+            let isForced = scope == .site || scope == .location
+            guard let site = isForced ? vm.doubts[WholeObject.site] : device?["site"]?.plain else {
+                continue
+            }
+            found[object]?.accept(site, as: WholeObject.site)
+        }
+    }
+
+    /// Looks up in NetBox's change log which of the objects pipam created, and with which values,
+    /// where their marks do not say. By default, NetBox keeps that log for 90 days.
+    private func readCreations(
+        of found: inout [NetBoxObject: WholeObject], _ inspection: inout NetBoxInspection
+    ) async throws(ProviderError) {
+        let vrf = NetBoxField.vrf.rawValue
+        let objects = found.filter { object, whole in
+            let lacksTable =
+                object.model == .address && whole.row.written[vrf] == nil
+                && whole.row.mark?.isClaim != true
+            return object.model != .macAddress
+                && (whole.row.origin == nil || !whole.doubts.isEmpty || lacksTable)
+        }.keys
         guard !objects.isEmpty else { return }
         let changes = try await client.listIfPermitted(
             .objectChange,
@@ -195,6 +235,13 @@ struct NetBoxInspector: Sendable {
                     .belongs(to: settings.cluster)
             else { continue }
             inspection.created.insert(object)
+            let first = change["postchange_data"]?.members ?? [:]
+            for (name, value) in first { found[object]?.accept(value.plain, as: name) }
+            guard object.model == .address, let table = first[vrf]?.plain,
+                let row = found[object]?.row, row.written[vrf] == nil, row.mark?.isClaim != true
+            else { continue }
+            inspection.firstTables[object.id] = table
+            if table != row.fields[.vrf] { found[object]?.note(editOf: vrf) }
         }
     }
 }

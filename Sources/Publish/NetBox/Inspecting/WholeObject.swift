@@ -3,19 +3,35 @@ import HTTPClient
 import Planning
 
 /// An object with all its fields, read to see whether a person has filled or changed one.
+///
+/// The fields that pipam writes are compared with its record of them, as they are before a change.
+/// Any other field is a person's if it has a value that neither NetBox nor the settings gave.
 struct WholeObject: Sendable {
-    /// Fields that NetBox fills, or that say where the object is. A field that pipam does not know
-    /// counts as a person's if it has a value.
-    private static let computed: Set<String> = [
+    /// Fields that NetBox derives from others, or that are compared on their own.
+    private static let derived: Set<String> = [
         "id", "url", "display", "display_url", "created", "last_updated", "config_context",
         "family", "primary_ip", "interface_count", "count_ipaddresses", "virtual_machine",
         "assigned_object", "assigned_object_type", "assigned_object_id", "primary_mac_address",
-        "mac_addresses", "is_primary", "custom_fields", "tags", "site",
+        "mac_address", "mac_addresses", "is_primary", "custom_fields", "tags",
     ]
 
+    /// The status with which a person asks for a VM's deletion, as protection rules require.
+    private static let givenUp = "decommissioning"
+
+    /// The field that NetBox fills from a VM's cluster or device.
+    static let site = "site"
+
     let row: NetBoxRow
+    /// The names of the fields that are not known to have pipam's or NetBox's values.
+    private(set) var edits: Set<String> = []
+    /// The values of those of `edits` that the mark says nothing about, and that the object may
+    /// have had from the start.
+    private(set) var doubts: [String: String] = [:]
+
     /// What a person added; `nil` if nothing.
-    let addition: String?
+    var addition: String? {
+        edits.isEmpty ? nil : "somebody set \(edits.sorted().joined(separator: ", "))"
+    }
 
     /// Parses an object of the API, and finds the fields that pipam and NetBox did not fill.
     init?(
@@ -31,62 +47,89 @@ struct WholeObject: Sendable {
             }
         guard let row = parsed else { return nil }
         self.row = row
-        let own = (value.members ?? [:]).filter { name, value in
-            !Self.isPipams(name, value, of: row, model, claims)
-                && !defaults.gives(value, to: name, of: model)
+        compareWrittenFields(claims)
+        for (name, value) in value.members ?? [:]
+        where !Self.derived.contains(name) && NetBoxField(rawValue: name).map(has) != true
+            && !isInitial(name, value, model, claims) && !defaults.gives(value, to: name, of: model)
+        {
+            edits.insert(name)
+            if name == Self.site { doubts[name] = value.plain }
         }
-        let custom = (value["custom_fields"]?.members ?? [:]).filter { name, value in
-            let filled = [details.newFields[model]?[name], details.fieldDefaults[name]]
-                .compactMap(\.self)
-            // A 0 in place of a default is somebody's choice.
-            return ![GuestMark.field, GuestMark.writtenField].contains(name)
-                && (!value.isBlank || value.text == "0" && !filled.isEmpty)
-                && !filled.contains(where: value.shows)
-        }
+        compareCustomFields(value["custom_fields"]?.members ?? [:], model, details)
         let ours = row.written[TagMerge.name]?.split(separator: " ").map(String.init) ?? []
         let tags = (value["tags"]?.elements ?? []).compactMap { $0["slug"]?.text }
-        var names = Array(own.keys) + custom.keys
-        if !Set(tags).isSubset(of: ours) { names.append(TagMerge.name) }
-        if row.attachments > 0, model == .interface { names.append("mac_addresses") }
-        addition = names.isEmpty ? nil : "somebody set \(names.sorted().joined(separator: ", "))"
+        if Set(tags) != Set(ours) { edits.insert(TagMerge.name) }
+        if row.attachments > 0, model == .interface { edits.insert("mac_addresses") }
     }
 
-    /// The field is empty, or has what NetBox or pipam put there.
-    private static func isPipams(
-        _ name: String, _ value: JSONValue, of row: NetBoxRow, _ model: NetBoxModel,
-        _ claims: ClaimedAddresses
+    /// Ends the doubt about a field if it has a value that is known not to be a person's.
+    mutating func accept(_ value: String, as name: String) {
+        guard doubts[name] == value else { return }
+        doubts[name] = nil
+        edits.remove(name)
+    }
+
+    /// Notes an edit that only the change log shows.
+    mutating func note(editOf name: String) { edits.insert(name) }
+
+    private func has(_ field: NetBoxField) -> Bool { row.fields[field] != nil }
+
+    private mutating func compareWrittenFields(_ claims: ClaimedAddresses) {
+        // The cluster's state, not the mark, records where a claim's address is.
+        let isClaim = row.mark?.isClaim == true
+        if isClaim, row.isRenumbered(claims) { edits.insert(NetBoxField.address.rawValue) }
+        for (field, now) in row.fields where row.isEdited(field) {
+            if isClaim, field == .address || field == .vrf { continue }
+            if field == .status, now == Self.givenUp { continue }
+            edits.insert(field.rawValue)
+            // Every object has a name and a table, but earlier releases did not always record them.
+            if row.written[field.rawValue] == nil, field == .name || field == .vrf {
+                doubts[field.rawValue] = now
+            }
+        }
+        if let key = row.key { accept(key, as: NetBoxField.name.rawValue) }
+    }
+
+    private mutating func compareCustomFields(
+        _ fields: [String: JSONValue], _ model: NetBoxModel, _ details: NetBoxDetails
+    ) {
+        for (name, value) in fields
+        where ![GuestMark.field, GuestMark.writtenField].contains(name) && !value.isEmpty {
+            let filled = [details.newFields[model]?[name], details.fieldDefaults[name]]
+            if !filled.compactMap(\.self).contains(where: value.shows) { edits.insert(name) }
+        }
+    }
+
+    /// Whether a field that pipam does not keep up to date is as it was when the object was made.
+    private func isInitial(
+        _ name: String, _ value: JSONValue, _ model: NetBoxModel, _ claims: ClaimedAddresses
     ) -> Bool {
-        if computed.contains(name) || value.isBlank { return true }
-        switch (model, name) {
-        case (.machine, "start_on_boot"): return value.plain == "off"
-        case (.interface, "mode"): return value.plain == "access"
-        case (.address, "status"): return value.plain == "active"
+        // Counters of related objects begin at 0, and the switches of plugins off.
+        if value.isEmpty || value == .integer(0) || value == .bool(false) { return true }
+        return switch (model, name) {
+        case (.machine, "start_on_boot"): value.plain == "off"
+        case (.interface, "mode"):
+            value.plain == "access" && row.written[NetBoxField.vlan.rawValue] != nil
+        case (.address, "status"): value.plain == "active"
         case (.address, NetBoxDescription.field):
-            return NetBoxDescription.isUnchanged(
+            NetBoxDescription.isUnchanged(
                 value.plain, mark: row.mark, written: row.written, among: claims)
-        case (.address, "address"): return !row.isRenumbered(claims)
-        case (.address, "vrf"), (.macAddress, "mac_address"): return true
-        default: break
+        default: false
         }
-        guard let field = NetBoxField(rawValue: name), let present = row.fields[field] else {
-            return false
-        }
-        // These say only what Proxmox said, whoever wrote them, or that nothing was chosen.
-        if field.isFact && field != .device || field.isPrimary { return true }
-        return row.written[name].map { $0 == NetBoxField.digest(present) } ?? (field == .name)
     }
 }
 
 extension JSONValue {
-    /// Whether the value is null, "", 0, or an empty array or object.
-    fileprivate var isBlank: Bool {
-        self == .null || elements?.isEmpty ?? members?.isEmpty ?? ["", "0"].contains(text)
+    /// Whether the value is null, "", or an empty array or object.
+    fileprivate var isEmpty: Bool {
+        self == .null || elements?.isEmpty ?? members?.isEmpty ?? (text == "")
     }
 
     /// Whether this is how NetBox shows a custom field that was given a value.
     fileprivate func shows(_ given: JSONValue) -> Bool {
         let isDocument = (given.elements ?? [given]).contains { $0.members != nil }
-        return isDocument || given.plain.isEmpty ? self == given : plain == given.plain
+        return isDocument || given.plain.isEmpty
+            ? self == given : plain.withPlainLineEnds == given.plain.withPlainLineEnds
     }
 
     /// The value as a text, without the label of a choice or the details of another object.

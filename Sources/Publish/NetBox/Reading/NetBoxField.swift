@@ -18,6 +18,7 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
     case mac = "mac_address"
     case vlan = "untagged_vlan"
     case address
+    case vrf
     case dnsName = "dns_name"
     case interface
 
@@ -47,8 +48,24 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
         case .status, .vcpus, .memory, .disk, .isEnabled, .mac, .address, .interface, .cluster,
             .device:
             true
-        case .name, .tags, .comments, .primary4, .primary6, .vlan, .dnsName: false
+        case .name, .tags, .comments, .primary4, .primary6, .vlan, .dnsName, .vrf: false
         }
+    }
+
+    /// What NetBox gives a new object if pipam does not write the field.
+    package var initial: String {
+        switch self {
+        case .status: "active"
+        case .isEnabled: "true"
+        default: ""
+        }
+    }
+
+    /// Comments say the same with either line ending: a browser's form saves them with CRLF.
+    package func spellings(of text: String) -> [String] {
+        guard self == .comments, text.utf8.contains(0x0A) else { return [text] }
+        let plain = text.withPlainLineEnds
+        return [text, plain, plain.replacing("\n", with: "\r\n")]
     }
 
     /// The form in which a written value is remembered: itself, or a hash if over 80 bytes.
@@ -59,7 +76,7 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
     /// A value as the API accepts it.
     func json(_ text: String) -> JSONValue {
         switch self {
-        case .cluster, .device, .vcpus, .memory, .disk, .vlan:
+        case .cluster, .device, .vcpus, .memory, .disk, .vlan, .vrf:
             text.isEmpty ? .null : Int(text).map(JSONValue.integer) ?? .string(text)
         case .isEnabled: .bool(text == "true")
         case .name, .status, .comments, .mac, .address, .dnsName, .tags, .primary4, .primary6,
@@ -71,6 +88,11 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
 
 /// An object's field values as strings, normalised so that equal values compare equal.
 typealias FieldValues = [NetBoxField: String]
+
+extension String {
+    /// The text with LF in place of each CRLF.
+    var withPlainLineEnds: String { String(map { $0 == "\r\n" ? "\n" : $0 }) }
+}
 
 extension GuestMark {
     /// The custom field that holds marks.

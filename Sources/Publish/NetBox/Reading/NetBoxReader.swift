@@ -16,6 +16,15 @@ struct NetBoxView: Sendable {
     /// The findings on whether leftover objects are safe to delete; `nil` before they were
     /// inspected.
     var inspection: NetBoxInspection?
+    /// Addresses on released VMs that other guests hold now. They pass on if nobody edited them.
+    var leftBehind: Set<NetBoxObject> = []
+
+    /// Whether somebody has put a VM into another cluster than ours, or into none.
+    func hasMovedAway(_ vm: NetBoxRow, _ settings: NetBoxSettings) -> Bool {
+        vm.isEdited(.cluster)
+            && vm.fields[.cluster]
+                != context.place(of: settings).map { "\(context.clusters[$0].row.id)" }
+    }
 
     /// Whether a NIC is in a VLAN whose number its interface does not show.
     func lacksVLANs(of guests: [GuestMark: IPAMGuest]) -> Bool {

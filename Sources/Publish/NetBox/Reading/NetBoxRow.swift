@@ -25,6 +25,8 @@ struct NetBoxRow: Sendable {
     var parent: Int?
     /// How many disks, or further MAC objects, NetBox would delete with the object.
     var attachments = 0
+    /// The ids of a VM's primary addresses.
+    var primaryIDs: [NetBoxField: Int] = [:]
     /// The object that holds an interface's MAC address.
     var macObject: Int?
     /// All MAC objects of an interface, by their address.
@@ -106,6 +108,9 @@ extension NetBoxRow {
             .primary6: hostPart(value["primary_ip6"]?["address"]),
         ]
         row.tags = Set((value["tags"]?.elements ?? []).compactMap { $0["slug"]?.text })
+        for field in [NetBoxField.primary4, .primary6] {
+            row.primaryIDs[field] = value[field.rawValue]?["id"]?.integer
+        }
         row.attachments = value["virtual_disk_count"]?.integer ?? 0
         return row
     }
@@ -155,8 +160,14 @@ extension NetBoxRow {
             .address: InterfaceAddress(address)?.description ?? address,
             .dnsName: name.hasSuffix(".") ? String(name.dropLast()) : name,
             .interface: holder,
+            .vrf: row.vrf.map { "\($0)" } ?? "",
         ]
         return row
+    }
+
+    /// Whether somebody has changed a field since pipam wrote it, or filled one that it did not.
+    func isEdited(_ field: NetBoxField) -> Bool {
+        !field.isUntouched(fields[field] ?? "", since: written[field.rawValue])
     }
 
     /// The address without its mask.

@@ -63,6 +63,9 @@ package struct NetBoxOperation: Sendable {
     var otherwise: [String: JSONValue]?
     /// Whether this removal is skipped if somebody has added data to the object since the plan.
     var isInspected = false
+    /// What a person can do if NetBox refuses a new address as a duplicate; `nil` if the plan saw
+    /// no other. Whether NetBox allows duplicates shows only in its answer.
+    var duplicateRemedy: String?
 
     init(_ stage: Stage, _ model: NetBoxModel, _ action: Action, lastUpdated: String? = nil) {
         self.stage = stage
