@@ -161,6 +161,7 @@ SCENARIOS = [
     script("claim_networks"),
     cluster("claims_cluster", expect=counts("callers", 220), seconds=40),
     script("edited_rows", seconds=60),
+    script("edited_rows-fields", "--fields", seconds=40),
     script("netbox_exchanges", needs=("servers",)),
     script("provider_edits", seconds=60),
     # page

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Whatever a person does to a row at NetBox or phpIPAM, their data outlasts its removal.
 
-Each kind of row meets each edit at both servers. PIPAM_PROGRAMS names the folder of the programs,
-and PIPAM_NETBOX_TEST and PIPAM_PHPIPAM_TEST real servers.
+Each kind of row meets each edit at both servers. With --fields, every writable field of NetBox's
+schema is edited instead. PIPAM_PROGRAMS names the folder of the programs, and PIPAM_NETBOX_TEST and
+PIPAM_PHPIPAM_TEST real servers.
 """
 
 import argparse
@@ -14,6 +15,7 @@ import tempfile
 
 from children import free_port
 from ipam_people import SharedNetBox, SharedPHPIPAM
+from netbox_fields import Fields, record_schema
 from netbox_lab import Agent
 from page_lab import PROGRAMS, container, is_listening
 from proxy_client import Client
@@ -82,6 +84,18 @@ class Office:
             return condition()
 
         wait(what, attempt, pause=1)
+
+    def use_new_programs(self):
+        """Upgrades the agent, if an earlier release has made the rows."""
+        if self.agent.program != str(PROGRAMS / "pipam"):
+            self.agent.kill()
+            self.agent.program = str(PROGRAMS / "pipam")
+            self.start()
+
+    def pass_grace_time(self):
+        self.agent.collect()
+        self.agent.set_clock(GRACE_SECONDS)
+        self.agent.collect()
 
     def plans(self):
         answer = json.loads(self.agent.run("reconcile", "--dry-run", "--json")[1])
@@ -214,10 +228,7 @@ def run(office):
     office.reconcile_until(lambda: all_are(Case.is_written), "all rows")
     # Otherwise the agent could mend a row before the preview.
     office.type("publish pause")
-    if office.agent.program != str(PROGRAMS / "pipam"):
-        office.agent.kill()
-        office.agent.program = str(PROGRAMS / "pipam")
-        office.start()
+    office.use_new_programs()
     for case in cases:
         case.apply_edit()
     plans = office.plans()
@@ -232,12 +243,34 @@ def run(office):
         check(f"{case}: and the person's data", {case.theirs} - {None} - rows, set())
     for case in cases:
         case.remove()
-    office.agent.collect()
-    office.agent.set_clock(GRACE_SECONDS)
-    office.agent.collect()
+    office.pass_grace_time()
     office.reconcile_until(lambda: all_are(Case.is_ended), "all removals")
     for case, rows in found():
         check(f"{case}: only the person's data is left", rows, {case.theirs} - {None})
+
+
+def run_fields(office):
+    fields = Fields(office.servers["netbox"], office.agent.proxmox)
+    office.start()
+    fields.make()
+    office.agent.collect()
+    office.reconcile_until(fields.is_written, "all objects")
+    office.type("publish pause")
+    office.use_new_programs()
+    fields.edit()
+    office.type("publish resume")
+    fields.change_guests()
+    office.agent.collect()
+    office.reconcile_until(fields.has_followed, "all changes")
+    fields.check_kept("after the guests have changed")
+    fields.destroy_guests()
+    office.pass_grace_time()
+    office.reconcile_until(fields.is_ended, "all removals")
+    fields.check_kept("after the guests are gone")
+    fields.check_untouched_is_deleted()
+    fields.edit_shared()
+    office.agent.run("reconcile")
+    fields.check_kept("the cluster, its type and the tag")
 
 
 def main():
@@ -245,10 +278,16 @@ def main():
     parser.add_argument(
         "--writer", type=pathlib.Path, default=PROGRAMS, help="a release's programs, to make rows"
     )
+    parser.add_argument("--fields", action="store_true", help="edit the fields of NetBox's schema")
+    parser.add_argument("--record", action="store_true", help="save a real NetBox's schema")
+    options = parser.parse_args()
+    if options.record:
+        record_schema(SharedNetBox())
+        return
     with tempfile.TemporaryDirectory(prefix="pipam-rows-") as folder:
-        office = Office(pathlib.Path(folder), parser.parse_args().writer)
+        office = Office(pathlib.Path(folder), options.writer)
         try:
-            run(office)
+            (run_fields if options.fields else run)(office)
         finally:
             office.agent.kill()
 
