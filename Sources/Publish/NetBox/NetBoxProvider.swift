@@ -116,26 +116,7 @@ package actor NetBoxProvider: IPAMProvider {
                 $0[GuestMark($1.id, of: settings.cluster)] = $1
             }
             var view = try await reader.part(context, marks: marks, guests: guests)
-            let isOtherGuests = { [cluster = settings.cluster] (row: NetBoxRow) in
-                row.mark.map { $0.belongs(to: cluster) && !marks.contains($0) } ?? false
-            }
-            // If an address moves here from another guest, that guest has to be read too.
-            let nics = Set(view.interfaces.filter { $0.mark != nil }.map(\.id))
-            let isMoving = view.addresses.contains { row in
-                isOtherGuests(row)
-                    || row.releasedMark != nil && row.parent.map(nics.contains) == false
-            }
-            // A conflict names the VRF that somebody has just made for an address.
-            let lacksVRF = view.addresses.contains { row in
-                row.mark != nil && row.vrf.map { context.vrfNames[$0] == nil } ?? false
-            }
-            // So has a VM that a guest may inherit.
-            let mayInherit =
-                !Set(guests.keys).isSubset(of: view.vms.compactMap(\.mark))
-                && view.vms.map(settings.assumingOurs).contains { row in
-                    row.releasedMark != nil || row.needsMark || isOtherGuests(row)
-                }
-            if !isMoving, !lacksVRF, !mayInherit {
+            if suffices(view, for: marks, Set(guests.keys)) {
                 // The VLAN that a NIC moves to may be newer than the context.
                 if view.lacksVLANs(of: guests) {
                     try await reader.readVLANs(&view.context, for: context.place(of: settings))
@@ -151,6 +132,34 @@ package actor NetBoxProvider: IPAMProvider {
         self.context = context
         if context.devices == nil || !hidden.isEmpty { hidden = try await hiddenModels() }
         return try await reader.everything(context)
+    }
+
+    /// Whether the rows of some guests are enough to plan for them.
+    ///
+    /// - `shown`: those of `marks` whose guests NetBox should show.
+    private func suffices(
+        _ view: NetBoxView, for marks: Set<GuestMark>, _ shown: Set<GuestMark>
+    ) -> Bool {
+        let isOtherGuests = { [cluster = settings.cluster] (row: NetBoxRow) in
+            row.mark.map { $0.belongs(to: cluster) && !marks.contains($0) } ?? false
+        }
+        // If an address moves here from another guest, that guest has to be read too.
+        let nics = Set(view.interfaces.filter { $0.mark != nil }.map(\.id))
+        let isMoving = view.addresses.contains { row in
+            isOtherGuests(row)
+                || row.releasedMark != nil && row.parent.map(nics.contains) == false
+        }
+        // A conflict names the VRF that somebody has just made for an address.
+        let lacksVRF = view.addresses.contains { row in
+            row.mark != nil && row.vrf.map { view.context.vrfNames[$0] == nil } ?? false
+        }
+        // So has a VM that a guest may inherit.
+        let mayInherit =
+            !shown.isSubset(of: view.vms.compactMap(\.mark))
+            && view.vms.map(settings.assumingOurs).contains { row in
+                row.releasedMark != nil || row.needsMark || isOtherGuests(row)
+            }
+        return !isMoving && !lacksVRF && !mayInherit
     }
 
     /// Probes which of the optional kinds of objects the token's user may not view.

@@ -129,11 +129,6 @@ extension NetBoxComparison {
             add(.release, object, row, [.releasing(since: reason)], isCounted: false, [operation])
             return false
         }
-        var written = row.written
-        written[NetBoxField.interface.rawValue] = nil
-        var operation = release(row, .address, at: .removeAddress, end, written: written)
-        operation.body["assigned_object_type"] = .null
-        operation.body["assigned_object_id"] = .null
         add(
             .release, object, row,
             [
@@ -141,7 +136,7 @@ extension NetBoxComparison {
                 .init("assigned_object", from: interface.fields[.name] ?? ""),
             ],
             isCounted: isCounted || withVM,
-            [clearingPrimary(row), operation].compactMap(\.self))
+            [clearingPrimary(row), unassigning(row, end)].compactMap(\.self))
         return true
     }
 
@@ -267,6 +262,16 @@ extension NetBoxComparison {
     ) {
         plan.add(
             action, object, of: guest(of: row), fields: fields, isCounted: isCounted, operations)
+    }
+
+    /// An operation that releases an address and takes it off its interface.
+    private func unassigning(_ row: NetBoxRow, _ end: ObjectEnd) -> NetBoxOperation {
+        var written = row.written
+        written[NetBoxField.interface.rawValue] = nil
+        var operation = release(row, .address, at: .removeAddress, end, written: written)
+        operation.body["assigned_object_type"] = .null
+        operation.body["assigned_object_id"] = .null
+        return operation
     }
 
     private func removal(

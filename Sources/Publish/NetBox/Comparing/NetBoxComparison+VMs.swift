@@ -58,8 +58,7 @@ extension NetBoxComparison {
     private mutating func create(_ guest: IPAMGuest) {
         let mark = mark(of: guest.id)
         // Somebody else may have the address that would be the primary one.
-        var fresh = wanted.vm(guest, hasDisks: false)
-        fresh.merge(device(of: guest, in: nil)) { $1 }
+        let fresh = wanted.vm(guest, hasDisks: false).merging(device(of: guest, in: nil)) { $1 }
         let all = fresh.filter { field, value in
             !field.isPrimary || reference(toPrimary: value, of: guest) != nil
         }
@@ -189,14 +188,7 @@ extension NetBoxComparison {
         noteDisks(of: guest, in: row)
         let before = row.written[TagMerge.name] ?? ""
         let tags = TagMerge(current: row.tags, wanted: self.tags(for: guest), written: before)
-        let emptied = merge.writes.filter { $0.key.isPrimary && $0.value.isEmpty }.keys
-        var written = merge.written.filter { !emptied.map(Self.nicName).contains($0.key) }
-            .merging(primaryNICs(of: guest)) { $1 }
-        if !tags.written.isEmpty || !before.isEmpty { written[TagMerge.name] = tags.written }
-        // The name is pipam's from the start, even if the settings do not let it follow the guest.
-        if row.origin == .created, row.fields[.name] == wanted.name(of: guest) {
-            written[NetBoxField.name.rawValue] = NetBoxField.digest(wanted.name(of: guest))
-        }
+        let written = written(after: merge, tags, for: guest, in: row)
         let changesTags = !tags.added.isEmpty || !tags.removed.isEmpty
         guard !merge.writes.isEmpty || changesTags || written != row.written || row.needsMark else {
             plan.settled += 1
@@ -205,7 +197,7 @@ extension NetBoxComparison {
         var operation = NetBoxOperation(
             .vmChange, .machine, .change(.known(row.id)), lastUpdated: row.lastUpdated)
         operation.body = merge.writes.filter { !$0.key.isPrimary }.body
-        for field in emptied { operation.body[field.rawValue] = .null }
+        for field in merge.emptiedPrimaries { operation.body[field.rawValue] = .null }
         for (field, value) in merge.writes where field.isPrimary && !value.isEmpty {
             operation.references[field.rawValue] = reference(toPrimary: value, of: guest)
             operation.former[field] = row.written[field.rawValue]
@@ -222,6 +214,23 @@ extension NetBoxComparison {
         plan.add(
             .change, object(guest), of: guest.id, fields: Self.reported(shown),
             [preparation(merge, guest, row), operation].compactMap(\.self))
+    }
+
+    /// A VM's `pipam_written` after a change.
+    private func written(
+        after merge: FieldMerge<NetBoxField>, _ tags: TagMerge, for guest: IPAMGuest,
+        in row: NetBoxRow
+    ) -> [String: String] {
+        let emptied = merge.emptiedPrimaries
+        let before = row.written[TagMerge.name] ?? ""
+        var written = merge.written.filter { !emptied.map(Self.nicName).contains($0.key) }
+            .merging(primaryNICs(of: guest)) { $1 }
+        if !tags.written.isEmpty || !before.isEmpty { written[TagMerge.name] = tags.written }
+        // The name is pipam's from the start, even if the settings do not let it follow the guest.
+        if row.origin == .created, row.fields[.name] == wanted.name(of: guest) {
+            written[NetBoxField.name.rawValue] = NetBoxField.digest(wanted.name(of: guest))
+        }
+        return written
     }
 
     /// Notes virtual disks at NetBox whose sum is not the guest's size.
@@ -320,6 +329,13 @@ extension NetBoxComparison {
 extension NetBoxField {
     /// The field refers to a primary address.
     var isPrimary: Bool { self == .primary4 || self == .primary6 }
+}
+
+extension FieldMerge<NetBoxField> {
+    /// The primary addresses that the merge clears.
+    fileprivate var emptiedPrimaries: [NetBoxField] {
+        writes.filter { $0.key.isPrimary && $0.value.isEmpty }.map(\.key)
+    }
 }
 
 extension FieldValues {
