@@ -101,6 +101,35 @@ import Testing
         for host in 1...5 { #expect((try await rig.row(host) != nil) == (host == 5)) }
     }
 
+    @Test(arguments: [true, false])
+    func anyEditKeepsARow(isRecorded: Bool) async throws {
+        let rig = try await Rig()
+        let edits: [(field: String, value: JSONValue, reason: String?)] = [
+            ("tag", .integer(3), "somebody set tag"), ("tag", .integer(4), "somebody set tag"),
+            ("description", .string(""), "somebody emptied description"),
+            ("port", .string("0"), "somebody set port"),
+            ("tag", .integer(1), nil), ("tag", .integer(2), nil),
+        ]
+        for (host, edit) in zip(1..., edits) {
+            let server = try server(rig, ("door", false, ""), at: host)
+            let label = AddressLabel(UInt64(host), for: "door", isRecorded: isRecorded)
+            _ = try await server.allocate(nil, in: try pool(rig), as: label)
+            try await rig.edit(host, [edit.field: edit.value])
+        }
+        for (host, edit) in zip(1..., edits) {
+            let kept = try await server(rig, ("door", false, ""), at: host).remove(UInt64(host))
+            #expect(kept.first?.reason == edit.reason)
+            let left = try await rig.row(host)
+            #expect((left != nil) == (edit.reason != nil), "\(edit)")
+            if let left { #expect(left[edit.field]?.text ?? "" == edit.value.text, "\(edit)") }
+        }
+    }
+
+    @Test func aFormsLineBreaksAreNoEdit() {
+        #expect(PHPIPAMDefault.value("rack:\nroom:").explains("rack:\r\nroom:"))
+        #expect(!PHPIPAMDefault.value("rack:\nroom:").explains("rack: 7\r\nroom:"))
+    }
+
     @Test func aClaimFromBeforeARestoreIsRemoved() async throws {
         var rig = try await Rig()
         _ = try await PHPIPAMAddresses(rig.settings).allocate(

@@ -35,6 +35,26 @@ import Testing
         #expect(try await rig.row(103)?["description"]?.text == "vmid:103")
     }
 
+    @Test func anyEditKeepsAGuestsRow() async throws {
+        var rig = try await Rig()
+        for vmid in 101...105 { try rig.add(vmid) }
+        try await rig.run()
+        try await rig.edit(101, ["tag": .integer(3)])
+        try await rig.edit(102, ["hostname": .string("")])
+        try await rig.edit(103, ["mac": .string(""), "note": .string("mine")])
+        // So does phpIPAM after a ping without an answer.
+        try await rig.edit(104, ["tag": .integer(1)])
+        try await rig.run()
+        rig.guests = [:]
+        #expect(
+            try await rig.run().compactMap(\.reasonToKeep) == [
+                "somebody set tag", "somebody emptied hostname",
+                "somebody set note and emptied mac",
+            ])
+        #expect(try await rig.row(101)?["tag"]?.integer == 3)
+        for host in 101...105 { #expect((try await rig.row(host) != nil) == (host < 104)) }
+    }
+
     /// - `formerMAC`: what is left in the released row; 0.3.0 left the former guest's.
     @Test(arguments: [nil, "bc:24:11:00:00:01"])
     func aRebuiltGuestGetsItsRowAgain(formerMAC: String?) async throws {

@@ -95,6 +95,32 @@ import Testing
         #expect(plan.steps.isEmpty && plan.settled == 1)
     }
 
+    /// The row in the VRF is what somebody leaves who moves its subnet there.
+    @Test func aRowInAnotherVRFStaysUntilItsSubnetHasATwin() async throws {
+        var rig = try await Rig(hasSubnet: false)
+        let lab = "lab\(rig.network)"
+        let vrf = try await rig.client.send(.post, "vrf/", body: ["name": .string(lab)])
+        let number = try #require(vrf.id, "\(vrf.message)")
+        let moved = try await rig.makeSubnet("\(rig.address(0))/25", ["vrfId": .integer(number)])
+        let section = try await rig.client.send(
+            .post, "sections/", body: ["name": .string("\(lab) \(rig.section)")])
+        rig.settings.sections = [rig.section, "\(lab) \(rig.section)"]
+        let outer = try await rig.makeSubnet("\(rig.address(0))/24", section: section.id)
+        rig.provider = try PHPIPAMProvider(rig.settings)
+        try rig.add(101, domain: try #require(RoutingDomain(lab)))
+        try await rig.run()
+        try rig.add(101)
+        let plan = try await rig.plan()
+        #expect(plan.steps.isEmpty && plan.conflicts.count == 1)
+        #expect(plan.conflicts.first?.reason.contains("proxmox.routing_domains") == true)
+        #expect(try await rig.row(101)?["subnetId"]?.integer == moved)
+        let twin = try await rig.makeSubnet(
+            "\(rig.address(0))/25", section: section.id, ["masterSubnetId": .integer(outer)])
+        rig.provider = try PHPIPAMProvider(rig.settings)
+        #expect(Set(try await rig.run().map(\.action)) == [.create, .remove])
+        #expect(try await rig.row(101)?["subnetId"]?.integer == twin)
+    }
+
     /// phpIPAM answers 500 for the first and the last address, although the server did not fail.
     @Test func theEdgesOfASubnetAreReported() async throws {
         var rig = try await Rig()

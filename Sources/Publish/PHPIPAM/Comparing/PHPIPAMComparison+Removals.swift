@@ -111,7 +111,7 @@ extension PHPIPAMComparison {
     }
 
     /// The guest still has the address, in the same VRF as far as that is known.
-    private func mayBe(_ row: PHPIPAMRow, of guest: IPAMGuest) -> Bool {
+    func mayBe(_ row: PHPIPAMRow, of guest: IPAMGuest) -> Bool {
         guest.interfaces.flatMap(\.addresses).map(\.scoped).contains {
             $0.address == row.address && mayLie(row, in: $0.routingDomain)
         }

@@ -103,6 +103,14 @@ extension PHPIPAMComparison {
             return
         }
         guard !guest.isDestroyed else { return }
+        if let row = displaced(among: found, for: scoped, of: guest) {
+            kept.insert(row.id)
+            return conflict(
+                address, guest,
+                "its subnet at phpIPAM is in another VRF than the routing domain "
+                    + "\(scoped.routingDomain); name that VRF under proxmox.routing_domains, or "
+                    + "create the subnet in the right one", [row])
+        }
         let subnet: PHPIPAMSubnet
         do throws(PHPIPAMNetworks.Obstacle) {
             subnet = try networks.subnet(around: scoped, in: settings.sections)
@@ -138,6 +146,21 @@ extension PHPIPAMComparison {
             networks.subnets[row.subnet]?.network.prefixLength ?? 0
         }
         return right.max { (length($0), $1.id) < (length($1), $0.id) }
+    }
+
+    /// The guest's row in another VRF, if the address has no subnet as small as that row's in its
+    /// own VRF. Somebody may have moved the subnet, so the row is not made again elsewhere.
+    private func displaced(
+        among found: [PHPIPAMRow], for address: ScopedAddress, of guest: IPAMGuest
+    ) -> PHPIPAMRow? {
+        let right = try? networks.subnet(around: address, in: settings.sections)
+        return found.first { row in
+            guard row.guestMark(settings) == mark(of: guest.id),
+                row.isOurs(settings, request.claims), !mayBe(row, of: guest),
+                let length = networks.subnets[row.subnet]?.network.prefixLength
+            else { return false }
+            return right.map { $0.network.prefixLength < length } ?? true
+        }
     }
 
     /// The row is in the VRF of this routing domain, as far as that is known.

@@ -26,7 +26,9 @@ enum PHPIPAMDefault: Sendable {
     /// Whether a field's value could have come from this default rather than from a person.
     func explains(_ text: String) -> Bool {
         guard case .value(let value) = self else { return true }
-        return text == value || text == value.withoutTags
+        // A browser sends each line break of a form as CRLF.
+        let lines = { (text: String) in text.replacing("\r\n", with: "\n") }
+        return [value, value.withoutTags].map(lines).contains(lines(text))
     }
 
     /// The value of the SQL string with which a text begins.

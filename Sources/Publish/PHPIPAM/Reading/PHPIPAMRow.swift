@@ -30,6 +30,11 @@ package struct PHPIPAMRow: Hashable, Sendable {
         ]
             + PHPIPAMField.allCases.map(\.rawValue))
 
+    /// Columns of free text. In the others, a 0 means that nothing is chosen.
+    private static let texts: Set<String> = [PHPIPAMDescription.field, "note", "port"]
+    /// The tags that phpIPAM gives a new address, and sets after a ping (`update_address_tag`).
+    private static let automaticTags = [PHPIPAMComparison.offline, PHPIPAMComparison.used]
+
     /// Parses an address of the API; `nil` if `value` is not one.
     init?(_ value: JSONValue, _ networks: PHPIPAMNetworks) {
         guard let id = value["id"]?.integer, let subnet = value["subnetId"]?.integer,
@@ -58,8 +63,9 @@ package struct PHPIPAMRow: Hashable, Sendable {
         let wasClaimed = description.hasPrefix(PHPIPAMDescription.start)
         othersFields = all.filter { name, value in
             let text = value.text ?? ""
+            let unset = networks.defaults[name] ?? .value(Self.texts.contains(name) ? "" : "0")
             return !Self.filled.contains(name) && name != markField && !text.isEmpty
-                && !(networks.defaults[name] ?? .value("0")).explains(text)
+                && !unset.explains(text)
                 && !(wasClaimed && name == PHPIPAMDescription.field)
         }.keys.sorted()
     }
@@ -67,22 +73,32 @@ package struct PHPIPAMRow: Hashable, Sendable {
     /// Its description begins like the one that pipam gives the address of a claim.
     var wasClaimed: Bool { description.hasPrefix(PHPIPAMDescription.start) }
 
-    /// What people added to the row; `nil` if nothing.
+    /// How the row differs from what pipam wrote; `nil` if it does not.
     func addition(_ claims: ClaimedAddresses) -> String? {
-        // phpIPAM gives every address a tag, and changes it after a ping.
-        let changed = [PHPIPAMField.hostname, .mac, .owner].filter { field in
-            guard let text = fields[field], !text.isEmpty else { return false }
-            return mark?.written[field.rawValue] != PHPIPAMField.digest(text)
-        }
-        var names = changed.map(\.rawValue) + othersFields
-        if wasClaimed,
+        let changed = PHPIPAMField.allCases.filter { !isAsWritten($0) }
+        var set = changed.filter { fields[$0] != "" }.map(\.rawValue) + othersFields
+        var emptied = changed.filter { fields[$0] == "" }.map(\.rawValue)
+        let written = mark?.written ?? [:]
+        if description.isEmpty {
+            let hadOne = mark?.guest.isClaim == true || written[PHPIPAMDescription.field] != nil
+            if hadOne { emptied.append(PHPIPAMDescription.field) }
+        } else if wasClaimed,
             !PHPIPAMDescription.isUnchanged(
-                description, mark: mark?.guest, written: mark?.written ?? [:], among: claims)
+                description, mark: mark?.guest, written: written, among: claims)
         {
-            names.append(PHPIPAMDescription.field)
+            set.append(PHPIPAMDescription.field)
         }
-        if isRenumbered(claims) { names.append("address") }
-        return names.isEmpty ? nil : "somebody set \(names.joined(separator: ", "))"
+        if isRenumbered(claims) { set.append("address") }
+        let edits = [("set", set), ("emptied", emptied)].filter { !$0.1.isEmpty }
+            .map { "\($0.0) \($0.1.joined(separator: ", "))" }
+        return edits.isEmpty ? nil : "somebody \(edits.joined(separator: " and "))"
+    }
+
+    /// Whether a field has what pipam wrote there last, or what phpIPAM put there by itself.
+    private func isAsWritten(_ field: PHPIPAMField) -> Bool {
+        let text = fields[field] ?? ""
+        if field == .tag, Self.automaticTags.contains(text) { return true }
+        return mark?.written[field.rawValue].map { $0 == PHPIPAMField.digest(text) } ?? text.isEmpty
     }
 
     /// Its mark was made for another address.
