@@ -136,7 +136,7 @@ package struct NetBoxAddresses: AddressServer {
     ) async throws(ProviderError) -> AllocatedAddress? {
         let vrf = try await table(of: place)
         let prefix = try await prefix(of: place, vrf: vrf)
-        var body = fields(for: label)
+        var body = fields(for: label, in: place, vrf: vrf)
         guard let address else {
             let path = "\(NetBoxModel.prefix.path)\(prefix)/available-ips/"
             let response = try await create(path, body)
@@ -158,11 +158,16 @@ package struct NetBoxAddresses: AddressServer {
         return made
     }
 
-    private func fields(for label: AddressLabel) -> [String: JSONValue] {
+    private func fields(
+        for label: AddressLabel, in pool: ClaimPool, vrf: Int?
+    ) -> [String: JSONValue] {
         let mark = GuestMark(claim: label.number, of: cluster)
-        let written = NetBoxDescription.written(for: label).mapValues(JSONValue.string)
         var custom = [GuestMark.field: JSONValue.string(mark.text)]
-        if !written.isEmpty { custom[GuestMark.writtenField] = .object(written) }
+        if label.isRecorded {
+            let place = NetBoxClaimPlace(in: pool, vrfs: vrf.map { [$0] } ?? [], defaults: defaults)
+            let written = NetBoxDescription.written(for: label).merging(place.written) { $1 }
+            custom[GuestMark.writtenField] = .object(written.mapValues(JSONValue.string))
+        }
         let fields: [String: JSONValue] = [
             "status": .string("active"),
             NetBoxDescription.field: .string(NetBoxDescription.text(for: label.holder)),
@@ -313,11 +318,13 @@ package struct NetBoxAddresses: AddressServer {
         let inspector = NetBoxInspector(client: client, settings: settings, claims: claims)
         let inspection = try await inspector.inspect(
             Set(rows.map { NetBoxObject(.address, $0.id) }))
+        let edits = try await inspector.editsOfClaims(among: rows)
         return rows.compactMap { row in
             guard let host = row.host else { return nil }
+            let object = NetBoxObject(.address, row.id)
             let reason =
                 row.fields[.interface] == ""
-                ? inspection.additions[NetBoxObject(.address, row.id)]
+                ? inspection.additions[object] ?? edits[object]
                 : "somebody assigned it to an interface"
             return (row, reason.map { KeptAddress(host, since: $0) })
         }
