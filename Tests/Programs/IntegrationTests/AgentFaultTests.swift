@@ -189,6 +189,19 @@ import Testing
         #expect(output.contains("150 10.0.5.99: ct2.example.com. is held by guest 200"))
     }
 
+    @Test func outputBesideAnAgentSaysWhatItLeavesOut() async throws {
+        let (cluster, agent) = try await start()
+        defer { withExtendedLifetime(cluster) {} }
+        #expect(try agent.control("guest", "hide", "200").status == 0)
+        let beside = try agent.outcome(["output"])
+        #expect(beside.errors.contains("only the settings file"))
+        #expect(beside.errors.contains("pipamctl guest list"))
+        #expect(agent.stop() == 0)
+        let alone = try agent.outcome(["output"])
+        #expect(beside.status == 0 && beside.output == alone.output)
+        #expect(!alone.errors.contains("pipamctl guest list"))
+    }
+
     @Test func twoAgentsOnOneDirectory() async throws {
         let (_, agent) = try await start()
         let second = Process()

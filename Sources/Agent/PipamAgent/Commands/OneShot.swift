@@ -33,7 +33,10 @@ package enum OneShot {
         if loaded.configuration.writesAddressTags != nil {
             reports = reports.map(\.withoutAddressTags)
         }
-        let latecomers = await latecomers(loaded.configuration)
+        let client = ControlClient(socketPath: loaded.configuration.control.socket)
+        let hasAgent = Self.hasAgent(client)
+        if hasAgent { warn(onlyTheFile) }
+        let latecomers = hasAgent ? await latecomers(client) : []
         for body: Command.Body in [
             .configure(
                 ClusterSettings(loaded.configuration), ConfigureTerms(isApproved: true)),
@@ -50,13 +53,24 @@ package enum OneShot {
     /// A placeholder for the cluster's id, which nothing shows.
     private static let unfounded = ClusterID(high: 0, low: 0)
 
+    private static let onlyTheFile =
+        "this shows only the settings file, without what commands or the page have set; "
+        + "pipamctl guest list shows what the running agent publishes"
+
+    /// Whether an agent runs here. A socket that this user may not open is taken for a sign of one.
+    private static func hasAgent(_ client: ControlClient) -> Bool {
+        do throws(ControlError) {
+            return try client.isAgentRunning()
+        } catch {
+            if case .notPermitted = error { return true }
+            return false
+        }
+    }
+
     /// The guests that lost a name or address to an earlier guest, according to the agent running
-    /// here; empty if none runs.
-    private static func latecomers(_ configuration: Configuration) async -> Set<UInt32> {
-        let client = ControlClient(socketPath: configuration.control.socket)
-        guard let isRunning = try? client.isAgentRunning(), isRunning,
-            let answer = try? await client.answer(to: GuestAPI.list(.init()))
-        else { return [] }
+    /// here; empty if it does not answer.
+    private static func latecomers(_ client: ControlClient) async -> Set<UInt32> {
+        guard let answer = try? await client.answer(to: GuestAPI.list(.init())) else { return [] }
         return Set(answer.guests.filter { $0.unpublished > 0 }.map(\.vmid))
     }
 
