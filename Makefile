@@ -153,6 +153,7 @@ netbox-test: servers $(PROGRAMS) ## Test against a real NetBox (ARGS="--guests 6
 	    --program $(PIPAM_PROGRAMS)/pipam $(ARGS)
 	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/provider_edits.py
 	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/claim_networks.py
+	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/entry_rows.py
 	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/edited_rows.py
 	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/edited_rows.py --fields
 	.build/servers/bin/python Tests/Scenarios/ipam/ipam_servers.py --program $(PIPAM_PROGRAMS)/pipam

@@ -162,6 +162,7 @@ SCENARIOS = [
     cluster("claims_cluster", expect=counts("callers", 220), seconds=40),
     script("edited_rows", seconds=60),
     script("edited_rows-fields", "--fields", seconds=40),
+    script("entry_rows"),
     script("netbox_exchanges", needs=("servers",)),
     script("provider_edits", seconds=60),
     # page

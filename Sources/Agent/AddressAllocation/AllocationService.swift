@@ -9,6 +9,7 @@ package import Threads
 
 /// On the leader: removes addresses from IPAM servers when their claim has ended or their request
 /// was interrupted, and restores those of entries and permanent claims that were deleted there.
+/// An entry's row follows it through moves and `undo`; see `EntryRows`.
 ///
 /// A row that fails keeps no other row, and a server no other server. What keeps failing is
 /// reported through `OngoingFailures`.
@@ -33,20 +34,30 @@ package actor AllocationService: Service {
     private let changed: Signal
     private let logger: Logger
     private let clock: @Sendable () -> UInt64
+    private let onConflict: @Sendable (String) async -> Void
     /// Both are keyed by the server's name.
     private var backlogs: [String: RemovalBacklog] = [:]
     private var restorings: [String: Restoring] = [:]
+    /// The servers that lack the row of a new allocation, and are not left waiting for their turn.
+    private var urgent: Set<String> = []
+    /// The allocations whose rows are removed, and which the state still has.
+    private var emptied: Set<UInt64> = []
 
     /// Creates the service. `changed` signals that claims may have ended.
+    ///
+    /// - `onConflict`: called with a server's name if rows are in the way after an entry has moved
+    ///   or come back.
     package init(
         stateStore: StateStore, servers: AddressServers, changed: Signal, logger: Logger,
-        clock: @escaping @Sendable () -> UInt64 = { WallClock.nowSeconds() }
+        clock: @escaping @Sendable () -> UInt64 = { WallClock.nowSeconds() },
+        onConflict: @escaping @Sendable (String) async -> Void = { _ in }
     ) {
         self.stateStore = stateStore
         self.servers = servers
         self.changed = changed
         self.logger = logger
         self.clock = clock
+        self.onConflict = onConflict
     }
 
     /// Runs until the agent ends.
@@ -60,9 +71,10 @@ package actor AllocationService: Service {
         let firstRestoring = ContinuousClock.now + Self.interval
         while !Task.isCancelled {
             await changed.wait(until: .now + Self.interval)
+            await followEntries()
             // A failure is reported already, and its server is left out of the next round.
             while !Task.isCancelled, (try? await removeSome()) ?? true {}
-            if firstRestoring <= .now { await restoreDeleted() }
+            if firstRestoring <= .now || !urgent.isEmpty { await restoreDeleted() }
         }
     }
 
@@ -92,6 +104,42 @@ package actor AllocationService: Service {
     }
 }
 
+// MARK: - Following entries
+
+extension AllocationService {
+    /// How many entries get an allocation in one proposal.
+    private static let entriesPerProposal = 50
+
+    /// Gives an allocation to each entry that has moved or come back without its row. From then on
+    /// the row counts as deleted, so it is restored, or reported if somebody has its address.
+    func followEntries() async {
+        let servers = await serversInCharge()
+        guard !servers.isEmpty else { return }
+        let now = clock()
+        let new = await stateStore.read { EntryRows(in: $0).due }.compactMap { due in
+            due.allocation(.random(in: .min ... .max), among: servers, atSeconds: now)
+                .map { (allocation: $0, address: due.entry.address.address) }
+        }
+        guard !new.isEmpty, let term = await stateStore.confirmedTerm() else { return }
+        for start in stride(from: 0, to: new.count, by: Self.entriesPerProposal) {
+            let part = new.dropFirst(start).prefix(Self.entriesPerProposal)
+            let begun = await submit(part.map { .begin($0.allocation) }, under: term)
+            let accepted = zip(part, begun).filter { $0.1.refusal == nil }.map(\.0)
+            await submit(accepted.map { $0.allocation.keeping($0.address) }, under: term)
+            urgent.formUnion(accepted.map(\.allocation.server))
+        }
+    }
+
+    /// Returns the outcomes, or none if the cluster does not answer. The state store reports that
+    /// if it lasts, and the next round tries again.
+    @discardableResult
+    private func submit(_ steps: [AllocationStep], under term: UInt64) async -> [Outcome] {
+        let bodies = steps.map(Command.Body.allocate)
+        let receipt = try? await stateStore.submit(bodies, atSeconds: clock(), underTerm: term)
+        return receipt?.outcomes ?? []
+    }
+}
+
 // MARK: - Removing
 
 extension AllocationService {
@@ -100,6 +148,9 @@ extension AllocationService {
     func removeSome() async throws(ProviderError) -> Bool {
         // Allocations at servers that left the configuration stay.
         let entries = await serversInCharge()
+        if entries.isEmpty { emptied = [] }
+        // The state store reports proposals that keep failing.
+        try? await forgetEmptied()
         var idle = entries.isEmpty ? [:] : await idleAllocations()
         backlogs = backlogs.filter { name, _ in entries.contains { $0.name == name } }
         var mayBeMore = false
@@ -132,7 +183,23 @@ extension AllocationService {
     private func idleAllocations() async -> [String: [Allocation]] {
         let seconds = clock()
         let all = await stateStore.read { $0.idleAllocations(atSeconds: seconds, limit: .max) }
-        return Dictionary(grouping: all, by: \.server)
+        return Dictionary(grouping: all.filter { !emptied.contains($0.number) }, by: \.server)
+    }
+
+    /// Forgets the allocations whose rows are removed, unless an entry may get its row back.
+    private func forgetEmptied() async throws(ProviderError) {
+        guard !emptied.isEmpty else { return }
+        let (ending, remembered) = await stateStore.read { [emptied] state in
+            (
+                emptied.filter { state.allocation($0)?.isEnding == true },
+                EntryRows(in: state).remembered
+            )
+        }
+        emptied = ending
+        let needless = ending.subtracting(remembered)
+        guard !needless.isEmpty else { return }
+        try await propose(.forget(needless.sorted()), under: nil)
+        emptied.subtract(needless)
     }
 
     /// Removes rows, and notes those that the server refuses. Returns whether any went, or was
@@ -148,7 +215,7 @@ extension AllocationService {
             due.compactMap { state.allocation($0.number) }.filter(\.isEnding)
         }
         let hasFresh = ending.contains { backlogs[name]?.hasTried($0.number) != true }
-        var gone: [UInt64] = []
+        var gone: [Allocation] = []
         var streak = FailureStreak()
         var outage: ProviderError?
         for row in ending where outage == nil {
@@ -156,7 +223,7 @@ extension AllocationService {
                 for kept in try await server.remove(row.number) {
                     logger.notice("\(row.warning(of: kept))")
                 }
-                gone.append(row.number)
+                gone.append(row)
                 backlogs[name]?.noteRemoval(of: row.number)
                 streak = FailureStreak()
             } catch {
@@ -168,9 +235,20 @@ extension AllocationService {
                 }
             }
         }
-        if !gone.isEmpty { try await propose(.forget(gone), under: nil) }
+        try await settle(gone, at: name)
         if let outage { throw outage }
         return hasFresh || !gone.isEmpty
+    }
+
+    /// Records that these rows are removed.
+    private func settle(_ gone: [Allocation], at server: String) async throws(ProviderError) {
+        emptied.formUnion(gone.map(\.number))
+        // An entry may have come back while its former row was still in the way.
+        let isWanted = await stateStore.read { state in
+            gone.compactMap(\.scopedAddress).contains(where: state.isAllocated)
+        }
+        if isWanted { urgent.insert(server) }
+        try await forgetEmptied()
     }
 
     private func propose(_ step: AllocationStep, under term: UInt64?) async throws(ProviderError) {
@@ -217,7 +295,10 @@ extension AllocationService {
     /// no approval.
     func restoreDeleted() async {
         let entries = await serversInCharge()
-        restorings = restorings.filter { name, _ in entries.contains { $0.name == name } }
+        restorings = restorings.filter { name, _ in
+            entries.contains { $0.name == name } && !urgent.contains(name)
+        }
+        defer { urgent = [] }
         for entry in entries {
             let last = restorings[entry.name]
             let began = clock()
@@ -244,9 +325,12 @@ extension AllocationService {
         let rows = ClaimedRows(at: entry, stateStore: stateStore)
         var refused: [RefusedRow] = []
         var outage: Problem?
+        var hasConflicts = false
         var streak = FailureStreak()
         do throws(ProviderError) {
-            for row in try await rows.review().missing {
+            let review = try await rows.review()
+            hasConflicts = !review.conflicts.isEmpty
+            for row in review.missing {
                 guard await mayWrite() else { return nil }
                 do throws(ProviderError) {
                     try await rows.restore(row)
@@ -260,12 +344,20 @@ extension AllocationService {
             guard error.kind != .cancelled else { return nil }
             outage = .claimedAddressesFailing(.restore, at: entry.name, error)
         }
+        if hasConflicts, urgent.contains(entry.name) { await onConflict(entry.name) }
         return [outage, .claimedAddressesRefused(.restore, at: entry.name, refused)]
             .compactMap(\.self)
     }
 }
 
 extension Allocation {
+    /// The step that gives the allocation an address for which the server has no row yet. Its key
+    /// holds no claim, so the request claims nothing.
+    fileprivate func keeping(_ address: IPAddress) -> AllocationStep {
+        let request = ClaimRequest(pool: pool, key: key, strategy: .onlyHeld)
+        return .keep(number, AllocatedAddress(object: "", address: address), request)
+    }
+
     /// Says that the server keeps an address of a claim that has ended.
     func warning(of kept: KeptAddress) -> String {
         "\(ScopedAddress(kept.address, in: pool.routingDomain)) stays in use at \(server), "

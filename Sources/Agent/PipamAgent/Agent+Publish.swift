@@ -21,9 +21,16 @@ extension Agent {
             SigningService(stateStore: stateStore, signing: signing, logger: logger),
             AllocationService(
                 stateStore: stateStore, servers: addressServers, changed: claimsEnded,
-                logger: logger),
+                logger: logger, onConflict: { await compare(provider: $0) }),
             zoneGuard,
         ]
+    }
+
+    /// Compares everything at a provider without writing, so that its conflicts are up to date.
+    private func compare(provider name: String) async {
+        for reconciler in reconcilers.current where reconciler.name == name {
+            _ = await reconciler.perform(PublishingRequest(.show, .everything))
+        }
     }
 
     func nameservers(_ configuration: Configuration) throws -> [any Service] {

@@ -8,12 +8,14 @@ extension EntryOperations {
     /// How long the answer to an edit waits for IPAM servers.
     private static let serverDeadline = Duration.seconds(5)
 
-    /// A warning if an IPAM server would keep the address that it gave to the entry.
-    func warning(beforeRemoving request: EntryRequest) async -> String? {
+    /// A warning if an IPAM server would keep the address that it gave to the entry, which the
+    /// request removes or moves.
+    func warning(beforeLeaving request: EntryRequest) async -> String? {
         let address = await store.read { state in
             (try? state.existingEntry(request).address).flatMap { state.isAllocated($0) ? $0 : nil }
         }
-        guard let address else { return nil }
+        let target = request.newAddress.flatMap { try? IPAddress.checked($0).address }
+        guard let address, address.address != target else { return nil }
         return try? await withDeadline(Self.serverDeadline) { () throws(ControlError) in
             await claims.addressClaims.warning(beforeFreeing: address)
         }

@@ -183,7 +183,9 @@ struct EntryOperations: Sendable {
     }
 
     func set(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
-        let answer = try await editor.run(request, needs: .edit("address set"), plan: Self.planSet)
+        let warning = request.newAddress == nil ? nil : await warning(beforeLeaving: request)
+        var answer = try await editor.run(request, needs: .edit("address set"), plan: Self.planSet)
+        if let warning { answer.warnings.append(warning) }
         return request.newAddress == nil ? answer : await askingServers(about: answer, request)
     }
 
@@ -203,7 +205,7 @@ struct EntryOperations: Sendable {
     }
 
     func remove(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
-        let warning = await warning(beforeRemoving: request)
+        let warning = await warning(beforeLeaving: request)
         var answer = try await editor.run(
             request, needs: .edit("address remove"), plan: Self.planRemove)
         if let warning { answer.warnings.append(warning) }

@@ -1,0 +1,168 @@
+import ClusterState
+import Inventory
+import Logging
+import Planning
+import StateStorage
+import Synchronization
+import Testing
+import Threads
+
+@testable import AddressAllocation
+@testable import AgentTestSupport
+
+/// An entry's row at an IPAM server follows it through moves and undo. Everything happens within
+/// one second, as in a script.
+@Suite struct EntryRowTests {
+    private final class Reports: Sendable {
+        let servers = Mutex<[String]>([])
+    }
+
+    private let cluster = SampleCluster()
+    private let server = ModelAddressServer()
+    private let servers = AddressServers()
+    private let reports = Reports()
+    private let alone: AloneKeeper
+    private let pool: ClaimPool
+
+    init() async throws {
+        alone = try await StateStore.alone(nowSeconds: cluster.seconds)
+        try await alone.stateStore.propose(
+            [.configure(try cluster.settings())], atSeconds: cluster.seconds)
+        pool = ClaimPool(try #require(CIDR("10.0.5.0/25")))
+        servers.replace(with: [.init(server, givesIn: [pool.subnet])])
+    }
+
+    private func address(_ host: Int) throws -> ScopedAddress {
+        ScopedAddress(try #require(IPAddress("10.0.5.\(host)")))
+    }
+
+    private func change(
+        _ name: String, from: Int? = nil, to: Int? = nil
+    ) throws -> EntryEdit.Change {
+        EntryEdit.Change(
+            from: try from.map(address),
+            to: try to.map { OwnEntry(try address($0), name: DomainName("\(name).example.com")) })
+    }
+
+    private func submit(_ body: Command.Body) async throws {
+        try await alone.stateStore.propose([body], atSeconds: cluster.seconds)
+    }
+
+    /// Adds, changes or removes an entry. Returns the order of the revision.
+    @discardableResult
+    private func edit(_ name: String, from: Int? = nil, to: Int? = nil) async throws -> UInt64 {
+        try await submit(.edit(.entries(EntryEdit([try change(name, from: from, to: to)]))))
+        return try #require(await alone.stateStore.state.revisions.last).order
+    }
+
+    /// Adds an entry with a row, as `address add NETWORK` does.
+    private func claim(_ name: String, at host: Int) async throws {
+        let key = ClaimKey.token("new entry 1 (\(name))")
+        let claims = AddressClaims(
+            stateStore: alone.stateStore, servers: servers, clock: { [cluster] in cluster.seconds })
+        _ = try await claims.claim(
+            ClaimRequest(pool: pool, key: key, strategy: .exactly(try address(host).address)))
+        try await submit(.edit(.entries(EntryEdit([try change(name, to: host)], claim: key))))
+    }
+
+    /// Does a round as a new leader would. Returns the last numbers of pipam's rows then.
+    private func rows() async -> [Int] {
+        let service = AllocationService(
+            stateStore: alone.stateStore, servers: servers, changed: Signal(),
+            logger: Logger(label: "") { _ in SwiftLogNoOpLogHandler() },
+            clock: { [cluster] in cluster.seconds },
+            onConflict: { [reports] name in reports.servers.withLock { $0.append(name) } })
+        await service.followEntries()
+        while (try? await service.removeSome()) == true {}
+        await service.restoreDeleted()
+        return await server.entries.filter { $0.number != nil }
+            .compactMap { "\($0.address)".split(separator: ".").last.flatMap { Int($0) } }.sorted()
+    }
+
+    @Test func undoBringsTheRowBackAgainAndAgain() async throws {
+        try await claim("printer", at: 5)
+        try await edit("plotter", from: 5, to: 5)
+        for _ in 1...3 {
+            let removal = try await edit("plotter", from: 5)
+            #expect(await rows() == [])
+            try await submit(.edit(.undo(order: removal)))
+            #expect(await rows() == [5])
+        }
+        #expect(await alone.stateStore.state.allocations.count == 1)
+        #expect(await alone.stateStore.state.claims.isEmpty)
+    }
+
+    @Test func theRowFollowsMovesAndTheirUndo() async throws {
+        try await claim("printer", at: 5)
+        var moves: [UInt64] = []
+        for (from, to, expected) in [(5, 6, [6]), (6, 200, []), (200, 7, [7])] {
+            moves.append(try await edit("printer", from: from, to: to))
+            #expect(await rows() == expected)
+        }
+        for (order, expected) in zip(moves.reversed(), [[], [6], [5]]) {
+            try await submit(.edit(.undo(order: order)))
+            #expect(await rows() == expected)
+        }
+    }
+
+    @Test func movesDuringAPauseAreFollowedAfterIt() async throws {
+        try await claim("printer", at: 5)
+        try await submit(.pausePublishing(true))
+        try await edit("printer", from: 5, to: 6)
+        try await edit("plotter", from: 6, to: 7)
+        #expect(await rows() == [5])
+        try await submit(.pausePublishing(false))
+        #expect(await rows() == [7])
+    }
+
+    @Test func anotherEntryAtTheAddressGetsNoRow() async throws {
+        try await claim("printer", at: 5)
+        try await edit("printer", from: 5)
+        #expect(await rows() == [])
+        try await edit("tv", to: 5)
+        #expect(await rows() == [])
+        try await submit(.edit(.undo(order: try await edit("tv", from: 5))))
+        #expect(await rows() == [])
+        try await edit("tv", from: 5, to: 6)
+        #expect(await rows() == [])
+        try await claim("scanner", at: 5)
+        #expect(await rows() == [5])
+    }
+
+    @Test func eachEntryOfOneEditIsFollowedByItself() async throws {
+        try await claim("printer", at: 5)
+        try await edit("tv", to: 6)
+        let changes = [try change("printer", from: 5, to: 6), try change("tv", from: 6, to: 7)]
+        try await submit(.edit(.entries(EntryEdit(changes))))
+        #expect(await rows() == [6])
+        #expect(await rows() == [6])
+        try await edit("printer", from: 6)
+        #expect(await rows() == [])
+    }
+
+    @Test func aRowThatSomebodyTookIsAConflict() async throws {
+        try await claim("printer", at: 5)
+        let removal = try await edit("printer", from: 5)
+        #expect(await rows() == [])
+        await server.enter(try address(5).address)
+        try await submit(.edit(.undo(order: removal)))
+        #expect(await rows() == [])
+        #expect(reports.servers.withLock { $0 } == ["netbox"])
+        let rows = ClaimedRows(
+            at: try #require(servers.current?.first), stateStore: alone.stateStore)
+        #expect(try await rows.review().conflicts.map(\.object.name) == ["10.0.5.5"])
+    }
+
+    @Test func anAllocationIsForgottenWithItsRevision() async throws {
+        try await claim("printer", at: 5)
+        try await edit("printer", from: 5)
+        #expect(await rows() == [])
+        #expect(await alone.stateStore.state.allocations.count == 1)
+        for _ in 1...100 {
+            try await edit("tv", to: 6)
+            try await edit("tv", from: 6)
+        }
+        #expect(await rows() == [])
+        #expect(await alone.stateStore.state.allocations.isEmpty)
+    }
+}
