@@ -369,6 +369,8 @@ extension Command.Body {
     package var mayEndClaims: Bool {
         switch self {
         case .settleClaim, .freeAddress, .advance, .allocate(.keep), .restoreBackup, .edit: true
+        // An entry moves with its record.
+        case .editRecords: true
         default: false
         }
     }
