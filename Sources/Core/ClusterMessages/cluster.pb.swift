@@ -2018,6 +2018,16 @@ package nonisolated struct MessageFreeAddress: Sendable {
   /// Clears the value of `key`. Subsequent reads from it will return its default value.
   package mutating func clearKey() {self._key = nil}
 
+  /// If present, the reservations are remembered as ended. From level 8 on.
+  package var outsideHolders: MessageOutsideHolders {
+    get {_outsideHolders ?? MessageOutsideHolders()}
+    set {_outsideHolders = newValue}
+  }
+  /// Returns true if `outsideHolders` has been explicitly set.
+  package var hasOutsideHolders: Bool {self._outsideHolders != nil}
+  /// Clears the value of `outsideHolders`. Subsequent reads from it will return its default value.
+  package mutating func clearOutsideHolders() {self._outsideHolders = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2025,6 +2035,54 @@ package nonisolated struct MessageFreeAddress: Sendable {
   fileprivate var _pool: MessageAddressPool? = nil
   fileprivate var _address: String? = nil
   fileprivate var _key: MessageClaimKey? = nil
+  fileprivate var _outsideHolders: MessageOutsideHolders? = nil
+}
+
+/// Who has an address outside the replicated state, such as rows at IPAM servers.
+package nonisolated struct MessageOutsideHolders: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var fingerprints: [UInt64] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// A reservation that its hardware address may still get back. From level 8 on.
+package nonisolated struct MessageEndedReservation: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var mac: UInt64 = 0
+
+  /// Empty for "global".
+  package var routingDomain: String = String()
+
+  package var address: String = String()
+
+  package var endedAtSeconds: UInt64 = 0
+
+  /// The fingerprints of the uses that the address had then.
+  package var uses: [UInt64] = []
+
+  package var outsideHolders: MessageOutsideHolders {
+    get {_outsideHolders ?? MessageOutsideHolders()}
+    set {_outsideHolders = newValue}
+  }
+  /// Returns true if `outsideHolders` has been explicitly set.
+  package var hasOutsideHolders: Bool {self._outsideHolders != nil}
+  /// Clears the value of `outsideHolders`. Subsequent reads from it will return its default value.
+  package mutating func clearOutsideHolders() {self._outsideHolders = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _outsideHolders: MessageOutsideHolders? = nil
 }
 
 package nonisolated struct MessageReservation: Sendable {
@@ -6302,6 +6360,15 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     set {record = .reservation(newValue)}
   }
 
+  /// After the reservations, the latest last. From level 8 on.
+  package var endedReservation: MessageEndedReservation {
+    get {
+      if case .endedReservation(let v)? = record {return v}
+      return MessageEndedReservation()
+    }
+    set {record = .endedReservation(newValue)}
+  }
+
   package var allocation: MessageAllocation {
     get {
       if case .allocation(let v)? = record {return v}
@@ -6380,6 +6447,8 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     case keyedSet(MessageKeyedSet)
     case recentUpdate(MessageRecentUpdate)
     case reservation(MessageReservation)
+    /// After the reservations, the latest last. From level 8 on.
+    case endedReservation(MessageEndedReservation)
     case allocation(MessageAllocation)
     /// From level 4 on, as are the revisions after them, the latest last.
     case ownEntries(MessageOwnEntries)
@@ -10538,7 +10607,7 @@ nonisolated extension MessageReserveAddress: SwiftProtobuf.Message, SwiftProtobu
 
 nonisolated extension MessageFreeAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".FreeAddress"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}address\0\u{1}key\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}address\0\u{1}key\0\u{3}outside_holders\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10549,6 +10618,7 @@ nonisolated extension MessageFreeAddress: SwiftProtobuf.Message, SwiftProtobuf._
       case 1: try { try decoder.decodeSingularMessageField(value: &self._pool) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self._address) }()
       case 3: try { try decoder.decodeSingularMessageField(value: &self._key) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._outsideHolders) }()
       default: break
       }
     }
@@ -10568,6 +10638,9 @@ nonisolated extension MessageFreeAddress: SwiftProtobuf.Message, SwiftProtobuf._
     try { if let v = self._key {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
     } }()
+    try { if let v = self._outsideHolders {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -10575,6 +10648,96 @@ nonisolated extension MessageFreeAddress: SwiftProtobuf.Message, SwiftProtobuf._
     if lhs._pool != rhs._pool {return false}
     if lhs._address != rhs._address {return false}
     if lhs._key != rhs._key {return false}
+    if lhs._outsideHolders != rhs._outsideHolders {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageOutsideHolders: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".OutsideHolders"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}fingerprints\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedFixed64Field(value: &self.fingerprints) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.fingerprints.isEmpty {
+      try visitor.visitPackedFixed64Field(value: self.fingerprints, fieldNumber: 1)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageOutsideHolders, rhs: MessageOutsideHolders) -> Bool {
+    if lhs.fingerprints != rhs.fingerprints {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageEndedReservation: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".EndedReservation"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}mac\0\u{3}routing_domain\0\u{1}address\0\u{3}ended_at_seconds\0\u{1}uses\0\u{3}outside_holders\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.mac) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.routingDomain) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.address) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.endedAtSeconds) }()
+      case 5: try { try decoder.decodeRepeatedFixed64Field(value: &self.uses) }()
+      case 6: try { try decoder.decodeSingularMessageField(value: &self._outsideHolders) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.mac != 0 {
+      try visitor.visitSingularUInt64Field(value: self.mac, fieldNumber: 1)
+    }
+    if !self.routingDomain.isEmpty {
+      try visitor.visitSingularStringField(value: self.routingDomain, fieldNumber: 2)
+    }
+    if !self.address.isEmpty {
+      try visitor.visitSingularStringField(value: self.address, fieldNumber: 3)
+    }
+    if self.endedAtSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.endedAtSeconds, fieldNumber: 4)
+    }
+    if !self.uses.isEmpty {
+      try visitor.visitPackedFixed64Field(value: self.uses, fieldNumber: 5)
+    }
+    try { if let v = self._outsideHolders {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageEndedReservation, rhs: MessageEndedReservation) -> Bool {
+    if lhs.mac != rhs.mac {return false}
+    if lhs.routingDomain != rhs.routingDomain {return false}
+    if lhs.address != rhs.address {return false}
+    if lhs.endedAtSeconds != rhs.endedAtSeconds {return false}
+    if lhs.uses != rhs.uses {return false}
+    if lhs._outsideHolders != rhs._outsideHolders {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -17241,7 +17404,7 @@ nonisolated extension MessageGuestFilter: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotRecord"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{3}ended_claim\0\u{3}own_entries\0\u{1}revision\0\u{4}\u{4}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{4}\u{16}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{3}network_devices\0\u{2};allocation\0\u{4}P\u{1}update_key\0\u{3}keyed_set\0\u{3}recent_update\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{3}ended_claim\0\u{3}own_entries\0\u{1}revision\0\u{4}\u{4}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{3}ended_reservation\0\u{4}\u{15}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{3}network_devices\0\u{2};allocation\0\u{4}P\u{1}update_key\0\u{3}keyed_set\0\u{3}recent_update\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -17587,6 +17750,19 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
           self.record = .reservation(v)
         }
       }()
+      case 222: try {
+        var v: MessageEndedReservation?
+        var hadOneofValue = false
+        if let current = self.record {
+          hadOneofValue = true
+          if case .endedReservation(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.record = .endedReservation(v)
+        }
+      }()
       case 243: try {
         var v: MessageBackupPart?
         var hadOneofValue = false
@@ -17805,6 +17981,10 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
     case .reservation?: try {
       guard case .reservation(let v)? = self.record else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 221)
+    }()
+    case .endedReservation?: try {
+      guard case .endedReservation(let v)? = self.record else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 222)
     }()
     case .backupPart?: try {
       guard case .backupPart(let v)? = self.record else { preconditionFailure() }

@@ -162,6 +162,7 @@ extension ReplicatedState {
         reviewGuests()
         expiredClaims = claimTable.expire(atSeconds: advancedSeconds)
         remember(ended: expiredClaims)
+        endedReservations.expire(atSeconds: advancedSeconds)
         staticIndex.expire(atSeconds: advancedSeconds)
         expirePendingJoins()
         expireDevices()

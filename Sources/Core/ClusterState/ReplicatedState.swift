@@ -104,6 +104,8 @@ package struct ReplicatedState: Sendable {
     package internal(set) var revisions: [Revision] = []
     /// The addresses that are reserved for hosts.
     var reservationTable = ReservationTable()
+    /// The reservations that their MAC addresses may still get back. From level 8 on.
+    var endedReservations = EndedReservations()
     /// The addresses that IPAM servers make for claims.
     var allocationTable = AllocationTable()
     /// Who asked for the records of provisioned hosts: one note for each such record set.

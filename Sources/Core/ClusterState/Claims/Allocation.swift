@@ -84,6 +84,11 @@ extension ReplicatedState {
         !allocations(of: address).isEmpty
     }
 
+    /// Whether the leader has begun to remove the address at an IPAM server, and is not done.
+    package func isBeingRemoved(_ address: ScopedAddress) -> Bool {
+        allocationTable.numbers(of: address).contains { allocationTable[$0]?.isEnding ?? false }
+    }
+
     /// The IPAM servers' allocations of an address, except those that are being removed.
     package func allocations(of address: ScopedAddress) -> [Allocation] {
         allocationTable.numbers(of: address).compactMap { allocationTable[$0] }

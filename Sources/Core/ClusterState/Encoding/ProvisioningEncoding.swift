@@ -56,7 +56,9 @@ extension ReservationEnd {
             message.hasAddress
             ? .address(try FieldReading.address(message.address, "free_address.address"))
             : .key(try ClaimKey(message.key))
-        self.init(subject, in: try ClaimPool(message.pool))
+        self.init(
+            subject, in: try ClaimPool(message.pool),
+            outsideHolders: message.hasOutsideHolders ? .init(message.outsideHolders) : nil)
     }
 
     var message: MessageFreeAddress {
@@ -66,6 +68,42 @@ extension ReservationEnd {
         case .key(let key): message.key = key.message
         case .address(let address): message.address = address.description
         }
+        if let outsideHolders { message.outsideHolders = outsideHolders.message }
+        return message
+    }
+}
+
+extension OutsideHolders {
+    init(_ message: MessageOutsideHolders) {
+        self.init(fingerprints: message.fingerprints)
+    }
+
+    var message: MessageOutsideHolders {
+        var message = MessageOutsideHolders()
+        message.fingerprints = fingerprints
+        return message
+    }
+}
+
+extension EndedReservation {
+    init(_ message: MessageEndedReservation) throws(ClusterStateError) {
+        let address = try FieldReading.address(message.address, "ended_reservation.address")
+        let domain = try FieldReading.routingDomain(
+            message.routingDomain, "ended_reservation.routing_domain")
+        self.init(
+            mac: try FieldReading.mac(message.mac, "ended_reservation.mac"),
+            address: ScopedAddress(address, in: domain), endedAtSeconds: message.endedAtSeconds,
+            uses: message.uses, outsideHolders: OutsideHolders(message.outsideHolders))
+    }
+
+    var message: MessageEndedReservation {
+        var message = MessageEndedReservation()
+        message.mac = mac.bits
+        message.routingDomain = address.routingDomain.fieldText
+        message.address = address.address.description
+        message.endedAtSeconds = endedAtSeconds
+        message.uses = uses
+        message.outsideHolders = outsideHolders.message
         return message
     }
 }
@@ -86,9 +124,10 @@ extension ReplicatedState {
         }
     }
 
-    /// The reservations, for a snapshot.
+    /// The reservations and those that ended lately, for a snapshot.
     var reservationRecords: [SnapshotRecord] {
         reservationTable.reservations.sorted { $0.key < $1.key }.map { .reservation($1.message) }
+            + endedReservations.all.map { .endedReservation($0.message) }
     }
 
     /// Loads a provisioned record set from a snapshot into `records`, which the zones get later.

@@ -49,6 +49,7 @@ extension ReplicatedState {
         pendingJoins = pendingJoins.filter { $0.value.heardSeconds <= now }
         staticIndex.stages = staticIndex.stages.filter { $0.value.sinceSeconds <= now }
         backupStage = nil
+        endedReservations.turnClockBack(to: now)
         devices.turnClockBack(to: now)
         behindGuests.turnClockBack(to: now)
         zones.turnClockBack(to: now)

@@ -16,6 +16,26 @@ extension ReplicatedState {
         reservationTable.reservations(of: address)
     }
 
+    /// The reservations that a request would remove. All are of one address.
+    package func reservations(endedBy end: ReservationEnd) -> [Reservation] {
+        switch end.subject {
+        case .key(let key): [reservation(of: key, in: end.pool)].compactMap(\.self)
+        case .address(let address):
+            reservations(of: ScopedAddress(address, in: end.pool.routingDomain))
+                .filter { $0.key.mac != nil }
+        }
+    }
+
+    /// The ended reservation that this one makes again, if it is still in time.
+    ///
+    /// - `seconds`: the time now, if that is later than the state's.
+    package func endedReservation(
+        renewedBy wanted: Reservation, atSeconds seconds: UInt64 = 0
+    ) -> EndedReservation? {
+        wanted.key.mac.flatMap { endedReservations.last(of: $0, at: wanted.scopedAddress) }
+            .flatMap { $0.hasExpired(atSeconds: max(seconds, clockSeconds)) ? nil : $0 }
+    }
+
     /// Whether the address was offered to a host that Foreman is making.
     package func isOffered(_ address: ScopedAddress) -> Bool {
         claim(on: address).map { $0.isOffer && $0.expiresAtSeconds != nil } ?? false
@@ -86,7 +106,9 @@ extension ReplicatedState {
             claimTable.put(claim)
             return nil
         }
-        if let refusal = objection(to: wanted.address, for: request, reserving: wanted) {
+        if let refusal = objection(to: wanted.address, for: request, reserving: wanted),
+            !mayReturn(wanted, request)
+        {
             if let offer { claimTable.put(offer) }
             return refusal
         }
@@ -95,6 +117,15 @@ extension ReplicatedState {
                 pool: wanted.pool, key: wanted.key, address: wanted.address, grantedAtIndex: index,
                 grantedAtSeconds: clockSeconds, expiresAtSeconds: nil))
         return nil
+    }
+
+    /// Whether the MAC address has just had the address, with all that speaks against it now.
+    private func mayReturn(_ wanted: Reservation, _ request: ClaimRequest) -> Bool {
+        guard let ended = endedReservation(renewedBy: wanted),
+            wanted.pool.subnet.hostNumbers.contains(wanted.address.number)
+        else { return false }
+        return ended.knows(
+            addressTable.objections(to: wanted.scopedAddress, for: .byNumber(request, for: wanted)))
     }
 
     /// Whether the claim is an offer that the reservation may take over. Foreman requests all of a
@@ -116,15 +147,13 @@ extension ReplicatedState {
 
     /// Removes reservations. Removing an address's last reservation also removes its claim.
     mutating func apply(_ end: ReservationEnd) -> Outcome {
-        let ended: [Reservation]
-        switch end.subject {
-        case .key(let key): ended = [reservation(of: key, in: end.pool)].compactMap(\.self)
-        case .address(let address):
-            let scoped = ScopedAddress(address, in: end.pool.routingDomain)
-            ended = reservationTable.reservations(of: scoped).filter { $0.key.mac != nil }
-        }
+        let ended = reservations(endedBy: end)
         guard !ended.isEmpty else { return .refused(.noClaim(.reservations(end.subject))) }
         for reservation in ended {
+            if let holders = end.outsideHolders {
+                let uses = addressTable.uses(of: reservation.scopedAddress)
+                endedReservations.add(reservation, uses: uses, holders, atSeconds: clockSeconds)
+            }
             reservationTable.remove(reservation.slot)
             claimTable.touched.insert(reservation.scopedAddress)
             passOnClaim(to: reservation.scopedAddress)

@@ -90,10 +90,14 @@ package struct ReservationEnd: Hashable, Sendable {
 
     package let pool: ClaimPool
     package let subject: Subject
+    /// Who else has the address. If given, each reservation of a MAC address becomes an
+    /// `EndedReservation`. From level 8 on.
+    package let outsideHolders: OutsideHolders?
 
-    package init(_ subject: Subject, in pool: ClaimPool) {
+    package init(_ subject: Subject, in pool: ClaimPool, outsideHolders: OutsideHolders? = nil) {
         self.pool = pool
         self.subject = subject
+        self.outsideHolders = outsideHolders
     }
 }
 

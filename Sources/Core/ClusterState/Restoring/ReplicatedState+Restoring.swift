@@ -220,6 +220,7 @@ extension ReplicatedState {
         remember(ended: ended.sorted { $0.slot < $1.slot })
         for entry in present.entries.all.values { entries.put(entry, at: entry.address) }
         for reservation in present.reservations { reservationTable.put(reservation) }
+        endedReservations = present.endedReservations
         for allocation in present.allocations where allocationTable[allocation.number] == nil {
             allocationTable.put(allocation)
         }

@@ -145,6 +145,7 @@ extension SnapshotReader {
         case .keyedSet(let message): try provisioned.keyed.restore(message)
         case .recentUpdate(let message): try state.restore(message)
         case .reservation(let message): try state.restore(message)
+        case .endedReservation(let message): state.endedReservations.append(try .init(message))
         case .allocation(let message): try state.restore(message)
         case .ownEntries(let message): try state.restore(message)
         case .revision(let message): try state.restore(message)
@@ -228,7 +229,7 @@ extension SnapshotReader {
             case .hostLinks, .networkDevices: 18
             case .providerMarks: 19
             case .provisionedRecords, .updateKey, .keyedSet, .recentUpdate: 20
-            case .reservation: 21
+            case .reservation, .endedReservation: 21
             case .allocation, .ownEntries, .revision: 22
             case .backupPart: 23
             case .end: 24

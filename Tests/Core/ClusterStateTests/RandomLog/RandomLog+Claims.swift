@@ -69,7 +69,10 @@ extension RandomLog {
         let reservation = try pick(after: .claims(.reserve)) {
             state.reservations.sorted { ($0.address, $0.key) < ($1.address, $1.key) }
         }
-        return reservation.map { .freeAddress(ReservationEnd(subject($0), in: $0.pool)) }
+        return reservation.map {
+            let holders = OutsideHolders(["netbox \($0.address)"])
+            return .freeAddress(ReservationEnd(subject($0), in: $0.pool, outsideHolders: holders))
+        }
     }
 
     private func allocation() throws -> Command.Body {
