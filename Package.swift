@@ -326,7 +326,9 @@ let tests: [Target] = [
         "AgentStatus", "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory",
         "Records", "Zones", "ClusterState", "Proxmox", "HostNetwork", "Operations", "TestSupport",
         "Control", "ControlServing", "ZonePublishing", "AgentTestSupport", log),
-    suite("Agent/ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy"),
+    suite(
+        "Agent/ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy",
+        "AddressAllocation", "Planning", "StateStorage", "Threads", "AgentTestSupport"),
     suite(
         "Agent/ImportsTests", "Inventory", "Records", "Zones", "ClusterState", "Control",
         "Imports"),

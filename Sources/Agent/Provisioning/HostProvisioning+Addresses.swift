@@ -76,26 +76,41 @@ extension HostProvisioning {
     }
 
     /// Makes a reservation, and creates its address at the IPAM server that gives it out.
-    private func reserve(
-        _ wanted: Reservation, acceptsOffer: Bool = false
-    ) async throws(ProvisioningError) {
+    func reserve(_ wanted: Reservation, acceptsOffer: Bool = false) async throws(ProvisioningError)
+    {
         let isFree = try await withClaims { () throws(ClaimFailure) in
             try await claims.admit(wanted.address, for: wanted.key, in: wanted.pool)
         }
-        let taken = ProvisioningError.taken("\(wanted.address) at an IPAM server")
-        guard isFree else { throw taken }
+        guard isFree else { throw .takenAtServer(wanted.address) }
+        // If the host's DNS records came first, only the reservation could claim their address.
+        guard let claim = try await commit(wanted, acceptsOffer: acceptsOffer) else { return }
+        try await withdrawing(wanted) { () throws(ProvisioningError) in
+            guard try await allocate(claim) else { throw .takenAtServer(wanted.address) }
+        }
+    }
+
+    /// Puts a reservation into the state. Returns its claim if the address had none before.
+    func commit(
+        _ wanted: Reservation, acceptsOffer: Bool = false
+    ) async throws(ProvisioningError) -> Claim? {
         let receipt = try await submit([.reserveAddress(wanted, acceptsOffer: acceptsOffer)])
         if let refusal = receipt.outcomes.first?.refusal { throw Self.error(refusal) }
-        // If the host's DNS records came first, only the reservation could claim their address.
         let scoped = ScopedAddress(wanted.address, in: wanted.pool.routingDomain)
-        guard let claim = await stateStore.read({ $0.claim(on: scoped) }),
-            claim.grantedAtIndex == receipt.index
-        else { return }
+        let claim = await stateStore.read { $0.claim(on: scoped) }
+        return claim?.grantedAtIndex == receipt.index ? claim : nil
+    }
+
+    /// Creates a claim's address at the IPAM server that gives it out; `false` if it is taken.
+    func allocate(_ claim: Claim) async throws(ProvisioningError) -> Bool {
+        try await withClaims { () throws(ClaimFailure) in try await claims.allocate(claim) }
+    }
+
+    /// Runs the last step of a new reservation, and ends the reservation if that fails.
+    func withdrawing(
+        _ wanted: Reservation, ifFailing step: () async throws(ProvisioningError) -> Void
+    ) async throws(ProvisioningError) {
         do throws(ProvisioningError) {
-            let isFree = try await withClaims { () throws(ClaimFailure) in
-                try await claims.allocate(claim)
-            }
-            guard isFree else { throw taken }
+            try await step()
         } catch {
             _ = try await submit(.freeAddress(ReservationEnd(.key(wanted.key), in: wanted.pool)))
             throw error
@@ -103,7 +118,7 @@ extension HostProvisioning {
     }
 
     /// Turns failures of the cluster and of IPAM servers into errors for Foreman.
-    private func withClaims<Value>(_ ask: () async throws(ClaimFailure) -> Value)
+    func withClaims<Value>(_ ask: () async throws(ClaimFailure) -> Value)
         async throws(ProvisioningError) -> Value
     {
         do throws(ClaimFailure) {
@@ -127,7 +142,7 @@ extension HostProvisioning {
     }
 
     /// The network or this host names the address as a router's.
-    private func isRouter(_ address: IPAddress, in network: HostNetwork) -> Bool {
+    func isRouter(_ address: IPAddress, in network: HostNetwork) -> Bool {
         network.routers.contains(address) || routers.current().contains(address)
     }
 
@@ -188,17 +203,22 @@ extension HostProvisioning {
         if let file = reservation.options["filename"], DHCPHostLines.quoted(file) == nil {
             throw .unusable("filename has to be 1 to 255 printable ASCII characters")
         }
+        let wanted = Reservation(
+            pool: network.pool, key: .mac(reservation.mac), address: reservation.address,
+            options: reservation.options.map { Reservation.Option($0.key, $0.value) },
+            relatedMACs: Set(reservation.relatedMACs), requester: requester)
+        // Another member may have answered the deletion.
+        let ended = try await read {
+            $0.endedReservation(renewedBy: wanted, atSeconds: WallClock.nowSeconds())
+        }
         let scoped = ScopedAddress(reservation.address, in: network.routingDomain)
-        if isRouter(reservation.address, in: network),
+        if isRouter(reservation.address, in: network), !wasRouter(ended),
             await stateStore.read({ $0.guests(using: scoped).isEmpty })
         {
             throw .taken("\(reservation.address), a router")
         }
-        let options = reservation.options.map { Reservation.Option($0.key, $0.value) }
-        try await reserve(
-            Reservation(
-                pool: network.pool, key: .mac(reservation.mac), address: reservation.address,
-                options: options, relatedMACs: Set(reservation.relatedMACs), requester: requester))
+        guard let ended else { return try await reserve(wanted) }
+        try await renew(wanted, after: ended)
     }
 
     package func free(
@@ -209,7 +229,7 @@ extension HostProvisioning {
             case .mac(let mac): ReservationEnd(.key(.mac(mac)), in: network.pool)
             case .address(let address): ReservationEnd(.address(address), in: network.pool)
             }
-        let outcome = try await submit(.freeAddress(end))
+        let outcome = try await submit(.freeAddress(try await renewable(end, in: network)))
         if let refusal = outcome.refusal { throw Self.error(refusal) }
     }
 
@@ -262,6 +282,12 @@ extension HostProvisioning {
 
     package func verifiedName(of address: String) async throws(ProvisioningError) -> String {
         try await HostNameLookup.verifiedName(of: address)
+    }
+}
+
+extension ProvisioningError {
+    static func takenAtServer(_ address: IPAddress) -> Self {
+        .taken("\(address) at an IPAM server")
     }
 }
 

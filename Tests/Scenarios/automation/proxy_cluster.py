@@ -263,6 +263,16 @@ def check_signed(proxies, agent):
         life.name('signed{0}.example.com'.format(number), '10.0.9.{0}'.format(number))
 
 
+def begin_edit(proxies):
+    """Deletes the reservation of an address that has got a second name. Returns its form."""
+    form = {'hostname': 'edited.example.com', 'mac': mac(0xD00001), 'ip': '10.0.4.5'}
+    proxies.client(1).expect(200, 'POST', '/dhcp/10.0.4.0', form)
+    proxies.agents[0].post(
+        '/v1/records/add', {'name': 'git.example.com', 'type': 'A', 'data': [form['ip']]})
+    proxies.client(1).expect(200, 'DELETE', '/dhcp/10.0.4.0/mac/' + form['mac'])
+    return form
+
+
 def check_told(agent, hosts):
     """Checks that operators see what was given out."""
     given = agent.get('/v1/provisioned')
@@ -302,6 +312,7 @@ def carry_out(cluster):
     wait('node 2 is back', lambda: proxies.client(2).get('/dhcp'))
     judge(proxies, few + many, taken, SUBNET)
     check_told(cluster.agents[2], len(few + many))
+    edited = begin_edit(proxies)
     statuses = [agent.stop() for agent in cluster.agents]
     if any(statuses):
         raise RuntimeError('the agents ended with {0}'.format(statuses))
@@ -309,6 +320,8 @@ def carry_out(cluster):
         agent.start()
     wait('all are back', lambda: all(proxies.client(node).get('/dhcp') for node in NODES))
     judge(proxies, few + many, taken, SUBNET)
+    proxies.client(3).expect(409, 'POST', '/dhcp/10.0.4.0', {**edited, 'mac': mac(0xD00002)})
+    proxies.client(3).expect(200, 'POST', '/dhcp/10.0.4.0', edited)
     claims = cluster.agents[0].get('/v1/addresses')['claims']
     if ipaddress.ip_address(noted) and noted not in {claim['address'] for claim in claims}:
         raise RuntimeError('{0} is forgotten'.format(noted))

@@ -63,6 +63,26 @@ def check_orders(server, port):
     wait("the addresses go", lambda: list(server.addresses()) == ["10.0.5.250"], pause=0.5)
 
 
+def check_edited_hosts(server, port):
+    """Foreman edits a reservation by deleting it and making it again."""
+    host = Host(port, 231)
+    host.make("dhcp")
+    edits = {(host.remove("dhcp"), host.make("dhcp")) for _ in range(5)}
+    check("a host is edited", (edits, host.address in server.marks()), ({(200, 200)}, True))
+    server.describe(host.address)
+    host.remove("dhcp")
+    wait("the edited row is released", lambda: not server.marks().get(host.address), pause=0.2)
+    for row in ("the released row", "a colleague's earlier row"):
+        check(f"{row} lets the host return", (host.make("dhcp"), host.remove("dhcp")), (200, 200))
+    host.mac = "52:54:00:00:01:02"
+    check("and keeps another host out", host.make("dhcp"), 409)
+    host = Host(port, 232)
+    check("a host is deleted", (host.make("dhcp"), host.remove("dhcp")), (200, 200))
+    wait("its address goes", lambda: host.address not in server.addresses(), pause=0.2)
+    server.add_address(host.address)
+    check("a later row keeps it out", host.make("dhcp"), 409)
+
+
 def check_refused_write(phpipam, port):
     host = Host(port, 230)
     host.make("dns")
@@ -162,6 +182,7 @@ def run(server):
     with lab:
         wait("the guest's address", lambda: is_listening(port) and server.addresses(), pause=0.5)
         check_orders(server, port)
+        check_edited_hosts(server, port)
         check_kept_address(Site(lab), server)
         if isinstance(server, SharedPHPIPAM):
             check_own_groups(Site(lab), server, port)

@@ -1,0 +1,79 @@
+import AddressAllocation
+import ClusterState
+import Inventory
+import SmartProxy
+import StateStorage
+import Threads
+
+// Foreman edits a reservation by deleting it and making it again, and rolls back in the same way.
+// The state remembers who else had the address at the deletion, so any member can tell them from a
+// holder that came afterwards.
+
+extension HostProvisioning {
+    /// How long a deletion waits for IPAM servers, and a renewal for the removal of its former row.
+    private static let serverTimeout = Duration.seconds(10)
+    /// The text among `OutsideHolders` for an address that is a router's.
+    private static let router = "router"
+
+    /// The request that ends reservations so that their MAC addresses can get them back.
+    func renewable(
+        _ end: ReservationEnd, in network: HostNetwork
+    ) async throws(ProvisioningError) -> ReservationEnd {
+        let address = try await read { state in
+            state.rules.remembersEndedReservations
+                ? state.reservations(endedBy: end).first?.address : nil
+        }
+        guard let address else { return end }
+        // A host can be deleted while a server is down. Every row then counts as a new one.
+        let rows = await firstOf(within: Self.serverTimeout) {
+            (try? await claims.rows(holding: address, in: end.pool, onceFreed: true)) ?? []
+        }
+        let holders = (rows ?? []) + (isRouter(address, in: network) ? [Self.router] : [])
+        return ReservationEnd(end.subject, in: end.pool, outsideHolders: OutsideHolders(holders))
+    }
+
+    /// Whether the address was a router's when the reservation ended.
+    func wasRouter(_ ended: EndedReservation?) -> Bool {
+        ended?.outsideHolders.include([Self.router]) ?? false
+    }
+
+    /// Makes a reservation that has just ended again, unless its address has a new holder.
+    func renew(_ wanted: Reservation, after ended: EndedReservation) async throws(ProvisioningError)
+    {
+        let scoped = ScopedAddress(wanted.address, in: wanted.pool.routingDomain)
+        let (isAllocated, isPaused) = await stateStore.read {
+            ($0.isAllocated(scoped), $0.isPublishingPaused)
+        }
+        let rows = isAllocated ? [] : try await formerRows(of: wanted, after: ended)
+        // No row may be made now, so the address needs one that is there already.
+        if isPaused, rows.isEmpty { return try await reserve(wanted) }
+        // The claim comes first: from then on the leader begins no removal of the former row.
+        guard let claim = try await commit(wanted), !isPaused else { return }
+        guard rows.isEmpty else {
+            // A row shows the address as taken already, so a server may refuse a further one.
+            _ = try? await allocate(claim)
+            return
+        }
+        try await withdrawing(wanted) { () throws(ProvisioningError) in
+            let isRemoved = await stateStore.wait(within: Self.serverTimeout) {
+                !$0.isBeingRemoved(scoped)
+            }
+            if try await allocate(claim) { return }
+            guard try await formerRows(of: wanted, after: ended).isEmpty else { return }
+            throw isRemoved
+                ? .takenAtServer(wanted.address)
+                : .unavailable("the IPAM server has not yet removed its row of \(wanted.address)")
+        }
+    }
+
+    /// The rows by which others hold the address. Throws if one came after the reservation ended.
+    private func formerRows(
+        of wanted: Reservation, after ended: EndedReservation
+    ) async throws(ProvisioningError) -> [String] {
+        let rows = try await withClaims { () throws(ClaimFailure) in
+            try await claims.rows(holding: wanted.address, in: wanted.pool)
+        }
+        guard ended.outsideHolders.include(rows) else { throw .takenAtServer(wanted.address) }
+        return rows
+    }
+}
