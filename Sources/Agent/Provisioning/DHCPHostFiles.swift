@@ -5,8 +5,8 @@ import ServiceLifecycle
 package import StateStorage
 package import Threads
 
-/// Writes reservations to files that this host's dnsmasq reads. Each host has its own file, so that
-/// a change writes little.
+/// Writes reservations to files that this host's dnsmasq reads. Each address has its own file, so
+/// that a change writes little.
 package struct DHCPHostFiles: Service {
     /// Files without this prefix belong to somebody else, and are left alone.
     private static let prefix = "pipam-"
@@ -50,9 +50,8 @@ package struct DHCPHostFiles: Service {
                 let hasOptions = optionsDirectory != nil
                 let reservations = await stateStore.read { Array($0.reservations) }
                 if hasOptions { await servers.resolve(for: reservations, in: stateStore) }
-                let lines = reservations.compactMap {
-                    DHCPHostLines($0, hasOptions: hasOptions, servers: servers.addresses)
-                }
+                let lines = DHCPHostLines.all(
+                    for: reservations, hasOptions: hasOptions, servers: servers.addresses)
                 var pause = Self.retryInterval
                 do throws(OperationError) {
                     if let optionsDirectory { try writeOptions(lines, in: optionsDirectory) }

@@ -1,42 +1,72 @@
 import ClusterState
 import Inventory
 
-/// The lines for dnsmasq about one host.
+/// The lines for dnsmasq about one address. dnsmasq refuses a second line with an address, so the
+/// NICs of a bond share one. A MAC address may be in several, and the client's network decides.
 struct DHCPHostLines: Equatable, Sendable {
-    /// The MAC address without colons, which is part of the file's name and of the tag.
+    /// Part of the file's name and of the tag: the first MAC address without colons. If an older
+    /// reservation has that name, the IP address comes before it.
     let name: String
     /// A line as after `dhcp-host=`.
     let host: String
     /// Lines as after `dhcp-option=`; empty if the host boots from its own disk.
     let options: String
 
-    /// Formats a reservation for dnsmasq; `nil` if it has no MAC address or is for IPv6.
+    /// Formats reservations for dnsmasq, except those without a MAC address and those for IPv6.
     ///
     /// - `hasOptions`: there is a directory for options. Only a host that has some gets a tag:
     ///   dnsmasq 2.90 exits when it is reloaded while a host with a tag has a lease.
     /// - `servers`: the addresses of boot servers that are given by name.
-    init?(_ reservation: Reservation, hasOptions: Bool, servers: [String: IPAddress] = [:]) {
-        guard let mac = reservation.key.mac, reservation.address.isIPv4 else { return nil }
-        name = "\(mac)".filter { $0 != ":" }
+    static func all(
+        for reservations: [Reservation], hasOptions: Bool, servers: [String: IPAddress] = [:]
+    ) -> [DHCPHostLines] {
+        let served = reservations.filter { $0.key.mac != nil && $0.address.isIPv4 }
+        let place = { (one: Reservation) in ScopedAddress(one.address, in: one.pool.routingDomain) }
+        let groups = Dictionary(grouping: served, by: place).map { address, sharing in
+            (since: sharing.map(\.sinceSeconds).min() ?? 0, address: address, sharing: sharing)
+        }
+        var names: Set<String> = []
+        return groups.sorted { ($0.since, $0.address) < ($1.since, $1.address) }.map { group in
+            let sharing = group.sharing.sorted { ($0.key, $0.pool) < ($1.key, $1.pool) }
+            let plain = sharing[0].key.text.filter { $0 != ":" }
+            let name = names.insert(plain).inserted ? plain : "\(group.address.address)-\(plain)"
+            return DHCPHostLines(sharing, name: name, hasOptions: hasOptions, servers: servers)
+        }
+    }
+
+    /// Formats the reservations of one address. The first with boot options speaks for all.
+    private init(
+        _ sharing: [Reservation], name: String, hasOptions: Bool, servers: [String: IPAddress]
+    ) {
+        self.name = name
         let tag = "pipam-\(name)"
-        let label = reservation.option("hostname")?.split(separator: ".").first
-            .flatMap { HostLabel(String($0)) }
+        let boot = sharing.lazy.map { Self.options(of: $0, tag: tag, servers: servers) }
+        options = hasOptions ? boot.first { !$0.isEmpty } ?? "" : ""
         // dnsmasq reads some words as keywords, and a number as a lease time.
-        let host = label.flatMap { Self.isName($0.text) ? "," + $0.text : nil } ?? ""
+        let label = sharing.compactMap { $0.option("hostname")?.split(separator: ".").first }
+            .compactMap { HostLabel(String($0))?.text }.first(where: Self.isName)
+        var words = Set(sharing.map(\.key)).sorted().map(\.text)
+        if !options.isEmpty { words.append("set:\(tag)") }
+        words.append("\(sharing[0].address)")
+        if let label { words.append(label) }
+        host = words.joined(separator: ",") + "\n"
+    }
+
+    private static func options(
+        of reservation: Reservation, tag: String, servers: [String: IPAddress]
+    ) -> String {
         var options = ""
-        if let file = reservation.option("filename").flatMap(Self.quoted) {
+        if let file = reservation.option("filename").flatMap(quoted) {
             options += "tag:\(tag),option:bootfile-name,\(file)\n"
         }
-        if let server = reservation.option("nextServer"), Self.isPlain(server) {
+        if let server = reservation.option("nextServer"), isPlain(server) {
             if IPv4Address(server) == nil { options += "tag:\(tag),option:tftp-server,\(server)\n" }
             // PXE firmware goes to this address, and ignores the name.
             if let address = IPv4Address(server).map(IPAddress.v4) ?? servers[server] {
                 options += "tag:\(tag),option:server-ip-address,\(address)\n"
             }
         }
-        self.options = hasOptions ? options : ""
-        let set = self.options.isEmpty ? "" : "set:\(tag),"
-        self.host = "\(mac),\(set)\(reservation.address)\(host)\n"
+        return options
     }
 
     /// Whether dnsmasq reads the text as a host name, not as a keyword or a lease time.

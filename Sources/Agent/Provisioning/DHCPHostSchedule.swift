@@ -32,10 +32,10 @@ struct DHCPHostSchedule {
         var step = Step()
         leftSeconds = leftSeconds.filter { $0.value + Self.restartSeconds > now }
         let new = wanted.filter { present[$0.key] != $0.value }
-        let claimed = Set(new.values.map { Self.address(in: $0) })
+        let claimed = Set(new.values.flatMap(Self.subjects))
         for (name, line) in present where wanted[name] != line {
             let since = unwantedSince[name] ?? now
-            let isInTheWay = wanted[name] != nil || claimed.contains(Self.address(in: line))
+            let isInTheWay = wanted[name] != nil || !claimed.isDisjoint(with: Self.subjects(line))
             guard isInTheWay || since + Self.lingerSeconds <= now else {
                 unwantedSince[name] = since
                 step.wait(until: since + Self.lingerSeconds)
@@ -58,11 +58,13 @@ struct DHCPHostSchedule {
         return step
     }
 
-    /// The address in a line: the word after the MAC address and the tag.
-    private static func address(in line: String) -> Substring {
-        let words = line.split(separator: ",").dropFirst().drop { $0.hasPrefix("set:") }
-        return words.first?.prefix { !$0.isNewline } ?? ""
+    /// The MAC addresses in a line, and after them its IP address.
+    private static func subjects(_ line: String) -> [Substring] {
+        let words = line.split { $0 == "," || $0.isNewline }.filter { !$0.hasPrefix("set:") }
+        return words.firstIndex { $0.contains(".") }.map { Array(words[...$0]) } ?? words
     }
+
+    private static func address(in line: String) -> Substring { subjects(line).last ?? "" }
 }
 
 extension DHCPHostSchedule.Step {

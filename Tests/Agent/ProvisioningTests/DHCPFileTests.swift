@@ -7,19 +7,22 @@ import Testing
 
 /// The files that dnsmasq reads, its leases, and the kernel's table of neighbours.
 @Suite struct DHCPFileTests {
-    private func reservation(_ options: [String: String]) throws -> Reservation {
+    private func reservation(
+        _ options: [String: String], nic: Int = 1, subnet: Int = 5, since: UInt64 = 0
+    ) throws -> Reservation {
         Reservation(
-            pool: ClaimPool(try #require(CIDR("10.0.5.0/24"))),
-            key: .mac(try #require(MACAddress("52:54:00:00:00:01"))),
-            address: try #require(IPAddress("10.0.5.7")),
-            options: options.map { .init($0.key, $0.value) }, requester: "foreman")
+            pool: ClaimPool(try #require(CIDR("10.0.\(subnet).0/24"))),
+            key: .mac(try #require(MACAddress("52:54:00:00:00:0\(nic)"))),
+            address: try #require(IPAddress("10.0.\(subnet).7")),
+            options: options.map { .init($0.key, $0.value) }, requester: "foreman",
+            sinceSeconds: since)
     }
 
     @Test func linesSayWhatAHostNeeds() throws {
         let whole = try reservation([
             "hostname": "h1.example.com", "filename": "pxelinux.0", "nextServer": "10.0.5.1",
         ])
-        let lines = try #require(DHCPHostLines(whole, hasOptions: true))
+        let lines = try #require(DHCPHostLines.all(for: [whole], hasOptions: true).first)
         #expect(lines.name == "525400000001")
         #expect(lines.host == "52:54:00:00:00:01,set:pipam-525400000001,10.0.5.7,h1\n")
         #expect(
@@ -28,16 +31,50 @@ import Testing
                 tag:pipam-525400000001,option:server-ip-address,10.0.5.1
 
                 """)
-        let plain = DHCPHostLines(whole, hasOptions: false)
+        let plain = DHCPHostLines.all(for: [whole], hasOptions: false).first
         #expect(plain?.host == "52:54:00:00:00:01,10.0.5.7,h1\n")
     }
 
     @Test(arguments: ["ignore", "infinite", "1h", "a,b", "a\nb", ""])
     func namesThatMeanSomethingElseAreLeftOut(name: String) throws {
-        let lines = DHCPHostLines(
-            try reservation(["hostname": name, "filename": "a\(name),\n"]), hasOptions: true)
+        let odd = try reservation(["hostname": name, "filename": "a\(name),\n"])
+        let lines = DHCPHostLines.all(for: [odd], hasOptions: true).first
         #expect(lines?.host == "52:54:00:00:00:01,10.0.5.7\n")
         #expect(lines?.options == "")
+    }
+
+    @Test func theNICsOfABondShareALine() throws {
+        let bond = [
+            try reservation(["hostname": "h1", "filename": "a"], nic: 2), try reservation([:]),
+        ]
+        let lines = DHCPHostLines.all(for: bond, hasOptions: true)
+        let tag = "pipam-525400000001"
+        #expect(
+            lines.map(\.host) == ["52:54:00:00:00:01,52:54:00:00:00:02,set:\(tag),10.0.5.7,h1\n"])
+        #expect(lines.map(\.options) == ["tag:\(tag),option:bootfile-name,a\n"])
+    }
+
+    @Test func aNICHasALineInEachNetworkAndTheOldestKeepsItsName() throws {
+        let both = [
+            try reservation(["filename": "new"], since: 2),
+            try reservation(["filename": "old"], subnet: 7, since: 1),
+        ]
+        let lines = DHCPHostLines.all(for: both, hasOptions: true)
+        #expect(lines.map(\.name) == ["525400000001", "10.0.5.7-525400000001"])
+        #expect(lines.first == DHCPHostLines.all(for: [both[1]], hasOptions: true).first)
+        #expect(lines.last?.host == "52:54:00:00:00:01,set:pipam-10.0.5.7-525400000001,10.0.5.7\n")
+        #expect(lines.last?.options == "tag:pipam-10.0.5.7-525400000001,option:bootfile-name,new\n")
+    }
+
+    @Test func aBondsLineMakesWayForItsAddressAndForEachOfItsNICs() {
+        let bond = ["1": "m1,m2,set:t,10.0.5.7,a\n"]
+        var schedule = DHCPHostSchedule(present: bond)
+        let passed = schedule.next(wanted: ["3": "m3,10.0.5.7\n"], nowSeconds: 100)
+        #expect(passed == .init(removed: ["1"], dueSeconds: 105))
+        schedule = DHCPHostSchedule(present: bond)
+        let moved = ["2": "m2,10.0.5.8\n"]
+        #expect(
+            schedule.next(wanted: moved, nowSeconds: 100) == .init(removed: ["1"], written: moved))
     }
 
     @Test func anAddressChangesHandsOverARestart() {

@@ -32,6 +32,7 @@ hosts_directory = "{directory}/hosts"
 options_directory = "{directory}/options"
 lease_files = ["{directory}/leases"]
 [smart_proxy.networks."10.88.0.0/24"]
+[smart_proxy.networks."10.89.0.0/24"]
 '''
 # udhcpc calls this script with the settings that it received.
 SCRIPT = '''#!/bin/sh
@@ -97,6 +98,7 @@ class Dnsmasq(threading.Thread):
                     'dnsmasq', '--keep-in-foreground', '--conf-file=/dev/null', '--port=0',
                     '--user=root', '--interface=eth0', '--bind-interfaces', '--pid-file=',
                     '--dhcp-range=10.88.0.0,static,255.255.255.0', '--log-dhcp',
+                    '--interface=eth1', '--dhcp-range=10.89.0.0,static,255.255.255.0',
                     '--dhcp-hostsdir={0}/hosts'.format(self.directory), '--log-facility=-',
                     '--dhcp-optsdir={0}/options'.format(self.directory),
                     '--dhcp-leasefile={0}/leases'.format(self.directory)], stdout=log, stderr=log)
@@ -124,11 +126,11 @@ def hosts(directory):
             if not path.name.startswith('.')}
 
 
-def reserve(proxy, name, mac, address):
+def reserve(proxy, name, mac, address, related=''):
     """Reserves an address as Foreman does."""
-    proxy.expect(200, 'POST', '/dhcp/' + NETWORK, {
+    proxy.expect(200, 'POST', '/dhcp/{0}.0'.format(address.rsplit('.', 1)[0]), {
         'hostname': name + '.example.com', 'mac': mac, 'ip': address, 'nextServer': '10.88.0.9',
-        'filename': BOOT_FILE})
+        'filename': BOOT_FILE, 'related_macs[]': related})
 
 
 def check_boot(directory, name, wanted):
@@ -136,6 +138,33 @@ def check_boot(directory, name, wanted):
     told = boot(directory, name)
     if not told or told[0] != wanted or BOOT_FILE not in told:
         raise RuntimeError('{0} was told {1}, wanted {2}'.format(name, told, wanted))
+
+
+def make_trunk():
+    """Makes a NIC with the MAC address of host two, in a second network of the agent's host."""
+    run('ip', 'netns', 'add', 'trunk')
+    run('ip', '-n', 'n1', 'link', 'add', 'eth1', 'type', 'veth', 'peer', 'name', 'eth0',
+        'address', '52:54:00:00:00:02', 'netns', 'trunk')
+    run('ip', '-n', 'n1', 'address', 'add', '10.89.0.1/24', 'dev', 'eth1')
+    run('ip', '-n', 'n1', 'link', 'set', 'eth1', 'up')
+    run('ip', '-n', 'trunk', 'link', 'set', 'eth0', 'up')
+
+
+def check_several_nics(proxy, directory):
+    """Either NIC of a bond gets its address, and one NIC gets an address in each network."""
+    def is_written(text):
+        return any(text in path.read_text() for path in (directory / 'hosts').glob('pipam-*'))
+
+    bond = {'four': '52:54:00:00:00:04', 'five': '52:54:00:00:00:05'}
+    for (name, mac), related in zip(bond.items(), reversed(bond.values())):
+        host(name, mac=mac)
+        reserve(proxy, 'bond', mac, '10.88.0.54', related)
+    reserve(proxy, 'two', '52:54:00:00:00:02', '10.89.0.52')
+    wait('all are told of', lambda: is_written(bond['five']) and is_written('10.89.0.52'))
+    for name in bond:
+        check_boot(directory, name, '10.88.0.54')
+    check_boot(directory, 'trunk', '10.89.0.52')
+    check_boot(directory, 'two', '10.88.0.52')
 
 
 def carry_out(cluster):
@@ -161,6 +190,7 @@ def carry_out(cluster):
     host('one', mac='52:54:00:00:00:01')
     host('two', mac='52:54:00:00:00:02')
     host('three', mac='52:54:00:00:00:03')
+    make_trunk()
     agent.enroll()
     agent.start()
     proxy = proxy_client.Client(cluster_network.address(1), PORT, files)
@@ -193,6 +223,7 @@ def carry_out(cluster):
         wait('it is told of in its place', lambda: hosts(directory) == {2, 3})
         check_boot(directory, 'three', '10.88.0.51')
         check_boot(directory, 'two', '10.88.0.52')
+        check_several_nics(proxy, directory)
     finally:
         server.is_wanted = False
         server.join()
