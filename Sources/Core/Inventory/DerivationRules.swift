@@ -297,4 +297,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// An imported serial becomes that of a signed zone at once, so the leader signs a later one.
     package var raisesSignedSerials: Bool { level >= Level.v080 }
+
+    /// The end of a reservation names who else has its address, see `EndedReservation`.
+    package var remembersEndedReservations: Bool { level >= Level.v080 }
 }

@@ -6,9 +6,6 @@ package import Zones
 /// settings does so before comparing them with the state, and so proposes the rest once the level
 /// has risen.
 extension DerivationRules {
-    /// The end of a reservation names who else has its address, see `EndedReservation`.
-    package var remembersEndedReservations: Bool { level >= Level.v080 }
-
     /// The command without the optional fields that members at this level cannot decode.
     package func readable(_ body: Command.Body) -> Command.Body {
         switch body {
