@@ -318,13 +318,11 @@ package struct NetBoxAddresses: AddressServer {
         let inspector = NetBoxInspector(client: client, settings: settings, claims: claims)
         let inspection = try await inspector.inspect(
             Set(rows.map { NetBoxObject(.address, $0.id) }))
-        let edits = try await inspector.editsOfClaims(among: rows)
         return rows.compactMap { row in
             guard let host = row.host else { return nil }
-            let object = NetBoxObject(.address, row.id)
             let reason =
                 row.fields[.interface] == ""
-                ? inspection.additions[object] ?? edits[object]
+                ? inspection.additions[NetBoxObject(.address, row.id)]
                 : "somebody assigned it to an interface"
             return (row, reason.map { KeptAddress(host, since: $0) })
         }

@@ -7,7 +7,7 @@ import Planning
 /// fields it filled. The row's mark records that, so that a later change of the settings or of the
 /// network is not mistaken for a person's edit.
 struct NetBoxClaimPlace {
-    private static let maskName = "claim_mask"
+    static let maskName = "claim_mask"
     private static let vrfName = "claim_vrf"
     private static let filledName = "claim_filled"
 

@@ -218,12 +218,13 @@ extension NetBoxComparison {
             isCounted: isRenamed && !guest.hasEndedName(address), operations)
     }
 
-    /// What pipam wrote to an address. A claim's has the mask of the claim's network.
+    /// What pipam wrote to an address. A claim's has the mask in its mark, or else its network's.
     private func lastWritten(_ row: NetBoxRow) -> [String: String] {
         guard let claim = request.claims[row.mark?.claim], let address = claim.address else {
             return row.written
         }
-        let first = "\(address)/\(claim.pool.subnet.prefixLength)"
+        let mask = row.written[NetBoxClaimPlace.maskName] ?? "\(claim.pool.subnet.prefixLength)"
+        let first = "\(address)/\(mask)"
         return row.written.merging([NetBoxField.address.rawValue: first]) { own, _ in own }
     }
 

@@ -80,7 +80,8 @@ struct NetBoxInspector: Sendable {
         try await acceptGivenSites(&found)
         try await readCreations(of: &found, &inspection)
         inspection.found = Set(found.keys)
-        inspection.additions = found.compactMapValues(\.addition)
+        inspection.additions = try await editsOfClaims(among: found.values.map(\.row))
+            .merging(found.compactMapValues(\.addition)) { $1 }
         for relation in Self.relations + [services] {
             try await follow(relation, to: found.keys, &inspection)
         }
