@@ -46,6 +46,13 @@ import Testing
         #expect(due(marks(changed: 6), at: 500) == 10)
     }
 
+    @Test(arguments: [[1, 2, 1], [1, 1, 1, 1]] as [[UInt64]])
+    mutating func aStartOrAJoinShortensThePause(starts: [UInt64]) {
+        schedule.record(marks(changed: 5), took: .seconds(60), atSeconds: 1_000)
+        #expect(due(marks(changed: 6, starts: starts), at: 1_029) == nil)
+        #expect(due(marks(changed: 6, starts: starts), at: 1_030) == 10)
+    }
+
     @Test mutating func aBusyClusterIsAskedForAnIndexThatIsStillToCome() {
         #expect(due(marks(changed: 10), index: 10, at: 1_000) == 10)
         #expect(due(marks(changed: 2_010), index: 2_010, at: 1_010) == 2_110)

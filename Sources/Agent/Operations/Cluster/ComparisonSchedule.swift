@@ -30,9 +30,18 @@ struct ComparisonSchedule {
         -> UInt64?
     {
         defer { lastIndex = index }
-        guard pause?.contains(now) != true, marks.contains(where: { compared[$0.key] != $0.value })
+        guard !pauses(for: marks, atSeconds: now),
+            marks.contains(where: { compared[$0.key] != $0.value })
         else { return nil }
         return index + (index - min(index, lastIndex ?? index)) / Self.headStartDivisor
+    }
+
+    /// Whether it is too early to compare again. The pause is the shortest after a member has
+    /// started or joined, since that is when states begin or cease to differ.
+    private func pauses(for marks: [NodeID: Mark], atSeconds now: UInt64) -> Bool {
+        guard let pause, pause.contains(now) else { return false }
+        let hasStarted = marks.contains { compared[$0.key]?.incarnation != $0.value.incarnation }
+        return !hasStarted || now - pause.lowerBound < Self.pauseSeconds.lowerBound
     }
 
     /// Records a comparison, with the marks of the members that took part.
