@@ -104,6 +104,21 @@ import Testing
         }
     }
 
+    @Test func aCopyInAVRFStaysThePrimaryAddress() async throws {
+        var rig = try await Rig.started()
+        let vm = try await rig.addCreated(101)
+        let (vrf, _) = try await rig.makeVRF()
+        let copy = try await rig.make(
+            NetBoxModel.address.path,
+            [
+                "address": .string("\(rig.address(101))/24"), "vrf": .integer(vrf),
+                "assigned_object_type": .string(NetBoxModel.interface.rawValue),
+                "assigned_object_id": .integer(vm.interface),
+            ])
+        try await rig.call(.patch, .machine, vm.id, #"{"primary_ip4":\#(copy)}"#)
+        #expect(try await rig.isInStep())
+    }
+
     /// Neither the mark nor the change log says where pipam put the address.
     @Test(.enabled(if: !Rig.isReal)) func doubtAboutTheVRFDeletesNothing() async throws {
         var rig = try await Rig.started()

@@ -43,10 +43,12 @@ extension NetBoxComparison {
     }
 
     /// A VM's fields, without a primary address that its guest now has in another routing domain:
-    /// that one reads the same, but is another object.
+    /// that one reads the same, but is another object. A copy that somebody made and chose stays.
     func currentFields(of vm: NetBoxRow, _ guest: IPAMGuest) -> FieldValues {
-        vm.fields.filter { field, value in
-            guard let id = vm.primaryIDs[field], !vm.isEdited(field),
+        let ours = (index.interfacesByVM[vm.id] ?? [])
+            .flatMap { index.addressesByInterface[$0.id] ?? [] }.filter(isOurs).map(\.id)
+        return vm.fields.filter { field, value in
+            guard let id = vm.primaryIDs[field], ours.contains(id), !vm.isEdited(field),
                 let wanted = reference(toPrimary: value, of: guest)
             else { return true }
             return wanted == .known(id)
