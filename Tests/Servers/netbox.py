@@ -377,7 +377,8 @@ class NetBox(canned.CannedServer):
             self.create('core.objectchange', {
                 'action': 'create', 'changed_object_type': model, 'changed_object_id': row['id'],
                 'postchange_data': {'custom_fields': dict(row['custom_fields']), **{
-                    name: row[name] for name in ('name', 'site', 'vrf') if name in row}}})
+                    name: row[name] for name in ('name', 'site', 'address', 'vrf')
+                    if name in row}}})
         return row
 
     def check_new(self, model, row, item):

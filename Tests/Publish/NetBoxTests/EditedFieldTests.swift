@@ -25,6 +25,24 @@ import Testing
         #expect(try await rig.isInStep())
     }
 
+    /// 0.7.0 recorded no address when a guest took over a claim's row that had another mask.
+    @Test(arguments: [24, 32]) func theChangeLogKnowsAnUnrecordedMask(length: Int) async throws {
+        var rig = try await Rig.started()
+        let vm = try await rig.addCreated(101)
+        let fields = try await rig.call(.get, .address, vm.address)["custom_fields"]
+        var written = try #require(fields?[GuestMark.writtenField]?.members)
+        written["address"] = nil
+        let body = JSONValue.object([
+            "address": .string("\(rig.address(101))/\(length)"),
+            "custom_fields": .object([GuestMark.writtenField: .object(written)]),
+        ])
+        let text = String(decoding: body.octets, as: UTF8.self)
+        try await rig.call(.patch, .address, vm.address, text)
+        rig.guests[rig.id(101)] = nil
+        try await rig.run()
+        #expect(try await rig.exists(.address, vm.address) == (length != 24))
+    }
+
     @Test func aChosenPrimaryAddressIsAnEdit() async throws {
         var rig = try await Rig.started()
         let vm = try await rig.addCreated(101)

@@ -82,8 +82,8 @@ struct WholeObject: Sendable {
             if isClaim, field == .address || field == .vrf { continue }
             if field == .status, now == Self.givenUp { continue }
             edits.insert(field.rawValue)
-            // Every object has a name and a table, but earlier releases did not always record them.
-            if row.written[field.rawValue] == nil, field == .name || field == .vrf {
+            // No object is made without these, but earlier releases did not always record them.
+            if row.written[field.rawValue] == nil, [.name, .address, .vrf].contains(field) {
                 doubts[field.rawValue] = now
             }
         }
