@@ -67,6 +67,18 @@ import Testing
         #expect(try await rig.call(.get, .machine, vm.id)["memory"] == 3_072)
     }
 
+    @Test(.enabled(if: !Rig.isReal)) func aMACAddressThatWasNeverMadeIsNoEdit() async throws {
+        var rig = try await Rig(version: "4.4")
+        try rig.add(101)
+        try await rig.server?.command(#"{"do":"forbid","permission":"dcim.add_macaddress"}"#)
+        let plan = try await rig.plan()
+        _ = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
+        let vm = try await rig.number(.machine, "web101")
+        rig.guests = [:]
+        try await rig.run()
+        #expect(try await !rig.exists(.machine, vm))
+    }
+
     @Test func decommissioningAsksForTheDeletion() async throws {
         var rig = try await Rig.started()
         let vm = try await rig.addCreated(101)

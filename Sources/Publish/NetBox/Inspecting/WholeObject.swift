@@ -78,7 +78,10 @@ struct WholeObject: Sendable {
         // The cluster's state, not the mark, records where a claim's address is.
         let isClaim = row.mark?.isClaim == true
         if isClaim, row.isRenumbered(claims) { edits.insert(NetBoxField.address.rawValue) }
+        // Before NetBox 4.7, the mark names the MAC address before its object can be made.
+        let lacksMAC = row.macObjects.isEmpty && row.fields[.mac] == ""
         for (field, now) in row.fields where row.isEdited(field) {
+            if field == .mac, lacksMAC { continue }
             if isClaim, field == .address || field == .vrf { continue }
             if field == .status, now == Self.givenUp { continue }
             edits.insert(field.rawValue)
