@@ -39,6 +39,25 @@ import Testing
         }
     }
 
+    @Test func aNewGuestLeavesARowWhereSomebodyAssignedIt() async throws {
+        var rig = try await Rig.started()
+        let hers = try await rig.makeByHand("hers", host: 7)
+        let pool = ClaimPool(try #require(CIDR("\(rig.address(0))/24")))
+        _ = try await rig.make(NetBoxModel.prefix.path, ["prefix": .string("\(pool.subnet)")])
+        let made = try await NetBoxAddresses(rig.settings).allocate(
+            IPAddress(rig.address(101)), in: pool, as: AddressLabel(1, for: "door"))
+        let id = try #require(made.flatMap { Int($0.object) })
+        let type = NetBoxModel.interface.rawValue
+        try await rig.call(
+            .patch, .address, id,
+            #"{"assigned_object_type":"\#(type)","assigned_object_id":\#(hers.interface)}"#)
+        try rig.add(101)
+        try await rig.run()
+        let row = try await rig.call(.get, .address, id)
+        #expect(row["assigned_object_id"]?.integer == hers.interface)
+        #expect(try await rig.plan().steps.isEmpty)
+    }
+
     /// The network has grown since the claim, and the settings name a tenant now.
     @Test func ourOwnChangesAreNoEdit() async throws {
         let rig = try await Rig()

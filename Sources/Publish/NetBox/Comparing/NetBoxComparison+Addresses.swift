@@ -233,10 +233,9 @@ extension NetBoxComparison {
         if case .made = interface { true } else { false }
     }
 
-    /// Nobody assigned the address to something else since pipam assigned it.
+    /// The address is assigned to nothing, or to what pipam assigned it to.
     private func isWhereWePut(_ row: NetBoxRow) -> Bool {
-        let now = row.fields[.interface] ?? ""
-        return now.isEmpty || row.written[NetBoxField.interface.rawValue].map { $0 == now } ?? true
+        row.fields[.interface] == "" || !row.isEdited(.interface)
     }
 
     /// An operation that clears a VM's primary IP before that address leaves the VM, which NetBox
