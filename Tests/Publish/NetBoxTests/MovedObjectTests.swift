@@ -86,6 +86,19 @@ import Testing
         #expect(try await !rig.exists(.address, vm.address))
     }
 
+    @Test func aMovedAddressStaysWithAGuestThatIsMadeAnew() async throws {
+        var rig = try await Rig.started()
+        let vm = try await rig.addCreated(101)
+        let (vrf, _) = try await rig.makeVRF()
+        try await rig.call(.patch, .address, vm.address, #"{"vrf":\#(vrf)}"#)
+        rig.guests[rig.id(101)] = nil
+        try rig.add(102, "web101", host: 101)
+        try await rig.run()
+        let plan = try await rig.plan()
+        #expect(plan.steps.isEmpty && plan.conflicts.count == 1)
+        #expect(try await rig.row(.machine, "web101")["primary_ip4"]?["id"]?.integer == vm.address)
+    }
+
     @Test(arguments: [false, true])
     func anAddressFollowsOurOwnRoutingDomains(hasOlderMark: Bool) async throws {
         var rig = try await Rig.started()

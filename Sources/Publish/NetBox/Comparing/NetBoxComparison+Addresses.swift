@@ -23,7 +23,7 @@ extension NetBoxComparison {
         isOurs(row) && (row.mark == mark(of: guest.id) || row.parent == nil || !isMovedAway(row))
     }
 
-    private func object(_ address: IPAMGuest.Address, _ guest: IPAMGuest) -> IPAMObjectName {
+    func object(_ address: IPAMGuest.Address, _ guest: IPAMGuest) -> IPAMObjectName {
         IPAMObjectName(
             kind: NetBoxModel.address.word, name: "\(guest.label) \(address.scoped)")
     }

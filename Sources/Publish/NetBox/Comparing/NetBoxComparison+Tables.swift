@@ -17,6 +17,15 @@ extension NetBoxComparison {
     /// Keeps an address in the table that somebody moved it to, and adds a conflict.
     mutating func report(moved row: NetBoxRow, _ address: IPAMGuest.Address, _ guest: IPAMGuest) {
         keptAddresses.insert(row.id)
+        if row.needsMark, request.purpose == .bringIntoStep {
+            // With the mark of the VM's former guest, the next plan would take it off the VM.
+            var operation = NetBoxOperation(
+                .address, .address, .change(.known(row.id)), lastUpdated: row.lastUpdated)
+            operation.mark(mark(of: guest.id), row.written)
+            plan.add(
+                .change, object(address, guest), of: guest.id, fields: Self.reported([]),
+                [operation])
+        }
         let isCertain = isMoved(row) == true
         if !isCertain {
             ending.insert(NetBoxObject(.address, row.id))
