@@ -9,6 +9,20 @@ import Testing
 /// A claim's address is deleted only while it is as pipam wrote it, with any release's mark.
 @Suite(.serialized) struct NetBoxClaimEditTests {
     @Test(arguments: [true, false])
+    func anEmptiedFieldCountsAfterAGuestTookOver(isEmptied: Bool) async throws {
+        var rig = try await Rig.started()
+        let pool = ClaimPool(try #require(CIDR("\(rig.address(0))/24")))
+        _ = try await rig.make(NetBoxModel.prefix.path, ["prefix": .string("\(pool.subnet)")])
+        _ = try await NetBoxAddresses(rig.settings).allocate(
+            IPAddress(rig.address(101)), in: pool, as: AddressLabel(1, for: "door"))
+        let vm = try await rig.addCreated(101)
+        if isEmptied { try await rig.call(.patch, .address, vm.address, #"{"description":""}"#) }
+        rig.guests[rig.id(101)] = nil
+        try await rig.run()
+        #expect(try await rig.exists(.address, vm.address) == isEmptied)
+    }
+
+    @Test(arguments: [true, false])
     func whatSomebodyChangedStays(isRecorded: Bool) async throws {
         let rig = try await Rig()
         let name = "lab\(rig.network)"

@@ -36,13 +36,23 @@ struct NetBoxClaimPlace {
         return entries.compactMapValues { $0 }
     }
 
+    /// The fields that pipam filled for a claim and that are empty now. A guest that takes over the
+    /// row keeps the record of them.
+    ///
+    /// - `assumed`: the fields to check if the mark has no record.
+    static func emptiedFields(
+        of row: NetBoxRow, _ value: JSONValue, assuming assumed: [String] = []
+    ) -> [String] {
+        let filled = row.written[filledName]?.split(separator: " ").map(String.init) ?? assumed
+        // A NetBox before 4.5 has no `owner`, and ignores it.
+        return filled.filter { [.null, .string("")].contains(value.members?[$0]) }
+    }
+
     /// What a person has changed, by the row's mark or else by this description; `nil` if nothing.
     ///
     /// - `value`: the whole object of the API.
     func edit(of row: NetBoxRow, _ value: JSONValue) -> String? {
-        let filled = row.written[Self.filledName]?.split(separator: " ").map(String.init) ?? filled
-        // A NetBox before 4.5 has no `owner`, and ignores it.
-        var names = filled.filter { [.null, .string("")].contains(value.members?[$0]) }
+        var names = Self.emptiedFields(of: row, value, assuming: filled)
         let length = InterfaceAddress(row.fields[.address] ?? "").map { "\($0.prefixLength)" }
         if let mask = row.written[Self.maskName] ?? mask, mask != length { names.append("mask") }
         if let vrfs = row.written[Self.vrfName].map({ [$0] }) ?? vrfs,

@@ -59,6 +59,9 @@ struct WholeObject: Sendable {
         let ours = row.written[TagMerge.name]?.split(separator: " ").map(String.init) ?? []
         let tags = (value["tags"]?.elements ?? []).compactMap { $0["slug"]?.text }
         if Set(tags) != Set(ours) { edits.insert(TagMerge.name) }
+        if row.mark?.isClaim != true {
+            edits.formUnion(NetBoxClaimPlace.emptiedFields(of: row, value))
+        }
         if row.attachments > 0, model == .interface { edits.insert("mac_addresses") }
     }
 
