@@ -41,12 +41,14 @@ extension HostProvisioning {
     func renew(_ wanted: Reservation, after ended: EndedReservation) async throws(ProvisioningError)
     {
         let scoped = ScopedAddress(wanted.address, in: wanted.pool.routingDomain)
-        let (isAllocated, isPaused) = await stateStore.read {
-            ($0.isAllocated(scoped), $0.isPublishingPaused)
+        let (isAllocated, isClaimed, isPaused) = await stateStore.read {
+            ($0.isAllocated(scoped), $0.claim(on: scoped) != nil, $0.isPublishingPaused)
         }
         let rows = isAllocated ? [] : try await formerRows(of: wanted, after: ended)
         // No row may be made now, so the address needs one that is there already.
         if isPaused, rows.isEmpty { return try await reserve(wanted) }
+        // A claim that is there already, such as that of a lease, may lack its row.
+        if isClaimed, rows.isEmpty { return try await reserve(wanted) }
         // The claim comes first: from then on the leader begins no removal of the former row.
         guard let claim = try await commit(wanted), !isPaused else { return }
         guard rows.isEmpty else {

@@ -115,6 +115,17 @@ import Threads
         #expect(try await !reserve())
     }
 
+    @Test func theClaimOfALeaseGetsItsRow() async throws {
+        try await reserveWithRow()
+        try await delete()
+        try await removeOwnRow()
+        let mac = try #require(MACAddress(bits: 0x5254_0000_0001))
+        let lease = ClaimRequest(pool: network.pool, key: .mac(mac), strategy: .exactly(address))
+        try await alone.stateStore.propose([.claim(lease)], atSeconds: WallClock.nowSeconds())
+        #expect(try await reserve())
+        #expect(await server.own != nil)
+    }
+
     @Test func aRowThatIsBeingRemovedIsMadeAgain() async throws {
         try await reserveWithRow()
         let number = try #require(await server.own)
