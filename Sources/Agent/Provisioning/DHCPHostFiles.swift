@@ -46,12 +46,16 @@ package struct DHCPHostFiles: Service {
             guard await loading.wait() else { return }
             var schedule: DHCPHostSchedule?
             var servers = BootServers()
+            // A failure to read is reported below, when the files are read again.
+            var names = Set(((try? read(open(hostsDirectory))) ?? [:]).keys)
             while !Task.isCancelled {
                 let hasOptions = optionsDirectory != nil
                 let reservations = await stateStore.read { Array($0.reservations) }
                 if hasOptions { await servers.resolve(for: reservations, in: stateStore) }
                 let lines = DHCPHostLines.all(
-                    for: reservations, hasOptions: hasOptions, servers: servers.addresses)
+                    for: reservations, hasOptions: hasOptions, servers: servers.addresses,
+                    former: names)
+                names = Set(lines.map(\.name))
                 var pause = Self.retryInterval
                 do throws(OperationError) {
                     if let optionsDirectory { try writeOptions(lines, in: optionsDirectory) }

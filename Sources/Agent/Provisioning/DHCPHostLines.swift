@@ -17,8 +17,11 @@ struct DHCPHostLines: Equatable, Sendable {
     /// - `hasOptions`: there is a directory for options. Only a host that has some gets a tag:
     ///   dnsmasq 2.90 exits when it is reloaded while a host with a tag has a lease.
     /// - `servers`: the addresses of boot servers that are given by name.
+    /// - `former`: the names until now. A name with an IP address stays, since dnsmasq would be
+    ///   without the line while it is renamed.
     static func all(
-        for reservations: [Reservation], hasOptions: Bool, servers: [String: IPAddress] = [:]
+        for reservations: [Reservation], hasOptions: Bool, servers: [String: IPAddress] = [:],
+        former: Set<String> = []
     ) -> [DHCPHostLines] {
         let served = reservations.filter { $0.key.mac != nil && $0.address.isIPv4 }
         let place = { (one: Reservation) in ScopedAddress(one.address, in: one.pool.routingDomain) }
@@ -29,7 +32,8 @@ struct DHCPHostLines: Equatable, Sendable {
         return groups.sorted { ($0.since, $0.address) < ($1.since, $1.address) }.map { group in
             let sharing = group.sharing.sorted { ($0.key, $0.pool) < ($1.key, $1.pool) }
             let plain = sharing[0].key.text.filter { $0 != ":" }
-            let name = names.insert(plain).inserted ? plain : "\(group.address.address)-\(plain)"
+            let long = "\(group.address.address)-\(plain)"
+            let name = !former.contains(long) && names.insert(plain).inserted ? plain : long
             return DHCPHostLines(sharing, name: name, hasOptions: hasOptions, servers: servers)
         }
     }

@@ -66,6 +66,19 @@ import Testing
         #expect(lines.last?.options == "tag:pipam-10.0.5.7-525400000001,option:bootfile-name,new\n")
     }
 
+    @Test func anEditInOneNetworkLeavesTheLineInTheOtherAlone() throws {
+        let other = try reservation([:], subnet: 7, since: 2)
+        let before = DHCPHostLines.all(
+            for: [try reservation([:], since: 1), other], hasOptions: true)
+        let during = DHCPHostLines.all(
+            for: [other], hasOptions: true, former: Set(before.map(\.name)))
+        #expect(during == [before[1]])
+        let after = DHCPHostLines.all(
+            for: [try reservation([:], since: 3), other], hasOptions: true,
+            former: Set(during.map(\.name)))
+        #expect(after == [before[1], before[0]])
+    }
+
     @Test func aBondsLineMakesWayForItsAddressAndForEachOfItsNICs() {
         let bond = ["1": "m1,m2,set:t,10.0.5.7,a\n"]
         var schedule = DHCPHostSchedule(present: bond)
