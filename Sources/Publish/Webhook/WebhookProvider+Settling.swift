@@ -7,10 +7,28 @@ import Threads
 // former must stop counting, or a person who sets the record back would be overwritten.
 
 extension WebhookProvider {
+    /// How long a zone's marks are left alone after the host has taken none of them.
+    static let settlingPauseSeconds: UInt64 = 600
+
     /// Takes the former version out of the marks of changes that were seen to be done. Sends
     /// nothing if there are none. What is not reached in time is left for the next call.
+    ///
+    /// Throws only if it is cancelled: the records are right, and `completed` guards them.
     package func settleMarks(in zone: String, stamp: FencingStamp) async throws(ProviderError) {
-        guard completed[zone]?.isEmpty == false else { return }
+        guard let before = completed[zone]?.count, before > 0,
+            settlingPauses[zone]?.contains(clock()) != true
+        else { return }
+        do throws(ProviderError) {
+            try await rewriteMarks(in: zone, stamp: stamp)
+        } catch {
+            if error.kind == .cancelled { throw error }
+        }
+        let now = clock()
+        let isStuck = (completed[zone]?.count ?? 0) >= before
+        settlingPauses[zone] = isStuck ? now..<now + Self.settlingPauseSeconds : nil
+    }
+
+    private func rewriteMarks(in zone: String, stamp: FencingStamp) async throws(ProviderError) {
         let end = ContinuousClock.now + settings.writeDeadline
         await turn.begin()
         defer { turn.end() }
@@ -31,6 +49,8 @@ extension WebhookProvider {
             records: records)
         for start in stride(from: 0, to: changes.count, by: chunkLimit.steps) {
             _ = try await sender.send(Array(changes.dropFirst(start).prefix(chunkLimit.steps)))
+            // A portion that the deadline breaks off may leave a set without its mark.
+            if end - .now < settings.writeDeadline / 2 { break }
         }
         noteCompleted(in: zone, sender.records, kept: await store.marks())
     }

@@ -42,6 +42,9 @@ package actor WebhookProvider: Provider {
     /// Marks that still describe a former version of their set, although the change was seen to be
     /// done; keyed by the zone.
     var completed: [String: [RecordSetKey: WrittenMark]] = [:]
+    /// While the marks in `completed` are not rewritten, since the host took none; in seconds since
+    /// 1970, keyed by the zone.
+    var settlingPauses: [String: Range<UInt64>] = [:]
     /// The zones in which the host was seen to store TXT records. It may refuse them in others.
     var textZones: Set<String> = []
     /// While no TXT record is tried in a zone, since the host dropped the last one; in seconds

@@ -48,6 +48,24 @@ import Testing
         try await expectKept(rig, by: try WebhookRig.provider(rig.server, rig.marks))
     }
 
+    @Test func marksThatTheHostRefusesAreNoFailureAndWait() async throws {
+        let rig = try await WebhookRig()
+        func sets(_ last: Int) throws -> [RecordSet] {
+            try (1...4).map { try WebhookRig.set("web\($0)", .a, "192.0.\($0).\(last)") }
+        }
+        try await rig.cycle(try sets(1))
+        try await rig.cycle(try sets(2), settles: false)
+        try await rig.server.command("{\"fault\": {\"kind\": \"fail\"}}")
+        #expect(try await rig.cycle(try sets(2)).isSettled)
+        try await rig.server.command("{\"fault\": {\"kind\": \"pass\"}}")
+        _ = try await rig.writes()
+        try await rig.cycle(try sets(2))
+        #expect(try await rig.writes() == 0)
+        rig.clock.advance(WebhookProvider.settlingPauseSeconds)
+        try await rig.cycle(try sets(2))
+        #expect(try await !rig.lines().contains { $0.contains("was=") })
+    }
+
     @Test func aChangeThatBrokeOffAfterItsMarkGoesOn() async throws {
         let rig = try await WebhookRig()
         try await rig.cycle(try web(1))
