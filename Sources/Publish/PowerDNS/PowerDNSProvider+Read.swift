@@ -39,6 +39,7 @@ extension PowerDNSProvider {
         // A survey or an apply may have replaced the zone's state while answers were awaited.
         zones[zone]?.cuts = cuts
         zones[zone]?.remember(contents, places: places, withMarks: withMarks)
+        disabledSets = Set(contents.sets.filter { !$0.isServed }.map(\.key))
         let latest = try self.state(of: zone)
         let obstacles = Obstacles(
             cuts: cuts, registry: marksInRegistry(latest) ? latest.registry : nil)

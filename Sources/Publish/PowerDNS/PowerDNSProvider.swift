@@ -39,6 +39,8 @@ package actor PowerDNSProvider: Provider {
     var changes = ZoneChanges()
     /// The serials that our own writes explain.
     var serials = SerialWatch()
+    /// The sets whose records are all disabled, among those that `read` found last.
+    package internal(set) var disabledSets: Set<RecordSetKey> = []
 
     /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
     package init(_ settings: PowerDNSSettings) throws(ProviderError) {

@@ -77,6 +77,15 @@ import ZonePublishing
         #expect(await addresses(.aaaa) == ["fd00::1"])
     }
 
+    @Test func aDisabledRecordIsNoObstacle() async throws {
+        var status = ProviderStatus(name: "powerdns")
+        await provider.putDisabled(RecordSetKey(owner: name, type: .aaaa))
+        try await start("10.0.0.1/24")
+        #expect(await write(&status, .pending).isEmpty)
+        #expect(await addresses(.a) == ["10.0.0.1"])
+        #expect(await write(&status, .everything).isEmpty)
+    }
+
     @Test func theSameHoldsForIPv4() async throws {
         var status = ProviderStatus(name: "powerdns")
         try await put(.aaaa, "fd00::1", "fd00::200")

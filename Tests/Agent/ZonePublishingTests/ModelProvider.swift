@@ -4,7 +4,7 @@ import Records
 import ZonePublishing
 
 /// A provider in memory, with a transaction for each chunk, that fails on demand.
-actor ModelProvider: Provider, ZoneObserver, ForeignChangeObserver {
+actor ModelProvider: Provider, ZoneObserver, ForeignChangeObserver, DisabledSetListing {
     typealias Key = RecordSetKey
     typealias Content = RecordSet
 
@@ -20,6 +20,7 @@ actor ModelProvider: Provider, ZoneObserver, ForeignChangeObserver {
     nonisolated let chunkLimit: ChunkLimit
     private let apexes: [DomainName]
     private(set) var entries: [RecordSetKey: FoundEntry<RecordSet>] = [:]
+    private(set) var disabledSets: Set<RecordSetKey> = []
     /// The sets that it refuses, whatever their content.
     var poison: Set<RecordSetKey> = []
     /// The fault of one write, and the number of good writes before it.
@@ -48,6 +49,12 @@ actor ModelProvider: Provider, ZoneObserver, ForeignChangeObserver {
 
     func put(_ set: RecordSet, _ ownership: Ownership = .unmarked) {
         entries[set.key] = FoundEntry(set, ownership)
+    }
+
+    /// Adds somebody else's set whose records are all disabled.
+    func putDisabled(_ key: RecordSetKey) {
+        entries[key] = FoundEntry(nil, .unmarked)
+        disabledSets.insert(key)
     }
 
     func remove(_ key: RecordSetKey) { entries[key] = nil }

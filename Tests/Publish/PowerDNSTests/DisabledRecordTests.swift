@@ -38,6 +38,7 @@ import Testing
             #expect(plan.groups.isEmpty)
             #expect(plan.conflicts.map(\.reason) == [.unmarked(isEqual: false)])
         }
+        #expect(await rig.provider.disabledSets == [wanted.key])
         #expect(try await rig.sets()["\(owner) A"] == before)
         // Once the record is removed, ours is created.
         try await put([], at: owner, on: rig)

@@ -65,6 +65,11 @@ extension RecordReconciler {
         for key in keys {
             found[key] = ForeignAddresses(beside: key, in: reading.entries)
         }
+        // Disabled records lead nowhere.
+        if let listing = provider as? any DisabledSetListing {
+            let disabled = await listing.disabledSets
+            found = found.filter { !disabled.contains($0.value.key) }
+        }
         guard !found.isEmpty else { return [:] }
         let name = provider.name
         return await stateStore.read { [found] state in
