@@ -2,6 +2,7 @@ import ForeignInventory
 import HTTPClient
 import Inventory
 import Planning
+import TestServers
 import Testing
 
 @testable import NetBox
