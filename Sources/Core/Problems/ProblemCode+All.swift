@@ -124,10 +124,6 @@ extension ProblemCode {
         "host_too_old", .error, .cluster, title: "Joining host is too old",
         "A host cannot join, since its version of pipam is too old.",
         remedies: "upgrade the package on NAME", see: "A host cannot join")
-    package static let statesDiffer = Self(
-        "states_differ", .error, .cluster, title: "Members' data differs",
-        "Members have different data at the same log index.",
-        remedies: .copyState(on: "NAME"), .reportDifference, see: "Hosts have different data")
     package static let memberStalled = Self(
         "member_stalled", .error, .cluster, title: "Member makes no progress",
         "A member's replacement, change of vote or catching up has stood still for two minutes.",
@@ -185,6 +181,10 @@ extension ProblemCode {
         "zone_differs_elsewhere", .error, .zones, title: "Zone differs on another host",
         "Another host's copy of a zone differs from the majority's.",
         remedies: "run `pipamctl status` on that host", see: "A zone is withheld")
+    package static let statesDiffer = Self(
+        "states_differ", .error, .cluster, title: "Members' data differs",
+        "Members have different data at the same log index.",
+        remedies: .copyState(on: "NAME"), .reportDifference, see: "Hosts have different data")
 }
 
 // MARK: - Configuration and sources
