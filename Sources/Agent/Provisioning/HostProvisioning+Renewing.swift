@@ -57,8 +57,6 @@ extension HostProvisioning {
             return
         }
         try await withdrawing(wanted) { () throws(ProvisioningError) in
-            // An entry's allocation outlasts its row, so wait only if a row is in the way.
-            if try await allocate(claim) { return }
             let isRemoved = await stateStore.wait(within: Self.serverTimeout) {
                 !$0.isBeingRemoved(scoped)
             }

@@ -140,18 +140,6 @@ import Threads
         #expect(await server.own ?? number != number)
     }
 
-    /// The allocation of an entry that had the address stays while `undo` can bring that back.
-    @Test func anAllocationWithoutARowIsNotWaitedFor() async throws {
-        try await reserveWithRow()
-        let number = try #require(await server.own)
-        try await delete()
-        try await removeRow(AllocationStep.end, number)
-        _ = await server.remove(number)
-        let began = ContinuousClock.now
-        #expect(try await reserve())
-        #expect(ContinuousClock.now - began < .seconds(10))
-    }
-
     @Test(arguments: [true, false])
     mutating func aRouterMayComeBackIfItWasOne(wasRouter: Bool) async throws {
         #expect(try await reserve())
