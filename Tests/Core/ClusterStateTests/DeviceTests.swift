@@ -75,6 +75,20 @@ import Testing
         #expect(state.devices.overflows(atSeconds: Self.noon + 700).isEmpty)
     }
 
+    @Test(arguments: [(2, 0), (60, 1)] as [(UInt64, Int)])
+    mutating func theFirstFramesOfAFloodAreNoDuplicate(untilFlood: UInt64, left: Int) throws {
+        let holder = try device(5, mac: 5)
+        let request = ClaimRequest(
+            pool: pool, key: .mac(holder.mac), strategy: .exactly(holder.address))
+        try apply(.claim(request))
+        var first = try device(5, mac: 999)
+        first.conflict = .init(holderMAC: holder.mac, seconds: Self.noon)
+        try hear([first])
+        #expect(conflicts(after: 0) == 1)
+        try hear((1...200).map { try device($0, mac: 1_000 + $0) }, after: untilFlood)
+        #expect([untilFlood, 599].map(conflicts) == [left, left])
+    }
+
     @Test mutating func aProxyKeepsOnlyItsOwnAddress() throws {
         try hear([try device(1, mac: 1)])
         for last in 10...40 { try hear([try device(last, mac: 1, isReply: true)]) }

@@ -302,6 +302,9 @@ def flood(lab: Lab) -> None:
             time.sleep(0 if number % 100 else 0.001)
         return any("flood" in one for one in lab.notices(code))
 
+    # A host may read the first frames apart from the rest.
+    wire.send(frames.arp("06:00:00:00:00:01", "10.20.0.2", "10.20.0.1"))
+    wait("its first frame", lambda: ("10.20.0.2", "06:00:00:00:00:01") in lab.devices(), pause=0.3)
     wait("a flood", is_told, pause=0.5)
     time.sleep(HEARING_SECONDS)
     check("a flood is one notice", sum("10.20.0.0/24" in one for one in lab.notices(code)), 1)

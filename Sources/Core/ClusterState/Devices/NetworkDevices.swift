@@ -16,6 +16,8 @@ struct NetworkDevices: Equatable, Sendable {
     /// How many new devices are still recorded per window during a flood, unless they come in bulk.
     private static let arrivalLimitInFlood = 32
     private static let floodWindowSeconds: UInt64 = 600
+    /// How long it may take from the first frames of a flood until it is detected.
+    private static let floodDetectionSeconds: UInt64 = 30
     /// How long a MAC address counts as a proxy's after it last answered for others.
     private static let proxySeconds: UInt64 = 86_400
     private static let proxyLimit = 16
@@ -38,6 +40,13 @@ struct NetworkDevices: Equatable, Sendable {
 
     func isFlooded(atSeconds now: UInt64) -> Bool {
         floodSeconds.map { now < $0.adding(Self.floodWindowSeconds) } ?? false
+    }
+
+    /// Whether a device first appeared in a flood's present window, or just before that. A host
+    /// may read the first few frames of a flood apart from the rest, and report them as devices.
+    func cameWithFlood(_ device: Device, atSeconds now: UInt64) -> Bool {
+        isFlooded(atSeconds: now)
+            && device.firstSeconds.adding(Self.floodDetectionSeconds) >= arrivalsSinceSeconds
     }
 
     /// Updates known devices from a report and adds new ones, except from proxy ARP or a flood.

@@ -142,12 +142,16 @@ extension ReplicatedState {
     }
 
     /// The duplicate addresses whose holders still have them, sorted. One that no host will ask
-    /// about again lasts ten minutes.
+    /// about again lasts ten minutes. A device that came with a flood counts only if it answers.
     ///
     /// - `isListening`: hosts hear devices, and so ask them without a scan.
     package func deviceConflicts(isListening: Bool, atSeconds now: UInt64) -> [DeviceConflict] {
         let all = devices.networks.flatMap { pool, network in
-            network.devices.values.compactMap { conflict(of: $0, in: pool, isListening, now) }
+            network.devices.values.compactMap { device in
+                device.conflict?.isConfirmed == false
+                    && network.cameWithFlood(device, atSeconds: now)
+                    ? nil : conflict(of: device, in: pool, isListening, now)
+            }
         }
         return all.sorted {
             ($0.address, $0.deviceMAC, $0.pool) < ($1.address, $1.deviceMAC, $1.pool)
