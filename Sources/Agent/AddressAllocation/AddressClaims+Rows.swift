@@ -28,4 +28,13 @@ extension AddressClaims {
         }
         return rows
     }
+
+    /// The numbers of an address's ending allocations that outlast their rows, since `undo` may
+    /// bring an entry back.
+    package func allocationsKeptForUndo(of address: ScopedAddress) async -> Set<UInt64> {
+        await stateStore.read { state in
+            let ending = state.endingAllocations(of: address)
+            return ending.isEmpty ? [] : ending.intersection(EntryRows(in: state).remembered)
+        }
+    }
 }

@@ -10,8 +10,6 @@ import Threads
 // holder that came afterwards.
 
 extension HostProvisioning {
-    /// How long a deletion waits for IPAM servers, and a renewal for the removal of its former row.
-    private static let serverTimeout = Duration.seconds(10)
     /// The text among `OutsideHolders` for an address that is a router's.
     private static let router = "router"
 
@@ -25,7 +23,7 @@ extension HostProvisioning {
         }
         guard let address else { return end }
         // A host can be deleted while a server is down. Every row then counts as a new one.
-        let rows = await firstOf(within: Self.serverTimeout) {
+        let rows = await firstOf(within: serverTimeout) {
             (try? await claims.rows(holding: address, in: end.pool, onceFreed: true)) ?? []
         }
         let holders = (rows ?? []) + (isRouter(address, in: network) ? [Self.router] : [])
@@ -57,14 +55,28 @@ extension HostProvisioning {
             return
         }
         try await withdrawing(wanted) { () throws(ProvisioningError) in
-            let isRemoved = await stateStore.wait(within: Self.serverTimeout) {
-                !$0.isBeingRemoved(scoped)
+            // An allocation that is kept for `undo` does not show when its row is gone.
+            let kept = await claims.allocationsKeptForUndo(of: scoped)
+            if !kept.isEmpty, await awaitRemovals(at: scoped, except: kept),
+                (try? await allocate(claim)) == true
+            {
+                return
             }
+            let isRemoved = await awaitRemovals(at: scoped)
             if try await allocate(claim) { return }
             guard try await formerRows(of: wanted, after: ended).isEmpty else { return }
             throw isRemoved
                 ? .takenAtServer(wanted.address)
                 : .unavailable("the IPAM server has not yet removed its row of \(wanted.address)")
+        }
+    }
+
+    /// Waits until the address's ending allocations are gone. Returns `false` after a time-out.
+    private func awaitRemovals(at address: ScopedAddress, except kept: Set<UInt64> = []) async
+        -> Bool
+    {
+        await stateStore.wait(within: serverTimeout) {
+            $0.endingAllocations(of: address).isSubset(of: kept)
         }
     }
 

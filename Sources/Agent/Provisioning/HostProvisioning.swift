@@ -19,6 +19,8 @@ package struct HostProvisioning: ProvisioningService {
     /// Checks whether a device answers at an address; `nil` if that is disabled.
     let probe: DeviceProbe?
     let routers: RecentList<IPAddress>
+    /// How long a deletion waits for IPAM servers, and a renewal for the removal of its former row.
+    var serverTimeout = Duration.seconds(10)
 
     /// Creates the service. Its data are all replicated, since two agents may be asked at once.
     ///

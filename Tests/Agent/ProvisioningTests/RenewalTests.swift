@@ -17,6 +17,7 @@ import Threads
     private let alone: AloneKeeper
     private var network: HostNetwork
     private let address: IPAddress
+    private var serverTimeout = Duration.seconds(10)
 
     init() async throws {
         alone = try await StateStore.alone(nowSeconds: WallClock.nowSeconds())
@@ -27,10 +28,12 @@ import Threads
 
     /// A new one for each call, so that only the state can remember anything.
     private var service: HostProvisioning {
-        HostProvisioning(
+        var service = HostProvisioning(
             claims: AddressClaims(stateStore: alone.stateStore, servers: servers),
             stateStore: alone.stateStore, configured: [], leases: DHCPLeaseFiles([]), probe: nil,
             routers: { [] })
+        service.serverTimeout = serverTimeout
+        return service
     }
 
     /// Whether the reservation is made; `false` if the address is taken.
@@ -138,6 +141,37 @@ import Threads
         let isBack = try await isReserved
         #expect(isBack)
         #expect(await server.own ?? number != number)
+    }
+
+    /// Adds an entry with a row, and removes both. Its allocation stays, since `undo` needs it.
+    private func addAndRemoveAnEntry() async throws {
+        servers.replace(with: [.init(server, givesIn: [network.network])])
+        let key = ClaimKey.token("new entry 1")
+        _ = try await service.claims.claim(
+            ClaimRequest(pool: network.pool, key: key, strategy: .exactly(address)))
+        let entry = OwnEntry(ScopedAddress(address), mac: MACAddress(bits: 0x5254_0000_0009))
+        let edits = [
+            EntryEdit([.init(from: nil, to: entry)], claim: key),
+            EntryEdit([.init(from: entry.address, to: nil)]),
+        ]
+        for edit in edits {
+            #expect(try await service.submit(.edit(.entries(edit))).refusal == nil)
+        }
+        let number = try #require(await server.own)
+        try await removeRow(AllocationStep.end, number)
+        _ = await server.remove(number)
+        #expect(await service.claims.allocationsKeptForUndo(of: entry.address) == [number])
+    }
+
+    @Test(.timeLimit(.minutes(5)))
+    mutating func theAllocationOfARemovedEntryIsNotWaitedFor() async throws {
+        serverTimeout = .seconds(3_600)
+        try await addAndRemoveAnEntry()
+        try await reserveWithRow()
+        try await delete()
+        try await removeOwnRow()
+        #expect(try await reserve())
+        #expect(await server.own != nil)
     }
 
     @Test(arguments: [true, false])

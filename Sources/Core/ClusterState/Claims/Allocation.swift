@@ -84,9 +84,9 @@ extension ReplicatedState {
         !allocations(of: address).isEmpty
     }
 
-    /// Whether the leader has begun to remove the address at an IPAM server, and is not done.
-    package func isBeingRemoved(_ address: ScopedAddress) -> Bool {
-        allocationTable.numbers(of: address).contains { allocationTable[$0]?.isEnding ?? false }
+    /// The numbers of an address's allocations whose removal the leader has begun.
+    package func endingAllocations(of address: ScopedAddress) -> Set<UInt64> {
+        allocationTable.numbers(of: address).filter { allocationTable[$0]?.isEnding ?? false }
     }
 
     /// The IPAM servers' allocations of an address, except those that are being removed.
