@@ -3,6 +3,18 @@ import TerminalText
 
 /// The problems that the agent's services raise.
 extension Problem {
+    /// The configuration asks for NetBox, and `warning` says what it lacks.
+    package static func netBoxUnused(path: String, warning: String) -> Problem {
+        Problem(
+            .providerUnused, .file(path), "NetBox is configured only in part",
+            details: "\(unstructured: warning)",
+            remedies: [
+                Remedy(
+                    "add what is missing, or take NetBox out of [ipam]",
+                    "then run `systemctl reload pipam`")
+            ])
+    }
+
     /// The configuration file names no way to read guests.
     package static func apiNotConfigured(path: String) -> Problem {
         Problem(

@@ -154,7 +154,8 @@ extension ConfigurationFile.Loaded {
 
     /// What is wrong with a configuration that can be used.
     var problems: [Problem] {
-        guard sourceProblem != nil else { return [] }
-        return [.apiNotConfigured(path: path)]
+        let api: Problem? = sourceProblem == nil ? nil : .apiNotConfigured(path: path)
+        let netBox = netBoxGap.map { Problem.netBoxUnused(path: $0.path, warning: "\($0)") }
+        return [api, netBox].compactMap(\.self)
     }
 }

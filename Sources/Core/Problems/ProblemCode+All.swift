@@ -30,8 +30,8 @@ extension ProblemCode {
         guestAddressReused, guestPrefixEnded, networkUnmapped, networkSplit, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestAliasTaken, guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts,
-        recordsLeftBehind, restartNeeded, dnstapUnread, accessListIgnored, apiCaution,
-        providerLacksPermission, providerNameShared,
+        caEnding, recordsLeftBehind, restartNeeded, dnstapUnread, accessListIgnored, apiCaution,
+        providerUnused, providerLacksPermission, providerNameShared,
         entryMoved, entrySplit, recordOutsideZones, recordTargetMissing,
         addressTagRemoved, addressTagsFailing,
     ]

@@ -130,6 +130,11 @@ extension ProblemCode {
             "add a witness on any third computer, see /usr/share/doc/pipam/operating/cluster.md",
         "a QDevice does not count"
     )
+    package static let caEnding = Self(
+        "ca_ending", .notice, .cluster, title: "Cluster's CA expires",
+        "The CA that issues the member certificates expires within a year.",
+        remedies: "run `pipam enroll --rotate-ca` as root on one host",
+        see: "A member certificate ends")
     package static let recordsLeftBehind = Self(
         "records_left_behind", .notice, .cluster, title: "Records left behind",
         "This host had records of your own before it joined its Proxmox cluster.",
@@ -153,6 +158,10 @@ extension ProblemCode {
         "api_caution", .notice, .proxmox, title: "Check a Proxmox setting",
         "A Proxmox setting works, but may not be what you want.",
         remedies: "check the setting", "`man pipam.toml` describes it")
+    package static let providerUnused = Self(
+        "provider_unused", .notice, .configuration, title: "Provider not used",
+        "The configuration asks for NetBox, but lacks its URL or token.",
+        remedies: "add what is missing, or take NetBox out of [ipam]")
     package static let providerLacksPermission = Self(
         "provider_lacks_permission", .notice, .provider, title: "Token lacks permissions",
         "The token for an IPAM server lacks view permissions.",

@@ -141,11 +141,11 @@ import Testing
 
     /// The agent does this again and again, also while its disk does not answer.
     @Test func theEndOfACertificateIsReadWithoutAnyChange() async throws {
-        #expect(CredentialFiles.expirySeconds(inDirectory: lab.data("a")) == nil)
+        #expect(CredentialFiles.readable(inDirectory: lab.data("a")) == nil)
         #expect(!lab.has("a"))
         try await lab.enroll("a")
         let end = try lab.credentials("a").certificate.notAfterSeconds
-        #expect(CredentialFiles.expirySeconds(inDirectory: lab.data("a")) == end)
+        #expect(CredentialFiles.readable(inDirectory: lab.data("a"))?.expirySeconds == end)
     }
 
     @Test func noDescriptionRevealsTheKey() async throws {

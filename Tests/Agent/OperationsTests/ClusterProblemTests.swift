@@ -107,10 +107,33 @@ import Testing
 
     @Test func theCertificateIsReportedInItsLastTwoWeeks() async throws {
         try await start()
-        let end = UInt64(try #require(runtime.certificateExpirySeconds))
+        let end = UInt64(try #require(runtime.credentialFiles?.expirySeconds))
         #expect(await codes(at: end - 14 * Self.day) == [])
         #expect(await codes(at: end - 14 * Self.day + 1) == [.memberCertificateEnding])
         #expect(await codes(at: end) == [.memberCertificateEnded])
+    }
+
+    @Test func theCAIsReportedInItsLastYear() async throws {
+        try await start()
+        let end = UInt64(try #require(runtime.credentialFiles?.endingCA(nowSeconds: 1 << 40)).0)
+        #expect(await !codes(at: end - 365 * Self.day).contains(.caEnding))
+        let problem = await problems(at: end - 364 * Self.day).first { $0.code == .caEnding }
+        // These three share no directory, so `--rotate-ca` would be refused.
+        #expect(problem?.remedy.contains("found the cluster anew") == true)
+    }
+
+    @Test func aRenewalThatKeepsFailingIsReportedUntilItWorks() async throws {
+        let own = "\(directory.path)/state/\(ClusterDirectory.ownFolder)"
+        let document = URL(fileURLWithPath: "\(own)/\(ClusterDocument.fileName)")
+        let intact = try Data(contentsOf: document)
+        let renewal = CertificateRenewal(runtime: runtime)
+        let lasting = { [runtime] in runtime.stateStore.failures.lasting(atSeconds: .max) }
+        try Data("{".utf8).write(to: document)
+        #expect(await renewal.perform() < .seconds(OngoingFailures.lastingSeconds))
+        #expect(lasting().map { $0.message.contains("cluster.json") } == [true])
+        try intact.write(to: document)
+        #expect(await renewal.perform() == CertificateRenewal.interval)
+        #expect(lasting().isEmpty)
     }
 
     @Test func aMemberOfAnotherLevelIsReported() async throws {

@@ -4,6 +4,7 @@ import Consensus
 import GuardedFiles
 import Logging
 import NodeEnrolment
+import Problems
 import StateStorage
 import Synchronization
 
@@ -15,39 +16,53 @@ struct CertificateRenewal: Sendable {
     static let interval = Duration.seconds(3_600)
     /// The time between two checks while another member still has to answer.
     static let shortInterval = Duration.seconds(10)
+    /// The pause after a failure. One that passes is over before it would be a problem.
+    private static let retryInterval = Duration.seconds(30)
 
     let runtime: ClusterRuntime
 
-    /// Renews what is due, logs failures, and returns when to check again.
+    /// Renews what is due, reports failures, and returns when to check again.
     func perform() async -> Duration {
-        await renewWhatIsDue() ? Self.interval : Self.shortInterval
+        let failures = runtime.stateStore.failures
+        do {
+            let isDone = try await renewWhatIsDue()
+            failures.clear(.renewingCertificate)
+            return isDone ? Self.interval : Self.shortInterval
+        } catch {
+            if failures.set([.renewalFailing(reason: "\(error)")], of: .renewingCertificate) {
+                runtime.logger.warning("certificate renewal failed: \(error), trying again")
+            }
+            return Self.retryInterval
+        }
     }
 
     /// Renews the certificate and fetches the CA as needed. Returns `false` if another member was
     /// asked but has not delivered yet.
-    private func renewWhatIsDue() async -> Bool {
+    private func renewWhatIsDue() async throws -> Bool {
         let configuration = runtime.configuration
         // Where the hosts share a directory, root renews the certificate.
         guard ClusterDirectory.configured(configuration.cluster.directory) == nil else {
             return true
         }
-        do {
-            let now = Int64(clamping: await runtime.stateStore.plausibleSeconds())
-            if let report = try await Enrolment.ensure(configuration, nowSeconds: now) {
-                for line in report.done { runtime.logger.notice("certificates: \(line)") }
-                return true
-            }
-            let enrolment = try TokenEnrolment(dataDirectory: configuration.dataDirectory)
-            if let pending = try renewal(enrolment, nowSeconds: now) {
-                guard let answer = await askMembers(pending.peerRequest) else { return false }
-                runtime.openRenewal.withLock { $0 = nil }
-                _ = try enrolment.finish(pending, answer: answer, nowSeconds: now)
-            }
-            return try await fetchCA(enrolment)
-        } catch {
-            runtime.logger.warning("certificate renewal failed: \(error), trying again in an hour")
+        let now = Int64(clamping: await runtime.stateStore.plausibleSeconds())
+        if let report = try await Enrolment.ensure(configuration, nowSeconds: now) {
+            for line in report.done { runtime.logger.notice("certificates: \(line)") }
+            if let obstacle = report.obstacle { throw obstacle }
             return true
         }
+        let enrolment = try TokenEnrolment(dataDirectory: configuration.dataDirectory)
+        if let pending = try renewal(enrolment, nowSeconds: now) {
+            guard let answer = await askMembers(pending.peerRequest) else { return false }
+            do throws(OperationError) {
+                _ = try enrolment.finish(pending, answer: answer, nowSeconds: now)
+            } catch {
+                // A good answer that could not be stored is fetched again, and not signed anew.
+                if case .refused = error { runtime.openRenewal.withLock { $0 = nil } }
+                throw error
+            }
+            runtime.openRenewal.withLock { $0 = nil }
+        }
+        return try await fetchCA(enrolment)
     }
 
     /// The open request, or a new one if renewal is due. An open request is repeated unchanged,

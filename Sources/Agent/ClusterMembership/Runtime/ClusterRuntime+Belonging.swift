@@ -181,9 +181,21 @@ extension ClusterRuntime {
         ).octets
     }
 
+    /// This node as it reports itself; `nil` if it has no address, which is a failure.
+    private func ownMember() -> Member? {
+        do {
+            let member = try start.member(configuration)
+            stateStore.failures.clear(.reportingMember)
+            return member
+        } catch {
+            stateStore.failures.set([.ownAddressUnknown(reason: "\(error)")], of: .reportingMember)
+            return nil
+        }
+    }
+
     /// Proposes a report about this node if the one in the state is out of date.
     func reportMyself() async {
-        guard let member = try? start.member(configuration) else { return }
+        guard let member = ownMember() else { return }
         let node = identity.node
         let sealingKey = sealingKey?.publicKey ?? []
         // Voters also report their time: the leader cannot advance the state's time alone.

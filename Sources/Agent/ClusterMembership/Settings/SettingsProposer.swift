@@ -170,7 +170,8 @@ package final class SettingsProposer: Sendable {
         }
         // The file may have disappeared since the check.
         guard new.sharedProblem == nil else { return }
-        guard new.configuration != known.configuration else { return try await replace(with: new) }
+        guard new.configuration != known.configuration || new.netBoxGap?.key != known.netBoxGap?.key
+        else { return try await replace(with: new) }
         logger.notice("the settings that hosts share have changed")
         do {
             try await apply(new)

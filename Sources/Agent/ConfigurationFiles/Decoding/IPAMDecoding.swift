@@ -111,3 +111,12 @@ extension ConfigurationDecoder {
         return (base.text + path, base)
     }
 }
+
+extension ConfigurationFile.Loaded {
+    /// The warning that NetBox is asked for, but not used for lack of its URL or its token.
+    package var netBoxGap: ConfigurationWarning? {
+        guard configuration.netBox == nil, configuration.cluster.role == .full else { return nil }
+        return warnings.first { $0.key == "ipam" }
+            ?? warnings.first { $0.key == "ipam.netbox.token" }
+    }
+}

@@ -58,11 +58,24 @@ package struct CredentialFiles: Equatable, Sendable {
         }
     }
 
-    /// When the certificate in a data directory expires, in seconds since 1970; `nil` if there is
-    /// none, or if it cannot be read. Makes no directory, since that may have to wait for the disk.
-    package static func expirySeconds(inDirectory path: String) -> Int64? {
+    /// The files in a data directory; `nil` if there are none, or if they cannot be read. Makes no
+    /// directory, since that may have to wait for the disk.
+    package static func readable(inDirectory path: String) -> CredentialFiles? {
         guard let data = try? GuardedDirectory(path: path) else { return nil }
-        return (try? read(in: data))?.certificate.notAfterSeconds
+        return try? read(in: data)
+    }
+
+    /// When the node's certificate expires, in seconds since 1970.
+    package var expirySeconds: Int64 { certificate.notAfterSeconds }
+
+    /// When the CA that issued the node's certificate expires, and whether a later CA is trusted
+    /// already; `nil` unless it is time to replace it.
+    package func endingCA(nowSeconds: Int64) -> (expirySeconds: Int64, hasSuccessor: Bool)? {
+        let latest = nowSeconds + CertificatePolicy().caWarningSeconds
+        let ending = caCertificates.filter { $0.notAfterSeconds < latest }
+        return ending.first(where: certificate.isIssued).map {
+            ($0.notAfterSeconds, ending.count < caCertificates.count)
+        }
     }
 
     /// The octets of both files, without parsing, which takes a hundred times as long; `nil` if one

@@ -37,6 +37,7 @@ package struct Enrolment: Sendable {
             request.forgotten == nil,
             !request.rotatesCA, var report = usableReport()
         else { throw error }
+        report.obstacle = error
         report.warnings.append(
             "\(error), trying again later: this node runs with its current certificate")
         return report

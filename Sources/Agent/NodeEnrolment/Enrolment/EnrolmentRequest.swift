@@ -54,6 +54,8 @@ package struct EnrolmentReport: Equatable, Sendable {
     package var done: [String] = []
     /// Things that the operator should know, one line each.
     package var warnings: [String] = []
+    /// Why what is due was put off; `nil` if nothing was.
+    package var obstacle: OperationError?
     /// This node; `nil` only if a dry run found none, or if the agent enrols the host itself.
     package var identity: NodeIdentity?
     /// The cluster; `nil` only if a dry run found none, or if the agent enrols the host itself.

@@ -2,6 +2,7 @@ import AgentStatus
 import ClusterMembership
 import Control
 import ControlServing
+import NodeEnrolment
 import Problems
 import StateStorage
 
@@ -43,7 +44,7 @@ extension AgentMetrics {
                 "pipam_log_writable", "1 if the log can be written to the disk.",
                 cluster.diskProblem == nil ? 1 : 0),
         ]
-        if let expiry = cluster.certificateExpirySeconds {
+        if let expiry = cluster.credentialFiles?.expirySeconds {
             families.append(
                 .gauge(
                     "pipam_cluster_certificate_expiry_timestamp_seconds",

@@ -29,8 +29,10 @@ struct ClusterCheck: Sendable {
                     path: files.loaded.shared?.file.path ?? files.path, error: $0)
             }
         }
-        let own = [await obstacle(facts), certificateProblem(nowSeconds), settings].compactMap(
-            \.self)
+        let certificates = certificateProblems(facts, nowSeconds: Int64(clamping: nowSeconds))
+        let own =
+            [await obstacle(facts)].compactMap(\.self) + certificates
+            + [settings].compactMap(\.self)
         let network = await firewallProblems(facts) + lostAddressProblems(facts) + pageProblems
         return own + network + facts.problems + estrangedMembers(facts)
             + (cluster?.removals.returnedHosts.map(\.problem) ?? [])
@@ -122,12 +124,22 @@ struct ClusterCheck: Sendable {
         return .hostRolledBack(cluster.nodeName, survivor: needsRecovery ? teller : nil)
     }
 
-    private func certificateProblem(_ nowSeconds: UInt64) -> Problem? {
-        guard let cluster, let expiry = cluster.certificateExpirySeconds else { return nil }
-        let left = expiry - Int64(clamping: nowSeconds)
-        guard left < Self.certificateNoticeSeconds else { return nil }
-        return .memberCertificate(
-            expiry: expiry, hasEnded: left <= 0, CertificateIssuer(cluster.configuration))
+    private func certificateProblems(_ facts: ClusterFacts, nowSeconds: Int64) -> [Problem] {
+        guard let cluster, let files = cluster.credentialFiles else { return [] }
+        let issuer = CertificateIssuer(cluster.configuration)
+        let expiry = files.expirySeconds
+        var problems: [Problem] = []
+        if expiry - nowSeconds < Self.certificateNoticeSeconds {
+            problems = [.memberCertificate(expiry: expiry, hasEnded: expiry <= nowSeconds, issuer)]
+        }
+        // Only a host that has the CA can replace it.
+        if issuer != .otherMember, let ca = files.endingCA(nowSeconds: nowSeconds) {
+            problems.append(
+                .caEnding(
+                    expiry: ca.expirySeconds, hasSuccessor: ca.hasSuccessor,
+                    canRotate: issuer == .root || facts.list.count < 2))
+        }
+        return problems
     }
 }
 
@@ -166,9 +178,9 @@ extension ClusterFacts {
 }
 
 extension ClusterRuntime {
-    /// When the member certificate expires. Read from the files, since root may have renewed it.
+    /// The member certificate and the CAs. Read from the files, since root may have renewed them.
     /// Files that cannot be read are reported by the parts that use them.
-    var certificateExpirySeconds: Int64? {
-        CredentialFiles.expirySeconds(inDirectory: configuration.dataDirectory)
+    var credentialFiles: CredentialFiles? {
+        CredentialFiles.readable(inDirectory: configuration.dataDirectory)
     }
 }

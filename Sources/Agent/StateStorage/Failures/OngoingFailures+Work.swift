@@ -1,14 +1,14 @@
 extension OngoingFailures {
     /// A loop that retries. Each replaces its own failures after every attempt.
     package enum Work: Hashable, Comparable, Sendable {
-        case proposing, sharingSecrets, servingSignedZones
+        case proposing, sharingSecrets, servingSignedZones, reportingMember
         case reportingOwnGuests, reviewingGuests, readingOtherGuests, reportingOtherGuests
         case leading, changingMembers, proposingSettings
         case removingAddresses, restoringAddresses
         case writingHistory, writingSnapshots, keepingRoster, keepingSettings, keepingMailLedger
         case keepingTagLedger
         case usingSettings, usingConfiguration, usingCredentials, awaitingRestart, sendingMail
-        case sendingDnstap, acceptingConnections
+        case sendingDnstap, acceptingConnections, renewingCertificate
 
         /// Something without which work is bound to fail.
         package enum Need: Hashable, Sendable {
@@ -22,8 +22,8 @@ extension OngoingFailures {
 
         var need: Need? {
             switch self {
-            case .proposing, .sharingSecrets, .servingSignedZones, .reportingOwnGuests,
-                .reviewingGuests:
+            case .proposing, .sharingSecrets, .servingSignedZones, .reportingMember,
+                .reportingOwnGuests, .reviewingGuests:
                 .quorum
             case .readingOtherGuests, .reportingOtherGuests, .leading, .changingMembers,
                 .proposingSettings, .removingAddresses, .restoringAddresses:
@@ -32,7 +32,7 @@ extension OngoingFailures {
                 .keepingMailLedger, .keepingTagLedger:
                 .disk
             case .usingSettings, .usingConfiguration, .usingCredentials, .awaitingRestart,
-                .sendingMail, .sendingDnstap, .acceptingConnections:
+                .sendingMail, .sendingDnstap, .acceptingConnections, .renewingCertificate:
                 nil
             }
         }

@@ -19,6 +19,8 @@ extension Problem {
     }
 
     private static let restart: Remedy = "run `systemctl restart pipam`"
+    private static let makeWritable: Remedy =
+        "free space on the disk, and let the user pipam write to all of data_dir"
 
     /// This host knows a leader, but its proposals are refused or get lost.
     package static func proposalsFailing(_ error: StateStoreError) -> Problem {
@@ -52,11 +54,25 @@ extension Problem {
             reason: reason, remedies: ["run `pipam enroll` as root"])
     }
 
+    /// The agent cannot check or renew the member certificate, which is still valid.
+    package static func renewalFailing(reason: String) -> Problem {
+        workFailing(
+            "renewal", "this host cannot renew its member certificate", reason: reason,
+            remedies: [makeWritable])
+    }
+
+    /// This host's name has lost its address, so it reports neither that nor its version.
+    package static func ownAddressUnknown(reason: String) -> Problem {
+        workFailing(
+            "address", "this host cannot tell the cluster its address", reason: reason,
+            remedies: ["write its address and its name into /etc/hosts"])
+    }
+
     /// A file in `data_dir` cannot be written, although the log can.
     package static func notWritten(_ file: KeptFile, reason: String) -> Problem {
         workFailing(
             file.rawValue, "this host cannot write \(file.phrase)", reason: reason,
-            remedies: ["free space on the disk, and let the user pipam write to all of data_dir"])
+            remedies: [makeWritable])
     }
 
     /// A notification is due, and the local mail server does not take it.

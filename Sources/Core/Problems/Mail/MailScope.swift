@@ -30,6 +30,6 @@ extension ProblemCode {
         .addressContested, .guestsNotBack, .guestAddressSilent, .networkUnmapped, .guestNoAgent,
         .guestAgentNotRunning, .guestLocked, .guestNoAddress, .guestNoUsableName, .guestNameTaken,
         .guestAliasTaken, .guestNameWithheld, .versionsDiffer, .twoHosts, .apiCaution, .entrySplit,
-        .recordOutsideZones, .recordTargetMissing, .networkSplit,
+        .recordOutsideZones, .recordTargetMissing, .networkSplit, .caEnding, .providerUnused,
     ]
 }

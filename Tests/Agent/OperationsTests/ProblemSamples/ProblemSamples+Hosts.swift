@@ -48,6 +48,9 @@ extension ProblemSamples {
             .hostTooOld("pve3", version: "0.7.0"),
             .memberCertificate(expiry: Int64(now), hasEnded: true, .root),
             .memberCertificate(expiry: Int64(now), hasEnded: false, .otherMember),
+            .caEnding(expiry: Int64(now), hasSuccessor: false, canRotate: true),
+            .caEnding(expiry: Int64(now), hasSuccessor: false, canRotate: false),
+            .caEnding(expiry: Int64(now), hasSuccessor: true, canRotate: true),
             .noQuorum(voters: ["pve2", "pve3"], online: [], networkRemedy: nil),
             .noQuorum(voters: ["pve2", "pve3"], online: ["pve2"], networkRemedy: network),
             .memberSilent("pve3", isVoter: true, isDeleted: false, networkRemedy: nil),
@@ -67,6 +70,8 @@ extension ProblemSamples {
             .leaderTasksFailing(reason: lost),
             .secretFailing(reason: "its sealing.key does not open its copy"),
             .credentialsUnusable(reason: "no CA of the bundle issued the certificate"),
+            .renewalFailing(reason: "/var/lib/pipam/tls/node.pem: Permission denied"),
+            .ownAddressUnknown(reason: "the name of this host has no address outside loopback"),
             .notWritten(.history, reason: "/var/lib/pipam/history: Permission denied"),
             .mailNotSent(reason: "nothing listens at localhost:25"),
             .formerStateNotSaved(in: "/var/lib/pipam/former/1", reason: "no space left on device"),
@@ -98,6 +103,10 @@ extension ProblemSamples {
         ]
         let problems: [Problem] = [
             .apiNotConfigured(path: "/etc/pipam/config.toml"), .apiNotReadYet, .noDomain,
+            .netBoxUnused(
+                path: "/etc/pipam/config.toml",
+                warning: "/etc/pipam/config.toml:7: ipam: guests are not written to NetBox: "
+                    + "give ipam.netbox.url and its token"),
             Problem(failure: APIHosts(urls: ["https://localhost:8006"]).unreachable([0: refusal])),
             Problem(failure: .tokenRefused(token: "pipam@pve!cluster")),
             Problem(failure: .seesNothing(token: "pipam@pve!cluster")),

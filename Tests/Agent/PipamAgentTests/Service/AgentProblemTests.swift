@@ -37,6 +37,18 @@ import Testing
         #expect(try load("").problems.map(\.code) == (isProxmox ? [] : [.apiNotConfigured]))
     }
 
+    @Test func aNetBoxWithoutItsURLOrTokenIsReported() throws {
+        let codes = { (lines: [String]) in
+            try ConfigurationSample().load(lines.joined(separator: "\n")).problems.map(\.code)
+        }
+        let url = #"ipam.netbox.url = "https://netbox.example.com""#
+        let token = #"ipam.netbox.token = "0123""#
+        #expect(try codes([url]) == [.providerUnused])
+        #expect(try codes([token]) == [.providerUnused])
+        #expect(try codes([url, token]).isEmpty)
+        #expect(try codes([url, #"cluster.role = "witness""#]).isEmpty)
+    }
+
     @Test func recordsOfAFormerClusterAreReportedWhileTheirListIsThere() async throws {
         let directory = try TemporaryDirectory()
         let folder = "\(FormerCluster.folder)/1"

@@ -70,6 +70,23 @@ def member_certificates_are_renewed(lab):
     lab.change(lab.follower, 'after')
 
 
+@case('ca_ending', bare=True, slow=True)
+def the_ca_is_replaced_in_its_last_year(lab):
+    start(lab)
+    now = 3300 * DAY
+    set_clocks(lab, now)
+    lab.each('pipam enroll', lab.hosts)
+    problem = lab.see('ca_ending')
+    problem.type('pipam enroll --rotate-ca', lab.follower)
+    lab.each('pipam enroll', lab.hosts)
+    problem = lab.see('ca_ending', words='a new CA takes over')
+    set_clocks(lab, now + DAY)
+    for host in lab.hosts:
+        problem.type('pipam enroll', host)
+    problem.ends()
+    lab.change(lab.follower, 'after')
+
+
 @case('key_waits_for_parent', 'signatures_ending', bare=True, slow=True)
 def keys_are_changed_and_signatures_renewed(lab):
     start(lab)

@@ -104,6 +104,15 @@ def a_mistake_in_the_own_file_is_corrected(lab):
     problem.ends()
 
 
+@case('provider_unused')
+def a_netbox_without_a_token_is_taken_out(lab):
+    lab.proxmox.configure({'ipam': {'netbox': {'url': 'https://127.0.0.1:9'}}})
+    problem = lab.see('provider_unused', words='ipam.netbox.token')
+    lab.proxmox.configure({'ipam': None})
+    problem.type('systemctl reload pipam', lab.follower)
+    problem.ends()
+
+
 @case('shared_settings_unusable')
 def a_mistake_in_the_shared_file_is_corrected(lab):
     lab.proxmox.configure({'dns': {'ttl_guest': 'long'}})

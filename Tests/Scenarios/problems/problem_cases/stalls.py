@@ -2,6 +2,7 @@
 
 import re
 
+from problem_hosts import write
 from problem_lab import case
 from problem_mail import Mailbox
 
@@ -52,6 +53,19 @@ def a_host_hears_the_leader_but_cannot_propose(lab):
     mail.expect_codes('work_failing')
     problem.says('check that the firewalls let this host connect')
     host.run(f'ip rule delete {rule}')
+    problem.ends()
+
+
+@case('work_failing', bare=True, slow=True)
+def the_name_of_a_host_loses_its_address(lab):
+    mail, host = Mailbox(lab).begin(), lab.follower
+    hosts = host.directory / 'etc/hosts'
+    intact = hosts.read_text()
+    write(hosts, intact.replace(host.address, '127.0.1.1'))
+    problem = mail.see('work_failing', on=[host], words='cannot tell the cluster its address')
+    mail.expect_codes('work_failing')
+    problem.says('/etc/hosts')
+    write(hosts, intact)
     problem.ends()
 
 

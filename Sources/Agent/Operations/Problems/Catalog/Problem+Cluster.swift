@@ -147,6 +147,30 @@ extension Problem {
             remedies: [issuer.remedy(hasEnded: hasEnded)])
     }
 
+    /// The notice that the CA has to be replaced.
+    ///
+    /// - `hasSuccessor`: a new CA is trusted already, but has not issued this host's certificate.
+    /// - `canRotate`: the members would learn of a new CA, since they share a directory.
+    static func caEnding(expiry: Int64, hasSuccessor: Bool, canRotate: Bool) -> Problem {
+        let remedy: Remedy =
+            if hasSuccessor {
+                """
+                wait: a new CA takes over once `pipam enroll` has run on every host, and any \
+                witness has renewed its certificate
+                """
+            } else if canRotate {
+                "run `pipam enroll --rotate-ca` as root on one host"
+            } else {
+                """
+                found the cluster anew from a backup; see A member certificate ends in \
+                /usr/share/doc/pipam/operating/troubleshooting.md
+                """
+            }
+        return Problem(
+            .caEnding, .agent, "the cluster's CA expires on \(UTCText.minute(expiry))",
+            remedies: [remedy])
+    }
+
     /// The error that no majority of voters answers. It suggests `cluster recover` only if Proxmox
     /// sees no other voter online, since recovering while they run would split the cluster.
     ///
