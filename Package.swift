@@ -207,7 +207,7 @@ let agent: [Target] = [
         "ClusterMembership", "Inventory", "Planning", "Records", "Zones", "ClusterState",
         "Nameserver", "Signing", "PowerDNS", "DynamicUpdate", "Webhook", "NetBox", "PHPIPAM",
         "Control", "HTTPClient", "OpenSSL", "DNSWire", "TerminalText", "Threads",
-        "AddressAllocation", log, lifecycle),
+        "AddressAllocation", "ForeignZones", log, lifecycle),
     module(
         "Agent/GuestObservation", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "ProxmoxGuests", "GuardedFiles", "Inventory",
@@ -237,7 +237,8 @@ let agent: [Target] = [
         "GuestObservation", "Provisioning", "Operations", "GuardedFiles", "Inventory", "Records",
         "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox", "Control",
         "ControlServing", "SmartProxy", "HTTPServer", "DNSWire", "WebServing", "OpenSSL",
-        "TerminalText", "Threads", "AddressTags", "HardwareDatabase", log, lifecycle, unixSignals),
+        "TerminalText", "Threads", "AddressTags", "HardwareDatabase", "Planning", log, lifecycle,
+        unixSignals),
 ]
 
 let programs: [Target] = [

@@ -1,7 +1,7 @@
 """A small fake of NetBox's REST API: what pipam uses, with the behaviour that surprises clients.
 
 `make netbox-test` runs the same tests against a real NetBox, which keeps this one true. Commands:
-`store` returns all objects, `forbid` takes a permission away, `fail` answers 503 after some writes,
+`forbid` takes a permission away, `fail` answers 503 after some writes,
 `refuse` answers as a proxy in front would, `rule` refuses objects that lack a field, as validators,
 protection rules and permissions do, and `protect` the deletion of one address.
 """

@@ -400,7 +400,9 @@ def main():
     parser.add_argument('--owner-length', type=int, default=128)
     parser.add_argument('--cuts', action='store_true', help='too long texts are cut')
     parser.add_argument('--code', help="the app's code; without, users log in")
-    asyncio.run(PHPIPAM(parser.parse_args()).run())
+    parser.add_argument('--host', default='127.0.0.1')
+    options = parser.parse_args()
+    asyncio.run(PHPIPAM(options).run(host=options.host))
 
 
 if __name__ == '__main__':

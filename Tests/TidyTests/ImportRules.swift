@@ -210,7 +210,7 @@ enum ImportRules {
                 "Inventory", "Planning", "Records", "Zones", "ClusterState", "Nameserver",
                 "Signing", "PowerDNS", "DynamicUpdate", "Webhook", "NetBox", "PHPIPAM", "Control",
                 "HTTPClient", "OpenSSL", "DNSWire", "TerminalText", "Threads", "Logging",
-                "ServiceLifecycle",
+                "ServiceLifecycle", "ForeignZones",
             ]),
         Target(
             .agent, "GuestObservation",
@@ -261,7 +261,7 @@ enum ImportRules {
                 "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox",
                 "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire",
                 "WebServing", "OpenSSL", "TerminalText", "Threads", "Logging", "ServiceLifecycle",
-                "UnixSignals", "AddressTags", "HardwareDatabase",
+                "UnixSignals", "AddressTags", "HardwareDatabase", "Planning",
             ]),
         Target(
             .programs, "pipam",

@@ -46,6 +46,9 @@ package struct ProviderStatus: Sendable {
         package var entries: Int?
         /// Why the brake holds changes back; `nil` if it does not.
         package var brake: Brake.Reason?
+        /// Other people's names when the whole zone was last read, by the zone of ours that they
+        /// lie in; `nil` before that.
+        package var foreignNames: [DomainName: ForeignNames]?
 
         /// Adjusts the entry count, but not below 0: a removed entry may have been added by
         /// somebody else after the last count.
@@ -60,6 +63,8 @@ package struct ProviderStatus: Sendable {
     package private(set) var server = ""
     /// Permissions that the server denies, and without which pipam does less.
     package private(set) var missingPermissions: [String] = []
+    /// Whether our names belong into zones of the server that are not listed, and so not read.
+    package private(set) var hasUnlistedZones = false
     /// The zones, by the provider's names for them.
     package private(set) var zones: [String: Zone] = [:]
     /// Record sets that differ from the plan, and that only a person can correct.
@@ -111,6 +116,7 @@ package struct ProviderStatus: Sendable {
             open = [:]
             openObjects = [:]
             besideForeign = [:]
+            hasUnlistedZones = report.proposedZones != nil
         }
         forget(report)
         for zone in report.zones { record(zone, of: request) }
@@ -140,6 +146,7 @@ package struct ProviderStatus: Sendable {
         zone.warnings = report.warnings
         let holdsStill = open.values.contains { $0.cause == .held && $0.zone == report.zone }
         zone.brake = report.plan?.brake ?? (holdsStill ? zones[report.zone]?.brake : nil)
+        zone.foreignNames = report.foreignNames ?? zones[report.zone]?.foreignNames
         zone.entries = zones[report.zone]?.entries
         zone.grow(by: report.growth)
         if request.depth == .everything, let plan = report.plan {

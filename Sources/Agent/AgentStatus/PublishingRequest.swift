@@ -1,3 +1,4 @@
+package import Inventory
 package import Planning
 package import Records
 
@@ -90,6 +91,9 @@ package struct PublishingReport: Sendable {
         package var unread: Set<RecordSetKey> = []
         /// Our address records that stand beside somebody else's, which lead elsewhere.
         package var besideForeign: Set<RecordSetKey> = []
+        /// Other people's names, by the zone of ours that they lie in; `nil` unless the whole zone
+        /// was read.
+        package var foreignNames: [DomainName: ForeignNames]?
         /// Record sets that the provider refused, with its reason.
         package var refused: [RecordSetKey: String] = [:]
 
@@ -107,6 +111,10 @@ package struct PublishingReport: Sendable {
     package var zones: [ZoneReport] = []
     /// Record sets for which the provider has no zone, with the reason.
     package var withoutZone: [RecordSetKey: String] = [:]
+    /// Record sets for which it has no zone, and needs none.
+    package var leftOut: Set<RecordSetKey> = []
+    /// See `Survey.proposedZones`.
+    package var proposedZones: [String]?
     /// All record sets that were compared.
     package var checked: Set<RecordSetKey> = []
     /// Why the request ended early. What it did before is in `zones`.

@@ -1,3 +1,4 @@
+package import ConfigurationFiles
 import Inventory
 package import Nameserver
 package import Problems
@@ -6,14 +7,17 @@ import TerminalText
 
 extension SecondaryStatus {
     /// Why the secondary does not get changes; `nil` if it does.
-    package var problem: Problem? {
+    package var problem: Problem? { problem(under: nil) }
+
+    /// The same with the settings of transfers, which know where each key's secret is.
+    package func problem(under transfer: Configuration.Transfer?) -> Problem? {
         if isOutOfReach {
             let family = endpoint.address.octets.count == 4 ? "IPv4" : "IPv6"
             return problem(
                 "gets no NOTIFY: this host has no \(family) address to send it from",
                 remedy: "add one to nameserver.listen")
         }
-        if let refusedTransfers { return refusedTransfers }
+        if let refused = refusedTransfers(under: transfer) { return refused }
         if isSilent {
             return problem(
                 "does not answer NOTIFY for \(Wording.count(unheard.count, "zone"))",
@@ -25,10 +29,11 @@ extension SecondaryStatus {
     }
 
     /// The problem if the secondary lacks our serial, and this host keeps refusing its requests.
-    private var refusedTransfers: Problem? {
+    private func refusedTransfers(under transfer: Configuration.Transfer?) -> Problem? {
         let refused = lags.compactMapValues(\.refusal)
         guard let (zone, refusal) = refused.min(by: { $0.key < $1.key }) else { return nil }
-        let (reason, remedy) = refusal.advice(for: self)
+        let (reason, remedy) = refusal.advice(
+            for: self, secretPlace: transfer?.secretPlace(of: refusal.key))
         let source = refusal.client.flatMap { $0 == endpoint.address ? nil : $0 }
         let requests = source.map { "transfers from \($0)" } ?? "its transfers"
         return problem(

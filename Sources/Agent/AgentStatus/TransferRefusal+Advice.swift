@@ -3,10 +3,14 @@ import Nameserver
 
 extension TransferRefusal {
     /// Why this host refuses a secondary's requests, and what to do about it.
-    func advice(for secondary: SecondaryStatus) -> (reason: String, remedy: String) {
+    ///
+    /// - `secretPlace`: where this host has the secret of the requests' key.
+    func advice(for secondary: SecondaryStatus, secretPlace: String?) -> (
+        reason: String, remedy: String
+    ) {
         switch cause {
         case .notAllowed: permission(of: secondary)
-        case .signature(let fault): signature(fault, wanted: secondary.key)
+        case .signature(let fault): signature(fault, wanted: secondary.key, secretPlace)
         case .withoutTLS:
             (
                 "they do not use TLS",
@@ -41,8 +45,9 @@ extension TransferRefusal {
         return (reason, Self.signing(with: wanted))
     }
 
-    private func signature(_ fault: SignatureFailure.Cause, wanted: DomainName?) -> (String, String)
-    {
+    private func signature(
+        _ fault: SignatureFailure.Cause, wanted: DomainName?, _ secretPlace: String?
+    ) -> (String, String) {
         let name = (key ?? .root).undotted
         switch fault {
         case .unknownKey, .removedKey:
@@ -59,7 +64,7 @@ extension TransferRefusal {
         case .secret:
             return (
                 "they have the key \(name) with the wrong secret (BADSIG)",
-                "give it the secret that the key has in nameserver.keys"
+                "give it the secret that the key has in \(secretPlace ?? "nameserver.keys")"
             )
         case .clock:
             return ("its clock and this host's differ (BADTIME)", "set both clocks by NTP")

@@ -1,5 +1,6 @@
 import Glibc
 import GuardedFiles
+import Inventory
 
 /// Secrets of providers that are written once for all Proxmox hosts, beside the cluster's token.
 ///
@@ -30,6 +31,16 @@ package enum ClusterSecrets {
     static func readable(_ path: String, dataDirectory: String) -> String {
         guard path.hasPrefix("\(folder)/") else { return path }
         return file(String(path.dropFirst(folder.count + 1)), dataDirectory: dataDirectory) ?? path
+    }
+
+    /// Where a person changes the secret in this file: of a copy, that is the original.
+    static func origin(of path: String, dataDirectory: String) -> SecretOrigin {
+        let name = String(path.split(separator: "/").last ?? "")
+        let kept = name == ClusterAccess.tokenName ? "" : "/\(keptFolder)"
+        let isShared = [folder, FileCopies.directory, dataDirectory + kept].contains {
+            path == "\($0)/\(name)"
+        }
+        return isShared ? .clusterFile("\(folder)/\(name)") : .file(path, host: LocalHost.name())
     }
 
     /// The files of all secrets that were handed to the agent.

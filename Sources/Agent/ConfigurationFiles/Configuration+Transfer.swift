@@ -50,5 +50,15 @@ extension Configuration {
         package var timeout = Duration.seconds(600)
         /// How long changes are collected before secondaries are notified.
         package var notifyDelay = Duration.seconds(2)
+
+        /// Whether transfers or NOTIFY are signed with this key.
+        package func uses(_ key: DomainName) -> Bool {
+            allowedKeys.contains(key) || secondaries.contains { $0.key == key }
+        }
+
+        /// Where the secret of this key was read, in words; `nil` if there is no such key.
+        package func secretPlace(of key: DomainName?) -> String? {
+            keys.first { $0.name == key }?.secret.origin.place
+        }
     }
 }

@@ -80,22 +80,27 @@ package enum ConfigurationFile {
 
     /// Loads the configuration at `path` as it would be if its own or its shared file had other
     /// content. The draft of any other file has no effect.
+    ///
+    /// - `drafts`: the content of files, by path.
+    /// - `trial`: the only secret that is looked for.
     package static func load(
-        path: String, environment: [String: String], with draft: (path: String, text: [UInt8])
+        path: String, environment: [String: String], drafts: [String: [UInt8]],
+        trial: TrialSecret? = nil
     ) throws(ConfigurationError) -> Loaded {
         let root = Configuration.Cluster.proxmoxRoot
         let file = try content(of: path)
-        let own = draft.path == path ? draft.text : file.octets
         let source = Source(
-            document: try read(own, DocumentFormat(path: path), path: path),
+            document: try read(drafts[path] ?? file.octets, DocumentFormat(path: path), path: path),
             surroundings: .init(
                 path: path, mode: file.mode, environment: environment,
-                isProxmoxHost: FileContent.exists(root)))
+                isProxmoxHost: FileContent.exists(root), trial: trial))
         guard let shared = SharedSettingsFile(in: source.document, proxmoxRoot: root) else {
             return try source.decoded()
         }
-        guard draft.path == shared.path else { return try load(source, beside: shared, for: .use) }
-        return try source.decoded(draft.text, of: shared, seen: .content(draft.text))
+        guard let draft = drafts[shared.path] else {
+            return try load(source, beside: shared, for: .use)
+        }
+        return try source.decoded(draft, of: shared, seen: .content(draft))
     }
 
     /// Reads `address_tags.enabled` alone. Unlike `load`, it opens no file that the agent's user
@@ -289,7 +294,9 @@ package enum ConfigurationFile {
             sharedPath.map { SharedSettings.placed(problem, path: $0) } ?? problem
         }
         let isGrave = { (problem: ConfigurationProblem) in
-            !surroundings.isForEnrolment || problem.isAboutEnrolment
+            // The token's name may stand in the file with its secret, which a trial does not read.
+            if surroundings.trial != nil { return problem.key?.hasPrefix("proxmox.") != true }
+            return !surroundings.isForEnrolment || problem.isAboutEnrolment
         }
         let grave = decoder.problems.filter(isGrave)
         guard grave.isEmpty else { throw .invalid(problems: grave.map(place)) }

@@ -45,6 +45,15 @@ package struct ProviderDigests: Codable, Equatable, Sendable {
         return Array(SHA256Digest.of(Array(text.utf8)).prefix(8)).hexadecimal
     }
 
+    /// One digest of all settings of a provider, such as "powerdns".
+    package func digest(ofProvider name: String) -> String {
+        let own = digests.filter { key, _ in
+            ["dns.", "ipam."].contains { key.lowercased().hasPrefix("\($0)\(name).") }
+        }
+        let text = own.map { "\($0.key.lowercased())=\($0.value)" }.sorted().joined()
+        return Array(SHA256Digest.of(Array(text.utf8)).prefix(8)).hexadecimal
+    }
+
     /// The provider keys that are missing from one configuration or differ in value; sorted.
     package func differences(from other: ProviderDigests) -> [String] {
         Set(digests.keys).union(other.digests.keys).filter { digests[$0] != other.digests[$0] }

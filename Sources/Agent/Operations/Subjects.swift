@@ -59,7 +59,7 @@ package struct Subjects: Sendable {
             provisioning.routes, dnssec.routes, plans.routes, providers.routes, collection.routes,
             settings.routes, history.routes, undo.routes, backups.routes, clusterStatus.routes,
             memberList.routes, members.routes, joins.routes, status.routes, health.routes,
-            links.routes, muting.routes, notify.routes, resolverEdits.routes,
+            links.routes, muting.routes, notify.routes, resolverEdits.routes, providerList.routes,
         ]
         return Router(Array(routes.joined()), events: events, host: peers)
     }
@@ -100,7 +100,7 @@ package struct Subjects: Sendable {
     }
     var records: RecordOperations { .init(editor: editor) }
     var resolvers: ResolverOperations {
-        .init(store: store, peers: peers, cluster: cluster, parts: parts)
+        .init(store: store, peers: peers, cluster: cluster, parts: parts, providers: providerList)
     }
     var resolverEdits: ResolverEditOperations { .init(editor: editor, parts: parts) }
     package var resolverWatch: ResolverWatch { .init(operations: resolvers) }
@@ -113,6 +113,9 @@ package struct Subjects: Sendable {
     }
     package var providers: ProviderOperations {
         .init(store: store, reconcilers: reconcilers, plans: plans, collection: collection)
+    }
+    var providerList: ProviderListOperations {
+        .init(store: store, peers: peers, files: files, parts: parts, survey: survey)
     }
     var collection: CollectOperations {
         .init(store: store, peers: peers, cluster: cluster, parts: parts, collectNow: collectNow)

@@ -136,7 +136,8 @@ extension Configuration {
     /// The keys and sections that differ, and change only with a restart.
     fileprivate func changesNeedingRestart(since old: Configuration) -> [String] {
         [
-            ("[cluster]", cluster == old.cluster), ("[nameserver]", nameserver == old.nameserver),
+            ("[cluster]", cluster == old.cluster),
+            ("[nameserver]", nameserver == old.nameserver || servedSettings == old.servedSettings),
             ("[control]", control == old.control), ("[metrics]", metrics == old.metrics),
             ("[smart_proxy]", smartProxy == old.smartProxy), ("[web]", web == old.web),
             ("data_dir", dataDirectory == old.dataDirectory),

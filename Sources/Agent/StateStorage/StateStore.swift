@@ -30,6 +30,8 @@ package actor StateStore {
     package internal(set) var state = ReplicatedState()
     /// Why the zones could not be published; `nil` if they were. The next change tries again.
     package internal(set) var publishingProblem: String?
+    /// Whether this is only a copy of a state, which is part of no cluster.
+    package private(set) var isCopy = false
     /// What this node's loops keep failing at. It is here since every loop has the store.
     package nonisolated let failures = OngoingFailures()
     var submissions: Submissions
@@ -102,6 +104,13 @@ package actor StateStore {
         (outgoing, outbox) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1_024))
         self.keepJournals = keepJournals
         self.publish = publish
+    }
+
+    /// Holds a copy of a state, for plans that are only shown. It has no log, so it cannot change.
+    package init(copy state: ReplicatedState) async {
+        self.init(node: NodeID(high: 0, low: 0), incarnation: 0) { _ in }
+        self.state = state
+        isCopy = true
     }
 
     /// Whether no submission waits for its outcome.

@@ -300,4 +300,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// The end of a reservation names who else has its address, see `EndedReservation`.
     package var remembersEndedReservations: Bool { level >= Level.v080 }
+
+    /// A reverse zone in a provider's list stands for the provider's zones in it and around it too.
+    package var nestsListedReverseZones: Bool { level >= Level.v080 }
 }

@@ -3,6 +3,8 @@
 package struct Secret: Hashable, Sendable {
     /// The secret in clear text. Never log it, never put it on a command line.
     package let exposed: String
+    /// Where it was read. Secrets with the same text are equal, wherever they came from.
+    package var origin = SecretOrigin.given
 
     /// A dummy secret, for when settings need one but only their other values are used.
     package static let placeholder = Secret()
@@ -15,6 +17,11 @@ package struct Secret: Hashable, Sendable {
         guard !text.isEmpty, text.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else { return nil }
         exposed = text
     }
+
+    package static func == (left: Secret, right: Secret) -> Bool { left.exposed == right.exposed }
+
+    /// Hashes the text alone.
+    package func hash(into hasher: inout Hasher) { hasher.combine(exposed) }
 }
 
 extension Secret: CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {

@@ -80,6 +80,11 @@ package struct Survey<Key: EntryKey>: Sendable {
     package var doubtful: [String: ProviderError] = [:]
     /// The server's product and version, such as "PowerDNS 4.7.3".
     package var server = ""
+    /// The provider's setting `zones` with which more entries would find a zone; `nil` if no other
+    /// list would help.
+    package var proposedZones: [String]?
+    /// Zones of the server that lie in those of the settings, and get no entries.
+    package var innerZones: Set<String> = []
 
     package init() {}
 }

@@ -349,8 +349,9 @@ extension ProblemCode {
         remedies: Remedy("see `pipamctl plan show`", "`pipam reconcile` corrects it"))
     package static let providerZoneLeft = Self(
         "provider_zone_left", .error, .provider, title: "Records left in a former zone",
-        "A zone removed from dns.zones still has pipam's records.",
-        remedies: "add it to dns.zones again", .cleanFormerZone(at: "NAME"))
+        "A zone that a provider no longer gets still has pipam's records.",
+        remedies: "add it again to the list of zones that it was taken out of",
+        .cleanFormerZone(at: "NAME"))
     package static let providerAbandoned = Self(
         "provider_abandoned", .error, .provider, title: "Records left at a provider",
         "A provider that is no longer configured still has pipam's records.",

@@ -1,3 +1,4 @@
+package import Inventory
 package import Problems
 import ProxmoxGuests
 
@@ -36,8 +37,12 @@ extension Problem {
     }
 
     /// Creates the problem for a poll of the Proxmox API that failed as a whole.
-    package init(failure error: ProxmoxError) {
-        self.init(.apiFailing, .agent, error.summary, message: "\(error)", remedies: error.remedies)
+    ///
+    /// - `token`: where the token's secret came from, if that is known.
+    package init(failure error: ProxmoxError, token: SecretOrigin? = nil) {
+        self.init(
+            .apiFailing, .agent, error.summary, message: "\(error)",
+            remedies: error.remedies(token: token))
     }
 
     static func proxmoxNoQuorum(offline hosts: [String]) -> Problem {

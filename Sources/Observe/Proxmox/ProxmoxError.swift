@@ -1,4 +1,5 @@
 import HTTPClient
+package import Inventory
 package import Problems
 
 /// Why Proxmox did not answer a request. `call` is the API path of the request.
@@ -72,6 +73,14 @@ extension ProxmoxError: CustomStringConvertible {
 
     /// The remedies in one line.
     package var remedy: String { remedies.line }
+
+    /// The remedies, which name the place of a refused token's secret.
+    package func remedies(token origin: SecretOrigin?) -> [Remedy] {
+        guard case .tokenRefused(let token) = self, let origin else { return remedies }
+        if case .clusterFile = origin, token == Self.tokenOfSetup { return remedies }
+        let change = origin.remedy(giving: "its secret")
+        return ["check that \(token) exists and has not expired, and \(prose: change)"]
+    }
 
     /// What an operator can do about it; empty if only waiting helps.
     var remedies: [Remedy] {

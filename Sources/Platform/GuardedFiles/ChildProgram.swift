@@ -44,26 +44,33 @@ package struct ChildProgram: Sendable {
     /// Its name for messages.
     var name: String { path.split(separator: "/").last.map(String.init) ?? path }
 
-    /// Runs the program until it ends, with English messages and without input. Throws if it cannot
+    /// Runs the program until it ends, with English messages. Throws if it cannot
     /// be started or takes longer than `deadline`.
     ///
+    /// - `input`: its standard input, which it has to read before it prints much.
     /// - `inheritsEnvironment`: false keeps this program's variables from it.
     package func execute(
-        _ arguments: [String], deadline: Duration, inheritsEnvironment: Bool = true
+        _ arguments: [String], input: [UInt8]? = nil, deadline: Duration,
+        inheritsEnvironment: Bool = true
     ) throws(Failure) -> Result {
+        let feed = input == nil ? nil : try socketPair(timeout: deadline)
+        defer { if let feed { close(feed.write) } }
         let output = try pipe()
         let errors = try pipe()
         defer { [output.read, errors.read].forEach { close($0) } }
         let process: pid_t
         do {
-            defer { [output.write, errors.write].forEach { close($0) } }
+            defer {
+                [output.write, errors.write, feed?.read].compactMap(\.self).forEach { close($0) }
+            }
             // For English messages, and since Perl warns of locales that are not installed.
             let inherited = inheritsEnvironment ? Self.environment : []
             process = try start(
                 arguments,
                 environment: inherited.filter { !$0.hasPrefix("LC_ALL=") } + ["LC_ALL=C"],
-                output: output.write, errors: errors.write)
+                input: feed?.read, output: output.write, errors: errors.write)
         }
+        if let feed, let input { send(input, to: feed.write) }
         let texts = gather([output.read, errors.read], until: .now + deadline)
         if texts == nil { kill(process, SIGKILL) }
         var status: Int32 = 0
@@ -87,12 +94,16 @@ package struct ChildProgram: Sendable {
     }
 
     private func start(
-        _ arguments: [String], environment: [String], output: Int32, errors: Int32
+        _ arguments: [String], environment: [String], input: Int32?, output: Int32, errors: Int32
     ) throws(Failure) -> pid_t {
         var actions = posix_spawn_file_actions_t()
         posix_spawn_file_actions_init(&actions)
         defer { posix_spawn_file_actions_destroy(&actions) }
-        posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
+        if let input {
+            posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO)
+        } else {
+            posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
+        }
         posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO)
         posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO)
         var words = ([path] + arguments).map { strdup($0) } + [nil]
@@ -123,6 +134,33 @@ package struct ChildProgram: Sendable {
         }
         ends.forEach { _ = fcntl($0, F_SETFD, FD_CLOEXEC) }
         return (ends[0], ends[1])
+    }
+
+    /// Like a pipe, but writing has a time limit, and raises no signal if the reader has ended.
+    private func socketPair(timeout: Duration) throws(Failure) -> (read: Int32, write: Int32) {
+        var ends: [Int32] = [-1, -1]
+        guard
+            socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0
+        else {
+            throw Failure(
+                reason: "no socket: \(String(cString: strerror(errno)))", remedy: "try again")
+        }
+        var limit = timeval(tv_sec: Int(timeout.components.seconds), tv_usec: 0)
+        setsockopt(ends[1], SOL_SOCKET, SO_SNDTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
+        return (ends[0], ends[1])
+    }
+
+    /// Sends the whole input and its end. If the program does not take it, its exit status tells.
+    private func send(_ input: [UInt8], to socket: Int32) {
+        var rest = input[...]
+        while !rest.isEmpty {
+            let count = rest.withUnsafeBytes {
+                Glibc.send(socket, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL))
+            }
+            guard count >= 0 || errno == EINTR else { break }
+            rest = rest.dropFirst(max(0, count))
+        }
+        shutdown(socket, Int32(SHUT_WR))
     }
 
     /// Reads until the program has closed all pipes; `nil` if that takes too long, or the output is

@@ -40,6 +40,13 @@ package enum Wording {
         "\(number) \(number == 1 ? one : many ?? one + "s")"
     }
 
+    /// The first ten of a list, with the number of the others: "a, b, and 7 more".
+    package static func first(_ items: [String]) -> String {
+        let shown = items.prefix(10)
+        let rest = items.count > shown.count ? ", and \(items.count - shown.count) more" : ""
+        return shown.joined(separator: ", ") + rest
+    }
+
     /// Formats a flag as "yes" or "no".
     package static func yesOrNo(_ flag: Bool) -> String { flag ? "yes" : "no" }
 

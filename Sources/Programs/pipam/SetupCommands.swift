@@ -1,5 +1,6 @@
 import ArgumentParser
 import Control
+import Glibc
 import GuardedFiles
 import PipamAgent
 import TerminalText
@@ -10,6 +11,30 @@ struct Setup: AsyncParsableCommand {
         abstract: "Prepare another server, such as NetBox.",
         subcommands: [SetupNetBox.self])
 }
+
+/// `pipam try-provider`
+struct TryProvider: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: "Try a provider's settings; pipamctl provider starts this.")
+
+    /// Enough for two configuration files as JSON.
+    private static let maximumOctets = 16 << 20
+
+    @Argument(help: "What to do with the request on standard input.")
+    var step: TrialStep
+
+    func run() async throws {
+        guard isatty(STDIN_FILENO) == 0 else {
+            throw ValidationError("Only pipamctl starts this. Run pipamctl provider add.")
+        }
+        try await failing(asJSON: true) {
+            let request = OpenFile.read(STDIN_FILENO, limit: Self.maximumOctets) ?? []
+            try StandardStreams.emit(try await TrialVerb.run(step, request: request))
+        }
+    }
+}
+
+extension TrialStep: ExpressibleByArgument {}
 
 /// `pipam setup netbox`
 struct SetupNetBox: AsyncParsableCommand {

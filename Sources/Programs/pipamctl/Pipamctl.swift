@@ -41,7 +41,8 @@ struct Pipamctl: AsyncParsableCommand {
             CommandGroup(
                 name: "Provider",
                 subcommands: [
-                    Plan.self, Conflicts.self, Adopt.self, Publish.self, Provisioned.self,
+                    Provider.self, Plan.self, Conflicts.self, Adopt.self, Publish.self,
+                    Provisioned.self,
                 ]),
             CommandGroup(
                 name: "Advanced",

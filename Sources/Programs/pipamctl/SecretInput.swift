@@ -1,10 +1,13 @@
 import Control
 import Glibc
+import TerminalText
 
 /// Reads a secret that must not be on a command line. No error quotes it.
 enum SecretInput {
     /// Enough for a secret with some empty lines before it.
     private static let maximumOctets = 4096
+    /// The longest file that has more than the secret.
+    private static let maximumFileOctets = 65_536
 
     /// Returns the first non-empty line of a file, without white space. Reads standard input if
     /// `path` is `nil`.
@@ -27,6 +30,22 @@ enum SecretInput {
                 remedy: "check that its first line is the token and nothing else")
         }
         return text
+    }
+
+    /// The whole of a file, which may have a name server's keys; "-" is standard input.
+    static func whole(_ path: String) throws(ControlError) -> [UInt8] {
+        let file = path == "-" ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC)
+        // The path is not quoted unless it looks like one: it may be the secret itself.
+        let place = path.contains("/") && !path.hasSuffix("=") ? path : "the secret's file"
+        guard file >= 0 else { throw failure(place, errno) }
+        defer { if path != "-" { close(file) } }
+        guard let octets = OpenFile.read(file, limit: maximumFileOctets) else {
+            throw failure(place, errno)
+        }
+        guard octets.count <= maximumFileOctets else {
+            throw .invalid("\(place) is too long for a secret", remedy: "give another file")
+        }
+        return octets
     }
 
     /// Reads until the end of the input, the end of a line with text, or `maximumOctets`.

@@ -1,6 +1,6 @@
 import DNSWire
 import ForeignZones
-import Inventory
+package import Inventory
 package import Planning
 package import Records
 import Threads
@@ -43,6 +43,25 @@ extension DynamicUpdateProvider {
         serverFailures[zone] = queue.failures
         if let failure { throw failure }
         return outcome(of: queue)
+    }
+
+    /// Throws unless the server accepts updates of this record set and its mark. Nothing changes:
+    /// the update removes both from a name below the set's, on condition that this is not in use.
+    package func checkWriting(_ key: RecordSetKey, in apex: DomainName) async throws(ProviderError)
+    {
+        guard let unused = DomainName(label: "pipam-trial".utf8, in: key.owner) else { return }
+        var trial = UpdateGroup(keys: [])
+        trial.demandNothing(at: unused)
+        for type in [key.type, .txt] { trial.remove(RecordSetKey(owner: unused, type: type)) }
+        let request = RequestWriter(of: [trial], to: apex, id: .random(in: .min ... .max))
+        let code = try await client.connected(until: .now + settings.readDeadline) {
+            conversation throws(ProviderError) in
+            try await conversation.ask(request, for: .update(apex)).code
+        }
+        let accepted: [UpdateResult?] = [.noError, .nameInUse]
+        guard accepted.contains(UpdateResult(rawValue: UInt8(clamping: code))) else {
+            throw Failures(settings).refused(code, to: .update(apex))
+        }
     }
 
     /// Encodes a chunk's groups against the zone copy, and queues them for sending.

@@ -61,7 +61,8 @@ extension DynamicUpdateProvider {
         _ keys: [RecordSetKey], in found: Set<DomainName>, listed: Set<DomainName>
     ) -> Survey<RecordSetKey> {
         var placement = Placement(
-            server: settings.place, present: found, listed: listed, creation: .impossible)
+            server: settings.place, present: found,
+            list: ZoneList(of: name, forward: listed, bounds: listBounds), creation: .impossible)
         var survey = Survey<RecordSetKey>()
         survey.server = settings.place
         let placed = placement.place(keys, in: &survey).used

@@ -1,5 +1,5 @@
 import DNSWire
-import ForeignZones
+package import ForeignZones
 package import Inventory
 package import Planning
 package import Records
@@ -31,6 +31,8 @@ package actor DynamicUpdateProvider: Provider {
     let settings: DynamicUpdateSettings
     /// Further zones to publish into, in addition to `settings.zones`.
     package var addedZones: Set<DomainName> = []
+    /// What a proposed list of zones must not change.
+    package var listBounds = ZoneList.Bounds()
     let client: DNSClient
     /// Lets only one read or write run at a time, since actors are reentrant.
     let turn = Turnstile()

@@ -9,6 +9,8 @@ package struct DynamicUpdateSettings: Sendable {
     package var port: UInt16 = 53
     /// The TSIG key that signs requests and answers; `nil` if they are unsigned.
     package var key: TSIGKey?
+    /// Where the key's secret came from, for remedies.
+    package var keyOrigin = SecretOrigin.given
     /// Our cluster's id, as written in ownership marks.
     package var cluster: ClusterID
     /// The cluster id that we used before a backup was restored; its marks still count as ours.
@@ -30,5 +32,4 @@ package struct DynamicUpdateSettings: Sendable {
 
     /// The server's name in messages.
     var place: String { Endpoint.text(host: host, port: port) }
-
 }

@@ -32,24 +32,26 @@ package struct Placement: Sendable {
     private let server: String
     /// The zones that the server has.
     private let present: Set<DomainName>
+    private let list: ZoneList
     /// The zones that the operator configured.
-    private let listed: Set<DomainName>
+    private var listed: Set<DomainName> { list.forward }
+    /// Zones of the server that hold some of the names, and are not listed.
+    private var unlisted: Set<DomainName> = []
     private let creatable: Set<DomainName>
     private let creation: Creation
     /// Places that were found before, by the parent of the owner's name.
     private var byParent: [DomainName: Place] = [:]
 
-    /// Creates a placement from the server's zones (`present`) and the operator's (`listed`).
+    /// Creates a placement from the server's zones (`present`) and the operator's (`list`).
     /// `server` names the server in messages.
     package init(
-        server: String, present: Set<DomainName>, listed: Set<DomainName>,
-        creation: Creation
+        server: String, present: Set<DomainName>, list: ZoneList, creation: Creation
     ) {
         self.server = server
         self.present = present
-        self.listed = listed
+        self.list = list
         self.creation = creation
-        let missing = creation == .allowed ? listed.subtracting(present) : []
+        let missing = creation == .allowed ? list.forward.subtracting(present) : []
         // A new zone would hide names that a zone above it holds. Servers that have it, but not an
         // existing zone below it, would deny the names of that one.
         let lonely = missing.filter { zone in
@@ -93,6 +95,13 @@ package struct Placement: Sendable {
         for zone in listed {
             survey.zones["\(zone)"] = obstacle(to: zone).map { .init(obstacle: $0) }
         }
+        if !unlisted.isEmpty || listed.contains(where: { home(of: $0) != $0 }) {
+            survey.proposedZones = list.proposal(adding: unlisted, replacing: home)
+        }
+        let inner = present.subtracting(zones).subtracting(listed).filter {
+            Self.longest(in: listed, holding: $0) != nil
+        }
+        survey.innerZones = Set(inner.map(\.description))
         return (zones.intersection(present), zones.subtracting(present))
     }
 
@@ -102,7 +111,18 @@ package struct Placement: Sendable {
         return missing(zone)
     }
 
-    private func find(_ owner: DomainName) -> Place {
+    /// The server's zone that holds the names of a listed one; that zone itself if there is none,
+    /// or if it may not be proposed.
+    private func home(of zone: DomainName) -> DomainName {
+        Self.longest(in: present, holding: zone).flatMap { list.mayPropose($0) ? $0 : nil } ?? zone
+    }
+
+    /// The remedy that lists the server's zones in place of ours, and these beside them.
+    private func listing(_ added: Set<DomainName> = []) -> String {
+        list.remedy(proposing: list.proposal(adding: added, replacing: home))
+    }
+
+    private mutating func find(_ owner: DomainName) -> Place {
         let deepest = Self.longest(in: present, holding: owner)
         if owner.isReverse {
             if let deepest { return .zone(deepest) }
@@ -112,15 +132,19 @@ package struct Placement: Sendable {
                     + "create one there")
         }
         guard let wanted = Self.longest(in: listed, holding: owner) else {
-            return .nowhere(
-                "no zone of dns.zones contains the name; list \(deepest ?? owner.parent ?? owner) "
-                    + "in dns.zones, or in the setting zones of the provider's section")
+            let reason = "none of the zones that \(server) gets contains the name"
+            guard let deepest, list.mayPropose(deepest) else {
+                return .nowhere("\(reason); create its zone there")
+            }
+            unlisted.insert(deepest)
+            return .nowhere("\(reason); \(listing([deepest]))")
         }
         if let deepest, deepest == wanted { return .zone(wanted) }
-        if let deepest, deepest != wanted, deepest.isAtOrBelow(wanted) {
+        if let deepest, deepest.isAtOrBelow(wanted) {
+            unlisted.insert(deepest)
             return .nowhere(
-                "\(server) has the zone \(deepest), which hides the name in \(wanted); list "
-                    + "\(deepest) in dns.zones")
+                "\(server) has the zone \(deepest), which hides the name in \(wanted); "
+                    + listing([deepest]))
         }
         if deepest == nil, let new = Self.longest(in: creatable, holding: owner) {
             return .newZone(new)
@@ -130,16 +154,17 @@ package struct Placement: Sendable {
 
     /// The error for a configured zone that the server lacks.
     private func missing(_ zone: DomainName) -> ProviderError {
-        if let around = Self.longest(in: present, holding: zone) {
+        if home(of: zone) != zone {
             return ProviderError(
-                "\(server) has no zone \(zone), only the parent zone \(around)",
-                remedy: "list \(around) in dns.zones instead, or create \(zone) there")
+                "\(server) has no zone \(zone), only the parent zone \(home(of: zone))",
+                remedy: "\(listing()), or create \(zone) there")
         }
         if let below = present.filter({ $0.isAtOrBelow(zone) }).min() {
             return ProviderError(
                 "\(server) has no zone \(zone), only \(below) below it",
-                remedy: "create \(zone) there with a delegation, or list \(below) in dns.zones "
-                    + "instead")
+                remedy: "create \(zone) there with a delegation, or "
+                    + list.remedy(
+                        listing: list.proposal(adding: []) { $0 == zone ? below : home(of: $0) }))
         }
         let permission = creation == .forbidden ? ", or allow zones to be created" : ""
         return ProviderError(

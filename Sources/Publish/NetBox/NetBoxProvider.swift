@@ -99,7 +99,7 @@ package actor NetBoxProvider: IPAMProvider {
     private func ask() async throws(ProviderError) -> IPAMPlan<[NetBoxOperation]> {
         let response = try await client.send(.get, "status/")
         guard response.isSuccess else {
-            throw ProviderError(response, to: "GET status/", needing: "any")
+            throw ProviderError(response, to: "GET status/", needing: "any", token: client.token)
         }
         var plan = IPAMPlan<[NetBoxOperation]>(
             place: IPAMPlan<Void>.place(of: settings.clusterName))

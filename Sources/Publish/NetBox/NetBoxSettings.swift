@@ -18,6 +18,8 @@ package struct NetBoxSettings: Sendable {
     package var fields = Set(NetBoxField.Choice.allCases)
     /// Values for new objects, in fields that pipam does not change later.
     package var defaults = NetBoxDefaults()
+    /// Whether a plan is only shown, before the custom fields for marks are created.
+    package var awaitsFields = false
     /// Which TLS certificates of the server are trusted.
     package var trust = HTTPTrust()
     /// The timeout of a write request. A new leader waits this long before it writes.

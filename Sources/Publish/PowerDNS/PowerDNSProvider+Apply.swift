@@ -76,7 +76,8 @@ extension PowerDNSProvider {
             do {
                 let response = try await client.send(
                     .patch, state.path ?? "", body: body, deadline: left)
-                guard try queue.handle(response, to: patch, of: zone) else {
+                let key = settings.apiKey.origin
+                guard try queue.handle(response, to: patch, of: zone, key: key) else {
                     return .withoutComments
                 }
                 if response.isSuccess { noteChange(of: zone, response, raised: serial) }

@@ -18,7 +18,8 @@ extension PowerDNSProvider {
         let present = Dictionary(list.map { ($0.name, $0) }, uniquingKeysWith: { $1 })
         let listed = addedZones.union(settings.zones)
         var placement = Placement(
-            server: "PowerDNS", present: Set(present.keys), listed: listed,
+            server: "PowerDNS", present: Set(present.keys),
+            list: ZoneList(of: name, forward: listed, bounds: listBounds),
             creation: settings.createsZones ? .allowed : .forbidden)
         let (placed, created) = placement.place(keys, in: &survey)
         let used = placed.union(listed.intersection(present.keys))

@@ -1,4 +1,4 @@
-import ForeignZones
+package import ForeignZones
 import HTTPClient
 package import Inventory
 package import Planning
@@ -27,6 +27,8 @@ package actor PowerDNSProvider: Provider {
     let settings: PowerDNSSettings
     /// Further zones to publish into, in addition to `settings.zones`.
     package var addedZones: Set<DomainName> = []
+    /// What a proposed list of zones must not change.
+    package var listBounds = ZoneList.Bounds()
     let client: PowerDNSClient
     /// Serialises writes: PowerDNS over SQLite answers two writers at once with "database is
     /// locked".
@@ -63,7 +65,7 @@ package actor PowerDNSProvider: Provider {
         guard let state = zones[zone] else {
             throw ProviderError(
                 "PowerDNS had no zone \(zone) at the last check",
-                remedy: "create it there, or take it out of dns.zones")
+                remedy: "create it there, or leave it out of dns.powerdns.zones")
         }
         return state
     }

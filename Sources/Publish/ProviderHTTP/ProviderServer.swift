@@ -78,8 +78,9 @@ package struct ProviderServer: Sendable {
         case .untrusted:
             ProviderError(
                 "the certificate of \(product) is not trusted: \(error)",
-                remedy: "set \(section).ca_file to its CA, or pin \(section).fingerprint; for a "
-                    + "webhook, add the CA to this host's trust store instead")
+                remedy: section.hasPrefix("dns.webhook")
+                    ? "add its CA to this host's trust store"
+                    : "set \(section).ca_file to its CA, or pin \(section).fingerprint")
         case .tooLarge, .invalidRequest:
             ProviderError(
                 "the request to \(product) cannot be sent: \(error)", remedy: "check \(section).url"

@@ -1,6 +1,14 @@
 /// The operations that plan and make changes at DNS and IPAM providers.
 /// - Group: providers
 package enum ProviderAPI {
+    /// List the providers, and which members can use each.
+    ///
+    /// Every member asks the servers of its own settings, which can take ten seconds.
+    /// - ID: listProviders
+    package static let list = ControlOperation<ProviderQuery, ProviderListAnswer>(
+        .get("/v1/providers", membersMayAsk: true), defaults: .init(),
+        fields: [Field("probe", \.probes, .flag)])
+
     /// Get the changes that are due at the providers, and conflicts.
     /// - ID: getPlan
     /// - Example: {provider: powerdns, zone: example.com.}
@@ -74,6 +82,16 @@ package enum ProviderAPI {
             Field("forget", \.forget, .flag),
             Field("purge", \.purge, .flag),
         ])
+}
+
+/// The parameters of `GET /v1/providers`.
+package struct ProviderQuery: Hashable, Sendable {
+    /// Whether the members ask the servers. If not, they only say which settings they have.
+    package var probes: Bool
+
+    package init(probes: Bool = true) {
+        self.probes = probes
+    }
 }
 
 /// Selects plans; a missing field selects all.

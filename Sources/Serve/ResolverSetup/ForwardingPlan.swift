@@ -41,6 +41,8 @@ package struct ForwardingPlan: Hashable, Sendable {
     let searchDomains: [String]
     /// Whether a CNAME or DNAME in pipam's zones points to a name outside them.
     let hasOutsideAlias: Bool
+    /// Other people's names at providers that lie in `zones`.
+    let foreignNames: [ForeignNameList]
 
     /// Selects the zones and agents for a recipe. Throws `unavailable` if there are no zones or no
     /// agents.
@@ -67,6 +69,8 @@ package struct ForwardingPlan: Hashable, Sendable {
         let forward = usable.filter { !$0.isReverse }.map(\.name)
         searchDomains = Array((domains.isEmpty ? forward : domains).prefix(Self.maximumDomains))
         hasOutsideAlias = answer.zones.contains { $0.hasOutsideAlias == true }
+        let forwarded = Set(zones.map(\.name))
+        foreignNames = answer.foreignNames?.filter { forwarded.contains($0.zone.undotted) } ?? []
         let reachable = answer.servers.filter { !$0.endpoints.isEmpty }
         let ordered = reachable.filter(\.isAnswering) + reachable.filter { !$0.isAnswering }
         servers = Array(ordered.prefix(Self.maximumServers))

@@ -1,7 +1,8 @@
-import ConfigurationFiles
 import Foundation
 import Inventory
 import Testing
+
+@testable import ConfigurationFiles
 
 /// Where the configuration and its secrets come from.
 @Suite struct ConfigurationFileTests: ~Copyable {
@@ -112,6 +113,49 @@ import Testing
         #expect(try secret(both, variable.merging(credentials) { $1 }) == "from-environment")
         #expect(try secret(neither, variable) == "from-environment")
         #expect(throws: ConfigurationError.self) { try secret(neither, [:]) }
+    }
+
+    /// Each further place hides the ones before it, so a remedy has to name the last.
+    @Test(arguments: [
+        ("dns.powerdns", "api_key", "powerdns-api-key", "PIPAM_POWERDNS_API_KEY", "powerdns"),
+        ("ipam.netbox", "token", "netbox-token", "PIPAM_NETBOX_TOKEN", "netbox"),
+        ("ipam.phpipam", "token", "phpipam-token", "PIPAM_PHPIPAM_TOKEN", "phpipam"),
+        ("nameserver.keys.k", "secret", "tsig-k", "PIPAM_TSIG_K", "rfc2136"),
+    ])
+    func aSecretKnowsWhereItCameFrom(
+        section: String, key: String, credential: String, variable: String, provider: String
+    ) throws {
+        let secret = String(repeating: "A", count: 44)
+        let file = try write(secret, to: "file")
+        _ = try write(secret, to: "credentials/\(credential)")
+        let server =
+            provider == "rfc2136"
+            ? "dns.rfc2136 = { server = \"::1\", key = \"k\" }"
+            : "\(section).url = \"http://[::1]\""
+        let inline = "proxmox.token_uuid = \"t\"\n\(server)\n\(section).\(key) = \"\(secret)\""
+        let own = try write(configuration(inline), to: "a.toml")
+        let named = try write(
+            configuration("\(inline)\n\(section).\(key)_file = \"file\""), to: "b.toml")
+        let unit = ["CREDENTIALS_DIRECTORY": directory + "/credentials"]
+        func origin(_ path: String, _ environment: [String: String]) throws -> SecretOrigin? {
+            try load(path, environment).configuration.secret(ofProvider: provider)?.origin
+        }
+        let host = LocalHost.name()
+        #expect(try origin(own, [:]) == .setting("\(section).\(key)", path: own, host: host))
+        #expect(try origin(own, unit) == .credential(credential, host: host))
+        #expect(try origin(named, unit) == .file(file, host: host))
+        #expect(try origin(named, [variable: secret]) == .variable(variable, host: host))
+    }
+
+    @Test(arguments: [
+        ("/run/pipam-files/netbox-token", "netbox-token"),
+        ("/var/lib/pipam/secrets/tsig-k", "tsig-k"),
+        ("/var/lib/pipam/proxmox-token", "proxmox-token"),
+    ])
+    func aCopyOfASharedSecretNamesItsOriginal(copy: String, name: String) {
+        #expect(
+            ClusterSecrets.origin(of: copy, dataDirectory: "/var/lib/pipam")
+                == .clusterFile("/etc/pve/priv/pipam/\(name)"))
     }
 
     @Test(arguments: [

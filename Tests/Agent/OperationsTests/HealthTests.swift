@@ -86,6 +86,15 @@ import Testing
 
     // MARK: The source
 
+    /// `setup --new-token` replaces only the secret that all hosts share.
+    @Test func aRefusedTokenNamesThePlaceOfItsSecret() {
+        let refusal = ProxmoxError.tokenRefused(token: "pipam@pve!cluster")
+        let own = Problem(failure: refusal, token: .file("/etc/pipam/token", host: "dns1"))
+        #expect(own.remedy.contains("put its secret into /etc/pipam/token on dns1"))
+        let shared = Problem(failure: refusal, token: .clusterFile("/etc/pve/priv/pipam/t"))
+        #expect(shared.remedy.contains("pipamctl setup --new-token"))
+    }
+
     /// Nobody but setup knows the secret of the token that it makes.
     @Test(arguments: [
         ("pipam@pve!agent", "check that pipam@pve!agent exists"),

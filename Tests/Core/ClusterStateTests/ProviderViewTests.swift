@@ -59,6 +59,17 @@ import Zones
                     plannedAtIndex: test.state.index, done: keys, counted: 0)))
     }
 
+    /// Ours is 0.0.10.in-addr.arpa or larger; the server's may be another one that holds the names.
+    @Test(arguments: [UInt32(7), 8], ["in-addr.arpa", "0.0.10.in-addr.arpa"])
+    func aListedReverseZoneStandsForTheServers(level: UInt32, listed: String) throws {
+        let view = ProviderView(zones: [try StateUnderTest.name(listed)])
+        let test = try StateUnderTest(level: level) {
+            $0.providers = [Self.home: ProviderSettings(view: view)]
+        }
+        #expect(test.state.concernsOurZones("10.in-addr.arpa.", at: Self.home) == (level == 8))
+        #expect(!test.state.concernsOurZones("example.com.", at: Self.home))
+    }
+
     @Test func oneGuestHasTwoAddresses() throws {
         var test = try test(
             try Self.view {

@@ -81,13 +81,13 @@ extension PublishingTests {
                         name: "a wrong secret",
                         parts: [
                             "proxmox: Proxmox refuses the token \(token); check that \(token)",
-                            "has the secret configured here",
+                            "put its secret into the agent's variable PIPAM_PROXMOX_TOKEN_UUID",
                         ], prepare: { $0.environment["PIPAM_PROXMOX_TOKEN_UUID"] = "wrong" }),
                     Fault(
                         name: "a wrong token",
                         parts: [
                             "proxmox: Proxmox refuses the token nobody@pve!x; check that "
-                                + "nobody@pve!x exists, has not expired"
+                                + "nobody@pve!x exists and has not expired"
                         ], adjust: { $0.token = "nobody@pve!x" }),
                     Fault(
                         name: "a certificate that nobody vouches for",
@@ -153,7 +153,7 @@ extension PublishingTests {
                         name: "a wrong key",
                         parts: [
                             "powerdns: PowerDNS refuses the key: ", "401 Unauthorized; ",
-                            "set dns.powerdns.api_key to the server's api-key",
+                            "put the api-key of its pdns.conf into dns.powerdns.api_key in ",
                         ], adjust: { $0.powerDNSKey = "wrong" }),
                     noZone,
                 ], cluster, powerDNS)
@@ -178,7 +178,7 @@ extension PublishingTests {
                             "vm102.example.com. A ",
                             "cannot be written: PowerDNS has the zone "
                                 + "vm102.example.com., which hides the name in example.com.; ",
-                            "list vm102.example.com. in dns.zones",
+                            #"set dns.powerdns.zones = ["example.com", "vm102.example.com", "#,
                         ], adjust: { $0.reverse = [] })
                 ], cluster, powerDNS)
         }

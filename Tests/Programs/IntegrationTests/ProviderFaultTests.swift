@@ -125,7 +125,7 @@ extension PublishingTests {
             try lab.agent.write()
             lab.agent.reload()
             try await expectProblem(lab, "PowerDNS refuses the key")
-            #expect(try lab.problems().contains { $0.contains("set dns.powerdns.api_key") })
+            #expect(try lab.problems().contains { $0.contains("into dns.powerdns.api_key in ") })
             #expect(!lab.agent.log.contains(key))
             try await change(lab)
             lab.agent.settings.powerDNSKey = key

@@ -24,6 +24,47 @@ import Testing
         try SettingsText(Array(written.utf8), path: "cluster.toml")
     }
 
+    @Test(arguments: [written + "\n", "", "# Only this.\n", "[dns]\nzones = [\"a\"]\n\n"])
+    func aTableThatIsAddedAndRemovedLeavesNoTrace(before: String) throws {
+        var text = try text(before)
+        try text.set("url", in: ["dns", "powerdns"], to: SettingsText.quoted("http://[::1]"))
+        try text.set("zones", in: ["dns", "powerdns"], to: SettingsText.list(["a", "b"]))
+        try text.remove(["dns", "powerdns"])
+        #expect(String(decoding: text.octets, as: UTF8.self) == before)
+    }
+
+    @Test(arguments: [
+        (
+            "[DNS.PowerDNS]\r\n  url = 'a' # old\r\n# Ask Kim.\r\n[ipam]\r\n",
+            "# Ask Kim.\r\n[ipam]\r\n"
+        ),
+        ("[dns]\npowerdns.url = 'a'\npowerdns_x = 1\n", "[dns]\npowerdns_x = 1\n"),
+        ("[dns]\npowerdns = { url = 'a' }\nttl = 1", "[dns]\nttl = 1"),
+        (
+            "a = 1\n\n[dns.powerdns]\nzones = [\n 'a',\n]\n\n[dns.powerdns.ip_map]\nx = 1\n\n[b]\n",
+            "a = 1\n\n[b]\n"
+        ),
+    ])
+    func aTableIsRemovedInEveryFormAndCommentsStay(before: String, after: String) throws {
+        var text = try text(before)
+        try text.remove(["dns", "powerdns"])
+        #expect(String(decoding: text.octets, as: UTF8.self) == after)
+    }
+
+    @Test func noSecretIsShown() throws {
+        let text = try text(
+            """
+            proxmox.token_uuid = "hidden"
+            dns.powerdns = { url = "a", api_key = "hidden" }
+            [ipam.netbox]
+            # token = "hidden"
+            Token = 'hidden' # ours
+            token_file = "/etc/shown"
+            """)
+        #expect(!text.withoutSecrets.contains("hidden"))
+        #expect(text.withoutSecrets.hasSuffix("(secret) # ours\ntoken_file = \"/etc/shown\""))
+    }
+
     @Test func valuesAreFoundWhereverTheyStand() throws {
         let text = try text()
         #expect(text.texts(["skip_cidrs"]) == ["10.9.0.0/16"])

@@ -29,10 +29,11 @@ import Testing
     @Test(arguments: kinds) func aWrongSecretIsNamed(kind: UpdateServer.Kind) async throws {
         let found = try await error(kind) {
             $0.key = SharedKey.key(secret: Array("wrong wrong wrong wrong".utf8))
+            $0.keyOrigin = .file("/the/key", host: "pve1")
         }
         #expect(found.kind == .permanent)
         #expect(found.text.contains("pipam.example."), "\(found)")
-        #expect(found.text.contains("dns.rfc2136.key"), "\(found)")
+        #expect(found.text.contains("/the/key on pve1"), "\(found)")
         #expect(!found.text.contains("wrong wrong"))
     }
 

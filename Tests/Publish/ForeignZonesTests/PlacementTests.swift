@@ -1,5 +1,6 @@
 import ForeignZones
 import Inventory
+import Planning
 import Records
 import TestSupport
 import Testing
@@ -12,7 +13,8 @@ import Testing
     ) throws -> Placement.Place {
         var placement = Placement(
             server: "the server", present: Set(try present.map(Sample.name)),
-            listed: Set(try listed.map(Sample.name)), creation: creates ? .allowed : .forbidden)
+            list: ZoneList(of: "powerdns", forward: Set(try listed.map(Sample.name))),
+            creation: creates ? .allowed : .forbidden)
         return placement.place(of: try Sample.key(owner, type))
     }
 
@@ -33,9 +35,12 @@ import Testing
     }
 
     @Test(arguments: [
-        (["example.net."], [], "list example.net. in dns.zones"),
-        (["b.example.net."], ["example.net."], "list b.example.net. in dns.zones"),
-        (["net."], ["example.net."], "only the parent zone net.; list net. in dns.zones instead"),
+        (["example.net."], [], #"set dns.powerdns.zones = ["example.net"]"#),
+        (["b.example.net."], ["example.net."], #"zones = ["b.example.net", "example.net"]"#),
+        (
+            ["net."], ["example.net."],
+            #"zone net.; run pipamctl provider add powerdns, or set dns.powerdns.zones = ["net"]"#
+        ),
         ([], ["example.net."], "create it there, or allow zones to be created"),
         (
             ["example.net."], ["example.net.", "b.example.net."],
@@ -48,11 +53,65 @@ import Testing
         #expect(Self.reason(place)?.contains(text) == true, "\(place)")
     }
 
+    /// The server has the parent of one domain, a zone for another, and one that hides a name.
+    @Test func aProposedListKeepsEveryZoneThatIsWritten() throws {
+        let names = { (texts: [String]) in Set(try texts.map(Sample.name)) }
+        let present = try names([
+            "office.example.", "lab.example.", "db.lab.example.", "old.lab.example.",
+            "10.in-addr.arpa.",
+        ])
+        let list = ZoneList(
+            of: "rfc2136", forward: try names(["vm.office.example.", "lab.example."]),
+            bounds: .init(kept: try names(["10.in-addr.arpa.", "ip6.arpa.", "lab.example."])))
+        var placement = Placement(
+            server: "BIND", present: present, list: list, creation: .impossible)
+        var survey = Survey<RecordSetKey>()
+        let keys = try ["a.vm.office.example.", "a.lab.example.", "a.db.lab.example."].map {
+            try Sample.key($0, .a)
+        }
+        _ = placement.place(keys, in: &survey)
+        #expect(
+            survey.proposedZones == [
+                "db.lab.example", "lab.example", "office.example", "10.in-addr.arpa", "ip6.arpa",
+            ])
+        #expect(survey.innerZones == ["db.lab.example.", "old.lab.example."])
+        let remedy = try #require(survey.zones["vm.office.example."]?.obstacle?.remedy)
+        #expect(
+            remedy.contains(
+                #"set dns.rfc2136.zones = ["lab.example", "office.example", "10.in-addr.arpa", "#))
+        #expect(!survey.withoutZone.values.contains { $0.contains("dns.zones") })
+    }
+
+    @Test func noParentIsProposedThatHoldsAWithheldZone() throws {
+        let list = ZoneList(
+            of: "powerdns", forward: [try Sample.name("dmz.office.example.")],
+            bounds: .init(withheld: [try Sample.name("vm.office.example.")]))
+        var placement = Placement(
+            server: "PowerDNS", present: [try Sample.name("office.example.")], list: list,
+            creation: .impossible)
+        var survey = Survey<RecordSetKey>()
+        _ = placement.place([try Sample.key("a.dmz.office.example.", .a)], in: &survey)
+        #expect(survey.proposedZones == nil)
+        #expect(survey.zones["dmz.office.example."]?.obstacle?.remedy == "create it there")
+    }
+
+    @Test(arguments: [["example.net."], ["."], []])
+    func noListIsProposedThatWouldNotHelp(present: [String]) throws {
+        var placement = Placement(
+            server: "the server", present: Set(try present.map(Sample.name)),
+            list: ZoneList(of: "powerdns", forward: [try Sample.name("example.net.")]),
+            creation: .forbidden)
+        var survey = Survey<RecordSetKey>()
+        _ = placement.place([try Sample.key("a.example.net.", .a)], in: &survey)
+        #expect(survey.proposedZones == nil)
+    }
+
     @Test func neighboursOfAnApexAreNotConfused() throws {
         var placement = Placement(
             server: "the server",
             present: [try Sample.name("example.net."), try Sample.name("sub.example.net.")],
-            listed: [try Sample.name("example.net.")], creation: .forbidden)
+            list: ZoneList(of: "powerdns", forward: [try Sample.name("example.net.")]),
+            creation: .forbidden)
         let first = placement.place(of: try Sample.key("a.example.net.", .a))
         #expect(first == .zone(try Sample.name("example.net.")))
         #expect(Self.reason(placement.place(of: try Sample.key("sub.example.net.", .a))) != nil)

@@ -65,7 +65,7 @@ import Testing
     func aDatabaseThatTakesNoWritesIsReported(error: String, remedy: String) {
         let body = "{\"error\":\"\(error)\",\"exception\":\"InternalError\"}"
         let response = HTTPResponse(status: 500, reason: "", headers: [], body: Array(body.utf8))
-        let error = ProviderError(response, to: "POST", needing: "")
+        let error = ProviderError(response, to: "POST", needing: "", token: .given)
         #expect(!NetBoxRefusal.mayBeObjects(response))
         #expect(error.isTransient && error.remedy.hasPrefix(remedy))
     }
@@ -163,9 +163,10 @@ import Testing
 
 /// Answers of NetBox, or of a proxy in front of it, to a request that is not admitted.
 @Suite struct LoginTests {
-    private func remedy(_ status: Int, _ body: String) -> String {
+    private func remedy(_ status: Int, _ body: String, token: SecretOrigin = .given) -> String {
         let response = HTTPResponse(status: status, reason: "", headers: [], body: Array(body.utf8))
-        return ProviderError(response, to: "GET x", needing: "ipam.view_prefix").remedy
+        return ProviderError(response, to: "GET x", needing: "ipam.view_prefix", token: token)
+            .remedy
     }
 
     @Test(arguments: [
@@ -178,6 +179,12 @@ import Testing
     ])
     func eachRefusalHasItsRemedy(text: String, remedy: String) {
         #expect(self.remedy(403, "{\"detail\":\"\(text)\"}").contains(remedy))
+    }
+
+    @Test(arguments: ["Token expired", "Invalid v2 token"])
+    func theRemedyNamesThePlaceOfTheToken(text: String) {
+        let remedy = remedy(403, "{\"detail\":\"\(text)\"}", token: .variable("T", host: "pve2"))
+        #expect(remedy.contains("variable T on pve2, and run systemctl restart pipam there"))
     }
 
     @Test func aPageInFrontOfNetBoxIsDistinguishedFromIt() {

@@ -88,13 +88,14 @@ import Testing
         (503, "Application disabled", "turn the API and the app on"),
         (503, "API server disabled", "turn the API and the app on"),
         (400, "Invalid application id", "create an app with this id"),
-        (401, "Unauthorized", "or user and password_file"),
+        (401, "Unauthorized", "put the code of the app into /the/file; if its security"),
     ])
     func eachRefusalHasItsRemedy(status: Int, message: String, remedy: String) throws {
         let body = "{\"code\":\(status),\"success\":false,\"message\":\"\(message)\"}"
         let response = HTTPResponse(status: status, reason: "", headers: [], body: Array(body.utf8))
         let answer = try #require(PHPIPAMAnswer(response, to: "GET sections/"))
-        #expect(ProviderError(refusal: answer).remedy.contains(remedy))
+        let error = ProviderError(refusal: answer, code: .clusterFile("/the/file"))
+        #expect(error.remedy.contains(remedy))
     }
 
     /// The agent is killed, or PHP dies, after any of the writes.

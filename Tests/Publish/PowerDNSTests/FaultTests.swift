@@ -132,10 +132,11 @@ import Testing
         let rig = try await Rig()
         let provider = try Rig.provider(rig.server, zones: ["example.net."]) {
             if let key = Secret("wrong-key") { $0.apiKey = key }
+            $0.apiKey.origin = .clusterFile("/etc/pve/priv/pipam/powerdns-api-key")
         }
         let error = await #expect(throws: ProviderError.self) { try await provider.survey([]) }
         #expect(error?.kind == .permanent)
-        #expect(error?.remedy.contains("dns.powerdns.api_key") == true)
+        #expect(error?.remedy.contains("into /etc/pve/priv/pipam/powerdns-api-key") == true)
         #expect(error.map { "\($0)".contains("wrong-key") } == false)
     }
 
@@ -152,7 +153,7 @@ import Testing
                 _ = try await rig.provider.apply(chunk, to: "example.net.", stamp: Rig.stamp)
             }
             #expect(error?.kind == .permanent)
-            #expect(error?.remedy.contains("dns.zones") == true)
+            #expect(error?.remedy.contains("if a zone is gone, create it again") == true)
         }
         let survey = try await rig.provider.survey(desired.map(\.key))
         #expect(survey.withoutZone.count == 2)

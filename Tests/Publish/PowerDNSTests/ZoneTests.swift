@@ -47,7 +47,8 @@ import Testing
         #expect(cycle.steps == 0)
         for key in [hidden.key, apex.key] {
             #expect(
-                cycle.survey.withoutZone[key]?.contains("list lab.example.net. in dns.zones")
+                cycle.survey.withoutZone[key]?.contains(
+                    #"zones = ["example.net", "lab.example.net"]"#)
                     == true)
         }
         let other = try Rig.provider(rig.server, zones: ["example.net.", "lab.example.net."])

@@ -34,6 +34,7 @@ import control_fixture
             ("plan show --provider netbox --exit-code", 0), ("plan apply", 2),
             ("plan apply --force --provider powerdns --zone example.com", 0),
             ("adopt example.com --dry-run", 0), ("adopt busy.example", 1), ("conflicts", 0),
+            ("provider list", 0), ("provider list --exit-code", 2),
             ("notify test", 0),
             ("conflicts --exit-code", 2), ("collect", 2), ("publish pause", 0),
             ("publish resume", 0), ("events", 0), ("events --from 2", 0), ("events --from 9", 1),

@@ -23,6 +23,7 @@ import control_fixture
             "/v1/plan?", "/v1/zones/example.com/file", "/v1/openapi.yaml", "/v1/events",
             "/v1/signing", "/v1/signing?zone=example.com&stale=true", "/v1/forwarding",
             "/v1/resolvers/recipes", "/v1/resolvers/firewall?address=10.0.0.53",
+            "/v1/providers", "/v1/providers?probe=false",
             "/v1/history", "/v1/history?about=10.0.0.1&since=7&after=8&limit=9&own=true&wait=true",
         ]
         try await RunningServer.with { server in
@@ -96,7 +97,7 @@ import control_fixture
     }
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
-        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .read }.count == 32)
+        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .read }.count == 33)
         #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 58)
     }
 

@@ -37,6 +37,25 @@ import Testing
         ![.noResolver, .wireGuard].contains($0)
     }
 
+    @Test(arguments: forwarders)
+    func aRecipeWarnsFirstOfOtherPeoplesNames(kind: ResolverKind) throws {
+        var answer = ForwardingAnswer(index: 1, zones: zones, servers: servers)
+        answer.foreignNames = [
+            .init(
+                provider: "powerdns", zone: "lab.internal.", count: 4,
+                examples: ["mail.lab.internal."]),
+            .init(provider: "rfc2136", zone: "0.10.in-addr.arpa.", count: nil),
+        ]
+        let text = kind.recipe(try ForwardingPlan(answer, guestsOnly: []))
+        let warning = try #require(text.firstRange(of: "mail.lab.internal"))
+        #expect(!text[..<warning.lowerBound].contains("10.0.0.2"))
+        #expect(settings(text) == settings(try recipe(kind, guestsOnly: [])))
+        // The reverse zone is not forwarded, so nothing in it is lost.
+        #expect(!text.contains("rfc2136"))
+        let all = kind.recipe(try ForwardingPlan(answer, guestsOnly: CIDR.allAddresses))
+        #expect(all.contains("rfc2136"))
+    }
+
     @Test(arguments: ResolverKind.allCases)
     func aRecipeBeginsWithWhatToPasteAndTellsOfShortNames(kind: ResolverKind) throws {
         let text = try recipe(kind, guestsOnly: [])

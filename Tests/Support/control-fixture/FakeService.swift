@@ -193,6 +193,25 @@ package final class FakeService: ControlHost {
         return AdoptAnswer(zone: request.zone, isDryRun: request.dryRun, adopted: [adopted])
     }
 
+    package func providers(_ query: ProviderQuery) async throws(ControlError) -> ProviderListAnswer
+    {
+        var barred = ProviderAccess(
+            node: "pve2", isLeader: false, outcome: .failing, problem: "PowerDNS does not answer")
+        barred.remedy = "check that webserver-allow-from has this host's address"
+        var provider = ListedProvider(
+            name: "powerdns", address: "http://10.0.0.53:8081",
+            members: [ProviderAccess(node: "pve1", isLeader: true, outcome: .usable), barred])
+        provider.status = .init(
+            name: "powerdns", server: "PowerDNS 4.7.3", state: .inStep, owedEntries: 0, conflicts: 1
+        )
+        provider.foreignNames = [
+            ForeignNameList(
+                provider: "powerdns", zone: "example.com.", count: 1,
+                examples: ["mail.example.com."])
+        ]
+        return ProviderListAnswer(node: "pve1", isPaused: false, providers: [provider])
+    }
+
     package func conflicts() async throws(ControlError) -> ConflictListAnswer {
         ConflictListAnswer(conflicts: SamplePlan.example.conflicts)
     }

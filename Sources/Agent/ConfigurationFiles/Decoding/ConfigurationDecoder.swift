@@ -16,6 +16,8 @@ struct ConfigurationDecoder {
         var isForEnrolment = false
         /// This is a Proxmox host, where `pipam-observer` reports the guests without the API.
         var isProxmoxHost = false
+        /// It is read to try a provider, which needs one secret and may not be able to read others.
+        var trial: TrialSecret?
     }
 
     let surroundings: Surroundings

@@ -25,10 +25,8 @@ extension ConfigurationDecoder {
             if !section.has("token"), !section.has("token_file") {
                 warn(
                     section, "token",
-                    "missing, so guests are not written to NetBox; give token_file, the "
-                        + "environment variable \(SecretKey.netBoxToken.variable) or the systemd "
-                        + "credential "
-                        + SecretKey.netBoxToken.credential)
+                    "missing, so guests are not written to NetBox; "
+                        + remedy(forMissing: .netBoxToken))
             }
             return nil
         }

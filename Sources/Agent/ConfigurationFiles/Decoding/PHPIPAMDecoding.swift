@@ -40,7 +40,7 @@ extension ConfigurationDecoder {
             if !section.has("token"), !section.has("token_file") {
                 reportMissing(
                     section, "token", or: ["token_file", "user"],
-                    "give the app's code as token_file, or user and password_file")
+                    "it is the app's code: \(remedy(forMissing: .phpIPAMToken)); or set user")
             }
             return nil
         }
@@ -55,7 +55,8 @@ extension ConfigurationDecoder {
             return nil
         }
         guard let password = secret(.phpIPAMPassword, in: section) else {
-            require(section, "password", or: ["password_file"], "give password_file")
+            require(
+                section, "password", or: ["password_file"], remedy(forMissing: .phpIPAMPassword))
             return nil
         }
         return .user(user, password: password)

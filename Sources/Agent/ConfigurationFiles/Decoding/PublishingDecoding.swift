@@ -8,11 +8,7 @@ extension ConfigurationDecoder {
         let section = dns.section("powerdns")
         let key = secret(.powerDNSKey, in: section)
         if key == nil {
-            require(
-                section, "api_key", or: ["api_key_file"],
-                "give api_key_file, the environment variable "
-                    + "\(SecretKey.powerDNSKey.variable) or the systemd credential "
-                    + SecretKey.powerDNSKey.credential)
+            require(section, "api_key", or: ["api_key_file"], remedy(forMissing: .powerDNSKey))
         }
         guard let url = powerDNSURL(section) else { return nil }
         var server = Configuration.PowerDNS(url: url, key: key)

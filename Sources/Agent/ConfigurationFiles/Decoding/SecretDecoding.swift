@@ -38,6 +38,12 @@ extension ConfigurationDecoder {
         package var owner: String?
         /// The TSIG algorithm that was written with the secret, unchanged.
         package var algorithm: String?
+
+        fileprivate func from(_ origin: SecretOrigin) -> FoundSecret {
+            var found = self
+            found.secret.origin = origin
+            return found
+        }
     }
 
     /// The longest file with a secret in it, which may hold several keys.
@@ -54,6 +60,13 @@ extension ConfigurationDecoder {
         _ key: SecretKey, in section: ConfigurationSection, of owner: String? = nil
     ) -> FoundSecret? {
         guard !surroundings.isForEnrolment else { return Self.placeholder }
+        if let trial = surroundings.trial {
+            guard trial.name?.asciiLowercased == key.credential.asciiLowercased else {
+                return Self.placeholder
+            }
+            if let text = trial.text { return checked(text, key, owner, section, key.key, "given") }
+        }
+        let host = LocalHost.name()
         let inline = section.text(key.key)
         if inline != nil, let mode = surroundings.mode, mode & 0o007 != 0 {
             warn(
@@ -61,7 +74,8 @@ extension ConfigurationDecoder {
                 "every user on this host can read it; chmod o= \(surroundings.path)")
         }
         if let text = surroundings.environment[key.variable], !text.isEmpty {
-            return checked(text, key, owner, section, key.key, "in the variable \(key.variable)")
+            return checked(text, key, owner, section, key.key, "in the variable \(key.variable)")?
+                .from(.variable(key.variable, host: host))
         }
         let dataDirectory = configuration.dataDirectory
         if let path = section.text(key.key + "_file") {
@@ -75,22 +89,37 @@ extension ConfigurationDecoder {
                 return nil
             }
             let file = ClusterSecrets.readable(absolutePath(path), dataDirectory: dataDirectory)
-            return secret(inFile: file, key, owner, section, key.key + "_file")
+            return secret(inFile: file, key, owner, section, key.key + "_file")?
+                .from(ClusterSecrets.origin(of: absolutePath(path), dataDirectory: dataDirectory))
         }
         if let directory = surroundings.environment["CREDENTIALS_DIRECTORY"],
             directory.hasPrefix("/"), FileContent.exists("\(directory)/\(key.credential)")
         {
-            return secret(
-                inFile: "\(directory)/\(key.credential)", key, owner, section, key.key)
+            return secret(inFile: "\(directory)/\(key.credential)", key, owner, section, key.key)?
+                .from(.credential(key.credential, host: host))
         }
-        if let inline { return checked(inline, key, owner, section, key.key, "here") }
+        if let inline {
+            let name = KeyText.text(of: section.path + [key.key])
+            return checked(inline, key, owner, section, key.key, "here")?
+                .from(.setting(name, path: surroundings.path, host: host))
+        }
         guard surroundings.isProxmoxHost,
             let file = ClusterSecrets.file(key.credential, dataDirectory: dataDirectory)
         else { return nil }
-        return secret(inFile: file, key, owner, section, key.key)
+        return secret(inFile: file, key, owner, section, key.key)?
+            .from(ClusterSecrets.origin(of: file, dataDirectory: dataDirectory))
     }
 
-    /// A dummy (33 bytes in base64) that stands in for every secret during `pipam enroll`.
+    /// Where a provider's missing secret can be given on this host.
+    func remedy(forMissing key: SecretKey) -> String {
+        let usual =
+            surroundings.isProxmoxHost
+            ? "put it into \(ClusterSecrets.folder)/\(key.credential), or " : ""
+        return "\(usual)give \(key.key)_file, the environment variable \(key.variable) or the "
+            + "systemd credential \(key.credential)"
+    }
+
+    /// A dummy (33 bytes in base64) that stands in for secrets that are not needed.
     private static let placeholder = Secret(written: String(repeating: "A", count: 44))
         .map { FoundSecret(secret: $0) }
 

@@ -60,10 +60,7 @@ extension ConfigurationDecoder {
             }
             let source = SecretKey.transferKey(entry.key)
             guard let found = foundSecret(source, in: own, of: entry.key) else {
-                require(
-                    own, "secret", or: ["secret_file"],
-                    "give secret_file, the environment variable "
-                        + "\(source.variable) or the systemd credential \(source.credential)")
+                require(own, "secret", or: ["secret_file"], remedy(forMissing: source))
                 continue
             }
             var key = Configuration.Transfer.Key(name: name, secret: found.secret)

@@ -16,6 +16,7 @@ package struct ClusterWatch: Sendable {
     private static let waitersPause = Duration.milliseconds(100)
 
     private let source: ProxmoxSource
+    private let tokenOrigin: SecretOrigin?
     private let stateStore: StateStore
     private let proposer: GuestProposer
     private let quickInterval: Duration
@@ -53,6 +54,7 @@ package struct ClusterWatch: Sendable {
         parts: PartStatus, logger: Logger
     ) {
         self.source = source
+        tokenOrigin = configuration.proxmox.tokenSecret?.origin
         self.stateStore = stateStore
         self.proposer = proposer
         quickInterval = configuration.quickInterval
@@ -237,10 +239,10 @@ package struct ClusterWatch: Sendable {
         guard error != .cancelled else { return "cancelled" }
         progress.reported.report(error)
         parts.updateSource {
-            $0.failure = Problem(failure: error)
+            $0.failure = Problem(failure: error, token: tokenOrigin)
             $0.failures += 1
         }
-        return "\(error); \(error.remedy)"
+        return "\(error); \(error.remedies(token: tokenOrigin).line)"
     }
 
     /// Records a successful poll and its problems in the agent's status.

@@ -137,7 +137,9 @@ package struct ProblemSurvey: Sendable {
 
     private func hostProblems(nowSeconds: UInt64) async -> [Problem] {
         let parts = parts.current
-        var problems = (counters.transfers()?.secondaries ?? []).map(\.problem)
+        var problems = (counters.transfers()?.secondaries ?? []).map {
+            $0.problem(under: cluster?.configuration.nameserver.transfer)
+        }
         problems.append(
             parts.certificate?.dates?.problem(of: "its certificate", atSeconds: Int64(nowSeconds)))
         guard !peers.isWitness else { return problems.compactMap(\.self) }

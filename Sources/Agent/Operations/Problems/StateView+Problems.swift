@@ -28,7 +28,8 @@ extension StateView {
         parts.providers.values.sorted { $0.name < $1.name }.flatMap { provider in
             provider.problems
                 + (former[provider.name] ?? []).sorted().map { zone in
-                    Problem.providerZoneLeft(zone, at: provider.name)
+                    Problem.providerZoneLeft(
+                        zone, at: provider.name, isOurs: unlisted.contains(zone))
                 }
         }
     }

@@ -19,6 +19,7 @@ struct ResolverOperations: Sendable {
     let peers: Peers
     let cluster: ClusterRuntime?
     let parts: PartStatus
+    let providers: ProviderListOperations
 
     var routes: [Route] {
         [
@@ -39,6 +40,8 @@ struct ResolverOperations: Sendable {
         if Feature.watchingResolvers.isAvailable(at: state.level) {
             answer.watched = state.resolvers.all.map { "\($0.endpoint)" }
         }
+        let foreign = await providers.foreignNames()
+        answer.foreignNames = foreign.isEmpty ? nil : foreign
         return answer
     }
 

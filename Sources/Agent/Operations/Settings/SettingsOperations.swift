@@ -76,7 +76,7 @@ struct SettingsOperations: Sendable {
         let configuration: Configuration
         do {
             configuration = try ConfigurationFile.load(
-                path: path, environment: environment, with: (draft.path, draft.text)
+                path: path, environment: environment, drafts: [draft.path: draft.text]
             ).configuration
         } catch {
             throw .invalid("\(error)", remedy: "correct the file")

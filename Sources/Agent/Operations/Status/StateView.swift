@@ -24,6 +24,8 @@ struct StateView: Sendable {
     /// For each provider, its zones that were approved or written to and belong to none of our
     /// zones any more.
     let former: [String: Set<String>]
+    /// Those of `former` in which we still have names, or zones.
+    let unlisted: Set<String>
     /// Providers that left the settings, with the zones where our records may still be.
     let abandoned: [String: [String]]
     /// Our zones in which the brake holds changes, with the reason and number of record sets.
@@ -46,6 +48,11 @@ struct StateView: Sendable {
             $0[$1] = (providers[$1]?.pending.count ?? 0) + (ledgers[$1]?.pending.count ?? 0)
         }
         former = statuses.mapValues { state.zonesLeftBehind(at: $0.name) }
+        let apexes = Array(state.zones.zones.keys)
+        unlisted = Set(former.values.joined()).filter { zone in
+            guard let name = DomainName(zone) else { return false }
+            return apexes.contains { $0.isAtOrBelow(name) || name.isAtOrBelow($0) }
+        }
         abandoned = state.abandonedProviders.mapValues { $0.zones.keys.sorted() }
         unblockedWrites = statuses.mapValues { provider in
             if let ledger = ledgers[provider.name] {

@@ -3,6 +3,7 @@ import ClusterState
 import Control
 import Planning
 import Records
+import ZonePublishing
 import Zones
 
 /// The state of record sets at the providers.
@@ -24,9 +25,11 @@ struct RecordView {
     init(_ state: ReplicatedState, _ statuses: [String: ProviderStatus]) {
         providers = state.providers.sorted { $0.key < $1.key }.map { name, ledger in
             let hasView = state.settings.providers[name]?.view != nil
+            let reverse = AnyReverseZone(at: name, in: state)
             return Provider(
                 name: name, pending: ledger.pending, status: statuses[name],
-                wanted: hasView ? Set(state.wantedSets(for: name).keys) : nil)
+                wanted: hasView
+                    ? Set(state.wantedSets(for: name).keys.filter { !reverse.excuses($0) }) : nil)
         }
         isPaused = state.isPublishingPaused
         hostsOwn = state.zones.hostsOwnSets

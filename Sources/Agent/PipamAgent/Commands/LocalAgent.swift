@@ -22,6 +22,7 @@ struct LocalAgent: Sendable {
     /// otherwise `nil`.
     let settingsNote: String?
     private let source: ProxmoxSource
+    private let tokenOrigin: SecretOrigin?
     private let parts: PartStatus
 
     /// Opens the log, which no agent may have open, and runs a command. Throws on a host with other
@@ -123,12 +124,14 @@ struct LocalAgent: Sendable {
             GuestMerge(loaded.configuration, cluster: cluster, isOnce: true), stateStore: stateStore
         )
         self.settingsNote = settingsNote
+        let token = loaded.configuration.proxmox.tokenSecret?.origin
         self.source = source
+        tokenOrigin = token
         self.parts = parts
         var control = Subjects(stateStore: stateStore, parts: parts, host: LocalHost.name())
         control.cluster = runtime
         control.reconcilers = reconcilers
-        control.collectNow = { await Self.collect(source, proposer, stateStore, parts) }
+        control.collectNow = { await Self.collect(source, token, proposer, stateStore, parts) }
         self.control = control
     }
 
@@ -150,13 +153,14 @@ struct LocalAgent: Sendable {
                 $0.lastSuccessSeconds = WallClock.nowSeconds()
             }
         } catch {
-            parts.updateSource { $0.failure = Problem(failure: error) }
+            parts.updateSource { $0.failure = Problem(failure: error, token: tokenOrigin) }
         }
     }
 
     /// Reads all guests. Returns the reason if that failed.
     private static func collect(
-        _ source: ProxmoxSource, _ proposer: GuestProposer, _ stateStore: StateStore,
+        _ source: ProxmoxSource, _ token: SecretOrigin?, _ proposer: GuestProposer,
+        _ stateStore: StateStore,
         _ parts: PartStatus
     ) async -> String? {
         let progress = TerminalProgress(title: "guests read")
@@ -176,8 +180,8 @@ struct LocalAgent: Sendable {
             parts.updateSource { $0.problems += outcome.problems }
             return nil
         } catch let error as ProxmoxError {
-            parts.updateSource { $0.failure = Problem(failure: error) }
-            return "\(error); \(error.remedy)"
+            parts.updateSource { $0.failure = Problem(failure: error, token: token) }
+            return "\(error); \(error.remedies(token: token).line)"
         } catch {
             return "\(error)"
         }

@@ -2,6 +2,7 @@ import ConfigurationFiles
 import DNSWire
 import DynamicUpdate
 import Inventory
+import Planning
 
 extension DynamicUpdateSettings {
     /// The settings for dynamic updates; `nil` if none are configured.
@@ -14,6 +15,7 @@ extension DynamicUpdateSettings {
         key = server.key.flatMap { name in
             configuration.nameserver.transfer.keys.first { $0.name == name }?.signingKey
         }
+        keyOrigin = configuration.secret(ofProvider: ProviderName.dynamicUpdate)?.origin ?? .given
         writeDeadline = server.timeout
     }
 }

@@ -27,7 +27,7 @@ extension HTTPTrust {
             return
         }
         self.init(
-            caFile: trust.caFile,
+            caFile: trust.caFile.map { FileCopies.readable($0) },
             includesSystemRoots: trust.caFile == nil && trust.fingerprint == nil,
             fingerprints: trust.fingerprint.map { [$0.hexadecimal] } ?? [])
     }

@@ -1,5 +1,6 @@
 package import AgentStatus
 import ClusterState
+import ForeignZones
 import Inventory
 package import Planning
 package import Records
@@ -115,16 +116,19 @@ extension RecordReconciler {
         let term = try await stateStore.writingTerm(settling: settling)
         let work = await work(for: request, under: term)
         await (provider as? any ZoneListing)?.list(added: work.addedZones)
+        await (provider as? any ZoneProposing)?.propose(within: work.listBounds)
         let survey = try await provider.survey(work.keys)
         // Changes that only a later survey shows may have come after their zone was read.
         if request.comparesAll { await noteForeignChanges() }
         let foreignChangesBefore = foreignChanges
         report.server = survey.server
+        report.proposedZones = survey.proposedZones
         if request.comparesWithState { try await markChangedZonesPending(work) }
         report.checked = work.keys
         report.withoutZone = survey.withoutZone.filter { key, _ in
             work.wanted[key] != nil && !work.optional.contains(key)
         }
+        report.leftOut = work.optional.intersection(survey.withoutZone.keys)
         if request.comparesWithState, !report.withoutZone.isEmpty {
             try await markPending(&report, work)
         }
@@ -139,7 +143,8 @@ extension RecordReconciler {
         for zone in zones.sorted() where request.zone.map({ $0 == zone }) ?? true {
             var zoneReport = PublishingReport.ZoneReport(zone)
             zoneReport.obstacle =
-                obstacle(to: zone, request, survey) ?? work.sdnPublishing.obstacle(to: zone)
+                obstacle(to: zone, request, survey)
+                ?? work.sdnPublishing.obstacle(to: zone, at: provider.name)
             zoneReport.warnings = survey.zones[zone]?.warnings ?? []
             let failure = await perform(request, work, survey, &zoneReport)
             // A zone that no records go to may have been removed, which is no problem.
@@ -197,7 +202,8 @@ extension RecordReconciler {
     ) async throws(ProviderError) {
         let name = provider.name
         let wanted = await stateStore.read { state in
-            state.wantedSets(for: name).keys.filter { !state.isOptional($0, at: name) }
+            let keys = state.wantedSets(for: name).keys
+            return Set(keys).subtracting(Self.optional(keys, at: name, in: state))
         }
         let survey = try await provider.survey(wanted)
         report.withoutZone.merge(survey.withoutZone) { $1 }
@@ -260,6 +266,8 @@ extension RecordReconciler {
         var concernedZones: Set<String> = []
         /// See `ReplicatedState.addedZones(at:)`.
         var addedZones: Set<DomainName> = []
+        /// What a proposed list of zones must not change.
+        var listBounds = ZoneList.Bounds()
         /// The zones that Proxmox's SDN writes to.
         var sdnPublishing = SDNPublishing()
     }
@@ -270,6 +278,7 @@ extension RecordReconciler {
         return await stateStore.read { state in
             var work = Work(term: term, index: state.index)
             work.addedZones = state.addedZones(at: name)
+            work.listBounds = ZoneList.Bounds(of: name, in: state)
             work.sdnPublishing = state.sdnPublishing
             // Our records can still be removed from a provider that left the settings.
             let ledger = state.providers[name] ?? state.abandonedProviders[name]
@@ -291,10 +300,18 @@ extension RecordReconciler {
                     }
                 }
             }
-            work.optional = Set(work.wanted.keys.filter { state.isOptional($0, at: name) })
+            work.optional = Self.optional(work.wanted.keys, at: name, in: state)
             work.keys = Set(work.wanted.keys).union(work.pending.keys)
             return work
         }
+    }
+
+    /// Those of these record sets for which the provider needs no zone.
+    private static func optional(
+        _ keys: some Sequence<RecordSetKey>, at name: String, in state: ReplicatedState
+    ) -> Set<RecordSetKey> {
+        let reverse = AnyReverseZone(at: name, in: state)
+        return Set(keys.filter { state.isOptional($0, at: name) || reverse.excuses($0) })
     }
 
     /// Compares and writes one zone. Returns an error if no other zone should be tried.
@@ -339,6 +356,9 @@ extension RecordReconciler {
         work.wanted.merge(try await provider.adjusted(wanted, in: zone)) { $1 }
         let reading = try await provider.read(
             zone, places: request.depth == .pending ? Set(keys.map(\.owner)) : nil)
+        if request.depth == .everything, request.comparesWithState {
+            report.foreignNames = await foreignNames(in: zone, reading, survey)
+        }
         let foreign = await foreignAddresses(beside: wanted.keys, reading)
         report.besideForeign = Set(
             foreign.keys.filter { reading.entries[$0]?.ownership == .ours(isIntact: true) })
@@ -363,12 +383,12 @@ extension RecordReconciler {
 
 extension SDNPublishing {
     /// Why pipam must not write to a zone; `nil` if it may.
-    fileprivate func obstacle(to zone: String) -> ProviderError? {
+    fileprivate func obstacle(to zone: String, at provider: String) -> ProviderError? {
         guard let name = DomainName(zone) else { return nil }
         guard zones.contains(name) || name.isReverse && hasReverse else { return nil }
         return ProviderError(
             "Proxmox's SDN writes to \(zone) by its own DNS plugin",
-            remedy: "take \"dns\" and \"reversedns\" out of the SDN zone and apply, or take the "
-                + "zone out of dns.zones")
+            remedy: "take \"dns\" and \"reversedns\" out of the SDN zone and apply, or list "
+                + "only other zones in dns.\(provider).zones")
     }
 }

@@ -10,6 +10,8 @@ extension StateStore {
     /// Returns the Raft term in which this node is the leader. Throws on other nodes, because two
     /// nodes that write to a provider would undo each other's changes.
     func writingTerm(settling: Duration) async throws(ProviderError) -> UInt64 {
+        // A copy leads no term, so `checkMayWrite` lets nothing be written from it.
+        guard !isCopy else { return 0 }
         guard let term = await confirmedTerm(settling: settling) else {
             throw ProviderError(.cancelled, reason: "another node leads")
         }
@@ -35,6 +37,7 @@ extension StateStore {
     func keep(
         _ bodies: [Command.Body], doneAt provider: String, under term: UInt64
     ) async throws(ProviderError) {
+        guard !isCopy else { return }
         do {
             try await propose(bodies, atSeconds: WallClock.nowSeconds(), underTerm: term)
         } catch {

@@ -76,7 +76,9 @@ extension RefusalNote {
     }
 
     /// Words a refused signature. No remedy has a name that the sender could choose.
-    init(_ failure: SignatureFailure, host: String) {
+    ///
+    /// - `secretPlace`: where this host has the secret of a key of the settings.
+    init(_ failure: SignatureFailure, host: String, secretPlace: String? = nil) {
         let key = Self.word(failure.key)
         let sender = Self.word(failure.sender)
         let source: Phrase =
@@ -97,7 +99,7 @@ extension RefusalNote {
             advice = "set its algorithm\(right) as in \(source)"
         case .secret:
             reason = "the secret is wrong or old"
-            advice = "give it the secret in \(source)"
+            advice = "give it the secret in \(secretPlace.map { "\($0)" as Phrase } ?? source)"
         case .clock:
             let span = Wording.span(seconds: failure.aheadSeconds.magnitude)
             reason = "its clock is \(span) \(failure.aheadSeconds < 0 ? "behind" : "ahead")"

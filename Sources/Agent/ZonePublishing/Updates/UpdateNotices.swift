@@ -1,5 +1,6 @@
 package import AgentStatus
 package import ClusterMembership
+import ConfigurationFiles
 import ClusterState
 import Inventory
 package import Logging
@@ -45,7 +46,11 @@ package final class UpdateNotices: Service {
             async let _ = share()
             while !Task.isCancelled {
                 await failures.arrived.wait(untilBeat: Beat.interval)
-                let notes = failures.drain().map { RefusalNote($0, host: cluster.nodeName) }
+                let transfer = cluster.configuration.nameserver.transfer
+                let notes = failures.drain().map {
+                    RefusalNote(
+                        $0, host: cluster.nodeName, secretPlace: transfer.secretPlace(of: $0.key))
+                }
                 await add(notes)
                 if !notes.isEmpty { await Task.pause(for: Self.rest) }
             }

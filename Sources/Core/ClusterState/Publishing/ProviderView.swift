@@ -1,4 +1,5 @@
 package import Inventory
+import Records
 
 /// The part of our zones that one provider gets, if it does not get all: a name may have one
 /// address inside and another outside, or be published inside only.
@@ -27,6 +28,13 @@ package struct ProviderView: Hashable, Sendable {
     /// Whether the name lies in one of the zones, or there is no limit to certain zones.
     package func holds(_ name: DomainName) -> Bool {
         zones.isEmpty || zones.contains { name.isAtOrBelow($0) }
+    }
+
+    /// Whether `zones` names a zone of the provider. PTR records go into whichever reverse zone
+    /// holds them there, so that one need not be named exactly.
+    func lists(_ zone: DomainName, by rules: DerivationRules) -> Bool {
+        guard zone.isReverse, rules.nestsListedReverseZones else { return zones.contains(zone) }
+        return zones.contains { $0.isAtOrBelow(zone) || zone.isAtOrBelow($0) }
     }
 
     /// An address as the provider gets it; `nil` if the provider does not get it.

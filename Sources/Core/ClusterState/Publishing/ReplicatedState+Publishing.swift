@@ -43,7 +43,7 @@ extension ReplicatedState {
     package func concernsOurZones(_ zone: String, at provider: String) -> Bool {
         guard let name = DomainName(zone) else { return false }
         if let view = settings.providers[provider]?.view, !view.zones.isEmpty,
-            !view.zones.contains(name)
+            !view.lists(name, by: rules)
         {
             return false
         }

@@ -57,6 +57,30 @@ struct AgentService {
         }
     }
 
+    /// Makes the running agent read its files again.
+    func reload(_ client: ControlClient) throws(ControlError) {
+        if manager != nil { return try applySettings(isOwnFileChanged: false) }
+        guard let process = try client.agentProcess(), kill(process, SIGHUP) == 0 else {
+            throw .unavailable(
+                "the files are written, but the agent cannot be told",
+                remedy: "send it SIGHUP, then run this again")
+        }
+    }
+
+    /// Has `pipam` carry out a step of a provider's trial. The request may hold secrets, so it goes
+    /// through standard input.
+    @discardableResult
+    func trial(_ step: TrialStep, _ request: some Encodable) throws(ControlError) -> [UInt8] {
+        let result = try agent.run(
+            ["try-provider", step.rawValue], input: try JSONText.encode(request),
+            deadline: .seconds(900))
+        guard result.status != 0 else { return result.output }
+        guard result.output.isEmpty else { throw ControlError(status: 409, octets: result.output) }
+        throw .broken(
+            "pipam try-provider ended with status \(result.status): \(result.errors)",
+            remedy: "use the same version of pipamctl and pipam")
+    }
+
     /// Starts or stops the page's server, as the settings say.
     func restartPage() throws(ControlError) {
         guard

@@ -3,11 +3,11 @@ import GuardedFiles
 
 /// Runs child processes, converting their errors to `ControlError`.
 extension ChildProgram {
-    func run(_ arguments: [String], deadline: Duration = .seconds(60)) throws(ControlError)
-        -> Result
+    func run(_ arguments: [String], input: [UInt8]? = nil, deadline: Duration = .seconds(60))
+        throws(ControlError) -> Result
     {
         do {
-            return try execute(arguments, deadline: deadline)
+            return try execute(arguments, input: input, deadline: deadline)
         } catch {
             throw .unavailable(error.reason, remedy: error.remedy)
         }

@@ -1,6 +1,5 @@
 import Control
 import FoundationEssentials
-import Glibc
 import TerminalText
 
 /// How guests are read if this is no Proxmox VE host: over the network, with a token that somebody
@@ -106,13 +105,7 @@ extension SetupQuestions {
         try StandardStreams.emit("\nRun this there, as root, to make a token that can only read:\n")
         for command in RemoteAccess.commands { try StandardStreams.emit("  \(command)\n") }
         try StandardStreams.emit("Proxmox VE 8 has VM.Monitor in place of VM.GuestAgent.Audit.\n")
-        var mode = termios()
-        let isTerminal = tcgetattr(STDIN_FILENO, &mode) == 0
-        var silent = mode
-        silent.c_lflag &= ~tcflag_t(ECHO)
-        if isTerminal { tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent) }
-        defer { if isTerminal { tcsetattr(STDIN_FILENO, TCSAFLUSH, &mode) } }
         let question = "Paste what \"user token add\" printed; it is not shown"
-        return try ask(question, "", RemoteAccess.token)
+        return try askSecret(question, RemoteAccess.token)
     }
 }

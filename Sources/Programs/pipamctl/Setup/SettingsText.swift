@@ -1,5 +1,4 @@
 import Control
-import Inventory
 
 /// A configuration in TOML. Single values can be changed; everything else stays as it was written,
 /// comments and order included.
@@ -11,6 +10,8 @@ struct SettingsText {
         let range: Range<Int>
         /// All texts in the value, also those in lists.
         let texts: [String]
+        /// The whole lines of key and value.
+        let lines: Range<Int>
     }
 
     /// `[table]`
@@ -18,6 +19,8 @@ struct SettingsText {
         let path: [String]
         /// The range between the brackets.
         let name: Range<Int>
+        /// The whole line of the header.
+        let line: Range<Int>
         /// The offset after the last line that belongs to it.
         var end: Int
     }
@@ -98,9 +101,60 @@ struct SettingsText {
         try scan()
     }
 
+    /// Removes a key, or a table with all that is in it. Lines with only a comment stay.
+    mutating func remove(_ key: [String]) throws(ControlError) {
+        let place = Self.folded(key)
+        let lines =
+            values.filter { $0.path.starts(with: place) }.map(\.lines)
+            + tables.filter { $0.path.starts(with: place) }.map(\.line)
+        for range in lines.sorted(by: { $0.lowerBound > $1.lowerBound }) {
+            octets.removeSubrange(range)
+            if tables.contains(where: { $0.line == range }) { closeGap(at: range.lowerBound) }
+        }
+        try scan()
+    }
+
+    /// Removes the empty line before a table that is gone, unless it still separates something.
+    private mutating func closeGap(at offset: Int) {
+        for end in ["\n", "\r\n"].map({ Array($0.utf8) }) {
+            let isAfterEmptyLine = octets[..<offset].suffix(2 * end.count).elementsEqual(end + end)
+            guard isAfterEmptyLine, offset == octets.count || octets[offset...].starts(with: end)
+            else { continue }
+            return octets.removeSubrange(offset - end.count..<offset)
+        }
+    }
+
+    /// The text with "(secret)" in place of every key, token and password, to be shown.
+    var withoutSecrets: String {
+        let keys = ["api_key", "token", "token_uuid", "password", "secret"]
+        var shown = octets
+        for value in values.reversed() {
+            let written = String(decoding: octets[value.range], as: UTF8.self).lowercased()
+            let isInTable = written.hasPrefix("{") && keys.contains { written.contains($0) }
+            if isInTable || keys.contains(where: { $0 == value.path.last }) {
+                shown.replaceSubrange(value.range, with: "(secret)".utf8)
+            }
+        }
+        // People keep a former secret in a comment.
+        let lines = String(decoding: shown, as: UTF8.self)
+            .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        return lines.map { line in
+            guard let mark = line.firstIndex(of: "#"), let sign = line[mark...].firstIndex(of: "="),
+                let key = line[mark..<sign].split(whereSeparator: { "#. \t".contains($0) }).last,
+                keys.contains(String(key))
+            else { return String(line) }
+            return line[...sign] + " (secret)"
+        }.joined(separator: "\n")
+    }
+
+    /// A text without control characters in TOML.
+    static func quoted(_ text: String) -> String {
+        "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
+    }
+
     /// A list of texts in TOML.
     static func list(_ texts: [String]) -> String {
-        "[" + texts.map { "\"\($0)\"" }.joined(separator: ", ") + "]"
+        "[" + texts.map(quoted).joined(separator: ", ") + "]"
     }
 
     /// Whether either key path is a prefix of the other: the value then lies in the table or
@@ -113,7 +167,7 @@ struct SettingsText {
     /// The error that asks the user to make the edit `what` manually.
     private func byHand(_ what: String) -> ControlError {
         .conflict(
-            "\(path) has a form that setup cannot change",
+            "\(path) has a form that pipamctl cannot change",
             remedy: "change it by hand: \(what)")
     }
 
@@ -133,164 +187,5 @@ struct SettingsText {
         try scanner.scan()
         values = scanner.values
         tables = scanner.tables
-    }
-}
-
-/// Finds the positions of keys, values and tables in a TOML document.
-struct SettingsScanner {
-    private let octets: [UInt8]
-    private let path: String
-    private var offset = 0
-    private(set) var values: [SettingsText.Value] = []
-    private(set) var tables: [SettingsText.Table] = []
-
-    init(_ octets: [UInt8], path: String) {
-        self.octets = octets
-        self.path = path
-    }
-
-    /// Whether the byte is allowed in an unquoted TOML key.
-    static func isBare(_ octet: UInt8) -> Bool {
-        octet.isLetterOrDigit || "-_".utf8.contains(octet)
-    }
-
-    mutating func scan() throws(ControlError) {
-        if octets.starts(with: [0xEF, 0xBB, 0xBF]) { offset = 3 }
-        var table: [String] = []
-        while let octet = skipEmptyLines() {
-            if octet == UInt8(ascii: "[") {
-                table = try header()
-            } else {
-                let key = try dottedKey()
-                guard consume("=") else { throw failure("a '=' is missing") }
-                skipBlanks()
-                let start = offset
-                let texts = try value()
-                values.append(.init(path: table + key, range: start..<offset, texts: texts))
-            }
-            skipLine()
-            if !tables.isEmpty { tables[tables.count - 1].end = offset }
-        }
-    }
-
-    private var peek: UInt8? { offset < octets.count ? octets[offset] : nil }
-
-    private mutating func header() throws(ControlError) -> [String] {
-        offset += 1
-        let isList = consume("[")
-        let start = offset
-        let name = try dottedKey()
-        let range = start..<offset
-        guard consume("]"), !isList || consume("]") else { throw failure("a ']' is missing") }
-        tables.append(.init(path: name, name: range, end: offset))
-        return name
-    }
-
-    /// Reads a key with dots. Stops right after its last part, before any blanks.
-    private mutating func dottedKey() throws(ControlError) -> [String] {
-        var parts: [String] = []
-        while true {
-            skipBlanks()
-            let start = offset
-            if let quote = peek, quote == UInt8(ascii: "\"") || quote == UInt8(ascii: "'") {
-                parts.append(try text().lowercased())
-            } else {
-                while let octet = peek, Self.isBare(octet) { offset += 1 }
-                guard offset > start else { throw failure("a key is missing") }
-                parts.append(String(decoding: octets[start..<offset], as: UTF8.self).lowercased())
-            }
-            let end = offset
-            skipBlanks()
-            guard consume(".") else {
-                offset = end
-                return parts
-            }
-        }
-    }
-
-    /// Reads any value, and returns the texts in it.
-    private mutating func value() throws(ControlError) -> [String] {
-        var texts: [String] = []
-        var depth = 0
-        var end = offset
-        while let octet = peek {
-            switch octet {
-            case UInt8(ascii: "\""), UInt8(ascii: "'"): texts.append(try text())
-            case UInt8(ascii: "#") where depth > 0: skipLine()
-            case UInt8(ascii: "#"),
-                UInt8(ascii: "\n") where depth == 0:
-                offset = end
-                return texts
-            case UInt8(ascii: "["), UInt8(ascii: "{"):
-                depth = depth + 1
-                offset = offset + 1
-            case UInt8(ascii: "]"), UInt8(ascii: "}"):
-                depth = depth - 1
-                offset = offset + 1
-            default: offset += 1
-            }
-            if octet > UInt8(ascii: " ") { end = offset }
-        }
-        guard depth == 0 else { throw failure("a ']' or '}' is missing") }
-        offset = end
-        return texts
-    }
-
-    /// Reads a text in one or three quotes of either kind. Escapes stay as they are written.
-    private mutating func text() throws(ControlError) -> String {
-        let quote = octets[offset]
-        let isLong = octets[offset...].starts(with: [quote, quote, quote])
-        let mark = [UInt8](repeating: quote, count: isLong ? 3 : 1)
-        offset += mark.count
-        let start = offset
-        while let octet = peek, isLong || octet != UInt8(ascii: "\n") {
-            if octets[offset...].starts(with: mark) {
-                defer { offset += mark.count }
-                return String(decoding: octets[start..<offset], as: UTF8.self)
-            }
-            offset += octet == UInt8(ascii: "\\") && quote == UInt8(ascii: "\"") ? 2 : 1
-        }
-        throw failure("a string has no closing quote")
-    }
-
-    private mutating func consume(_ character: Unicode.Scalar) -> Bool {
-        skipBlanks()
-        guard peek == UInt8(ascii: character) else { return false }
-        offset += 1
-        return true
-    }
-
-    private mutating func skipBlanks() {
-        while let octet = peek, octet == 0x20 || octet == 0x09 { offset += 1 }
-    }
-
-    /// Moves to the beginning of the next line.
-    private mutating func skipLine() {
-        while let octet = peek {
-            offset += 1
-            if octet == UInt8(ascii: "\n") { return }
-        }
-    }
-
-    /// Skips empty lines and comments, and returns the next octet.
-    private mutating func skipEmptyLines() -> UInt8? {
-        while let octet = peek {
-            if octet == UInt8(ascii: "#") {
-                skipLine()
-            } else if octet <= 0x20 {
-                offset += 1
-            } else {
-                return octet
-            }
-        }
-        return nil
-    }
-
-    private func failure(_ reason: String) -> ControlError {
-        let line = 1 + octets[..<min(offset, octets.count)].count { $0 == UInt8(ascii: "\n") }
-        return .conflict(
-            "\(path):\(line): \(reason)",
-            remedy: "correct it; pipam check-config says what is "
-                + "wrong")
     }
 }

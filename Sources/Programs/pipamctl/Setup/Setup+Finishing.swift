@@ -108,7 +108,8 @@ extension Setup {
             try StandardStreams.emit(
                 """
                 To use the names on other computers, configure their resolver: pipamctl resolver
-                If you have none that can forward a domain: pipamctl resolver none\n
+                If you have none that can forward a domain: pipamctl resolver none
+                To write them to PowerDNS, BIND, NetBox or phpIPAM: pipamctl provider add --help\n
                 """)
         }
         if let resolver = answers.resolver.flatMap(ResolverKind.init(rawValue:)) {

@@ -68,10 +68,28 @@ struct SetupHost {
     var sharedSettings: String { "\(root)/etc/pve/pipam/cluster.toml" }
     /// The settings of this host.
     var ownSettings: String { "\(root)/etc/pipam/config.toml" }
-    /// The path of the Proxmox API token: cluster-wide and readable only by root on a Proxmox host,
-    /// otherwise in /etc/pipam.
-    var tokenFile: String {
-        isProxmox ? "\(root)/etc/pve/priv/pipam/proxmox-token" : "\(root)/etc/pipam/proxmox-token"
+    /// The path of the Proxmox API token.
+    var tokenFile: String { secretFile("proxmox-token") }
+    /// Who can read the files of secrets, as the end of a sentence.
+    var secretReaders: String { isProxmox ? "only root reads" : "only root and the agent read" }
+
+    /// The path of a secret: cluster-wide on a Proxmox host, otherwise in /etc/pipam.
+    func secretFile(_ name: String) -> String {
+        isProxmox ? "\(root)/etc/pve/priv/pipam/\(name)" : "\(root)/etc/pipam/\(name)"
+    }
+
+    /// Saves a secret in a file of `secretFile`, with restricted permissions.
+    func keep(secret: String, in file: SettingsFile) throws(ControlError) {
+        let octets = Array("\(secret)\n".utf8)
+        guard isProxmox else {
+            try file.makeFolder()
+            return try file.replace(with: octets, mode: 0o640, isForAgent: true)
+        }
+        // On a new host, `priv` may not exist yet. Proxmox's file system sets the modes itself.
+        for folder in ["priv", "priv/pipam"] {
+            try SettingsFile.makeFolder("\(root)/etc/pve/\(folder)", mode: 0o700)
+        }
+        try file.replace(with: octets, mode: 0o600)
     }
 
     /// The domain that agents use before one was chosen.
@@ -127,101 +145,5 @@ struct SetupHost {
         var seen: Set<IPAddress> = []
         return KernelAddress.resolve(name).compactMap { IPAddress(octets: $0.hostOctets) }
             .filter { !$0.isLocal && seen.insert($0).inserted }
-    }
-}
-
-/// A small file that is replaced as a whole.
-struct SettingsFile {
-    /// The path of the file; a symbolic link is followed.
-    let path: String
-    /// Its content when it was read; `nil` if it did not exist.
-    let before: [UInt8]?
-
-    private static let maximumOctets = 1 << 20
-
-    init(path: String) throws(ControlError) {
-        self.path = path
-        before = try Self.read(path)
-    }
-
-    /// `nil` if there is no such file.
-    static func read(_ path: String) throws(ControlError) -> [UInt8]? {
-        let file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-        guard file >= 0 else {
-            if errno == ENOENT { return nil }
-            throw failure("reading", path)
-        }
-        defer { close(file) }
-        guard let octets = OpenFile.read(file, limit: maximumOctets) else {
-            throw failure("reading", path)
-        }
-        if octets.count <= maximumOctets { return octets }
-        throw .conflict(
-            "\(path) is longer than \(maximumOctets) bytes",
-            remedy: "check that it is the right file")
-    }
-
-    /// Replaces the file. After a crash, it has either the old or the new content. Mode and owner
-    /// stay. Throws if somebody changed the file since it was read.
-    ///
-    /// - `isForAgent`: gives a new file the group in which only the agent is, or without the
-    ///   package the group of its folder.
-    func replace(
-        with octets: [UInt8], mode: mode_t = 0o644, isForAgent: Bool = false
-    ) throws(ControlError) {
-        guard try Self.read(path) == before else {
-            throw .conflict(
-                "somebody changed \(path) meanwhile", remedy: "run pipamctl setup again")
-        }
-        let target = realpath(path, nil).map { resolved in
-            defer { free(resolved) }
-            return String(cString: resolved)
-        }
-        let folder = path.split(separator: "/").dropLast().map { "/\($0)" }.joined()
-        var status = stat()
-        var group = getegid()
-        if isForAgent, stat(folder, &status) == 0 {
-            group = getgrnam("pipam-agent")?.pointee.gr_gid ?? status.st_gid
-        }
-        try Self.write(octets, to: target ?? path, mode: mode, group: group)
-    }
-
-    /// Creates a directory if it is missing, but not its parents, so that no tree is built under an
-    /// empty mount point.
-    static func makeFolder(_ path: String, mode: mode_t) throws(ControlError) {
-        guard mkdir(path, mode) == 0 || errno == EEXIST else { throw failure("making", path) }
-    }
-
-    private static func write(
-        _ octets: [UInt8], to path: String, mode: mode_t, group: gid_t
-    ) throws(ControlError) {
-        let temporary = "\(path).tmp"
-        unlink(temporary)
-        let file = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
-        guard file >= 0 else { throw failure("making", temporary) }
-        defer { close(file) }
-        do throws(ControlError) {
-            guard OpenFile.write(octets, to: file) else { throw failure("writing", temporary) }
-            // Errors are ignored, since Proxmox's file system sets owner and mode itself.
-            var old = stat()
-            if stat(path, &old) == 0 {
-                _ = fchown(file, old.st_uid, old.st_gid)
-                _ = fchmod(file, old.st_mode & 0o7777)
-            } else {
-                if group != getegid() { _ = fchown(file, geteuid(), group) }
-                // The umask of a hardened host would keep the agent from reading it.
-                _ = fchmod(file, mode)
-            }
-            guard fsync(file) == 0 else { throw failure("syncing", temporary) }
-            guard rename(temporary, path) == 0 else { throw failure("renaming", temporary) }
-        } catch {
-            unlink(temporary)
-            throw error
-        }
-    }
-
-    private static func failure(_ verb: String, _ path: String) -> ControlError {
-        let reason = String(cString: strerror(errno))
-        return .unavailable("\(verb) \(path): \(reason)", remedy: "check that root can write there")
     }
 }

@@ -41,14 +41,9 @@ struct SetupPlan {
             text += accounts.map { "  \($0)\n" }.joined()
         }
         if !accounts.isEmpty || token != nil {
-            let readers = host.isProxmox ? "only root reads" : "only root and the agent read"
-            text += "\nThe token's secret goes to \(host.tokenFile), which \(readers).\n"
+            text += "\nThe token's secret goes to \(host.tokenFile), which \(host.secretReaders).\n"
         }
-        for document in settings.changed {
-            let isNew = document.file.before == nil
-            text += "\n\(document.file.path)\(isNew ? ", a new file" : ""):\n"
-            text += document.difference
-        }
+        text += settings.changed.map(\.preview).joined()
         if portRecord != nil {
             text +=
                 "\nAnother program had port 53 first. pipam takes the port as soon as it is free, "
@@ -85,7 +80,7 @@ struct SetupPlan {
         if let secret { try keep("\(ProxmoxAccounts.token)=\(secret)") }
         if let failure { throw failure }
         for document in settings.changed {
-            try makeFolder(of: document.file.path)
+            try document.file.makeFolder()
             try document.file.replace(with: document.text.octets)
         }
         if let portRecord, unlink(portRecord) != 0, errno != ENOENT {
@@ -97,32 +92,10 @@ struct SetupPlan {
 
     /// Restores the former content of the files, and removes new ones.
     func restoreSettings() throws(ControlError) {
-        for document in settings.changed {
-            if let before = document.file.before {
-                try SettingsFile(path: document.file.path).replace(with: before)
-            } else {
-                unlink(document.file.path)
-            }
-        }
+        for document in settings.changed { try document.file.restore() }
     }
 
-    /// Saves the Proxmox API token to `host.tokenFile`, with restricted permissions.
     private func keep(_ token: String) throws(ControlError) {
-        let file = try SettingsFile(path: host.tokenFile)
-        let octets = Array("\(token)\n".utf8)
-        guard host.isProxmox else {
-            try makeFolder(of: file.path)
-            return try file.replace(with: octets, mode: 0o640, isForAgent: true)
-        }
-        // On a new host, `priv` may not exist yet. Proxmox's file system sets the modes itself.
-        for folder in ["priv", "priv/pipam"] {
-            try SettingsFile.makeFolder("\(host.root)/etc/pve/\(folder)", mode: 0o700)
-        }
-        try file.replace(with: octets, mode: 0o600)
-    }
-
-    private func makeFolder(of path: String) throws(ControlError) {
-        let folder = path.split(separator: "/").dropLast().joined(separator: "/")
-        try SettingsFile.makeFolder("/\(folder)", mode: 0o755)
+        try host.keep(secret: token, in: try SettingsFile(path: host.tokenFile))
     }
 }

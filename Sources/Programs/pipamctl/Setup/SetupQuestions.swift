@@ -311,7 +311,7 @@ struct SetupQuestions {
         }
         throw ControlError.invalid(
             "the input ended before the question was answered, so nothing was changed",
-            remedy: "run pipamctl setup again")
+            remedy: "run the command again")
     }
 
     /// A domain name in lower case without the dot at the end.

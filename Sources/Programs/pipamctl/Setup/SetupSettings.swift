@@ -23,11 +23,15 @@ struct SetupSettings {
             return lines(text.octets).difference(from: lines(file.before ?? [])).removals.isEmpty
         }
 
-        /// The changes, line by line.
+        /// The changes, line by line, without any secret that the file has.
         var difference: String {
-            LineDifference.text(
-                from: String(decoding: file.before ?? [], as: UTF8.self),
-                to: String(decoding: text.octets, as: UTF8.self))
+            let before = try? SettingsText(file.before ?? [], path: file.path)
+            return LineDifference.text(from: before?.withoutSecrets ?? "", to: text.withoutSecrets)
+        }
+
+        /// The file's path and its changes, as they are shown before the question.
+        var preview: String {
+            "\n\(file.path)\(file.before == nil ? ", a new file" : ""):\n" + difference
         }
     }
 

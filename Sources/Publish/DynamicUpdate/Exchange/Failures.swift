@@ -7,10 +7,12 @@ struct Failures: Sendable {
     /// The server's host and port, for messages.
     private let place: String
     private let key: TSIGKey?
+    private let keyOrigin: SecretOrigin
 
     init(_ settings: DynamicUpdateSettings) {
         place = settings.place
         key = settings.key
+        keyOrigin = settings.keyOrigin
     }
 
     /// The task was cancelled.
@@ -41,8 +43,12 @@ struct Failures: Sendable {
         let name = key.flatMap { DomainName(wire: $0.name) }.map { "\($0)" } ?? "of the settings"
         var kind = ProviderError.Kind.permanent
         let reason: String
+        let origin = keyOrigin.place.map { " (in \($0))" } ?? ""
         var remedy =
             "compare dns.rfc2136.key, \(name), with the server's: name, algorithm and secret"
+            + origin
+        let otherSecret = keyOrigin.remedy(
+            giving: "the server's secret of that key", to: ProviderName.dynamicUpdate)
         switch failure {
         case .missing:
             reason = "answers \(call) with \(Self.text(of: code)) and does not sign the answer"
@@ -54,12 +60,14 @@ struct Failures: Sendable {
             reason = "signs with another key than \(name)"
         case .wrong:
             reason = "signs with another secret for the key \(name)"
+            remedy = otherSecret
         case .refused(TSIGError.badKey.rawValue):
             reason = "does not know the key \(name), or not with its algorithm, or not for \(call)"
             // Knot answers so to a key that no acl permits.
             remedy += "; \(call.permission)"
         case .refused(TSIGError.badSignature.rawValue):
             reason = "has another secret for the key \(name)"
+            remedy = otherSecret
         case .tooLate, .refused(TSIGError.badTime.rawValue):
             kind = .transient
             reason = "has a clock that differs by more than five minutes"

@@ -37,6 +37,8 @@ final class NetBoxClient: Sendable {
 
     /// The version that the last answer reported; `nil` before the first.
     var version: NetBoxVersion? { latest.withLock { $0 } }
+    /// Where the token came from, for remedies.
+    var token: SecretOrigin { settings.token.origin }
     /// Requests sent so far.
     var requests: Int { sent.load(ordering: .relaxed) }
 
@@ -166,7 +168,8 @@ final class NetBoxClient: Sendable {
             let call = "GET \(base)\(model.path)"
             let response = try await send(.get, model.path + query)
             guard response.isSuccess else {
-                throw ProviderError(response, to: call, needing: model.permission(to: "view"))
+                throw ProviderError(
+                    response, to: call, needing: model.permission(to: "view"), token: token)
             }
             let answer = try Self.document(response.body, call: call)
             guard let page = answer["results"]?.elements else {

@@ -1,4 +1,6 @@
 import HTTPClient
+import Inventory
+import Planning
 import ProviderHTTP
 
 /// The cause of an answer with status 401 or 403. NetBox uses them for tokens and for permissions,
@@ -34,24 +36,28 @@ enum NetBoxLogin {
             }
     }
 
-    /// What the operator can do.
-    func remedy(needing permission: String) -> String {
+    /// What the operator can do. `token` is where the request's token came from.
+    func remedy(needing permission: String, token: SecretOrigin) -> String {
         switch self {
-        case .lacksPermission:
-            permission.contains(".view_")
-                ? "give the token's user the permission \(permission)"
-                : "give the token's user the permission \(permission), and turn on \"write "
-                    + "enabled\" for the token"
+        case .lacksPermission: Self.grant(permission)
         case .wrongAddress:
             "add the addresses of all hosts that run pipam to the token's allowed IPs at NetBox"
         case .unknownAddress:
             "let the proxy in front of NetBox send X-Forwarded-For, or empty the token's allowed "
                 + "IPs"
         case .endedToken:
-            "renew or enable it at NetBox, or give another token as ipam.netbox.token_file"
-        case .wrongToken: "give a valid token as ipam.netbox.token_file"
+            "renew or enable it at NetBox, or "
+                + token.remedy(giving: "another token", to: ProviderName.netBox)
+        case .wrongToken: token.remedy(giving: "a valid token", to: ProviderName.netBox)
         case .otherServer:
             "let the server in front of NetBox pass requests under /api/ without another login"
         }
+    }
+
+    /// The remedy for a permission that the token's user lacks.
+    static func grant(_ permission: String) -> String {
+        let writing =
+            permission.contains(".view_") ? "" : ", and turn on \"write enabled\" for the token"
+        return "give the token's user the permission \(permission)\(writing)"
     }
 }

@@ -1,16 +1,19 @@
 import HTTPClient
+import Inventory
 import Planning
 import ProviderHTTP
 
 extension ProviderError {
-    /// An answer that is no success. `call` is method and URL, `permission` what it needs.
-    init(_ response: HTTPResponse, to call: String, needing permission: String) {
+    /// An answer that is no success. `call` is method and URL, `permission` what it needs, and
+    /// `token` where its token came from.
+    init(_ response: HTTPResponse, to call: String, needing permission: String, token: SecretOrigin)
+    {
         let reason = "\(call): \(response.status) \(NetBoxRefusal.text(of: response))"
         switch response.status {
         case 401, 403:
             self.init(
                 "NetBox refuses: \(reason)",
-                remedy: NetBoxLogin(response).remedy(needing: permission))
+                remedy: NetBoxLogin(response).remedy(needing: permission, token: token))
         case 404:
             self.init(
                 "there is no NetBox: \(reason)",
@@ -26,7 +29,10 @@ extension ProviderError {
     }
 
     /// The same for the change or removal of one object, which may itself be the cause.
-    init(aboutOneObject response: HTTPResponse, to call: String, needing permission: String) {
+    init(
+        aboutOneObject response: HTTPResponse, to call: String, needing permission: String,
+        token: SecretOrigin
+    ) {
         let text = NetBoxRefusal.text(of: response)
         let reason = "\(call): \(response.status) \(text)"
         if NetBoxRefusal.mayBeObjects(response) {
@@ -39,7 +45,7 @@ extension ProviderError {
             self.init(
                 "NetBox refuses: \(reason)", remedy: NetBoxRefusal.remedy(text, isNew: false) ?? "")
         } else {
-            self.init(response, to: call, needing: permission)
+            self.init(response, to: call, needing: permission, token: token)
         }
     }
 

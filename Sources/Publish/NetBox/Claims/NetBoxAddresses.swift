@@ -204,7 +204,8 @@ package struct NetBoxAddresses: AddressServer {
     ) throws(ProviderError) -> AllocatedAddress {
         guard response.isSuccess else {
             throw ProviderError(
-                response, to: call, needing: NetBoxModel.address.permission(to: "add"))
+                response, to: call, needing: NetBoxModel.address.permission(to: "add"),
+                token: client.token)
         }
         let object = try NetBoxClient.document(response.body, call: call)
         guard let made = NetBoxRow.address(object).flatMap(Self.allocated) else {
@@ -298,7 +299,8 @@ package struct NetBoxAddresses: AddressServer {
             guard response.isSuccess || response.status == 404 else {
                 throw ProviderError(
                     aboutOneObject: response, to: "\(isUsed ? "PATCH" : "DELETE") \(path)",
-                    needing: NetBoxModel.address.permission(to: isUsed ? "change" : "delete"))
+                    needing: NetBoxModel.address.permission(to: isUsed ? "change" : "delete"),
+                    token: client.token)
             }
         }
         return rows.compactMap(\.kept)

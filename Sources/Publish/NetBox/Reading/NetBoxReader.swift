@@ -50,7 +50,7 @@ struct NetBoxReader: Sendable {
         var context = NetBoxContext()
         let clusters = try await client.list(
             .cluster, fields: "id,name,group,scope_type,scope_id,custom_fields,last_updated")
-        try await checkFields(clusters)
+        if !settings.awaitsFields { try await checkFields(clusters) }
         context.clusters = clusters.compactMap { value in
             NetBoxRow(value).map {
                 let scope = NetBoxContext.Scope(value)

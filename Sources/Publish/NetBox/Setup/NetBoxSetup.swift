@@ -64,6 +64,27 @@ package struct NetBoxSetup: Sendable {
         }
     }
 
+    /// Whether the token may create custom fields. Nothing is written.
+    package func mayMakeFields() async throws(ProviderError) -> Bool {
+        try await client.probe(.customField, "add").status != 403
+    }
+
+    /// Throws unless the token has all of `permissions`. Nothing is written.
+    package func checkPermissions() async throws(ProviderError) {
+        let missing = try await missingPermissions()
+        guard !missing.isEmpty else { return }
+        let writes = Self.permissions.flatMap(\.actions).count { $0 != "view" }
+        guard missing.count(where: { !$0.contains(".view_") }) < writes else {
+            throw ProviderError(
+                "the token may not write anything at NetBox",
+                remedy: "turn on \"write enabled\" for it; if that is on, give its user the "
+                    + "permissions \(missing.joined(separator: ", "))")
+        }
+        throw ProviderError(
+            "the token lacks permissions at NetBox",
+            remedy: "give its user \(missing.joined(separator: ", "))")
+    }
+
     /// Creates a custom field, or extends it to more kinds of objects.
     package func make(_ field: MissingField) async throws(ProviderError) {
         let models = JSONValue.array(field.models.sorted().map(JSONValue.string))
@@ -84,7 +105,8 @@ package struct NetBoxSetup: Sendable {
         guard response.isSuccess else {
             throw ProviderError(
                 response, to: "\(field.id == nil ? "POST" : "PATCH") \(path)",
-                needing: NetBoxModel.customField.permission(to: field.id == nil ? "add" : "change"))
+                needing: NetBoxModel.customField.permission(to: field.id == nil ? "add" : "change"),
+                token: client.token)
         }
     }
 
@@ -98,13 +120,14 @@ package struct NetBoxSetup: Sendable {
                 case 401, 403:
                     guard case .lacksPermission = NetBoxLogin(response) else {
                         throw ProviderError(
-                            response, to: "GET \(model.path)", needing: model.permission(to: action)
-                        )
+                            response, to: "GET \(model.path)",
+                            needing: model.permission(to: action), token: client.token)
                     }
                     missing.append(model.permission(to: action))
                 case 500...:
                     throw ProviderError(
-                        response, to: model.path, needing: model.permission(to: action))
+                        response, to: model.path, needing: model.permission(to: action),
+                        token: client.token)
                 default: break
                 }
             }

@@ -51,7 +51,7 @@ struct NetBoxRequest: Sendable {
                 return await refused(items, first, response)
             // Somebody changed the object since it was read; the next plan sees that.
             case 412: break
-            default: throw Self.error(response, first)
+            default: throw failure(response, first)
             }
         } catch {
             answer.failure = error
@@ -108,7 +108,7 @@ struct NetBoxRequest: Sendable {
             let missing = model.permission(to: operation.verb)
             return NetBoxDenial(
                 permission: operation.permission, missing: missing,
-                error: Self.error(response, first, needing: missing))
+                error: failure(response, first, needing: missing))
         }
         return nil
     }
@@ -141,7 +141,7 @@ struct NetBoxRequest: Sendable {
             answer.denial = answer.denial ?? part.denial
             // If so many objects fail, they are not the cause.
             if response.status == 500, answer.refused.count >= Self.failuresOfObjects {
-                answer.failure = answer.failure ?? Self.error(response, first)
+                answer.failure = answer.failure ?? failure(response, first)
             }
             if answer.failure != nil { break }
         }
@@ -199,13 +199,13 @@ struct NetBoxRequest: Sendable {
         return zip(items, objects).map { ($0, $1["id"]?.integer) }
     }
 
-    private static func error(
+    private func failure(
         _ response: HTTPResponse, _ first: Item, needing permission: String? = nil
     ) -> ProviderError {
         let operation = first.operation
         return ProviderError(
             response, to: "\(operation.method.rawValue) \(operation.model.path)",
-            needing: permission ?? operation.permission)
+            needing: permission ?? operation.permission, token: client.token)
     }
 }
 
@@ -223,6 +223,6 @@ struct NetBoxDenial: Sendable {
         guard let first = denials.first, denials.count > 1 else { return denials.first?.error }
         let permissions = Set(denials.map(\.missing)).sorted().joined(separator: " and ")
         return ProviderError(
-            first.error.reason, remedy: NetBoxLogin.lacksPermission.remedy(needing: permissions))
+            first.error.reason, remedy: NetBoxLogin.grant(permissions))
     }
 }

@@ -45,7 +45,8 @@ package final class PHPIPAMClient: Sendable {
                     ("Authorization", basicCredentials(name, password)),
                     ("Content-Type", "application/json"),
                 ], body: JSONValue.object([:]).octets, deadline: deadline)
-            login = PHPIPAMLogin { [client] in await Self.logIn(request, at: place, through: client)
+            login = PHPIPAMLogin { [client] in
+                await Self.logIn(request, at: place, password: password.origin, through: client)
             }
         }
     }
@@ -69,10 +70,16 @@ package final class PHPIPAMClient: Sendable {
             guard [401, 403, 503].contains(answer.status) else { return answer }
             // A token expires after some hours. If a new one is refused too, that is not the cause.
             guard login != nil, answer.status != 503, rejected == nil else {
-                throw ProviderError(refusal: answer)
+                throw ProviderError(refusal: answer, code: code?.origin)
             }
             rejected = token
         }
+    }
+
+    /// Throws unless the app may write. Nothing is written: no address has the id 0, and phpIPAM
+    /// checks the permission first.
+    package func checkWriting() async throws(ProviderError) {
+        _ = try await send(.delete, "addresses/0/")
     }
 
     /// Asks for a list that phpIPAM makes from all its addresses, for which PHP may lack memory or
@@ -114,7 +121,7 @@ package final class PHPIPAMClient: Sendable {
     /// Logs in once, and classifies the result. Errors about the app or the API (400, 404 and 503)
     /// do not count as a wrong password.
     private static func logIn(
-        _ request: HTTPRequest, at place: String, through client: HTTPClient
+        _ request: HTTPRequest, at place: String, password: SecretOrigin, through client: HTTPClient
     ) async -> PHPIPAMLogin.Outcome {
         do throws(ProviderError) {
             let answer = try await answer(to: request, at: place, through: client)
@@ -130,20 +137,19 @@ package final class PHPIPAMClient: Sendable {
                         remedy: "see the server's log: who sends it wrong passwords, or what its "
                             + "database lacks"))
             }
+            let change = password.remedy(giving: "its password", to: ProviderName.phpIPAM)
             return .refused(
                 ProviderError(
                     .permanent, reason: "phpIPAM refuses pipam's login: \(answer.message)",
                     remedies: [
-                        """
-                        correct ipam.phpipam.user and its password, then `systemctl restart pipam`
-                        """,
+                        "check ipam.phpipam.user, and \(prose: change)",
                         """
                         if an LDAP server or Active Directory checks the password, see whether \
                         phpIPAM reaches it
                         """,
                         """
-                        pipam tries again after 15 minutes, since phpIPAM locks out clients after \
-                        repeated failures
+                        pipam tries the same password again after 15 minutes or `systemctl restart \
+                        pipam`, since phpIPAM locks out clients after repeated failures
                         """,
                     ]))
         } catch {

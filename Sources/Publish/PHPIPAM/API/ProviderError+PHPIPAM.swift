@@ -1,4 +1,5 @@
 import HTTPClient
+import Inventory
 import Planning
 import ProviderHTTP
 
@@ -19,15 +20,19 @@ extension ProviderError {
     }
 
     /// An answer that refuses the request.
-    init(refusal answer: PHPIPAMAnswer) {
+    ///
+    /// - `code`: where the app's code came from, if that may be what is refused.
+    init(refusal answer: PHPIPAMAnswer, code: SecretOrigin? = nil) {
         let reason = "phpIPAM refuses: \(answer.call): \(answer.status) \(answer.message)"
         let remedy =
             switch answer.status {
             case 401 where !answer.call.hasPrefix("GET"):
                 "give the app the permission Read / Write (Administration, API)"
             case 401, 403:
-                "give the code of the app as ipam.phpipam.token_file, or user and password_file if "
-                    + "its security is \"SSL with User token\""
+                code.map {
+                    $0.remedy(giving: "the code of the app", to: ProviderName.phpIPAM)
+                        + "; if its security is \"SSL with User token\", set ipam.phpipam.user"
+                } ?? "give the app the security \"SSL with User token\" (Administration, API)"
             // phpIPAM may say these in another language.
             case 503 where answer.message.contains("enc_request"):
                 "pipam encrypts no requests: give the app the security \"SSL with App code token\" "

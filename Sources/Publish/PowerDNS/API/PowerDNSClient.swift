@@ -49,7 +49,8 @@ struct PowerDNSClient: Sendable {
             throw ProviderError(error)
         }
         guard response.isSuccess else {
-            throw ProviderError(response, to: "\(method.rawValue) \(shown(path))")
+            throw ProviderError(
+                response, to: "\(method.rawValue) \(shown(path))", key: apiKey.origin)
         }
         return response
     }

@@ -1,4 +1,5 @@
 import HTTPClient
+import Inventory
 import Planning
 import ProviderHTTP
 
@@ -6,14 +7,14 @@ extension ProviderError {
     /// The error for a request that got no answer.
     init(_ error: HTTPError) {
         if case .broken(_, let reason, _) = error {
-            self.init(brokenOff: error, reason)
+            self.init(brokenOff: error.problem, reason)
         } else {
             self = PowerDNSClient.server.error(error)
         }
     }
 
     /// The exchange ended early, for which there are several causes. `reason` is libcurl's text.
-    private init(brokenOff error: HTTPError, _ reason: String) {
+    private init(brokenOff error: String, _ reason: String) {
         if reason.contains("wrong version number") {
             self.init(
                 "PowerDNS speaks no TLS there: \(error)",
@@ -26,14 +27,15 @@ extension ProviderError {
         } else {
             self.init(
                 .transient, reason: "PowerDNS does not answer: \(error)",
-                remedy: "check that it runs, that webserver-allow-from in its pdns.conf has this "
-                    + "host's address, since it hangs up on all others, and that "
+                remedy: "check that it runs, that webserver-allow-from in its pdns.conf has the "
+                    + "address of every host, since it hangs up on all others, and that "
                     + "dns.powerdns.url has the right one of http:// and https://")
         }
     }
 
-    /// The error for an answer that is no success. `call` is method and path.
-    init(_ response: HTTPResponse, to call: String) {
+    /// The error for an answer that is no success. `call` is method and path, and `key` is where
+    /// the request's API key came from.
+    init(_ response: HTTPResponse, to call: String, key: SecretOrigin) {
         if let page = WebPage(response) {
             self.init(
                 response.status >= 500 ? .transient : .permanent,
@@ -47,12 +49,13 @@ extension ProviderError {
         case 401, 403:
             self.init(
                 "PowerDNS refuses the key: \(reason)",
-                remedy: "set dns.powerdns.api_key to the server's api-key")
+                remedy: key.remedy(
+                    giving: "the api-key of its pdns.conf", to: ProviderName.powerDNS))
         case 404:
             self.init(
                 "PowerDNS does not have what was asked for: \(reason)",
-                remedy: "create the zone again, or take it out of dns.zones; if no zone is found, "
-                    + "check dns.powerdns.url, and that dns.powerdns.server_id is \"localhost\"")
+                remedy: "if a zone is gone, create it again; else check dns.powerdns.url, that "
+                    + "pdns.conf has api=yes, and that dns.powerdns.server_id is \"localhost\"")
         case 409:
             self.init(
                 .transient, reason: "it was created by somebody else in the meantime: \(reason)")

@@ -1,4 +1,5 @@
 import HTTPClient
+import Inventory
 import Planning
 import ProviderHTTP
 
@@ -11,9 +12,9 @@ extension PatchQueue {
     /// Updates the queue after an answer. `false` if the backend keeps no comments, so that nothing
     /// was written.
     mutating func handle(
-        _ response: HTTPResponse, to patch: Patch, of zone: String
+        _ response: HTTPResponse, to patch: Patch, of zone: String, key: SecretOrigin
     ) throws(ProviderError) -> Bool {
-        let failure = ProviderError(response, to: "PATCH \(zone)")
+        let failure = ProviderError(response, to: "PATCH \(zone)", key: key)
         // False if the server itself seems to fail. `end` decides that after the last answer.
         var isServerWell = true
         switch response.status {

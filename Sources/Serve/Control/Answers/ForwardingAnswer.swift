@@ -12,6 +12,9 @@ package struct ForwardingAnswer: Codable, Hashable, Sendable {
     /// The addresses and ports of the watched resolvers; missing while the cluster's level does not
     /// allow watching.
     package var watched: [String]?
+    /// Other people's names at providers that would be hidden by forwarding; missing if there are
+    /// none.
+    package var foreignNames: [ForeignNameList]?
 
     package init(index: UInt64, zones: [ForwardedZone] = [], servers: [ForwardingServer] = []) {
         self.index = index

@@ -24,6 +24,12 @@ final class AgentConnection: Sendable {
 
     deinit { close(descriptor) }
 
+    /// The id of the process that listens; `nil` if it is in a namespace that this one cannot see.
+    var listener: Int32? {
+        var peer = pipam_unix_peer()
+        return pipam_unix_peer(descriptor, &peer) == 0 && peer.process > 0 ? peer.process : nil
+    }
+
     private static func connect(_ path: String) throws(ControlError) -> Int32 {
         let connection = pipam_unix_try_connect(path)
         guard connection < 0 else { return connection }

@@ -41,6 +41,11 @@ package struct ControlClient: Sendable {
         }
     }
 
+    /// The id of the agent's process; `nil` if that cannot be seen from here.
+    package func agentProcess() throws(ControlError) -> Int32? {
+        try AgentConnection(path, deadline: readDeadline).listener
+    }
+
     /// Sends a request and decodes the answer.
     package func answer<Answer: Decodable>(
         to call: ControlCall<Answer>

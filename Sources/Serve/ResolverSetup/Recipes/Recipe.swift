@@ -1,4 +1,5 @@
 import Control
+import Inventory
 import TerminalText
 
 /// What to paste into one kind of resolver, and the notes that follow it as comments.
@@ -34,13 +35,30 @@ struct Recipe {
             paragraph.split(separator: "\n").flatMap(Self.wrapped).map(comment)
         }
         let title = kind == .noResolver ? [] : [comment("\(kind.title): \(plan.summary).")]
-        let all = ([title + lines] + paragraphs).joined(separator: [""]).map { $0 + "\n" }.joined()
+        let warnings = plan.foreignNames.map { Self.wrapped($0.warning[...]).map(comment) }
+        let all = (warnings + [title + lines] + paragraphs).joined(separator: [""])
+            .map { $0 + "\n" }.joined()
         return interpreter.map { "\($0) <<'END'\n\(all)END\n" } ?? all
     }
 
     private static func wrapped(_ line: Substring) -> [String] {
         guard !line.hasPrefix(" ") else { return [String(line)] }
         return Prose.lines(of: line.split(separator: " "), width: width)
+    }
+}
+
+extension ForeignNameList {
+    /// What forwarding the zone costs, and how to do without.
+    fileprivate var warning: String {
+        let more = (count ?? 0) > examples.count ? " and others" : ""
+        let names = count.map {
+            "has \(Wording.count($0, "name")) in it that pipam did not write: "
+                + examples.map(\.undotted).joined(separator: ", ") + more
+        }
+        return "WARNING: this forwards \(zone.undotted) to pipam, but the provider \(provider) "
+            + (names ?? "may have other people's names in it")
+            + ". They would no longer get that server's answers. If your resolver gets the zone "
+            + "from that server, leave it so: pipam writes the guests' names there."
     }
 }
 

@@ -56,13 +56,18 @@ extension Problem {
         return Problem(.providersDiffer, .host(host), "host \(message)", message: message)
     }
 
-    /// The problem that a provider still has pipam's records in a zone that has left `dns.zones`.
-    static func providerZoneLeft(_ zone: String, at provider: String) -> Problem {
+    /// The problem that a provider still has pipam's records in a zone that it no longer gets.
+    ///
+    /// - `isOurs`: pipam still has names there, so the provider's own list leaves the zone out.
+    static func providerZoneLeft(_ zone: String, at provider: String, isOurs: Bool = false)
+        -> Problem
+    {
         let subject = Subject.provider(provider, zone: zone)
-        let state = "no longer in dns.zones, but pipam's records are still there"
+        let key = isOurs ? "dns.\(provider).zones" : "dns.zones"
+        let state = "no longer in \(key), but pipam's records are still there"
         return Problem(
             .providerZoneLeft, subject, "\(subject.phrase) is \(state)", message: state,
-            remedies: ["add it to dns.zones again", .cleanFormerZone(at: provider)])
+            remedies: ["add it to \(key) again", .cleanFormerZone(at: provider)])
     }
 
     static func providerAbandoned(_ name: String, zones: [String]) -> Problem {

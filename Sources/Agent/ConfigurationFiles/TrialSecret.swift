@@ -1,0 +1,30 @@
+import Documents
+import Inventory
+
+/// The secret with which `pipamctl provider add` tries a server.
+package struct TrialSecret: Sendable {
+    /// The name of its file or credential, such as "netbox-token"; `nil` if none is needed.
+    let name: String?
+    /// The secret alone; `nil` for the one that the configuration has.
+    let text: String?
+
+    package init(name: String?, text: String?) {
+        self.name = name
+        self.text = text
+    }
+
+    /// Finds a secret in what a person has saved or pasted; `nil` if there is none. A TSIG key may
+    /// come with its name and algorithm.
+    ///
+    /// - `name`: that of the secret's file, which decides how programs print it.
+    package static func read(_ octets: [UInt8], name: String)
+        -> (secret: String, keyName: String?, algorithm: String?)?
+    {
+        let keys: [SecretKey] = [.powerDNSKey, .netBoxToken, .phpIPAMToken, .phpIPAMPassword]
+        let written = WrittenSecret(
+            String(validating: SavedText.utf8(octets), as: UTF8.self) ?? "",
+            form: keys.first { $0.credential == name }?.form ?? .signingKey,
+            of: String(name.trimmingPrefix("tsig-")))
+        return Secret(written: written.text).map { ($0.exposed, written.owner, written.algorithm) }
+    }
+}

@@ -1,0 +1,75 @@
+import ArgumentParser
+import Control
+import ControlText
+
+/// `pipamctl provider`
+struct Provider: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: "Connect, list and remove providers, such as PowerDNS or NetBox.",
+        subcommands: [Add.self, List.self, Remove.self])
+
+    /// `pipamctl provider list`
+    struct List: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Show each provider's state, and which hosts cannot reach it.",
+            discussion: """
+                Only the leader writes to providers, but any host may become the leader. So every \
+                host asks every provider now.
+                """)
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var attention: AttentionOptions
+        @OptionGroup var table: TableOptions
+
+        func validate() throws { try table.check(ProviderListAnswer.self, common) }
+
+        func run() async throws {
+            try await common.show(ProviderAPI.list(.init()), text: \.text, in: table) { answer in
+                attention.exitCode && answer.needsAttention
+            }
+        }
+    }
+
+    /// `pipamctl provider remove`
+    struct Remove: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Stop writing to a provider, and delete or keep pipam's records there.",
+            discussion: """
+                Run it as root. It asks whether the records go or stay, shows all changes, and \
+                makes them once you confirm. What people made or edited at the provider always \
+                stays. Writing to the other providers pauses while records are deleted; a pause \
+                of your own stays in force. Without a terminal it needs --yes, and one of \
+                --delete-records and --keep-records.
+
+                Exits with 2 if other hosts still have the provider in their own files.
+                """)
+
+        @Argument(help: "The provider: powerdns, rfc2136, netbox, phpipam or webhook.NAME.")
+        var provider: String
+
+        @Flag(help: "Delete what pipam wrote or adopted there.")
+        var deleteRecords = false
+
+        @Flag(help: "Leave everything there as it is. The server need not answer.")
+        var keepRecords = false
+
+        @OptionGroup var options: ProviderOptions
+
+        func validate() throws {
+            guard ProviderKind.isName(provider.lowercased()) else {
+                throw ValidationError(
+                    "There is no such kind of provider; pipamctl provider list shows the names.")
+            }
+            guard !deleteRecords || !keepRecords else {
+                throw ValidationError("--delete-records and --keep-records exclude each other.")
+            }
+        }
+
+        func run() async throws {
+            try await options.run { session in
+                try await ProviderRemoval(name: provider.lowercased(), session: session)
+                    .run(deletes: deleteRecords || keepRecords ? deleteRecords : nil)
+            }
+        }
+    }
+}

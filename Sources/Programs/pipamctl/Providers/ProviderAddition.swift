@@ -1,0 +1,125 @@
+import Control
+import Inventory
+import TerminalText
+
+/// `pipamctl provider add` up to the written files: tries the server, shows the changes, and asks.
+struct ProviderAddition {
+    let request: ProviderRequest
+    let session: ProviderSession
+
+    private var kind: ProviderKind { request.kind }
+
+    func run() async throws {
+        let before = try await session.providers()
+        if let own = before.ownAccess(to: kind.rawValue), own.isSecretInUnit == true {
+            throw ControlError.conflict(
+                "the secret comes from \(own.secretPlace ?? ""), which this command can neither "
+                    + "read nor change",
+                remedy: "change it and the settings by hand, or move the secret to a file")
+        }
+        if request.copiesAuthority, session.host.isProxmox { try await checkVersions() }
+        var files = try request.files(session, isKeyFree: before.isUpdateKeyFree)
+        var forecast = try tried(files)
+        if let zones = forecast.proposedZones {
+            try files.set("zones", to: SettingsText.list(zones))
+            forecast = try tried(files)
+        }
+        if let obstacle = forecast.obstacle {
+            let isSetUp =
+                try !session.host.isProxmox || !SetupSettings(session.host).domains.isEmpty
+            let advice = isSetUp ? "" : "to choose the guests' domain, run pipamctl setup first; "
+            throw ControlError.conflict(obstacle, remedy: advice + "nothing was changed")
+        }
+        try show(forecast, files, before)
+        var draft = files.draft(socket: session.socket)
+        if files.isChanged || forecast.hasWork || !forecast.missingFields.isEmpty {
+            draft.administratorToken = try administratorToken(for: forecast)
+            try session.confirm(isSure: files.onlyAdds && forecast.onlyAdds)
+        } else {
+            try session.say("No file has to be changed.")
+            guard !session.options.dryRun else { return }
+        }
+        if !forecast.missingFields.isEmpty { try trial(.fields, draft) }
+        try files.write()
+        if files.secretPath != nil { session.renewSpareSecrets() }
+        // Also without a change: an earlier run may have ended before this.
+        try session.reloadAgent()
+        try await ProviderRollout(
+            name: kind.rawValue, forecast: forecast, files: files, session: session
+        ).run()
+    }
+
+    /// An earlier agent cannot read a CA in Proxmox's file system, and would not start with it.
+    private func checkVersions() async throws {
+        let level = try await session.client.answer(to: ClusterAPI.status()).highestLevel
+        guard level >= Level.v080 else {
+            throw ControlError.conflict(
+                "--ca-file needs version 0.8.0 on every host",
+                remedy: "upgrade the others first, or use --fingerprint")
+        }
+    }
+
+    private func tried(_ files: ProviderFiles) throws(ControlError) -> ProviderForecast {
+        try JSONText.decode(
+            ProviderForecast.self, from: try trial(.plan, files.draft(socket: session.socket)))
+    }
+
+    @discardableResult
+    private func trial(_ step: TrialStep, _ draft: ProviderDraft) throws(ControlError) -> [UInt8] {
+        do {
+            return try session.service.trial(step, draft)
+        } catch {
+            let subject = step == .fields ? "creating the custom fields: " : ""
+            throw .conflict(
+                subject + kind.namingOptions(in: error.problem),
+                remedy: kind.namingOptions(in: error.remedy))
+        }
+    }
+
+    private func show(
+        _ forecast: ProviderForecast, _ files: ProviderFiles, _ before: ProviderListAnswer
+    )
+        throws
+    {
+        let what = kind.secret(in: files).map { "the \($0.title)" } ?? "unsigned updates"
+        var lines = ["\(forecast.server) accepts \(what)."]
+        if !forecast.missingFields.isEmpty {
+            lines.append("Custom fields to create: \(Wording.first(forecast.missingFields))")
+        }
+        lines += forecast.lines
+        if let former = before[kind.rawValue]?.address, former != forecast.address {
+            lines.append(
+                "If \(former) is another server, what pipam wrote there stays. To delete it, run "
+                    + "pipamctl provider remove \(kind.rawValue) first.")
+        }
+        if files.isSecretNew, before.ownAccess(to: kind.rawValue)?.sharesKey == true {
+            lines.append(
+                "Zone transfers are signed with the present key too; see to the secondaries.")
+        }
+        if before.isPaused {
+            lines.append("Publishing is paused, so nothing is written there yet.")
+        }
+        try session.say(lines)
+        try StandardStreams.emit(files.preview)
+    }
+
+    /// A token that may create the missing custom fields; `nil` if none is needed.
+    private func administratorToken(for forecast: ProviderForecast) throws -> String? {
+        guard !forecast.missingFields.isEmpty, !session.options.dryRun else { return nil }
+        let read = { (octets: [UInt8]) throws(ControlError) in
+            try session.secret(in: octets, name: "netbox-token").text
+        }
+        if let path = request.administratorTokenFile {
+            return try read(try SecretInput.whole(path))
+        }
+        guard !forecast.mayMakeFields else { return nil }
+        guard session.hasTerminal else {
+            throw ControlError.conflict(
+                "nothing was changed, since the token may not create custom fields",
+                remedy: "give an administrator's token once, with --admin-token-file")
+        }
+        return try session.questions.askSecret(
+            "\nAn administrator's token for the custom fields; it is not stored"
+        ) { answer throws(ControlError) in try read(Array(answer.utf8)) }
+    }
+}

@@ -1,0 +1,209 @@
+import Control
+
+/// What `pipamctl provider add` was asked for. It asks for the rest, and turns all into settings.
+struct ProviderRequest {
+    let kind: ProviderKind
+    private let address: String?
+    private let secretFile: String?
+    private let trust: TrustOptions?
+    /// Further keys of the provider's section. `nil` keeps a value, and an empty text removes it.
+    var values: [(key: String, text: String?)] = []
+    /// The name of the TSIG key.
+    var keyName: String?
+    var algorithm: String?
+    var administratorTokenFile: String?
+
+    init(
+        _ kind: ProviderKind, at address: String?, _ secret: SecretOption,
+        trust: TrustOptions? = nil
+    ) {
+        self.kind = kind
+        self.address = address
+        secretFile = secret.secretFile
+        self.trust = trust
+    }
+
+    /// Whether a CA's file is to be copied.
+    var copiesAuthority: Bool { trust?.caFile != nil }
+
+    func run(_ options: ProviderOptions) async throws {
+        try await options.run { try await ProviderAddition(request: self, session: $0).run() }
+    }
+
+    /// The files with all that was asked for.
+    ///
+    /// - `isKeyFree`: whether the present TSIG key may go when another takes its place.
+    func files(_ session: ProviderSession, isKeyFree: Bool) throws -> ProviderFiles {
+        let present = try ProviderFiles(of: kind.rawValue, on: session.host)
+        var files = present
+        try set(kind.addressKey, to: try address ?? askForAddress(files, session), in: &files)
+        if kind != .dynamicUpdate { try settleScheme(in: &files) }
+        if kind == .netBox, !present.hasProvider, session.host.isProxmox {
+            try set("cluster", to: session.host.clusterName, in: &files)
+        }
+        for (key, text) in values { try set(key, to: text, in: &files) }
+        if let fingerprint = trust?.fingerprint, fingerprint != files.text("fingerprint") {
+            try files.forgetTrust()
+            try set("fingerprint", to: fingerprint, in: &files)
+        }
+        if let path = trust?.caFile {
+            try files.trust(authorities: try Self.certificates(in: path))
+        }
+        if kind == .dynamicUpdate {
+            try stageKey(in: &files, present, session)
+            if isKeyFree, let former = kind.secret(in: present),
+                former.table != kind.secret(in: files)?.table
+            {
+                try files.remove(secret: former)
+            }
+        } else if let setting = kind.secret(in: files) {
+            let former = present.hasProvider ? kind.secret(in: present) : nil
+            // phpIPAM refuses settings with both a user and the app's code.
+            if let former, former.key != setting.key {
+                for key in [former.key, former.key + "_file"] { try files.unset(key) }
+            }
+            let found = try secret(for: setting, mayKeep: former?.key == setting.key, session)
+            try files.use(secret: found?.text, as: setting)
+        }
+        return files
+    }
+
+    private func set(
+        _ key: String, of table: [String]? = nil, to text: String?, in files: inout ProviderFiles
+    )
+        throws(ControlError)
+    {
+        guard let text, table != nil || text != files.text(key) else { return }
+        guard text.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else {
+            throw .invalid("--\(key) has a control character", remedy: "give it as one line")
+        }
+        guard !text.isEmpty else { return try files.unset(key) }
+        try files.set(key, in: table, to: SettingsText.quoted(text))
+    }
+
+    /// Refuses a URL without a scheme before the secret is asked for. Without TLS, the settings
+    /// about certificates go.
+    private func settleScheme(in files: inout ProviderFiles) throws(ControlError) {
+        let url = files.text("url")?.lowercased() ?? ""
+        guard !url.hasPrefix("https://") else { return }
+        guard url.hasPrefix("http://") else {
+            throw .invalid(
+                "the URL begins with neither http:// nor https://",
+                remedy: "give it as in --url \(kind.exampleAddress)")
+        }
+        if files.text("ca_file") ?? files.text("fingerprint") != nil { try files.forgetTrust() }
+    }
+
+    /// The server's address, if the settings have none.
+    private func askForAddress(_ files: ProviderFiles, _ session: ProviderSession) throws -> String?
+    {
+        guard files.text(kind.addressKey) == nil else { return nil }
+        let missing = ControlError.invalid(
+            "the server's address is missing",
+            remedy: "give it, as in --\(kind.addressKey) \(kind.exampleAddress)")
+        guard session.isAsked else { throw missing }
+        return try session.questions.ask("The server, such as \(kind.exampleAddress)", "") {
+            answer throws(ControlError) in
+            guard !answer.isEmpty else { throw missing }
+            return answer
+        }
+    }
+
+    // MARK: Secrets
+
+    /// The secret from its file or from the person; `nil` to keep the present one.
+    private func secret(
+        for setting: ProviderKind.SecretSetting, mayKeep: Bool, _ session: ProviderSession
+    ) throws -> FoundSecret? {
+        let name = setting.fileName
+        if let secretFile {
+            return try session.secret(in: try SecretInput.whole(secretFile), name: name)
+        }
+        guard session.isAsked || session.hasTerminal && !mayKeep else {
+            guard !mayKeep else { return nil }
+            throw ControlError.invalid(
+                "there is no terminal to ask for the \(setting.title) on",
+                remedy: "give it with --secret-file")
+        }
+        let title = setting.title.prefix(1).uppercased() + setting.title.dropFirst()
+        return try session.questions.askSecret(
+            title + (mayKeep ? " (Enter keeps the present one)" : "")
+        ) {
+            answer throws(ControlError) in
+            answer.isEmpty && mayKeep ? nil : try session.secret(in: Array(answer.utf8), name: name)
+        }
+    }
+
+    /// Sets the TSIG key. Its name and algorithm may come with the secret.
+    private func stageKey(
+        in files: inout ProviderFiles, _ present: ProviderFiles, _ session: ProviderSession
+    )
+        throws
+    {
+        let former = kind.secret(in: present)
+        // Updates that the settings leave unsigned stay so, unless a key is given.
+        if present.hasProvider, former == nil, keyName == nil, secretFile == nil { return }
+        let meant = keyName ?? present.text("key") ?? "pipam"
+        var setting = ProviderKind.secret(ofKey: meant, in: present)
+        let isOthers = { (table: [String]) in present.has(table) && table != former?.table }
+        let found =
+            isOthers(setting.table) && secretFile == nil
+            ? nil : try secret(for: setting, mayKeep: present.has(setting.table), session)
+        let written = found?.keyName.map { ProviderKind.secret(ofKey: $0, in: present) }
+        if keyName != nil, let written, written.fileName != setting.fileName {
+            throw ControlError.invalid(
+                "the secret is that of a key with another name", remedy: "leave --key out")
+        }
+        setting = written ?? setting
+        let name = String(setting.fileName.trimmingPrefix("tsig-"))
+        guard name.utf8.allSatisfy({ SettingsScanner.isBare($0) || $0 == UInt8(ascii: ".") }) else {
+            throw ControlError.invalid(
+                "the key's name has characters other than letters, digits, dots, - and _",
+                remedy: "give the key another name at the server")
+        }
+        guard found == nil || !isOthers(setting.table) else {
+            throw ControlError.conflict(
+                "the settings have a key \(name) already, which other servers may use",
+                remedy:
+                    "to use it as it is, give --key \(name) and no secret; else make a key with "
+                    + "another name")
+        }
+        let usual = present.has(setting.table) ? nil : "hmac-sha256"
+        try set(
+            "algorithm", of: setting.table, to: algorithm ?? found?.algorithm ?? usual, in: &files)
+        if setting.table != former?.table { try set("key", to: name, in: &files) }
+        try files.use(secret: found?.text, as: setting)
+    }
+
+    /// The certificates in a PEM file, without anything else, such as a private key.
+    private static func certificates(in path: String) throws(ControlError) -> String {
+        guard let octets = try SettingsFile.read(path) else {
+            throw .invalid("there is no file \(path)", remedy: "give the CA's certificate")
+        }
+        var lines: [Substring] = []
+        var isInside = false
+        for line in String(decoding: octets, as: UTF8.self).split(whereSeparator: \.isNewline) {
+            let start = line.firstRange(of: "-----BEGIN CERTIFICATE-----")?.lowerBound
+            isInside = isInside || start != nil
+            if isInside { lines.append(line[(start ?? line.startIndex)...]) }
+            if line.contains("-----END") { isInside = false }
+        }
+        guard !lines.isEmpty else {
+            throw .invalid(
+                "\(path) has no certificate in PEM form",
+                remedy:
+                    "convert one in DER form: openssl x509 -inform der -in FILE -out ca.pem"
+            )
+        }
+        return lines.map { $0 + "\n" }.joined()
+    }
+}
+
+extension ProviderSession {
+    /// The secret in what a person has saved or pasted, for the file of this name.
+    func secret(in octets: [UInt8], name: String) throws(ControlError) -> FoundSecret {
+        try JSONText.decode(
+            FoundSecret.self,
+            from: try service.trial(.secret, PastedSecret(name: name, octets: octets)))
+    }
+}
