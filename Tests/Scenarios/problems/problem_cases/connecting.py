@@ -38,12 +38,16 @@ def files(host):
 
 def saved(host, text, name="secret"):
     """Saves a text where only root can read it; returns its path."""
-    write(host.path(f"/run/root/{name}"), text, mode=0o600)
-    return f"/run/root/{name}"
+    write(host.path(f"/run/private/{name}"), text, mode=0o600)
+    return f"/run/private/{name}"
 
 
 def codes(host):
     return {problem["code"] for problem in host.problems()}
+
+
+def conflicts(host):
+    return {one["name"] for one in host.get("/v1/conflicts")["conflicts"]}
 
 
 def access(host, name):
@@ -89,8 +93,7 @@ def an_office_connects_powerdns_and_backs_out(lab):
     becomes("every host reaches it", lambda: access(host, "powerdns"), usable)
 
     wait("a name in conflict is reported", lambda: shown(host, "provider_conflict"))
-    conflicts = {one["name"] for one in host.get("/v1/conflicts")["conflicts"]}
-    check("the missing reverse zone is no conflict", conflicts, {f"web2.{GUESTS}."})
+    check("the missing reverse zone is no conflict", conflicts(host), {f"web2.{GUESTS}."})
 
     # A reverse zone that is made later, and larger than pipam's, needs only its approval.
     server.create("10.in-addr.arpa")
@@ -142,6 +145,11 @@ def advice_knows_the_installation(lab):
     wait("reverse names still follow", lambda: f"20.{REVERSE}" in server.records(REVERSE))
     wait("forward names are written", lambda: f"shop.{GUESTS}" in server.records())
     assert "WARNING" not in host.run("pipamctl resolver unbound")
+
+    server.call("DELETE", f"/{REVERSE}.")
+    host.run("pipam reconcile", status=(0, 1, 2))
+    assert f"20.{REVERSE}." in conflicts(host), "a reverse zone that was written to is missed"
+    server.create(REVERSE)
 
     lab.proxmox.configure({"dns": {"zones": [COMPANY]}})
 
