@@ -32,7 +32,7 @@ extension ProblemCode {
         guestAliasTaken, guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts,
         caEnding, recordsLeftBehind, restartNeeded, dnstapUnread, accessListIgnored, apiCaution,
         providerUnused, providerLacksPermission, providerNameShared,
-        entryMoved, entrySplit, recordOutsideZones, recordTargetMissing,
+        entryMoved, entrySplit, recordOutsideZones, recordTargetMissing, recordMalformed,
         addressTagRemoved, addressTagsFailing,
     ]
 }

@@ -191,6 +191,10 @@ extension ProblemCode {
         "record_target_missing", .notice, .zones, title: "Record leads nowhere",
         "An alias, or a CNAME, MX or SRV record of yours, leads nowhere in pipam's zones.",
         remedies: "change it with `pipamctl record set`, or remove it")
+    package static let recordMalformed = Self(
+        "record_malformed", .notice, .zones, title: "Record is malformed",
+        "A stored record is malformed, so BIND drops every transfer of its zone.",
+        remedies: "remove it with `pipamctl record remove`, and add it with correct data")
 }
 
 // MARK: - Address tags

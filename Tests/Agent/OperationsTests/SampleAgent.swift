@@ -31,6 +31,7 @@ struct SampleAgent {
 
     var parts: PartStatus { control.parts }
     var log: ImmediateLog { alone.log }
+    var stateStore: StateStore { alone.stateStore }
 
     func apply(_ bodies: Command.Body..., atSeconds seconds: UInt64? = nil) async throws {
         try await alone.stateStore.propose(bodies, atSeconds: seconds ?? now)

@@ -27,6 +27,8 @@ package struct ZoneFileContent: Sendable {
     package private(set) var report = ListReport()
     /// Whether the file is a list of some hosts rather than an export of a whole zone.
     private var isOfHosts = false
+    /// The records that BIND would refuse, in the order of the file.
+    private var faults: [(record: ZoneTextRecord, fault: RecordFault)] = []
 
     /// The file has errors and cannot be imported.
     package var isBroken: Bool { remarks.contains { $0.severity == .error } }
@@ -206,6 +208,16 @@ extension ZoneFileContent {
 // MARK: - The other records
 
 extension ZoneFileContent {
+    /// An error for each record that BIND would refuse. Those that are stored already pass, so that
+    /// a zone's own export can be imported.
+    package func malformedRecords(newTo zones: ZoneSet) -> [RecordRemark] {
+        faults.filter { !zones.stores($0.record.data, at: $0.record.key) }
+            .prefix(ZoneText.remarkLimit).map { record, fault in
+                RecordRemark(
+                    .error, line: record.line, "\(record.key): \(fault.reason); \(fault.remedy)")
+            }
+    }
+
     private mutating func gather(_ records: [ZoneTextRecord]) {
         let inside = records.filter { $0.key.owner.isAtOrBelow(apex) }
         reportOutside(records.filter { !$0.key.owner.isAtOrBelow(apex) }, isAll: inside.isEmpty)
@@ -229,6 +241,7 @@ extension ZoneFileContent {
             }
             ttls[key] = min(ttls[key] ?? .max, record.ttlSeconds)
             data[key, default: []].append(record.data)
+            if let fault = key.type.fault(in: record.data) { faults.append((record, fault)) }
             lines[key] = lines[key] ?? record.line
         }
         for (key, data) in data {

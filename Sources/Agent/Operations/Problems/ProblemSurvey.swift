@@ -194,7 +194,7 @@ package struct ProblemSurvey: Sendable {
         let heard =
             hearing.notices + EndingProblems(state: state).notices
             + EntryProblems(state: state).notices
-            + LeaseProblems(state: state).notices
+            + LeaseProblems(state: state).notices + MalformedRecords(state: state).notices
             + SplitNetworks(state: state, file: files.networkFile).notices
         let network = state.networkProblems(hasAPI: hasAPI, settledSeconds: settled)
         let survey = PartStatus.GuestSurvey(

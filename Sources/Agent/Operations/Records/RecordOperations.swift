@@ -68,6 +68,9 @@ struct RecordOperations: Sendable {
         let words = RecordWords(request.data, of: key)
         try words.checkMeaning()
         let data = try words.data(in: place.outer ?? name.apex)
+        if let fault = type.fault(in: data), !state.zones.stores(data, at: key) {
+            throw .invalid("\(key): \(fault.reason)", remedy: fault.remedy)
+        }
         let former = state.zones.statics[place]
         let note = state.staticNote(of: place)
         let set = RecordSet(

@@ -50,7 +50,8 @@ struct ImportPlan: Sendable {
         let own = leases?.rest ?? Array(sets.values)
         selection.warnOfCopies(among: own, state.zones)
         remarks =
-            Self.remarks(file, isNew: isNew, isConfigured: isConfigured) + selection.remarks
+            Self.remarks(file, isNew: isNew, isConfigured: isConfigured)
+            + file.malformedRecords(newTo: state.zones) + selection.remarks
         // A file with errors may lack records, so none is removed because of it.
         let isBroken = remarks.contains { $0.severity == .error }
         let changes = isBroken ? [:] : state.difference(of: own, in: apex)

@@ -5,6 +5,7 @@ import Nameserver
 import Records
 import StateStorage
 import Threads
+import Zones
 
 extension ZoneUpdate {
     init(_ message: UpdateMessage, keyName: String) throws(UpdateResult) {
@@ -37,10 +38,23 @@ extension ZoneUpdate {
                 return .unusableRecord(.malformedData(step.key))
             }
         }
+        if let key = await malformedAddition(to: store) {
+            return .unusableRecord(.malformedData(key))
+        }
         let now = WallClock.nowSeconds()
         let receipt = try await store.submit([.keyed(.update(self))], atSeconds: now)
         guard let outcome = receipt.outcomes.first else { throw .unknown }
         return outcome.refusal
+    }
+
+    /// Where the update adds a record that BIND would refuse; `nil` if nowhere. A client may write
+    /// one again that is stored already.
+    private func malformedAddition(to store: StateStore) async -> RecordSetKey? {
+        let faulty = steps.filter { $0.kind == .add && $0.key.type.fault(in: $0.data) != nil }
+        guard !faulty.isEmpty else { return nil }
+        return await store.read { state in
+            faulty.first { !state.zones.stores($0.data, at: $0.key) }?.key
+        }
     }
 
     private func objection(in state: ReplicatedState) -> Refusal? {

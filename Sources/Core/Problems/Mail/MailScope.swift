@@ -31,5 +31,6 @@ extension ProblemCode {
         .guestAgentNotRunning, .guestLocked, .guestNoAddress, .guestNoUsableName, .guestNameTaken,
         .guestAliasTaken, .guestNameWithheld, .versionsDiffer, .twoHosts, .apiCaution, .entrySplit,
         .recordOutsideZones, .recordTargetMissing, .networkSplit, .caEnding, .providerUnused,
+        .recordMalformed,
     ]
 }

@@ -45,7 +45,7 @@ struct ServiceParameters {
     }
 
     /// An error message if a key that others require is missing (RFC 9460 sections 7.1.1 and 8).
-    private static func gap(in values: [UInt16: [UInt8]]) -> String? {
+    static func gap(in values: [UInt16: [UInt8]]) -> String? {
         if let key = numbers(values[0] ?? []).first(where: { values[$0] == nil }) {
             return "\(name(of: key)) is mandatory and missing"
         }
@@ -70,7 +70,8 @@ struct ServiceParameters {
         return key
     }
 
-    private static func name(of key: UInt16) -> String {
+    /// The key's name in the registry, or one such as `key667`.
+    static func name(of key: UInt16) -> String {
         forms.first { $0.key == key }?.name ?? "key\(key)"
     }
 
@@ -136,7 +137,8 @@ struct ServiceParameters {
         return items
     }
 
-    private static func isValid(_ octets: [UInt8], key: UInt16) -> Bool {
+    /// Whether a value in wire form suits its key.
+    static func isValid(_ octets: [UInt8], key: UInt16) -> Bool {
         switch forms.first(where: { $0.key == key })?.form ?? .plain {
         case .keys:
             let keys = numbers(octets)

@@ -4,6 +4,7 @@ import Planning
 import Problems
 import Records
 import ResolverSetup
+import Testing
 
 @testable import AddressAllocation
 @testable import AgentStatus
@@ -125,6 +126,7 @@ extension ProblemSamples {
         let printer = try name("printer.example.com")
         let old = ScopedAddress(try address("10.0.5.30"))
         let new = try address("10.0.5.44")
+        let sshfp = RecordType(rawValue: 44)
         return [
             .deviceMoved(
                 printer, mac: try mac(), from: old, to: new, successor: nil, obstacle: nil),
@@ -138,6 +140,9 @@ extension ProblemSamples {
             .recordTargetMissing(
                 RecordSetKey(owner: zone, type: .mx), data: "10 \(printer)", target: printer,
                 in: zone),
+            .recordMalformed(
+                RecordSetKey(owner: printer, type: sshfp), data: "4 2 0a1b",
+                fault: try #require(sshfp.fault(in: [4, 2, 0x0A, 0x1B])), in: zone),
             .aliasesLost(
                 ["*.apps"], of: "the destroyed guest 104", to: (105, "proxy (CT 105)"),
                 name: try name("proxy.example.com"), in: zone),

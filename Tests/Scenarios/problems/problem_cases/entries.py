@@ -1,6 +1,6 @@
 """Entries and own records that come apart from what they belong to."""
 
-from problem_lab import case
+from problem_lab import ANEW, case
 from rig.waiting import wait
 
 
@@ -44,4 +44,16 @@ def a_guest_is_renamed_in_proxmox(lab):
     problem = lab.see('record_target_missing', words='jellyfin')
     problem.type('pipamctl record remove films.example.com. CNAME jellyfin.example.com.',
                  lab.follower)
+    problem.ends()
+
+
+@case('record_malformed', hosts=1, bare=True)
+def a_malformed_record_of_an_earlier_version_is_removed(lab):
+    lab.start()
+    lab.set_up()
+    lab.leader.run(ANEW)
+    lab.await_health()
+    lab.leader.run('pipamctl restore "$CHECKOUT/Tests/Released/malformed-896ec09e.backup"')
+    problem = lab.see('record_malformed', words='64 digits')
+    problem.type("pipamctl record remove web.example.com. SSHFP '4 2 0a1b'", lab.leader)
     problem.ends()

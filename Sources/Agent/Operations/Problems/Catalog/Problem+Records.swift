@@ -115,6 +115,28 @@ extension Problem {
             ])
     }
 
+    /// The notice that a stored record has data that BIND refuses.
+    ///
+    /// - `data`: the record's data, as in a zone file.
+    /// - `options`: what `record remove` needs besides to find it, such as its update key.
+    static func recordMalformed(
+        _ key: RecordSetKey, data: String, fault: RecordFault, in zone: DomainName,
+        options: [String] = []
+    ) -> Problem {
+        let record = ["\(key.owner)", "\(key.type)", data] + options
+        return Problem(
+            .recordMalformed, .zone("\(zone)"),
+            """
+            BIND drops every transfer of \(domain: zone), since a record \(domain: key.owner) \
+            \(key.type) is malformed: \(fault.reason)
+            """,
+            remedies: [
+                Remedy(
+                    "run `pipamctl record remove \(words: record)`",
+                    "if it is needed, add it again with correct data")
+            ])
+    }
+
     /// The notice that a record of the operator's hides an address written by a dynamic update.
     ///
     /// - `ownTypes`: the types of the operator's records that hide what the update key wrote.
