@@ -58,6 +58,26 @@ import Testing
         }
     }
 
+    @Test func aSlowReaderHearsOfEveryWorker() async throws {
+        let place = try DnstapPlace()
+        let reader = try await place.reader()
+        try await serve(place, exampleStore()) { endpoint, server in
+            try await eventually { server.dnstap?.isRead == true }
+            reader.suspend()
+            // More than the socket holds, so that messages of both workers wait.
+            try ask(endpoint, times: 3_000)
+            let stream = try Stream(endpoint)
+            for _ in 0..<100 {
+                try stream.send(framed(TestQuery("www.example.com", .a).wire))
+                _ = try #require(try stream.receive())
+            }
+            reader.resume()
+            try await eventually { server.dnstap?.written == 6_200 }
+        }
+        let transports = try reader.lines().map(\.transport)
+        #expect(zip(transports, transports.dropFirst()).count { $0 != $1 } >= 190)
+    }
+
     @Test func theEndIsSaid() async throws {
         let place = try DnstapPlace()
         let reader = try await place.reader()

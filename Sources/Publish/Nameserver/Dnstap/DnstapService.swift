@@ -144,13 +144,12 @@ private struct DnstapWriter: Sendable {
         return true
     }
 
-    /// Frames about one query; `nil` if no buffer has any.
+    /// Frames about one query of each worker, so that a slow reader hears of all workers alike;
+    /// `nil` if no buffer has any.
     private func nextFrames(of buffers: [DnstapBuffer]) -> [[UInt8]]? {
-        for buffer in buffers {
-            var frames: [[UInt8]] = []
-            if buffer.drain({ frames = encoder.frames($0) }) { return frames }
-        }
-        return nil
+        var frames: [[UInt8]] = []
+        let drained = buffers.count { buffer in buffer.drain { frames += encoder.frames($0) } }
+        return drained > 0 ? frames : nil
     }
 }
 
