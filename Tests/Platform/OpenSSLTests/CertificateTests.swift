@@ -35,6 +35,18 @@ private let uri = "pipam://demo/node/6f1c1e52-0000-4000-8000-000000000001"
         #expect(throws: OpenSSLError.self) { try PrivateKey(pem: text) }
     }
 
+    /// The key with the private number 1 on secp256k1, whose size is that of P-256.
+    @Test func anotherCurveOfTheSameSizeIsRefused() throws {
+        let pem = """
+            -----BEGIN EC PRIVATE KEY-----
+            MC4CAQEEIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABoAcGBSuBBAAK
+            -----END EC PRIVATE KEY-----
+            """
+        let der = try PrivateKey(anyKindIn: Array(pem.utf8)).publicKey.der
+        #expect(throws: OpenSSLError.self) { try PrivateKey(pem: pem) }
+        #expect(throws: OpenSSLError.self) { try PublicKey(der: der) }
+    }
+
     @Test func aPublicKeyCutAnywhereIsRefused() throws {
         let der = try PrivateKey.generate().publicKey.der
         for count in 0..<der.count {

@@ -25,9 +25,9 @@ package struct PrivateKey: Hashable, Sendable {
     /// Reads a P-256 key in PEM form without a passphrase. Other kinds of key are refused.
     package init(pem: String) throws(OpenSSLError) {
         let key = try Self.decoded(Array(pem.utf8))
-        guard EVP_PKEY_get_base_id(key.pointer) == EVP_PKEY_EC,
-            EVP_PKEY_get_bits(key.pointer) == 256
-        else { throw .unusable(what: "key", reason: "it is not on the curve P-256") }
+        guard isOnP256(key.pointer) else {
+            throw .unusable(what: "key", reason: "it is not on the curve P-256")
+        }
         try self.init(key)
     }
 
@@ -96,9 +96,9 @@ package struct PublicKey: Hashable, Sendable {
     package init(der: [UInt8]) throws(OpenSSLError) {
         self.der = der
         let key = try handle()
-        guard EVP_PKEY_get_base_id(key.pointer) == EVP_PKEY_EC,
-            EVP_PKEY_get_bits(key.pointer) == 256
-        else { throw .unusable(what: "public key", reason: "it is not on the curve P-256") }
+        guard isOnP256(key.pointer) else {
+            throw .unusable(what: "public key", reason: "it is not on the curve P-256")
+        }
     }
 
     /// The key as an `EVP_PKEY` of OpenSSL.
@@ -107,6 +107,15 @@ package struct PublicKey: Hashable, Sendable {
         guard let read else { throw .unusable(what: "public key", reason: lastErrorText()) }
         return try OwnedObject.key(read)
     }
+}
+
+/// Whether an `EVP_PKEY` is on the curve P-256, and not on another one of that size.
+private func isOnP256(_ key: OpaquePointer) -> Bool {
+    var name = [CChar](repeating: 0, count: 64)
+    defer { ERR_clear_error() }
+    return EVP_PKEY_get_base_id(key) == EVP_PKEY_EC
+        && EVP_PKEY_get_group_name(key, &name, name.count, nil) == 1
+        && OBJ_txt2nid(name) == NID_X9_62_prime256v1
 }
 
 /// Runs one of OpenSSL's encoders: the first call returns the size, the second writes.
