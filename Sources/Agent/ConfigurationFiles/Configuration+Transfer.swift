@@ -45,7 +45,7 @@ extension Configuration {
         /// Zones are transferred over TLS only.
         package var isOverTLSOnly = false
         /// The maximum number of concurrent zone transfers.
-        package var limit = 16
+        package var limit = 256
         /// The time limit for one zone transfer.
         package var timeout = Duration.seconds(600)
         /// How long changes are collected before secondaries are notified.

@@ -85,6 +85,20 @@ struct RFC7766 {
         }
     }
 
+    @Test func aSecondaryMayOpenAConnectionForEachZone() async throws {
+        let secondary = try Datagrams()
+        let change = { (settings: inout NameserverSettings) in
+            settings.transfer.secondaries = [.init(endpoint: secondary.endpoint)]
+        }
+        try await withServer(exampleStore(), change: change) { endpoint, _ in
+            let streams = try (0..<65).map { _ in try Stream(endpoint) }
+            for stream in streams {
+                try stream.send(framed(Self.query))
+                #expect(try stream.receive() != nil)
+            }
+        }
+    }
+
     @Test func manyLongAnswersArriveWhole() async throws {
         let big = RecordSet(
             owner: name("big.example.com."), type: .txt, ttlSeconds: 1,

@@ -18,7 +18,8 @@ extension ConfigurationKey {
                 "Maximum TCP connections."),
             Setting(
                 "nameserver.tcp_connections_per_client", \.tcp.connectionsPerClient,
-                .integer(1...65_535), "Maximum TCP or TLS connections per address or IPv6 /64."),
+                .integer(1...65_535),
+                "Maximum TCP or TLS connections per address or IPv6 /64; secondaries are exempt."),
             Setting(
                 "nameserver.tcp_idle_timeout", \.tcp.idleTimeout, .seconds(1...600),
                 "Idle timeout for TCP and TLS."),

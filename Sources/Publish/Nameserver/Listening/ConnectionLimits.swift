@@ -1,4 +1,5 @@
 import DNSWire
+import Inventory
 import NIOCore
 import Synchronization
 
@@ -9,12 +10,16 @@ final class ConnectionLimits: Sendable {
     struct Client: Hashable {
         private let prefix: UInt64
         private let isIPv4: Bool
+        /// A secondary opens a connection for each zone at once, so only the total limits it.
+        fileprivate let isSecondary: Bool
 
         /// Identifies a client by its socket address; `nil` unless that is IPv4 or IPv6.
-        init?(_ address: SocketAddress?) {
+        init?(_ address: SocketAddress?, secondaries: [TransferSettings.Secondary]) {
             guard let address = ClientAddress(address) else { return nil }
             isIPv4 = address.isIPv4
             prefix = address.first
+            let whole = IPAddress(address)
+            isSecondary = secondaries.contains { $0.endpoint.address == whole }
         }
     }
 
@@ -45,7 +50,7 @@ final class ConnectionLimits: Sendable {
     func admit(_ client: Client) -> Verdict {
         counts.withLock { counts in
             let own = counts.byClient[client, default: 0]
-            guard own < perClient else { return .clientHasEnough }
+            guard own < perClient || client.isSecondary else { return .clientHasEnough }
             guard counts.all.open < total else { return .full }
             counts.all.open += 1
             counts.all.accepted += 1

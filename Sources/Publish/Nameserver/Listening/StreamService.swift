@@ -125,7 +125,10 @@ private struct Gate: Sendable {
     /// Reserves a slot within the connection limits, or throws. If all slots are taken, it closes
     /// the oldest connection that is still in its TLS handshake.
     private func place(for channel: any Channel) throws -> ConnectionLimits.Admission {
-        guard let client = ConnectionLimits.Client(channel.remoteAddress) else {
+        guard
+            let client = ConnectionLimits.Client(
+                channel.remoteAddress, secondaries: settings.transfer.secondaries)
+        else {
             throw NotAdmitted()
         }
         switch limits.admit(client) {

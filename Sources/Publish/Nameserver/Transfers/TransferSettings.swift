@@ -55,8 +55,9 @@ package struct TransferSettings: Sendable {
     package var secondaries: [Secondary] = []
     /// Whether every client must use TLS for zone transfers.
     package var isOverTLSOnly = false
-    /// The maximum number of concurrent transfers; further ones are refused.
-    package var transfers = 16
+    /// The maximum number of concurrent transfers; further ones are refused. NSD begins up to 128
+    /// at once, and repeats a refused one only much later.
+    package var transfers = 256
     /// How long a transfer may run before it is aborted.
     package var timeout = Duration.seconds(600)
     /// How long changes are gathered before secondaries are notified.
