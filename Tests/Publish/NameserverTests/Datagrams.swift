@@ -35,6 +35,9 @@ final class Datagrams: Sendable {
 
     func send(_ octets: [UInt8], to endpoint: Endpoint) throws {
         var address = Self.address(port: endpoint.port)
+        if case .v4(let target) = endpoint.address {
+            address.sin_addr.s_addr = target.bits.bigEndian
+        }
         let sent = withUnsafePointer(to: &address) { pointer in
             pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
                 sendto(
@@ -45,7 +48,7 @@ final class Datagrams: Sendable {
         try #require(sent == octets.count)
     }
 
-    /// The next message and the port that it came from; `nil` if none comes.
+    /// The next message and its sender; `nil` if none comes.
     func receive() throws -> (octets: [UInt8], sender: Endpoint)? {
         var room = [UInt8](repeating: 0, count: 65_536)
         var address = sockaddr_in()
@@ -58,7 +61,8 @@ final class Datagrams: Sendable {
         }
         guard count >= 0 else { return nil }
         let sender = Endpoint(
-            address: endpoint.address, port: UInt16(bigEndian: address.sin_port))
+            address: .v4(IPv4Address(bits: UInt32(bigEndian: address.sin_addr.s_addr))),
+            port: UInt16(bigEndian: address.sin_port))
         return (Array(room[..<count]), sender)
     }
 

@@ -89,7 +89,8 @@ package final class Listeners {
         if let notifier { return notifier.sources == sources }
         guard !present.endpoints.isEmpty else { return true }
         let service = try await NotifyService(
-            settings: present, store: store, admission: admission, eventLoop: streams.eventLoop)
+            settings: present, configured: settings.endpoints, store: store, admission: admission,
+            eventLoop: streams.eventLoop)
         notifier = (service, sources)
         return true
     }

@@ -27,8 +27,10 @@ struct NotifySchedule {
         /// How many NOTIFY messages were sent without an answer.
         var attempts = 0
         var dueMilliseconds: Int64
-        /// The id of the last NOTIFY; `nil` once there was an answer.
+        /// The id of the last NOTIFY; `nil` if an answer to it no longer counts.
         var id: UInt16?
+        /// The last NOTIFY was refused. It may still be accepted from another of our addresses.
+        var isRefused = false
         /// How often the secondary refused.
         var refusals = 0
     }
@@ -109,7 +111,7 @@ struct NotifySchedule {
                 refusals: entry.refusals)
             return Notify(
                 secondary: key.secondary, apex: key.apex, authority: authority, id: fresh,
-                isRepeated: entry.id != nil)
+                isRepeated: entry.id != nil && !entry.isRefused)
         }
     }
 
@@ -122,13 +124,13 @@ struct NotifySchedule {
     }
 
     /// Records that a secondary refused a NOTIFY, and backs off; `false` if `id` is not the last
-    /// one sent.
+    /// one sent, or was refused before.
     mutating func refuse(
         _ apex: DomainName, secondary: Int, id: UInt16, now: Int64
     ) -> Bool {
         let key = Key(secondary: secondary, apex: apex)
-        guard var entry = entries[key], entry.id == id else { return false }
-        entry.id = nil
+        guard var entry = entries[key], entry.id == id, !entry.isRefused else { return false }
+        entry.isRefused = true
         entry.refusals += 1
         entry.dueMilliseconds = now + Self.longestPause
         entries[key] = entry
@@ -140,7 +142,7 @@ struct NotifySchedule {
         entries.first { $0.key.secondary == secondary && $0.value.id == id }?.key.apex
     }
 
-    /// Whether the NOTIFY with this id is still unanswered.
+    /// Whether the NOTIFY with this id may still be accepted.
     func awaits(_ apex: DomainName, secondary: Int, id: UInt16) -> Bool {
         entries[Key(secondary: secondary, apex: apex)]?.id == id
     }

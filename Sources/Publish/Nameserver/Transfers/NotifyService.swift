@@ -1,7 +1,6 @@
 import DNSWire
 import Inventory
 import NIOCore
-import NIOPosix
 import Records
 import Threads
 
@@ -12,8 +11,12 @@ final class NotifyService: Sendable {
     private let core: NIOLoopBound<NotifyCore>?
 
     /// Starts to send NOTIFY messages; does nothing without secondaries.
+    ///
+    /// - `settings`: with the endpoints that are open.
+    /// - `configured`: all endpoints, since a secondary may know us by one that opens later.
     init(
-        settings: NameserverSettings, store: ZoneStore, admission: TransferAdmission,
+        settings: NameserverSettings, configured: [Endpoint], store: ZoneStore,
+        admission: TransferAdmission,
         eventLoop: any EventLoop
     ) async throws(NameserverError) {
         self.store = store
@@ -21,17 +24,14 @@ final class NotifyService: Sendable {
             core = nil
             return
         }
-        var channels: [Int: any Channel] = [:]
-        for (index, secondary) in settings.transfer.secondaries.enumerated() {
-            let target = secondary.endpoint.address
-            guard let own = Self.source(for: target, among: settings.endpoints) else { continue }
-            channels[index] = try await Self.bind(Endpoint(address: own, port: 0), eventLoop)
+        let sources = settings.transfer.secondaries.map(\.endpoint.address).map { target in
+            Self.source(for: target, among: settings.endpoints).map {
+                NotifySocket.sources(for: target, first: $0, among: configured)
+            } ?? []
         }
-        let bound = channels
         do {
             core = try await eventLoop.submit {
-                let core = NotifyCore(admission, channels: bound, eventLoop: eventLoop)
-                try core.listen()
+                let core = NotifyCore(admission, sources: sources, eventLoop: eventLoop)
                 return NIOLoopBound(core, eventLoop: eventLoop)
             }.get()
         } catch {
@@ -48,24 +48,11 @@ final class NotifyService: Sendable {
         store.stopAnnouncing()
     }
 
-    /// Chooses the source address for NOTIFY: the first listening address of the target's family.
+    /// Where NOTIFY comes from at first: the first listening address of the target's family.
     /// Loopback addresses come last for a remote secondary, which they cannot reach.
     static func source(for target: IPAddress, among endpoints: [Endpoint]) -> IPAddress? {
         let own = endpoints.map(\.address).filter { $0.isIPv4 == target.isIPv4 }
         return own.first { target.isLoopback || !$0.isLoopback } ?? own.first
-    }
-
-    private static func bind(
-        _ endpoint: Endpoint, _ eventLoop: any EventLoop
-    ) async throws(NameserverError) -> any Channel {
-        do {
-            let address = try SocketAddress(endpoint)
-            return try await DatagramBootstrap(group: eventLoop).bind(to: address).get()
-        } catch let error as IOError {
-            throw NameserverError(errno: error.errnoCode, endpoint: endpoint, transport: .udp)
-        } catch {
-            throw .endpointFailed(endpoint, transport: .udp, reason: "\(error)")
-        }
     }
 }
 
@@ -76,17 +63,18 @@ private final class NotifyCore {
 
     private let secondaries: [TransferSettings.Secondary]
     private let admission: TransferAdmission
-    /// A UDP channel for each reachable secondary, keyed by its index. They are separate because
-    /// SwiftNIO closes a channel when a send fails, for example without a route, and the other
-    /// secondaries still need their NOTIFY messages.
-    private var channels: [Int: any Channel]
-    /// Each channel's local address with port 0, for reopening it; keyed by the secondary's index.
-    private let sources: [Int: SocketAddress]
+    /// By the secondary's index, a socket for each address that it may know us by.
+    private var sockets: [[NotifySocket]] = []
+    /// By the secondary's index, the socket whose NOTIFY it accepted last. The others are used only
+    /// if it refuses a NOTIFY or does not answer.
+    private var accepted: [Int]
+    /// The last NOTIFY, as long as only one socket has sent it.
+    private var firstTries: [Sent: [UInt8]] = [:]
     private let eventLoop: any EventLoop
     private var schedule: NotifySchedule
     /// The TSIG session of the last NOTIFY, which verifies the reply; keyed by secondary and zone.
     private var sessions: [Sent: TSIGSession] = [:]
-    /// The serial of the last NOTIFY.
+    /// The serial of the last NOTIFY, until one is accepted.
     private var serials: [Sent: SerialNumber] = [:]
     /// The queries for a secondary's own serial that it has not answered.
     private var questions: [Sent: Question] = [:]
@@ -105,33 +93,24 @@ private final class NotifyCore {
         let findsAhead: Bool
     }
 
-    init(
-        _ admission: TransferAdmission, channels: [Int: any Channel], eventLoop: any EventLoop
-    ) {
+    init(_ admission: TransferAdmission, sources: [[IPAddress]], eventLoop: any EventLoop) {
         self.admission = admission
         secondaries = admission.settings.secondaries
-        self.channels = channels
-        sources = channels.compactMapValues { channel in
-            var source = channel.localAddress
-            source?.port = 0
-            return source
-        }
+        accepted = secondaries.map { _ in 0 }
         self.eventLoop = eventLoop
         let zones = secondaries.enumerated().filter { !$0.element.zones.isEmpty }
         schedule = NotifySchedule(
             secondaries: secondaries.count,
             zones: Dictionary(uniqueKeysWithValues: zones.map { ($0.offset, $0.element.zones) }),
             delayMilliseconds: TimeAmount(admission.settings.notifyDelay).nanoseconds / 1_000_000)
-        for index in secondaries.indices {
-            let isReachable = channels[index] != nil
-            admission.update(secondary: index) { $0.isOutOfReach = !isReachable }
-        }
-    }
-
-    /// Receives the answers.
-    func listen() throws {
-        for channel in channels.values {
-            try channel.pipeline.syncOperations.addHandler(DatagramReader(handle))
+        for (index, secondary) in secondaries.enumerated() {
+            sockets.append(
+                sources[index].enumerated().map { number, source in
+                    NotifySocket(from: source, to: secondary.endpoint, eventLoop: eventLoop) {
+                        [weak self] in self?.handle($0, from: index, at: number)
+                    }
+                })
+            admission.update(secondary: index) { $0.isOutOfReach = sources[index].isEmpty }
         }
         askAgainLater()
     }
@@ -155,6 +134,7 @@ private final class NotifyCore {
 
     private func forget(_ sent: Sent) {
         sessions[sent] = nil
+        firstTries[sent] = nil
         serials[sent] = nil
         questions[sent] = nil
         admission.update(secondary: sent.secondary) { status in
@@ -182,38 +162,32 @@ private final class NotifyCore {
     }
 
     private func send(_ notify: NotifySchedule.Notify) {
+        let sent = Sent(secondary: notify.secondary, apex: notify.apex)
         var octets = NotifyMessage.octets(of: notify)
         if let key = secondaries[notify.secondary].key.flatMap(admission.key) {
             var session = TSIGSession(key: key)
             session.sign(&octets, atSeconds: WallClock.nowSeconds())
-            sessions[Sent(secondary: notify.secondary, apex: notify.apex)] = session
+            sessions[sent] = session
         }
+        let isFirstTry = serials[sent] == nil
         note(notify)
         // A lost NOTIFY is sent again.
         send(octets, to: notify.secondary)
+        firstTries[sent] = octets
+        if !isFirstTry { sendFromOtherAddresses(sent) }
     }
 
     private func send(_ octets: [UInt8], to secondary: Int) {
-        guard let channel = channels[secondary] else { return }
-        guard channel.isActive else { return reopen(for: secondary) }
-        channel.send(octets, to: secondaries[secondary].endpoint)
+        guard !sockets[secondary].isEmpty else { return }
+        sockets[secondary][accepted[secondary]].send(octets)
     }
 
-    /// Opens a closed channel again, for the next NOTIFY: the present one counts as lost.
-    private func reopen(for secondary: Int) {
-        guard let source = sources[secondary],
-            let closed = channels.removeValue(forKey: secondary)
-        else { return }
-        DatagramBootstrap(group: eventLoop).bind(to: source).assumeIsolated().whenComplete {
-            [self] result in
-            do {
-                let channel = try result.get()
-                try channel.pipeline.syncOperations.addHandler(DatagramReader(handle))
-                channels[secondary] = channel
-            } catch {
-                // Such as an address that this host does not have now. The next NOTIFY tries again.
-                channels[secondary] = closed
-            }
+    /// Sends the last NOTIFY from each address that it has not come from yet.
+    private func sendFromOtherAddresses(_ sent: Sent) {
+        guard let octets = firstTries.removeValue(forKey: sent) else { return }
+        for (number, socket) in sockets[sent.secondary].enumerated()
+        where number != accepted[sent.secondary] {
+            socket.send(octets)
         }
     }
 
@@ -230,26 +204,25 @@ private final class NotifyCore {
         }
     }
 
-    /// Handles a datagram. It is ignored unless it is the answer to the last NOTIFY, from the
-    /// address that this was sent to.
-    func handle(_ octets: [UInt8], from sender: Endpoint) {
-        let senders = secondaries.indices.filter { secondaries[$0].endpoint == sender }
-        if let reply = SerialReply(octets) { return record(reply, from: senders) }
-        guard let reply = NotifyMessage.Reply(octets.span) else { return }
-        for index in senders {
-            guard let apex = reply.apex ?? schedule.zone(awaitedFrom: index, id: reply.id),
-                schedule.awaits(apex, secondary: index, id: reply.id)
-            else { continue }
-            let sent = Sent(secondary: index, apex: apex)
-            if let refusal = reply.refusal {
-                // Accepted without a signature: a secondary without the key cannot sign, and a
-                // refusal only causes a pause.
-                record(refusal, to: sent, id: reply.id)
-            } else if isSigned(octets, reply, to: sent) {
-                acknowledge(sent, id: reply.id)
-            }
-            wind()
+    /// Handles a datagram that a secondary sent to one of its sockets. It is ignored unless it
+    /// answers the last NOTIFY or query.
+    private func handle(_ octets: [UInt8], from secondary: Int, at socket: Int) {
+        if let reply = SerialReply(octets) { return record(reply, from: secondary) }
+        guard let reply = NotifyMessage.Reply(octets.span),
+            let apex = reply.apex ?? schedule.zone(awaitedFrom: secondary, id: reply.id),
+            schedule.awaits(apex, secondary: secondary, id: reply.id)
+        else { return }
+        let sent = Sent(secondary: secondary, apex: apex)
+        if let refusal = reply.refusal {
+            // Accepted without a signature: a secondary without the key cannot sign, and a refusal
+            // only causes a pause.
+            record(refusal, to: sent, id: reply.id)
+            if !refusal.isFinal { sendFromOtherAddresses(sent) }
+        } else if isSigned(octets, reply, to: sent) {
+            accepted[secondary] = socket
+            acknowledge(sent, id: reply.id)
         }
+        wind()
     }
 
     /// Whether a reply has a valid TSIG signature; always true if the secondary has no key.
@@ -265,6 +238,7 @@ private final class NotifyCore {
     private func acknowledge(_ sent: Sent, id: UInt16) {
         guard schedule.acknowledge(sent.apex, secondary: sent.secondary, id: id) else { return }
         sessions[sent] = nil
+        firstTries[sent] = nil
         admission.count(.notifyHeard)
         let serial = serials.removeValue(forKey: sent)
         admission.update(secondary: sent.secondary) { status in
@@ -302,24 +276,22 @@ private final class NotifyCore {
         }
     }
 
-    private func record(_ reply: SerialReply, from senders: [Int]) {
-        for index in senders {
-            let sent = Sent(secondary: index, apex: reply.zone)
-            guard let question = questions[sent], question.id == reply.id,
-                let own = schedule.authority(of: reply.zone)?.serial
-            else { continue }
-            questions[sent] = nil
-            let reminder = admission.watching { watch, now in
-                watch.answered(reply.holding, of: reply.zone, by: index, now: now)
-            }
-            if let reminder {
-                schedule.remind(index, of: reply.zone, reminder, now: now)
-                wind()
-            }
-            guard question.findsAhead else { continue }
-            let later = reply.serial.flatMap { $0.isLater(than: own) ? $0 : nil }
-            admission.update(secondary: index) { $0.ahead[reply.zone] = later }
+    private func record(_ reply: SerialReply, from secondary: Int) {
+        let sent = Sent(secondary: secondary, apex: reply.zone)
+        guard let question = questions[sent], question.id == reply.id,
+            let own = schedule.authority(of: reply.zone)?.serial
+        else { return }
+        questions[sent] = nil
+        let reminder = admission.watching { watch, now in
+            watch.answered(reply.holding, of: reply.zone, by: secondary, now: now)
         }
+        if let reminder {
+            schedule.remind(secondary, of: reply.zone, reminder, now: now)
+            wind()
+        }
+        guard question.findsAhead else { return }
+        let later = reply.serial.flatMap { $0.isLater(than: own) ? $0 : nil }
+        admission.update(secondary: secondary) { $0.ahead[reply.zone] = later }
     }
 
     private func record(_ refusal: NotifyRefusal, to sent: Sent, id: UInt16) {
