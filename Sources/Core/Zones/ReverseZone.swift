@@ -144,6 +144,17 @@ package struct ReverseZone: Hashable, Sendable {
     }
 }
 
+extension ReverseZone {
+    /// The zone of a name such as "64/26.2.0.192.in-addr.arpa." (RFC 2317); `nil` for any other.
+    package init?(classless apex: DomainName) {
+        let labels = apex.labels.map { String(decoding: $0, as: UTF8.self) }
+        guard labels.count == 6, apex.isAtOrBelow(.inAddrArpa), labels[0].contains("/"),
+            let network = CIDR(labels.prefix(4).reversed().joined(separator: "."))
+        else { return nil }
+        self.init(apex: apex, network: network)
+    }
+}
+
 /// Why no reverse zones can be made for some networks.
 package enum ReverseZoneError: Error, Hashable, Sendable, CustomStringConvertible {
     /// A network that is larger than any organisation's; see `isTooWide`.

@@ -9,8 +9,10 @@ import Zones
 /// A zone of the operator has precedence: one with the same name or above replaces the built-in
 /// zone, one below is delegated to, so that names on the way to it exist (RFC 8020).
 struct PrivateZones: Sendable {
-    /// The TTL of all built-in records and negative answers (RFC 6303 sections 3 and 4).
+    /// The TTL of built-in records and negative answers (RFC 6303 sections 3 and 4).
     private static let ttlSeconds: UInt32 = 10_800
+    /// That of aliases is shorter, since they end when a setting changes.
+    private static let aliasTTLSeconds: UInt32 = 300
 
     private let isOn: Bool
     /// The apexes of the operator's zones.
@@ -68,7 +70,26 @@ struct PrivateZones: Sendable {
         let servers = ([apex] + cuts.sorted()).map { owner in
             RecordSet(owner: owner, type: .ns, ttlSeconds: ttlSeconds, data: [apex.wire])
         }
+        // Of zones that overlap, the first gets an address, unless that has a zone of its own.
+        var owners = cuts
         return [soa] + servers
+            + cuts.sorted().flatMap(aliases).filter { owners.insert($0.key.owner).inserted }
+    }
+
+    /// If a zone is that of a private network smaller than a /24, the CNAME records by which its
+    /// parent leads the addresses' usual names into it (RFC 2317 section 4).
+    private static func aliases(into apex: DomainName) -> [RecordSet] {
+        guard let zone = ReverseZone(classless: apex), zone.network.prefixLength > 24,
+            AddressClass.isPrivate(zone.network.network)
+        else { return [] }
+        let first = zone.network.network.octets
+        return (0..<1 << (32 - zone.network.prefixLength)).compactMap { offset in
+            IPAddress(octets: first.prefix(3) + [first[3] + UInt8(offset)]).map { address in
+                RecordSet(
+                    owner: DomainName(reverseOf: address), type: .cname,
+                    ttlSeconds: aliasTTLSeconds, data: [zone.owner(of: address).wire])
+            }
+        }
     }
 
     /// The names of the built-in zones: RFC 6303 section 4, and RFC 7793 for shared address space.

@@ -298,6 +298,10 @@ import Testing
         ("mapping.\"example.com\".routing_domain = \"lab\"", "mapping"),
         ("ipam.provider = \"netbox\"", "ipam"),
         ("dns.zones = [\"com\"]", "dns.zones"),
+        (
+            "dns = { rfc2317 = true, reverse_zones = [\"10.0.0.0/25\", \"192.0.2.8/29\"] }",
+            "dns.rfc2317"
+        ),
         ("mapping.uk.networks = [\"10.0.0.0/9\"]", "mapping.uk"),
         ("mapping.\"home.local\".networks = [\"10.0.0.0/9\"]", "mapping.\"home.local\""),
         (

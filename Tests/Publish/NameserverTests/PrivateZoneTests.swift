@@ -49,6 +49,21 @@ import Zones
         #expect(try server.ask("1.0.0.10.in-addr.arpa", .ptr).code == 3)
     }
 
+    @Test func aSmallPrivateNetworkKeepsItsUsualNames() throws {
+        let server = try server([
+            "128/25.0.20.10.in-addr.arpa.": [
+                names("255.128/25.0.20.10.in-addr.arpa.", .ptr, "a.example.com.")
+            ],
+            "8/29.113.0.203.in-addr.arpa.": [],
+        ])
+        let answer = try server.ask("255.0.20.10.in-addr.arpa", .ptr)
+        #expect(answer.code == 0 && answer.answer.map(\.type) == [.cname, .ptr])
+        #expect(try server.ask("255.128/25.0.20.10.in-addr.arpa", .ptr).answer.count == 1)
+        for question in ["127.0.20.10.in-addr.arpa", "9.113.0.203.in-addr.arpa"] {
+            #expect(try server.ask(question, .ptr).answer.isEmpty)
+        }
+    }
+
     @Test func zonesBelowAreLeadTo() throws {
         let server = try server([
             "5.20.10.in-addr.arpa.": [names("1.5.20.10.in-addr.arpa.", .ptr, "a.example.com.")]

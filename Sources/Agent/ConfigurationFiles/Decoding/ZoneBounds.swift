@@ -33,6 +33,7 @@ extension ConfigurationDecoder {
     /// Reports reverse zones that cover others' networks, or too many. `dns.reverse_zones` was
     /// checked when it was read; without it, the mappings' networks count.
     mutating func checkReverseZones() {
+        warnOfPrivateClassless()
         if let networks = configuration.zones.reverseNetworks {
             if let error = reverseZoneError(networks) {
                 report(document.section("dns"), "reverse_zones", "\(error)")
@@ -53,6 +54,24 @@ extension ConfigurationDecoder {
         {
             report(section(of: largest), "networks", "\(error)")
         }
+    }
+
+    /// Warns if `dns.rfc2317`, which a small public network needs, also changes a private one.
+    private mutating func warnOfPrivateClassless() {
+        let networks =
+            configuration.zones.reverseNetworks
+            ?? configuration.mappings.filter(\.hasReverse).flatMap(\.networks)
+        let zones = try? ReverseZone.covering(
+            networks, isClassless: configuration.zones.usesRFC2317)
+        let classless = (zones ?? []).filter { ReverseZone(classless: $0.apex) != nil }
+        guard let zone = classless.first(where: { AddressClass.isPrivate($0.network.network) }),
+            classless.contains(where: { !AddressClass.isPrivate($0.network.network) })
+        else { return }
+        warn(
+            document.section("dns"), "rfc2317",
+            "the private network \(zone.network) gets the zone \(zone.apex) too; if you have "
+                + "a zone around it, or resolvers, secondaries or providers need its usual zone, "
+                + "list its /24 in dns.reverse_zones")
     }
 
     /// The error in deriving reverse zones from the networks, if any. Skips networks that are too

@@ -44,19 +44,12 @@ extension ProviderView {
     /// (RFC 2317 section 4). `nil` if the address lies in none of the zones.
     func pointerOwner(of address: IPAddress) -> DomainName? {
         for zone in zones where zone.labels.first?.contains(UInt8(ascii: "/")) == true {
-            guard Self.classlessNetwork(zone)?.contains(address) == true,
+            guard ReverseZone(classless: zone)?.network.contains(address) == true,
                 let octet = address.octets.last
             else { continue }
             return DomainName(label: "\(octet)".utf8, in: zone)
         }
         let owner = DomainName(reverseOf: address)
         return holds(owner) ? owner : nil
-    }
-
-    /// Parses an RFC 2317 zone name: "64/26.2.0.192.in-addr.arpa." is for 192.0.2.64/26.
-    private static func classlessNetwork(_ zone: DomainName) -> CIDR? {
-        let labels = zone.labels.map { String(decoding: $0, as: UTF8.self) }
-        guard labels.count == 6, zone.isAtOrBelow(.inAddrArpa) else { return nil }
-        return CIDR(labels.prefix(4).reversed().joined(separator: "."))
     }
 }
