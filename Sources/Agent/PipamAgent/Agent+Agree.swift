@@ -83,5 +83,6 @@ extension Agent {
     private func wakePublishing() {
         reconcilers.wake()
         signing.signal.send()
+        signedCopyGuard.wake()
     }
 }

@@ -46,6 +46,7 @@ extension Agent {
         let restored: @Sendable () async -> Void = { [cluster] in
             await cluster.restored()
             await updates.grantKeys()
+            await signedCopyGuard.updateOffer()
         }
         // First, so that the certificate is there when the name server starts.
         return (certificate.map { [$0] } ?? []) + [
@@ -56,6 +57,7 @@ extension Agent {
                 restored: restored),
             BackgroundService { await keepCookieKeys() },
             updates,
+            BackgroundService { await signedCopyGuard.run(settings) },
         ]
     }
 

@@ -40,6 +40,7 @@ package struct Agent: Sendable {
     let statistics = StatisticsSource()
     let feed: EventFeed
     let signing: SigningServices
+    let signedCopyGuard: SignedCopyGuard
     let updateNotices: UpdateNotices
     let comparison = ComparisonResults()
     /// Sent when a restored backup makes another cluster's entries at providers ours.
@@ -93,6 +94,9 @@ package struct Agent: Sendable {
             configuration: loaded.configuration, keepJournals: { store.keep($0) },
             publish: { try store.publish($0) }, logger: logger)
         signing = SigningServices(secrets: cluster.secrets)
+        signedCopyGuard = SignedCopyGuard(
+            stateStore: cluster.stateStore, store: store,
+            hasSecondaries: !configuration.nameserver.transfer.secondaries.isEmpty)
         updateNotices = UpdateNotices(
             failures: store.updates.failures, cluster: cluster, parts: parts, logger: logger)
         devices = DeviceWatch(view: host, stateStore: cluster.stateStore, logger: logger)

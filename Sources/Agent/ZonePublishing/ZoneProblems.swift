@@ -1,7 +1,6 @@
 package import Inventory
 package import Problems
 import Records
-import Signing
 import Zones
 
 extension SigningHealth {
@@ -13,7 +12,11 @@ extension SigningHealth {
     ) -> [Problem] {
         zones.flatMap { zone in
             [zone.parentTask, zone.ending(nowSeconds: nowSeconds), keyProblem(of: zone, knows)]
-        }.compactMap(\.self)
+        }.compactMap(\.self) + brokenDelegations.map(\.problem)
+            + signedCopies.sorted { $0.key < $1.key }.map {
+                $0 == catalog
+                    ? .secondaryHasCatalog($0, at: $1) : .secondaryHasSignedCopy($0, at: $1)
+            }
     }
 
     /// The zones that are served without their latest changes, each as the problem that it becomes
@@ -54,6 +57,16 @@ extension SigningHealth.Zone {
     }
 }
 
+extension Phrase {
+    /// Explains how to make a key known to the parent zone.
+    package static func parentTask(of tag: UInt16, in apex: DomainName) -> Phrase {
+        """
+        give the DS record of key \(tag) to the parent zone, then run `pipamctl zone dnssec \
+        ds-seen \(apex) \(tag)`
+        """
+    }
+}
+
 extension ComparisonResults.ZoneResult {
     /// The problems to report if the zone's content differs between hosts.
     package func problems(of apex: DomainName) -> [Problem] {
@@ -89,7 +102,58 @@ extension Problem {
     static func keyWaitsForParent(_ apex: DomainName, tag: UInt16) -> Problem {
         Problem(
             .keyWaitsForParent, in: apex, "a new key waits for its DS record in the parent zone",
-            remedies: [Remedy(KeyPlan.parentTask(of: tag, in: apex))])
+            remedies: [Remedy(.parentTask(of: tag, in: apex))])
+    }
+
+    /// - `records`: the data of the DS records, as zone files have them.
+    /// - `isOfFormerKey`: one fits a key that is being replaced.
+    static func dsMismatch(
+        _ apex: DomainName, in parent: DomainName, records: [String], isOfFormerKey: Bool,
+        isSigned: Bool
+    ) -> Problem {
+        let fault =
+            isOfFormerKey
+            ? "is of a key that is being replaced, so validating resolvers will reject the zone"
+            : "fits no key of the zone, so validating resolvers reject all its names"
+        let others = records.count > 1 ? ", like the others there," : ""
+        let removal: Phrase = "run `pipamctl record remove \(apex) DS`"
+        let addition: Phrase =
+            "then add the DS record that `pipamctl zone dnssec status \(apex)` shows"
+        return Problem(
+            .dsMismatch, in: apex,
+            "its record DS \(records.first ?? "") in \(parent)\(others) \(fault)",
+            remedies: [isSigned ? Remedy(removal, addition) : Remedy(removal)])
+    }
+
+    static func secondaryHasSignedCopy(_ apex: DomainName, at secondary: String) -> Problem {
+        Problem(
+            .secondaryHasSignedCopy, in: apex,
+            """
+            secondary \(secondary) has a signed copy, and the zone is unsigned here, so no \
+            secondary gets it
+            """,
+            remedies: [
+                Remedy(
+                    "restore the backup that has its keys: `pipamctl restore FILE`",
+                    """
+                    or remove its DS record at the parent, and replace the copy: `pipamctl zone \
+                    dnssec allow-unsigned \(apex)`
+                    """)
+            ])
+    }
+
+    static func secondaryHasCatalog(_ apex: DomainName, at secondary: String) -> Problem {
+        Problem(
+            .secondaryHasSignedCopy, in: apex,
+            """
+            secondary \(secondary) has this catalog from elsewhere, and would delete the zones \
+            that ours lacks, also signed ones, so no secondary gets it
+            """,
+            remedies: [
+                Remedy(
+                    "restore the backup that has those zones: `pipamctl restore FILE`",
+                    "or replace the catalog: `pipamctl zone dnssec allow-unsigned \(apex)`")
+            ])
     }
 
     static func signaturesEnding(_ apex: DomainName, atSeconds end: UInt64, nowSeconds: UInt64)

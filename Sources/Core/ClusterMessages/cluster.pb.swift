@@ -511,6 +511,14 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._body = .reportResolver(newValue)}
   }
 
+  package var settleTransfers: MessageSettleTransfers {
+    get {
+      if case .settleTransfers(let v)? = _storage._body {return v}
+      return MessageSettleTransfers()
+    }
+    set {_uniqueStorage()._body = .settleTransfers(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Body: Equatable, Sendable {
@@ -563,6 +571,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     case edit(MessageEdit)
     case keyed(MessageKeyedChange)
     case reportResolver(MessageWatchedResolver)
+    case settleTransfers(MessageSettleTransfers)
 
   }
 
@@ -3302,6 +3311,90 @@ package nonisolated struct MessagePublishZone: Sendable {
   package var removed: [MessageRecordSetKey] = []
 
   package var isComplete: Bool = false
+
+  /// From level 8 on.
+  package var caches: MessageCacheHorizon {
+    get {_caches ?? MessageCacheHorizon()}
+    set {_caches = newValue}
+  }
+  /// Returns true if `caches` has been explicitly set.
+  package var hasCaches: Bool {self._caches != nil}
+  /// Clears the value of `caches`. Subsequent reads from it will return its default value.
+  package mutating func clearCaches() {self._caches = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _caches: MessageCacheHorizon? = nil
+}
+
+/// Until when resolvers may have record sets that a signed zone no longer serves.
+package nonisolated struct MessageCacheHorizon: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// By the keys that signed the sets.
+  package var signedSets: [MessageCacheHorizon.Entry] = []
+
+  /// By the keys that the DNSKEY set listed.
+  package var keySets: [MessageCacheHorizon.Entry] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated struct Entry: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// Key tags, sorted.
+    package var tags: [UInt32] = []
+
+    package var untilSeconds: UInt64 = 0
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package init() {}
+}
+
+/// Whether secondaries may copy a zone while it is unsigned. From level 8 on.
+package nonisolated struct MessageTransferVerdict: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var apex: String = String()
+
+  /// The secondary that has a signed copy; absent if they may.
+  package var signedAt: String {
+    get {_signedAt ?? String()}
+    set {_signedAt = newValue}
+  }
+  /// Returns true if `signedAt` has been explicitly set.
+  package var hasSignedAt: Bool {self._signedAt != nil}
+  /// Clears the value of `signedAt`. Subsequent reads from it will return its default value.
+  package mutating func clearSignedAt() {self._signedAt = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _signedAt: String? = nil
+}
+
+package nonisolated struct MessageSettleTransfers: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var verdicts: [MessageTransferVerdict] = []
+
+  /// A person wants this, so it replaces earlier verdicts.
+  package var isApproval: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -6462,35 +6555,60 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
 }
 
 /// A zone that is signed; its sets follow.
-package nonisolated struct MessageSignedZone: Sendable {
+package nonisolated struct MessageSignedZone: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var apex: String = String()
+  package var apex: String {
+    get {_storage._apex}
+    set {_uniqueStorage()._apex = newValue}
+  }
 
   package var policy: MessageSigningPolicy {
-    get {_policy ?? MessageSigningPolicy()}
-    set {_policy = newValue}
+    get {_storage._policy ?? MessageSigningPolicy()}
+    set {_uniqueStorage()._policy = newValue}
   }
   /// Returns true if `policy` has been explicitly set.
-  package var hasPolicy: Bool {self._policy != nil}
+  package var hasPolicy: Bool {_storage._policy != nil}
   /// Clears the value of `policy`. Subsequent reads from it will return its default value.
-  package mutating func clearPolicy() {self._policy = nil}
+  package mutating func clearPolicy() {_uniqueStorage()._policy = nil}
 
-  package var keys: [MessageZoneKey] = []
+  package var keys: [MessageZoneKey] {
+    get {_storage._keys}
+    set {_uniqueStorage()._keys = newValue}
+  }
 
-  package var version: UInt64 = 0
+  package var version: UInt64 {
+    get {_storage._version}
+    set {_uniqueStorage()._version = newValue}
+  }
 
-  package var round: UInt64 = 0
+  package var round: UInt64 {
+    get {_storage._round}
+    set {_uniqueStorage()._round = newValue}
+  }
 
-  package var isServed: Bool = false
+  package var isServed: Bool {
+    get {_storage._isServed}
+    set {_uniqueStorage()._isServed = newValue}
+  }
+
+  /// From level 8 on.
+  package var caches: MessageCacheHorizon {
+    get {_storage._caches ?? MessageCacheHorizon()}
+    set {_uniqueStorage()._caches = newValue}
+  }
+  /// Returns true if `caches` has been explicitly set.
+  package var hasCaches: Bool {_storage._caches != nil}
+  /// Clears the value of `caches`. Subsequent reads from it will return its default value.
+  package mutating func clearCaches() {_uniqueStorage()._caches = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _policy: MessageSigningPolicy? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct MessageSignedSets: Sendable {
@@ -6782,6 +6900,12 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
   package var orphanedAliases: [MessageOrphanedAliases] {
     get {_storage._orphanedAliases}
     set {_uniqueStorage()._orphanedAliases = newValue}
+  }
+
+  /// From level 8 on.
+  package var transferVerdicts: [MessageTransferVerdict] {
+    get {_storage._transferVerdicts}
+    set {_uniqueStorage()._transferVerdicts = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -7537,7 +7661,7 @@ nonisolated extension MessageNodeKey: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0\u{2}\u{14}keyed\0\u{4}t\u{2}report_resolver\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0\u{2}\u{14}keyed\0\u{4}t\u{2}report_resolver\0\u{4}H\u{3}settle_transfers\0")
 
   fileprivate class _StorageClass {
     var _timeSeconds: UInt64 = 0
@@ -8219,6 +8343,19 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
             _storage._body = .reportResolver(v)
           }
         }()
+        case 800: try {
+          var v: MessageSettleTransfers?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .settleTransfers(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .settleTransfers(v)
+          }
+        }()
         default: break
         }
       }
@@ -8445,6 +8582,10 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case .reportResolver?: try {
         guard case .reportResolver(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 600)
+      }()
+      case .settleTransfers?: try {
+        guard case .settleTransfers(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 800)
       }()
       default: break
       }
@@ -12832,7 +12973,7 @@ nonisolated extension MessageSignedSet: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension MessagePublishZone: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".PublishZone"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}round\0\u{1}serial\0\u{1}changed\0\u{1}removed\0\u{3}is_complete\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}round\0\u{1}serial\0\u{1}changed\0\u{1}removed\0\u{3}is_complete\0\u{1}caches\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -12846,12 +12987,17 @@ nonisolated extension MessagePublishZone: SwiftProtobuf.Message, SwiftProtobuf._
       case 4: try { try decoder.decodeRepeatedMessageField(value: &self.changed) }()
       case 5: try { try decoder.decodeRepeatedMessageField(value: &self.removed) }()
       case 6: try { try decoder.decodeSingularBoolField(value: &self.isComplete) }()
+      case 7: try { try decoder.decodeSingularMessageField(value: &self._caches) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if !self.apex.isEmpty {
       try visitor.visitSingularStringField(value: self.apex, fieldNumber: 1)
     }
@@ -12870,6 +13016,9 @@ nonisolated extension MessagePublishZone: SwiftProtobuf.Message, SwiftProtobuf._
     if self.isComplete != false {
       try visitor.visitSingularBoolField(value: self.isComplete, fieldNumber: 6)
     }
+    try { if let v = self._caches {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -12880,6 +13029,151 @@ nonisolated extension MessagePublishZone: SwiftProtobuf.Message, SwiftProtobuf._
     if lhs.changed != rhs.changed {return false}
     if lhs.removed != rhs.removed {return false}
     if lhs.isComplete != rhs.isComplete {return false}
+    if lhs._caches != rhs._caches {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageCacheHorizon: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".CacheHorizon"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}signed_sets\0\u{3}key_sets\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.signedSets) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.keySets) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.signedSets.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.signedSets, fieldNumber: 1)
+    }
+    if !self.keySets.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.keySets, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageCacheHorizon, rhs: MessageCacheHorizon) -> Bool {
+    if lhs.signedSets != rhs.signedSets {return false}
+    if lhs.keySets != rhs.keySets {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageCacheHorizon.Entry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageCacheHorizon.protoMessageName + ".Entry"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tags\0\u{3}until_seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedUInt32Field(value: &self.tags) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.untilSeconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.tags.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.tags, fieldNumber: 1)
+    }
+    if self.untilSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.untilSeconds, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageCacheHorizon.Entry, rhs: MessageCacheHorizon.Entry) -> Bool {
+    if lhs.tags != rhs.tags {return false}
+    if lhs.untilSeconds != rhs.untilSeconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageTransferVerdict: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".TransferVerdict"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{3}signed_at\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.apex) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self._signedAt) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.apex.isEmpty {
+      try visitor.visitSingularStringField(value: self.apex, fieldNumber: 1)
+    }
+    try { if let v = self._signedAt {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageTransferVerdict, rhs: MessageTransferVerdict) -> Bool {
+    if lhs.apex != rhs.apex {return false}
+    if lhs._signedAt != rhs._signedAt {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageSettleTransfers: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SettleTransfers"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}verdicts\0\u{3}is_approval\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.verdicts) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.isApproval) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.verdicts.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.verdicts, fieldNumber: 1)
+    }
+    if self.isApproval != false {
+      try visitor.visitSingularBoolField(value: self.isApproval, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageSettleTransfers, rhs: MessageSettleTransfers) -> Bool {
+    if lhs.verdicts != rhs.verdicts {return false}
+    if lhs.isApproval != rhs.isApproval {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -18032,58 +18326,111 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
 
 nonisolated extension MessageSignedZone: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SignedZone"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}policy\0\u{1}keys\0\u{1}version\0\u{1}round\0\u{3}is_served\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}policy\0\u{1}keys\0\u{1}version\0\u{1}round\0\u{3}is_served\0\u{1}caches\0")
+
+  fileprivate class _StorageClass {
+    var _apex: String = String()
+    var _policy: MessageSigningPolicy? = nil
+    var _keys: [MessageZoneKey] = []
+    var _version: UInt64 = 0
+    var _round: UInt64 = 0
+    var _isServed: Bool = false
+    var _caches: MessageCacheHorizon? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _apex = source._apex
+      _policy = source._policy
+      _keys = source._keys
+      _version = source._version
+      _round = source._round
+      _isServed = source._isServed
+      _caches = source._caches
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularStringField(value: &self.apex) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._policy) }()
-      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.keys) }()
-      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.version) }()
-      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.round) }()
-      case 6: try { try decoder.decodeSingularBoolField(value: &self.isServed) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularStringField(value: &_storage._apex) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._policy) }()
+        case 3: try { try decoder.decodeRepeatedMessageField(value: &_storage._keys) }()
+        case 4: try { try decoder.decodeSingularUInt64Field(value: &_storage._version) }()
+        case 5: try { try decoder.decodeSingularUInt64Field(value: &_storage._round) }()
+        case 6: try { try decoder.decodeSingularBoolField(value: &_storage._isServed) }()
+        case 7: try { try decoder.decodeSingularMessageField(value: &_storage._caches) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if !self.apex.isEmpty {
-      try visitor.visitSingularStringField(value: self.apex, fieldNumber: 1)
-    }
-    try { if let v = self._policy {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    } }()
-    if !self.keys.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.keys, fieldNumber: 3)
-    }
-    if self.version != 0 {
-      try visitor.visitSingularUInt64Field(value: self.version, fieldNumber: 4)
-    }
-    if self.round != 0 {
-      try visitor.visitSingularUInt64Field(value: self.round, fieldNumber: 5)
-    }
-    if self.isServed != false {
-      try visitor.visitSingularBoolField(value: self.isServed, fieldNumber: 6)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._apex.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._apex, fieldNumber: 1)
+      }
+      try { if let v = _storage._policy {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+      if !_storage._keys.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._keys, fieldNumber: 3)
+      }
+      if _storage._version != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._version, fieldNumber: 4)
+      }
+      if _storage._round != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._round, fieldNumber: 5)
+      }
+      if _storage._isServed != false {
+        try visitor.visitSingularBoolField(value: _storage._isServed, fieldNumber: 6)
+      }
+      try { if let v = _storage._caches {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageSignedZone, rhs: MessageSignedZone) -> Bool {
-    if lhs.apex != rhs.apex {return false}
-    if lhs._policy != rhs._policy {return false}
-    if lhs.keys != rhs.keys {return false}
-    if lhs.version != rhs.version {return false}
-    if lhs.round != rhs.round {return false}
-    if lhs.isServed != rhs.isServed {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._apex != rhs_storage._apex {return false}
+        if _storage._policy != rhs_storage._policy {return false}
+        if _storage._keys != rhs_storage._keys {return false}
+        if _storage._version != rhs_storage._version {return false}
+        if _storage._round != rhs_storage._round {return false}
+        if _storage._isServed != rhs_storage._isServed {return false}
+        if _storage._caches != rhs_storage._caches {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -18300,7 +18647,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -18330,6 +18677,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _resolvers: [MessageWatchedResolver] = []
     var _isResolverStepDismissed: Bool = false
     var _orphanedAliases: [MessageOrphanedAliases] = []
+    var _transferVerdicts: [MessageTransferVerdict] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -18367,6 +18715,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _resolvers = source._resolvers
       _isResolverStepDismissed = source._isResolverStepDismissed
       _orphanedAliases = source._orphanedAliases
+      _transferVerdicts = source._transferVerdicts
     }
   }
 
@@ -18412,6 +18761,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 600: try { try decoder.decodeRepeatedMessageField(value: &_storage._resolvers) }()
         case 601: try { try decoder.decodeSingularBoolField(value: &_storage._isResolverStepDismissed) }()
         case 602: try { try decoder.decodeRepeatedMessageField(value: &_storage._orphanedAliases) }()
+        case 800: try { try decoder.decodeRepeatedMessageField(value: &_storage._transferVerdicts) }()
         default: break
         }
       }
@@ -18505,6 +18855,9 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       if !_storage._orphanedAliases.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._orphanedAliases, fieldNumber: 602)
       }
+      if !_storage._transferVerdicts.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._transferVerdicts, fieldNumber: 800)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -18541,6 +18894,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._resolvers != rhs_storage._resolvers {return false}
         if _storage._isResolverStepDismissed != rhs_storage._isResolverStepDismissed {return false}
         if _storage._orphanedAliases != rhs_storage._orphanedAliases {return false}
+        if _storage._transferVerdicts != rhs_storage._transferVerdicts {return false}
         return true
       }
       if !storagesAreEqual {return false}

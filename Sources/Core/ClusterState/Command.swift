@@ -70,6 +70,8 @@ package struct Command: Hashable, Sendable {
         case publishZone(ZonePublication)
         /// Stop signing a zone. `base` is the version of its policy and keys that the caller saw.
         case unsignZone(DomainName, base: UInt64)
+        /// Record whether secondaries may copy zones while these are unsigned.
+        case settleTransfers(TransferVerdicts, isApproval: Bool)
         /// Make this the cluster's secret.
         case keepSecret(SecretOffer)
         /// Add copies of a secret for members that have none.

@@ -104,6 +104,8 @@ extension ReplicatedState {
         case .editRecords(let edit): return apply(edit, by: node)
         case .stageRecords(let number, let sets): return stage(sets, as: number)
         case .signZone(let order): return apply(order)
+        case .settleTransfers(let verdicts, let isApproval):
+            transferVerdicts.settle(verdicts, isApproval: isApproval, among: zones)
         case .keepSecret(let offer): return keep(offer)
         case .shareSecret(let offer): return share(offer)
         case .markGuestsPending(let server, let ids): markPending(ids, to: server)
@@ -140,6 +142,10 @@ extension ReplicatedState {
         if rules.derivesNames, !former.derivesNames { awaitAddedNames() }
         if rules.storesCededNames, !former.storesCededNames {
             setCededLabels(NameCessions.inferred(in: self))
+        }
+        if rules.guardsSignedCopies, !former.guardsSignedCopies {
+            // Secondaries have copied these zones already, and may sign them by themselves.
+            transferVerdicts = TransferVerdicts(allowing: zones.zones.keys)
         }
         return changes
     }
@@ -205,7 +211,7 @@ extension Command.Body {
             .changeSDN,
             .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords, .importZone,
             .removeZone, .reverseZone, .signZone, .unsignZone, .shareSecret, .hideGuest,
-            .reportDevices, .reportResolver,
+            .reportDevices, .reportResolver, .settleTransfers,
             .restoreState, .reportLinks, .forgetProvider, .provisionRecord, .reserveAddress,
             .freeAddress, .allocate, .stageBackup, .restoreBackup, .changeNetwork, .edit, .keyed:
             false

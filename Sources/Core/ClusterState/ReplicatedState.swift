@@ -98,6 +98,8 @@ package struct ReplicatedState: Sendable {
     package internal(set) var mutes = Mutes()
     /// The resolvers that the leader checks. From level 6 on.
     package internal(set) var resolvers = WatchedResolvers()
+    /// Which zones secondaries may copy unsigned. From level 8 on.
+    package internal(set) var transferVerdicts = TransferVerdicts()
     /// The aliases of destroyed guests, the latest last.
     package internal(set) var orphanedAliases: [OrphanedAliases] = []
     /// The operator's recent changes, the latest last.

@@ -298,6 +298,12 @@ package struct DerivationRules: Hashable, Sendable {
     /// An imported serial becomes that of a signed zone at once, so the leader signs a later one.
     package var raisesSignedSerials: Bool { level >= Level.v080 }
 
+    /// The leader's signatures come with the times until which resolvers may have earlier ones.
+    package var storesCacheTimes: Bool { level >= Level.v080 }
+
+    /// Secondaries get an unsigned zone only once it is known that they have no signed copy.
+    package var guardsSignedCopies: Bool { level >= Level.v080 }
+
     /// The end of a reservation names who else has its address, see `EndedReservation`.
     package var remembersEndedReservations: Bool { level >= Level.v080 }
 

@@ -18,10 +18,10 @@ extension ProblemCode {
         observerDown, pageUnusable, unitDown, nameServersUnreachable, sdnGatewayTaken,
         tlsCertificateUnusable,
         tlsCertificateDates, metricsDown, smartProxyDown, smartProxyFiles, secondaryBehind,
-        updateRefused, signatureRefused, updateCovered,
+        secondaryHasSignedCopy, updateRefused, signatureRefused, updateCovered,
         controlSocketDown, providerFailing, providerZoneBlocked, providerZoneUnapproved,
         providerBrake, providerZoneWarning, providerConflict, providerDrift, providerZoneLeft,
-        providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent,
+        providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent, dsMismatch,
         signaturesEnding, keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift,
         addressInUseTwice, tokenMissing, listeningFailed, publishingPaused, guestsNotRecorded,
         resolverFailing, secondaryLagging, firewallLimits, addressContested, guestsNotBack,
@@ -295,6 +295,11 @@ extension ProblemCode {
         "A secondary name server misses changes.",
         remedies: "start it, and let it accept NOTIFY from this host",
         "if this host refuses its transfers, correct what the message names")
+    package static let secondaryHasSignedCopy = Self(
+        "secondary_has_signed_copy", .error, .secondaries, title: "Secondary has a signed copy",
+        "A secondary has a zone signed that is unsigned here, so secondaries do not get the zone.",
+        remedies: "restore the backup that has the zone's keys",
+        "to replace the signed copy, run `pipamctl zone dnssec allow-unsigned ZONE`")
     package static let updateRefused = Self(
         "update_refused", .notice, .zones, title: "Update refused",
         "A host refused a signed dynamic update within the last hour.",
@@ -376,6 +381,10 @@ extension ProblemCode {
             give the DS record to the parent zone, then run `pipamctl zone dnssec ds-seen ZONE TAG`
             """
     )
+    package static let dsMismatch = Self(
+        "ds_mismatch", .error, .signing, title: "DS record fits no key",
+        "pipam serves a zone and its parent, whose DS records fit no key of the zone.",
+        remedies: "remove them, and add the one that `pipamctl zone dnssec status ZONE` shows")
     package static let signaturesEnding = Self(
         "signatures_ending", .error, .signing, title: "Signatures not renewed",
         "A zone's signatures were not renewed in time.",

@@ -102,6 +102,22 @@ extension TransferForm {
     /// The end of the record that begins at an offset; `nil` if no whole record does. It checks
     /// octets that come from a snapshot.
     package static func recordEnd(_ octets: [UInt8], at start: Int) -> Int? {
+        layout(octets, at: start)?.end
+    }
+
+    /// The longest TTL of the records in some octets, in seconds; 0 without any.
+    package static func longestTTLSeconds(in octets: [UInt8]) -> UInt32 {
+        var longest: UInt32 = 0
+        var start = 0
+        while let (fixed, end) = layout(octets, at: start) {
+            longest = max(longest, octets[fixed + 4..<fixed + 8].reduce(0) { $0 << 8 | UInt32($1) })
+            start = end
+        }
+        return longest
+    }
+
+    /// Where the fields behind a record's owner begin, and where its data end.
+    private static func layout(_ octets: [UInt8], at start: Int) -> (fixed: Int, end: Int)? {
         var offset = start
         while offset < octets.count, octets[offset] & 0xC0 != 0xC0 {
             guard octets[offset] & 0xC0 == 0, octets[offset] != 0 else { return nil }
@@ -113,7 +129,7 @@ extension TransferForm {
         else { return nil }
         let length = Int(octets[fixed + 8]) << 8 | Int(octets[fixed + 9])
         let end = fixed + fixedOctets + length
-        return end <= octets.count ? end : nil
+        return end <= octets.count ? (fixed, end) : nil
     }
 
     /// Whether the octets between two offsets are whole records, one after the other.

@@ -71,6 +71,11 @@ package struct ZoneJournal: Hashable, Sendable {
         return nil
     }
 
+    /// The longest TTL of a record that a step removed or replaced, in seconds.
+    package var longestFormerTTLSeconds: UInt32 {
+        steps.map { TransferForm.longestTTLSeconds(in: Array($0.removed)) }.max() ?? 0
+    }
+
     /// A hash of the start and all steps.
     package var digest: Digest128 {
         var digest = stepsDigest

@@ -9,6 +9,8 @@ extension ZoneSet {
                 keys[place].parentSinceSeconds = min(keys[place].parentSinceSeconds, now)
             }
             sign(apex, policy, by: keys)
+            // No cache keeps a set for longer than its signature is valid.
+            signed[apex]?.caches?.limit(toSeconds: now + UInt64(policy.signatureSeconds))
         }
     }
 }

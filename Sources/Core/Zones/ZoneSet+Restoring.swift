@@ -11,7 +11,8 @@ extension ZoneSet {
     /// Drops all signatures, which may have expired, and installs the same keys re-encrypted.
     package mutating func signAnew(by keys: [DomainName: [ZoneKey]]) {
         for (apex, zone) in signed {
-            signed[apex] = SignedZone(policy: zone.policy, keys: keys[apex] ?? zone.keys)
+            signed[apex] = SignedZone(
+                policy: zone.policy, keys: keys[apex] ?? zone.keys, caches: zone.caches)
             openAll(of: apex)
         }
     }

@@ -14,6 +14,7 @@ extension Zone {
                 """,
             subcommands: [
                 Status.self, Enable.self, SeenAtParent.self, Roll.self, Disable.self,
+                AllowUnsigned.self,
             ])
     }
 }
@@ -46,8 +47,10 @@ extension Zone.DNSSEC {
             commandName: "enable", abstract: "Sign a zone.",
             discussion: """
                 The zone is served unsigned until all of it is signed. Resolvers validate it only \
-                when the parent zone has the DS record that is shown; a parent that reads CDS \
-                records gets it from there. Reverse zones under ip6.arpa always use NSEC.
+                when the parent zone has the DS record; status says when to give it. A parent that \
+                reads CDS records gets it from there. Reverse zones under ip6.arpa always use NSEC.
+
+                After the first step of disable, this keeps the zone signed with the same keys.
 
                 --parent-ttl, --key-ttl and --propagation decide how long a replaced key is kept.
                 """)
@@ -175,7 +178,8 @@ extension Zone.DNSSEC {
             discussion: """
                 This takes two steps. First the command asks the parent zone to remove its DS \
                 records (RFC 8078), and the zone stays signed. When they are gone and their TTL \
-                has passed, run it again with --parent-removed.
+                has passed, run it again with --parent-removed. Until then, enable takes it back. \
+                With --parent-removed, it also deletes the keys of a zone that was removed.
                 """)
 
         @OptionGroup var common: CommonOptions
@@ -188,7 +192,32 @@ extension Zone.DNSSEC {
 
         func run() async throws {
             let request = SigningDisableRequest(zone: zone, parentRemoved: parentRemoved)
-            try await common.show(SigningAPI.disable(request), text: \.text)
+            try await common.show(
+                SigningAPI.disable(request),
+                text: parentRemoved ? \.[ended: zone] : \.text)
+        }
+    }
+
+    /// `pipamctl zone dnssec allow-unsigned`
+    struct AllowUnsigned: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "allow-unsigned",
+            abstract: "Let an unsigned zone replace a secondary's signed copy.",
+            discussion: """
+                If a secondary has a signed copy of a new zone, no secondary gets the zone until a \
+                backup is restored, or you run this. First remove the DS record at the parent, or \
+                validating resolvers reject the zone.
+                """)
+
+        @OptionGroup var common: CommonOptions
+
+        @Argument(help: "The zone's name, such as example.com.", completion: AgentCompletion.zones)
+        var zone: String
+
+        func run() async throws {
+            try await common.show(
+                SigningAPI.allowUnsigned(zone),
+                text: \.[allowedUnsigned: zone])
         }
     }
 }

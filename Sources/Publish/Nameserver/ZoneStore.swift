@@ -19,7 +19,6 @@ package final class ZoneStore: Sendable {
     private let isOutdated = Atomic(false)
     private let journals = Mutex<[DomainName: ZoneJournal]>([:])
     private let announcer = Mutex(Announcer())
-    private let withheld = Mutex<Set<DomainName>>([])
     /// The dynamic updates of these zones, and the keys that may send them.
     package let updates = UpdateQueue()
 
@@ -77,12 +76,16 @@ package final class ZoneStore: Sendable {
     /// Replaces the set of zones for which transfers and NOTIFY are suspended. Queries for these
     /// zones are still answered.
     package func withhold(_ apexes: Set<DomainName>) {
-        withheld.withLock { $0 = apexes }
         announcer.withLock { $0.withhold(apexes) }
     }
 
+    /// Suspends transfers and NOTIFY also for the zones that the offer leaves out.
+    package func offer(_ offer: TransferOffer) {
+        announcer.withLock { $0.offer(offer) }
+    }
+
     /// Whether transfers and NOTIFY are suspended for the zone.
-    func isWithheld(_ apex: DomainName) -> Bool { withheld.withLock { $0.contains(apex) } }
+    func isWithheld(_ apex: DomainName) -> Bool { announcer.withLock { $0.isWithheld(apex) } }
 
     /// Calls `listener` with the SOA sets of all zones now, and with changed ones from now on.
     func announce(to listener: @escaping Announcer.Listener) {

@@ -83,11 +83,26 @@ extension ZoneSigner {
         try signAll(&draft)
         pruneDue(content, atSeconds: seconds)
         let isDone = draft.handledOpen == open.count - (open.contains(soaKey) ? 1 : 0)
+        let isComplete = isDone && isSettled
+        updateCaches(isBeginning: isComplete && !isServed, atSeconds: seconds)
         return ZonePublication(
             apex: apex, round: round, serial: serial,
             changed: draft.changed.values.sorted { $0.key < $1.key },
             removed: draft.removed.sorted(),
-            isComplete: isDone && pending.isEmpty && pendingQueue.isEmpty && transition.isEmpty)
+            isComplete: isComplete, caches: caches)
+    }
+
+    /// Completes `caches` after a publication, and drops the times that have passed everywhere.
+    ///
+    /// - `isBeginning`: the zone is served signed from this publication on.
+    private mutating func updateCaches(isBeginning: Bool, atSeconds seconds: UInt64) {
+        let policy = signer.ring.policy
+        if isBeginning {
+            caches.addUnknownPast(
+                of: signer.ring.keys,
+                untilSeconds: seconds + policy.cachedSeconds(ttl: tally.longestTTLSeconds))
+        }
+        caches.forget(beforeSeconds: seconds - min(seconds, UInt64(policy.propagationSeconds)))
     }
 
     /// Queues all NSEC or NSEC3 sets for renewal if their TTL, which derives from the SOA, has
@@ -287,8 +302,10 @@ extension ZoneSigner {
         for signed in try signer.signed(draft.toSign, atSeconds: draft.seconds) {
             tally.count(signed, 1)
             draft.changed[signed.key] = signed
-            if signed.key.type == .dnskey, keysSinceSeconds == nil {
-                keysSinceSeconds = draft.seconds
+            if signed.key.type == .dnskey, !areKeysPublished {
+                areKeysPublished = true
+                announcementSeconds = signer.ring.nextAnnouncementSeconds(
+                    caches, after: draft.seconds)
             }
             guard signed.key == soaKey else {
                 noteDue(signed, atSeconds: draft.seconds)
@@ -307,12 +324,10 @@ extension ZoneSigner {
         draft.removed.insert(key)
     }
 
-    /// Updates the signature counts for a published set that is removed or replaced.
+    /// Updates the signature counts and `caches` for a published set that is removed or replaced.
     private mutating func leave(_ former: RecordSet, _ seconds: UInt64) {
         tally.count(former, -1)
-        if !former.signatures.isEmpty, !signer.isSignedRight(former) {
-            tally.noteReplacement(atSeconds: seconds)
-        }
+        caches.add(former, signer.ring.policy, atSeconds: seconds)
     }
 
     /// Publishes a set again if its data or its signatures are not as they should be.
@@ -358,7 +373,7 @@ extension ZoneSigner {
         if let time = announcementSeconds, time <= draft.seconds {
             pending.insert(RecordSetKey(owner: apex, type: .cds))
             pending.insert(RecordSetKey(owner: apex, type: .cdnskey))
-            announcementSeconds = signer.ring.nextAnnouncementSeconds(after: draft.seconds)
+            announcementSeconds = signer.ring.nextAnnouncementSeconds(caches, after: draft.seconds)
         }
         // While sets are open, the chain of a zone that is not served yet would only be made twice.
         guard openQueue.isEmpty || draft.isServed else { return }

@@ -44,44 +44,56 @@ package struct ZoneSigner: Sendable {
     var transition: [RecordSetKey] = []
     /// The changed sets that are still to be published, in descending order.
     var openQueue: [RecordSetKey] = []
-    var tally = SignatureTally()
+    var tally: SignatureTally
     /// The TTL of the chain's sets, in seconds; follows the SOA (RFC 9077).
     var denialTTLSeconds: UInt32 = 0
     /// When the CDS and CDNSKEY sets change by themselves; `nil` if they do not.
     var announcementSeconds: UInt64?
-    /// Since when the DNSKEY set has been published as it is now, at the latest.
-    var keysSinceSeconds: UInt64?
+    /// Whether the published DNSKEY set has the current keys.
+    var areKeysPublished: Bool
+    /// What resolvers may still have of the sets that were replaced.
+    var caches: CacheHorizon
 
     /// Builds a signer from a zone's published sets, which takes a second for some 100,000 names.
     ///
     /// - `opened`: every key that signs. Those that wait for their turn or were replaced may be
     ///   missing, unless they sign keys.
     /// - `published`: everything that was published of the zone; nothing before the first time.
+    /// - `caches`: as the last publication gave them; `nil` if it had none.
+    /// - `formerTTLSeconds`: the longest TTL of earlier sets that `caches` does not know of.
     package init(
         apex: DomainName, policy: SigningPolicy, keys: [ZoneKey], opened: [OpenedKey],
-        published: [RecordSetKey: RecordSet], atSeconds seconds: UInt64
+        published: [RecordSetKey: RecordSet], caches: CacheHorizon? = nil,
+        formerTTLSeconds: UInt32 = 0, atSeconds seconds: UInt64
     ) throws(SigningError) {
         self.apex = apex
         let denial = policy.denial(of: apex)
         guard denial == .nsec || apex.wire.count + NameHash.labelOctets <= 255 else {
             throw .nameTooLong(apex)
         }
-        var ring = try KeyRing(apex: apex, policy: policy, keys: keys, opened: opened)
-        let keySet = published[.init(owner: apex, type: .dnskey)]
-        let isPublished = keySet?.unsigned == ring.set(.dnskey, atSeconds: seconds)
-        // The keys are published only now.
-        if !isPublished { ring.publishedSeconds = seconds }
+        let ring = try KeyRing(apex: apex, policy: policy, keys: keys, opened: opened)
         signer = SetSigner(ring: ring)
-        keysSinceSeconds = keySet.flatMap { set in
-            isPublished ? SetSigner.madeSeconds(of: set, atSeconds: seconds) : nil
-        }
+        var caches =
+            caches
+            ?? .assumed(
+                apex, policy, keys, published: published,
+                longestTTLSeconds: published.values.reduce(formerTTLSeconds) {
+                    max($0, $1.ttlSeconds)
+                },
+                atSeconds: seconds)
+        let keySet = published[.init(owner: apex, type: .dnskey)]
+        areKeysPublished = keySet?.unsigned == ring.set(.dnskey, caches, atSeconds: seconds)
+        // It is about to be replaced, and CDS must not name a new key before caches have lost it.
+        if let keySet, !areKeysPublished { caches.add(keySet, policy, atSeconds: seconds) }
+        self.caches = caches
+        tally = SignatureTally(longestTTLSeconds: formerTTLSeconds)
         // The SOA set is in every publication, so it counts as published from the start.
         let soa = RecordSetKey(owner: apex, type: .soa)
         let keys = published[soa] == nil ? Array(published.keys) + [soa] : Array(published.keys)
         var tree = NameTree(apex: apex, keys: keys)
         chain = DenialChain(denial: denial, tree: &tree)
         self.tree = tree
-        announcementSeconds = ring.nextAnnouncementSeconds(after: seconds)
+        announcementSeconds = ring.nextAnnouncementSeconds(caches, after: seconds)
         survey(published, atSeconds: seconds)
     }
 
@@ -99,7 +111,7 @@ package struct ZoneSigner: Sendable {
     }
 
     /// No published set waits to be renewed.
-    private var isSettled: Bool {
+    var isSettled: Bool {
         pending.isEmpty && pendingQueue.isEmpty && transition.isEmpty
     }
 
@@ -109,9 +121,8 @@ package struct ZoneSigner: Sendable {
     /// The zone's signing state, by which key rollovers are timed.
     package var facts: ZoneFacts {
         ZoneFacts(
-            longestTTLSeconds: max(tally.longestTTLSeconds, denialTTLSeconds),
-            signatureCounts: tally.counts, latestSignatureSeconds: tally.latestSeconds,
-            keysSinceSeconds: keysSinceSeconds, isSettled: isSettled)
+            caches: caches, signatureCounts: tally.counts, areKeysPublished: areKeysPublished,
+            isSettled: isSettled)
     }
 }
 
@@ -131,7 +142,6 @@ extension ZoneSigner {
         for (key, set) in published where key != soaKey {
             tally.count(set, 1)
             if key.type.isMadeBySigning { continue }
-            tally.noteSigning(set, near: seconds)
             if tree.isSigned(key)
                 ? signer.isSignedRight(set, atSeconds: seconds) : set.signatures.isEmpty
             {
@@ -172,10 +182,7 @@ extension ZoneSigner {
                 missing.append(key)
             }
         }
-        for set in right {
-            tally.noteSigning(set, near: seconds)
-            noteDue(set, atSeconds: seconds)
-        }
+        for set in right { noteDue(set, atSeconds: seconds) }
         pending.formUnion(missing)
         let madeCount = published.keys.reduce(0) { $0 + ($1.type.isMadeBySigning ? 1 : 0) }
         guard madeCount > right.count else { return }
@@ -227,7 +234,7 @@ extension ZoneSigner {
             guard chain.denial == .nsec3 else { return nil }
             return RecordSet(
                 owner: apex, type: .nsec3param, ttlSeconds: 0, data: [NSEC3.parameters])
-        default: return signer.ring.set(key.type, atSeconds: seconds)
+        default: return signer.ring.set(key.type, caches, atSeconds: seconds)
         }
     }
 

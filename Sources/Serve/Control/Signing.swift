@@ -11,6 +11,8 @@ package enum SigningAPI {
         fields: [Field("zone", \.self, .domainName)])
 
     /// Sign a zone.
+    ///
+    /// After the first step of `POST /v1/signing/disable`, the zone stays signed with its keys.
     /// - ID: enableSigning
     /// - Example: {zone: example.com., algorithm: ed25519}
     package static let enable = ControlOperation<SigningEnableRequest, SigningListAnswer>(
@@ -54,6 +56,8 @@ package enum SigningAPI {
         ])
 
     /// Stop signing a zone.
+    ///
+    /// The answer to the second step has the zones that are still signed.
     /// - ID: disableSigning
     /// - Example: {zone: example.com.}
     package static let disable = ControlOperation<SigningDisableRequest, SigningListAnswer>(
@@ -63,6 +67,18 @@ package enum SigningAPI {
             Field("zone", \.zone, .domainName).required(),
             Field("parent_removed", \.parentRemoved, .flag),
         ])
+
+    /// Let an unsigned zone replace the signed copies that secondaries have of it.
+    ///
+    /// The answer has the zones that are signed.
+    /// - ID: allowUnsigned
+    /// - Request: AllowUnsignedRequest
+    /// - `zone`: The name of the zone.
+    /// - Example: {zone: example.com.}
+    package static let allowUnsigned = ControlOperation<String, SigningListAnswer>(
+        .post("/v1/signing/allow-unsigned", membersMayAsk: true, answeredBy: .leader),
+        defaults: "",
+        fields: [Field("zone", \.self, .domainName).required()])
 
     private static let longest = SigningEnableRequest.maximumSeconds
 }

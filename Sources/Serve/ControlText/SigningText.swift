@@ -3,8 +3,19 @@ import TerminalText
 
 extension SigningListAnswer {
     package var text: String {
-        guard !zones.isEmpty else { return "No zone is signed.\n" }
-        return zones.map { $0.text(now: time) }.joined(separator: "\n")
+        let list = zones.map { $0.text(now: time) }.joined(separator: "\n")
+        return (zones.isEmpty ? "No zone is signed.\n" : list) + section("Warnings", warnings ?? [])
+    }
+
+    /// The text after the signing of a zone has ended.
+    package subscript(ended zone: String) -> String {
+        guard !zones.isEmpty else { return text }
+        return "\(zone) is no longer signed.".printable + "\n" + section("Warnings", warnings ?? [])
+    }
+
+    /// The text after `allow-unsigned`.
+    package subscript(allowedUnsigned zone: String) -> String {
+        "Secondaries may copy \(zone) without signatures.".printable + "\n"
     }
 }
 
@@ -21,8 +32,7 @@ extension SigningStatus {
         }
         text += table.text(indentation: 2)
         for key in keys where key.ds != nil && key.stage != .retired && key.stage != .fading {
-            // Resolvers reject the zone if the parent has the record too early.
-            let note = key.parentSince == nil && task == nil ? " ; not for the parent yet" : ""
+            let note = advice(on: key, now: now).map { " ; \($0)" } ?? ""
             text += "  \(key.ds ?? "")\(note)".printable + "\n"
         }
         if waiting > 0 { text += "  \(Wording.count(waiting, "record set")) to be signed\n" }
@@ -36,9 +46,23 @@ extension SigningStatus {
         return text
     }
 
+    /// Whether to give a key's DS record to the parent. Resolvers reject the zone if the parent has
+    /// it too early.
+    private func advice(on key: SigningKeyItem, now: UInt64) -> String? {
+        if state == .leaving || isRemoved == true { return "the parent should not have it" }
+        guard key.parentSince == nil else { return nil }
+        // Agents before 0.8.0 give only the task.
+        if key.dsReady ?? (task != nil) { return "ready for the parent" }
+        let time = key.dsReadyAt.map {
+            ": ready \(Wording.future($0, now: now)), at \(Wording.time($0))"
+        }
+        return "not for the parent yet" + (time ?? "")
+    }
+
     /// The signing state as words that follow the zone's name, such as "is signed".
     private var sentence: String {
         switch state {
+        case _ where isRemoved == true: "was removed, and its keys are kept"
         case .preparing: "is being signed, and served unsigned until then"
         case .signed: "is signed"
         case .leaving: "is signed; signing is about to end"

@@ -70,6 +70,51 @@ import Zones
         }
     }
 
+    /// It refuses the first address, or a firewall drops what comes from there.
+    @Test(arguments: ["127.0.0.1", "127.0.0.2"], [true, false])
+    func aSecondaryIsNotifiedFromTheAddressThatItKnows(known: String, refuses: Bool) async throws {
+        let secondary = try Datagrams()
+        let second = try #require(IPAddress("127.0.0.2"))
+        let store = try store(["example.com.": []])
+        let change = { (settings: inout NameserverSettings) in
+            settings.endpoints.append(Endpoint(address: second, port: 0))
+            settings.transfer.notifyDelay = .milliseconds(10)
+            settings.transfer.secondaries = [.init(endpoint: secondary.endpoint)]
+        }
+        try await withServer(store, change: change) { _, server in
+            let nextNotify = {
+                while true {
+                    let datagram = try #require(try secondary.receive())
+                    if datagram.0[2] & 0x78 == 0x20 { return datagram }
+                }
+            }
+            #expect(
+                try Self.accept(from: known, refusing: refuses, nextNotify, secondary)
+                    == "127.0.0.1")
+            let status = try await wait(for: server) { !$0.heard.isEmpty }
+            #expect(status.heard.count == 1 && status.refusals.isEmpty && status.unheard.isEmpty)
+            store.offer(.only([]))
+            store.offer(.only([Self.zone]))
+            #expect(try Self.accept(from: known, refusing: refuses, nextNotify, secondary) == known)
+        }
+    }
+
+    /// Accepts the next NOTIFY from an address. Returns where the first one came from.
+    private static func accept(
+        from known: String, refusing: Bool, _ next: () throws -> ([UInt8], Endpoint),
+        _ secondary: Datagrams
+    ) throws -> String {
+        var senders: [String] = []
+        while senders.last != known {
+            let (notify, sender) = try next()
+            senders.append("\(sender.address)")
+            guard refusing || senders.last == known else { continue }
+            let code: UInt8 = senders.last == known ? 0 : 5
+            try secondary.send(answer(notify, code: code, hasQuestion: true), to: sender)
+        }
+        return senders[0]
+    }
+
     @Test func aKeyThatTheSecondaryDoesNotHaveIsKnown() async throws {
         let secondary = try Datagrams()
         let key = TSIGKey(

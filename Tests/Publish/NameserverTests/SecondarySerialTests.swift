@@ -69,4 +69,48 @@ import Testing
             #expect(alone.latest == heard.latest && alone.silent.isEmpty)
         }
     }
+
+    @Test func aSignedCopyOrACatalogIsFound() async throws {
+        let zones = ["example.com.", "example.net.", "nowhere.example.", "alias.example.com."]
+            .map { name($0) }
+        let keys = RecordSet(
+            owner: zones[0], type: .dnskey, ttlSeconds: 60,
+            data: [[1, 1, 3, 13] + Array(repeating: 1, count: 64)])
+        let alias = names("*.example.com.", .cname, "example.com.")
+        let store = try NameserverTests.store(["example.com.": [keys, alias], "example.net.": []])
+        try await withServer(store) { endpoint, _ in
+            let find = { (catalog: DomainName?, only: Set<DomainName>) in
+                var settings = NameserverSettings(endpoints: [endpoint])
+                settings.transfer.secondaries = [.init(endpoint: endpoint)]
+                settings.transfer.secondaries[0].zones = only
+                let found = await SignedCopies.find(
+                    of: zones, catalog: catalog, settings, within: .seconds(60))
+                return Set(found.keys)
+            }
+            #expect(await find(nil, []) == [zones[0]])
+            #expect(await find(zones[1], []) == [zones[0], zones[1]])
+            #expect(await find(zones[2], [zones[1], zones[2]]).isEmpty)
+        }
+    }
+
+    @Test func aSecondaryThatAnswersOnlyOurListenAddressIsAskedFromThere() async throws {
+        let secondary = try Datagrams()
+        let listening = Endpoint(address: try #require(IPAddress("127.0.0.2")), port: 53)
+        var settings = NameserverSettings(endpoints: [listening])
+        settings.transfer.secondaries = [.init(endpoint: secondary.endpoint)]
+        let zone = name("example.com.")
+        let finding = Task { [settings] in
+            await SignedCopies.find(of: [zone], settings, within: .seconds(60))
+        }
+        // Its refusal comes first.
+        for isKnown in [false, true] {
+            var (reply, sender) = try #require(try secondary.receive())
+            while (sender.address == listening.address) != isKnown {
+                (reply, sender) = try #require(try secondary.receive())
+            }
+            reply.replaceSubrange(2..<4, with: isKnown ? [0x86, 0] : [0x80, 5])
+            try secondary.send(reply, to: sender)
+        }
+        #expect(await finding.value == [zone: secondary.endpoint])
+    }
 }

@@ -167,13 +167,15 @@ import Zones
     }
 
     /// The zone's published keys show to every node which key the signing node wants at the parent.
-    @Test func everybodySeesWhatThePersonHasToDo() throws {
+    @Test(arguments: [true, false]) func everybodySeesWhatThePersonHasToDo(hasCaches: Bool) throws {
         var zone = try RollingZone(Self.policy(.ecdsaP256, separate: true))
-        let seen = { (zone: RollingZone) in
-            KeySchedule.keyForParent(
-                zone.rig.policy, zone.rig.keys,
-                keySet: zone.rig.published[zone.rig.key(zone.rig.apex, .dnskey)],
-                atSeconds: zone.rig.now)
+        let seen = { (zone: RollingZone) -> UInt16? in
+            let rig = zone.rig
+            var signed = SignedZone(
+                policy: rig.policy, keys: rig.keys, isServed: true,
+                caches: hasCaches ? rig.caches : nil)
+            for set in rig.published.values { _ = signed.restore(set, in: rig.apex) }
+            return ParentSchedule(rig.apex, signed, atSeconds: rig.now).awaitedKey?.tag
         }
         #expect(seen(zone) == nil)
         try begin(&zone)

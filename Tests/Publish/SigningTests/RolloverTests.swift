@@ -87,9 +87,7 @@ import Zones
         var policy = Self.policy(.nsec, separate: true)
         policy.zoneKeySeconds = 30 * 86_400
         let keys = try SigningRig(policy).keys
-        let facts = ZoneFacts(
-            longestTTLSeconds: 3_600, signatureCounts: [:], latestSignatureSeconds: 0,
-            keysSinceSeconds: 0)
+        let facts = ZoneFacts(caches: CacheHorizon())
         let made = keys[0].createdSeconds
         let plan = { (seconds: UInt64) in
             KeySchedule.plan(policy, keys, facts: facts, atSeconds: seconds)
@@ -124,8 +122,8 @@ import Zones
                 == [.create(.keySigning, .active), .create(.zoneSigning, .active)])
     }
 
-    /// The first leader's successor does not know when the last signature of a key went.
-    @Test func anotherLeaderWaitsLongEnough() throws {
+    /// Below level 8, the next leader is not told when the last signature of a key went.
+    @Test(arguments: [true, false]) func anotherLeaderWaitsLongEnough(isTold: Bool) throws {
         var rig = try SigningRig(Self.policy(.nsec, separate: true))
         rig.fillWithOddities()
         try rig.settle()
@@ -155,6 +153,7 @@ import Zones
         let last = rig.now
         rig.now += 2_000
         rig.changeLeader()
+        if !isTold { rig.caches = nil }
         let plan = KeySchedule.plan(
             rig.policy, rig.keys, facts: try rig.makeSigner().facts, atSeconds: rig.now)
         #expect(plan.waits == [.caches(tag: old, untilSeconds: last + 3_600 + 60)])

@@ -15,6 +15,8 @@ struct SigningRig {
     /// The records without signatures; the SOA record is not among them.
     var plain: [RecordSetKey: RecordSet] = [:]
     var published: [RecordSetKey: RecordSet] = [:]
+    /// As the last publication gave them.
+    var caches: CacheHorizon?
     var serial = SerialNumber(1)
     var round: UInt64 = 0
     var isServed = false
@@ -94,7 +96,7 @@ struct SigningRig {
     func makeSigner() throws -> ZoneSigner {
         try ZoneSigner(
             apex: apex, policy: policy, keys: keys, opened: opened, published: published,
-            atSeconds: now)
+            caches: caches, atSeconds: now)
     }
 
     /// Makes the next publication and applies it. `nil` if there is nothing to do.
@@ -124,6 +126,7 @@ struct SigningRig {
         }
         for set in publication.changed { published[set.key] = set }
         round += 1
+        caches = publication.caches
         serial = publication.serial
         if publication.isComplete, open.isEmpty { isServed = true }
         steps.append(publication)

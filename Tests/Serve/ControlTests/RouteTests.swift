@@ -65,6 +65,7 @@ import control_fixture
             ("/v1/signing/roll", #"{"zone": "example.com", "algorithm": "ed25519"}"#),
             ("/v1/signing/parent", #"{"zone": "example.com"}"#),
             ("/v1/signing/disable", #"{"zone": "example.com", "parent_removed": true}"#),
+            ("/v1/signing/allow-unsigned", #"{"zone": "other.example"}"#),
             ("/v1/backup", nil), ("/v1/backup", #"{"recipient": "MCowBQYDK2VuAyEA"}"#),
             ("/v1/restore?dry_run=true", "pipam backup 1\n"),
             ("/v1/guests/101/hide", #"{"comment": "a test"}"#), ("/v1/guests/101/unhide", nil),
@@ -98,7 +99,7 @@ import control_fixture
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
         #expect(FakeService().router.routes.filter { $0.endpoint.kind == .read }.count == 33)
-        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 58)
+        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 59)
     }
 
     @Test func badRequestsAreRefused() async throws {

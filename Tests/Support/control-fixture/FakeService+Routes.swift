@@ -79,6 +79,7 @@ extension FakeService {
             Route(SigningAPI.roll, rollKey),
             Route(SigningAPI.confirmParent, confirmParent),
             Route(SigningAPI.disable, disableSigning),
+            Route(SigningAPI.allowUnsigned, allowUnsigned),
             Route(ProviderAPI.list, providers),
             Route(ProviderAPI.plan, plan),
             Route(ProviderAPI.conflicts, conflicts),

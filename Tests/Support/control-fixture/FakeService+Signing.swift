@@ -39,6 +39,10 @@ extension FakeService {
             ? SigningListAnswer(index: 46, time: 100_000) : Self.signing(of: request.zone, .leaving)
     }
 
+    package func allowUnsigned(_ zone: String) async throws(ControlError) -> SigningListAnswer {
+        Self.signing()
+    }
+
     private static func signing(
         of zone: String = "example.com.", _ state: SigningStatus.State = .signed
     ) -> SigningListAnswer {

@@ -3,6 +3,7 @@ import Control
 import ControlServing
 import Inventory
 import StateStorage
+import Zones
 
 /// Undoes recent edits.
 struct UndoOperations: Sendable {
@@ -31,8 +32,14 @@ struct UndoOperations: Sendable {
         guard !revision.isFinal, later == nil else {
             let change = request.index.map { "change \($0)" } ?? "the last change of \(person)"
             let command = HistoryItem.command(for: later ?? revision.request)
+            let leaving = state.zones.signed.filter(\.value.policy.isLeaving).keys
+            let other = remedy(from: revision, state)
+            guard command == "zone dnssec disable", let apex = leaving.min() else {
+                throw .conflict("\(change) (\(command)) cannot be undone", remedy: other)
+            }
             throw .conflict(
-                "\(change) (\(command)) cannot be undone", remedy: remedy(from: revision, state))
+                "\(change) (\(command)) cannot be undone",
+                remedy: "\(other); to keep \(apex) signed, run pipamctl zone dnssec enable \(apex)")
         }
         try revision.requireAccess()
         let undone = EditAnswer.Undone(

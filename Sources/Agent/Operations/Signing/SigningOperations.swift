@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Problems
 import Signing
 import StateStorage
 import ZonePublishing
@@ -23,6 +24,7 @@ struct SigningOperations: Sendable {
             Route(SigningAPI.roll, roll),
             Route(SigningAPI.confirmParent, confirmParent),
             Route(SigningAPI.disable, disable),
+            Route(SigningAPI.allowUnsigned, allowUnsigned),
         ]
     }
 
@@ -35,7 +37,7 @@ struct SigningOperations: Sendable {
             return (
                 state.index,
                 names.sorted().map {
-                    SigningStatus($0, in: state.zones, result: results[$0])
+                    SigningStatus($0, in: state.zones, result: results[$0], atSeconds: now)
                 }
             )
         }
@@ -51,6 +53,10 @@ struct SigningOperations: Sendable {
     ) async throws(ControlError) -> SigningListAnswer {
         try await store.catchUp()
         let apex = try await zone(called: request.zone)
+        if await store.read({ $0.zones.signed[apex]?.policy.isLeaving == true }) {
+            return try await resume(request)
+        }
+        try await requireNoSignedCopy(of: apex)
         let policy = SigningPolicy(request)
         if let reason = policy.objection(in: apex) {
             throw .invalid(reason, remedy: "leave --denial out")
@@ -73,6 +79,45 @@ struct SigningOperations: Sendable {
                 remedy: "pipamctl zone dnssec roll replaces a key, with --algorithm all keys")
         }
         return try await list(of: request.zone)
+    }
+
+    /// Throws if new keys would replace a secondary's copy, whose keys the parent may name.
+    private func requireNoSignedCopy(of apex: DomainName) async throws(ControlError) {
+        let secondary = await store.read { $0.transferVerdicts.held(among: $0.zones)[apex] }
+        guard let secondary else { return }
+        throw .conflict(
+            "secondary \(secondary) has a copy of \(apex) that other keys have signed",
+            remedy: """
+                to keep those keys, restore the backup; for new ones, remove the DS record at the \
+                parent, and first run pipamctl zone dnssec allow-unsigned \(apex)
+                """)
+    }
+
+    /// Takes back the first step of `disable`.
+    private func resume(
+        _ request: SigningEnableRequest
+    ) async throws(ControlError) -> SigningListAnswer {
+        var answer = try await change(request.zone) { apex, signed throws(ControlError) in
+            guard signed.policy.fits(request) else {
+                throw .conflict(
+                    "\(apex) is still signed, with other options",
+                    remedy: """
+                        to keep its keys, give no options; for new ones, first run pipamctl zone \
+                        dnssec disable --parent-removed \(apex)
+                        """)
+            }
+            var policy = signed.policy
+            policy.isLeaving = false
+            return (policy, signed.keys)
+        }
+        let confirmed = answer.zones.flatMap(\.keys).filter { $0.parentSince != nil }
+        let tag = confirmed.max { $0.parentSince ?? 0 < $1.parentSince ?? 0 }?.tag
+        answer.warnings = [
+            "the zone keeps its keys and options; the parent zone was asked to remove its DS "
+                + "record: check that it still has "
+                + (tag.map { "that of key \($0)" } ?? "it") + ", and add it again if not"
+        ]
+        return answer
     }
 
     func roll(
@@ -130,7 +175,8 @@ struct SigningOperations: Sendable {
     func confirmParent(
         _ request: SigningKeyRequest
     ) async throws(ControlError) -> SigningListAnswer {
-        return try await change(request.zone) { apex, signed throws(ControlError) in
+        var doubt: Phrase?
+        var answer = try await change(request.zone) { apex, signed throws(ControlError) in
             let signers = signed.keys.filter(\.role.signsKeys)
             let open = signers.filter { $0.isForParent && $0.parentSinceSeconds == 0 }
             if request.tag == nil, open.isEmpty,
@@ -149,6 +195,7 @@ struct SigningOperations: Sendable {
                     "key \(seen.tag) is a ZSK, which needs no DS record in the parent zone",
                     remedy: "pipamctl zone dnssec status shows DS records")
             }
+            doubt = signed.delegation?.doubt(thatItHas: seen)
             let keys = signed.keys.map { key in
                 var key = key
                 if key.tag == seen.tag, key.parentSinceSeconds == 0 {
@@ -158,20 +205,22 @@ struct SigningOperations: Sendable {
             }
             return (signed.policy, keys)
         }
+        answer.warnings = doubt.map { ["\($0)"] }
+        return answer
     }
 
     func disable(
         _ request: SigningDisableRequest
     ) async throws(ControlError) -> SigningListAnswer {
         guard request.parentRemoved else {
-            return try await change(request.zone) { _, signed in
+            return try await change(request.zone, mayBeRemoved: true) { _, signed in
                 var policy = signed.policy
                 policy.isLeaving = true
                 return (policy, signed.keys)
             }
         }
         try await store.catchUp()
-        let (apex, signed) = try await signedZone(called: request.zone)
+        let (apex, signed) = try await signedZone(called: request.zone, mayBeRemoved: true)
         guard signed.policy.isLeaving || !signed.isServed else {
             throw .conflict(
                 "the parent of \(apex) was not told to remove its DS records",
@@ -179,7 +228,24 @@ struct SigningOperations: Sendable {
         }
         let receipt = try await store.submit(.unsignZone(apex, base: signed.version))
         if let refusal = receipt.outcomes.first?.refusal { throw Self.signingError(refusal) }
-        return SigningListAnswer(index: receipt.index, time: store.clock())
+        var answer = try await list(of: nil)
+        answer.warnings = signed.delegation?.doubtThatItHasNone.map { ["\($0)"] }
+        return answer
+    }
+
+    /// Lets secondaries replace their signed copies of a zone that is unsigned here.
+    func allowUnsigned(_ name: String) async throws(ControlError) -> SigningListAnswer {
+        try await store.catchUp()
+        let apex = try await zone(called: name)
+        guard await store.read({ !$0.zones.isServedSigned(apex) }) else {
+            throw .conflict(
+                "\(apex) is signed, and secondaries get it so",
+                remedy: "to stop signing it, run pipamctl zone dnssec disable \(apex)")
+        }
+        try await store.propose([
+            .settleTransfers(TransferVerdicts(allowing: [apex]), isApproval: true)
+        ])
+        return try await list(of: nil)
     }
 }
 
@@ -192,16 +258,18 @@ extension SigningOperations {
         let keys: [ZoneKey]
         let version: UInt64
         let isServed: Bool
+        /// `nil` unless the parent zone is ours.
+        let delegation: OwnDelegation?
     }
 
     /// Changes a zone's policy and keys, on the leader.
     private func change(
-        _ zone: String,
+        _ zone: String, mayBeRemoved: Bool = false,
         _ make: (DomainName, Signed) throws(ControlError) -> (SigningPolicy, [ZoneKey])
     ) async throws(ControlError) -> SigningListAnswer {
         try await store.catchUp()
         for attempt in 1... {
-            let (apex, signed) = try await signedZone(called: zone)
+            let (apex, signed) = try await signedZone(called: zone, mayBeRemoved: mayBeRemoved)
             let (policy, keys) = try make(apex, signed)
             let order = SigningOrder(
                 apex, policy: policy, keys: keys, base: signed.version)
@@ -225,8 +293,14 @@ extension SigningOperations {
         }
     }
 
-    private func zone(called name: String) async throws(ControlError) -> DomainName {
-        guard let apex = DomainName(name), await store.read({ $0.zones.zones[apex] != nil })
+    /// - `mayBeRemoved`: a zone of which only the keys are left counts too.
+    private func zone(called name: String, mayBeRemoved: Bool = false) async throws(ControlError)
+        -> DomainName
+    {
+        guard let apex = DomainName(name),
+            await store.read({
+                $0.zones.zones[apex] != nil || mayBeRemoved && $0.zones.signed[apex] != nil
+            })
         else {
             throw .notFound(
                 "there is no zone \(name)", remedy: "pipamctl zone list shows the zones")
@@ -235,13 +309,14 @@ extension SigningOperations {
     }
 
     private func signedZone(
-        called name: String
+        called name: String, mayBeRemoved: Bool
     ) async throws(ControlError) -> (DomainName, Signed) {
-        let apex = try await zone(called: name)
+        let apex = try await zone(called: name, mayBeRemoved: mayBeRemoved)
         let signed = await store.read { state in
             state.zones.signed[apex].map {
                 Signed(
-                    policy: $0.policy, keys: $0.keys, version: $0.version, isServed: $0.isServed)
+                    policy: $0.policy, keys: $0.keys, version: $0.version, isServed: $0.isServed,
+                    delegation: OwnDelegation(of: apex, in: state.zones))
             }
         }
         guard let signed else {

@@ -143,7 +143,7 @@ package struct EventFeed: Sendable {
                 )
             ]
         case .editRecords, .stageRecords, .importZone, .removeZone, .reverseZone, .signZone,
-            .publishZone, .unsignZone:
+            .publishZone, .unsignZone, .settleTransfers:
             [(body.zoneText, nil)]
         case .hideGuest(let hiding):
             [(hiding.isHidden ? "guest hidden" : "guest shown again", hiding.guest.vmid)]
@@ -271,6 +271,9 @@ extension Command.Body {
         case .publishZone(let publication):
             "\(publication.apex) signed at serial \(publication.serial)"
         case .unsignZone(let apex, _): "\(apex) is no longer signed"
+        case .settleTransfers(let verdicts, let isApproval):
+            (isApproval ? "secondaries may copy " : "secondaries asked for the keys of ")
+                + Wording.count(verdicts.byZone.count, "unsigned zone")
         default: ""
         }
     }

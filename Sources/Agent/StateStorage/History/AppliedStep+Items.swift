@@ -72,6 +72,7 @@ extension AppliedStep {
         case .reportLinks, .changeSDN: "host reported"
         case .reportDevices(let report): report.wasAsked ? "device answered" : "device heard"
         case .reportResolver: "resolver checked"
+        case .settleTransfers: "secondaries asked"
         case .provisionRecord(let provision): "asked for by \(provision.requester)"
         case .reserveAddress(let reservation, _): "asked for by \(reservation.requester)"
         case .keyed(.update(let update)): "update with key \(update.keyName)"
@@ -107,7 +108,7 @@ extension AppliedStep {
             .importZone, .removeZone, .reverseZone:
             editItems(origin) + settingItems(origin)
         case .approve, .releaseBrake, .pausePublishing, .restoreState, .allowReplacement,
-            .raiseLevel, .turnClockBack:
+            .raiseLevel, .turnClockBack, .settleTransfers:
             [clusterItem(origin)].compactMap(\.self)
         case .restoreBackup:
             [HistoryItem(origin, .cluster, "backup", to: ["restored"])] + settingItems(origin)
@@ -159,6 +160,12 @@ extension AppliedStep {
                 to: [Wording.count(restoration.claims.count, "claim") + " restored"])
         case .allowReplacement(let name):
             HistoryItem(origin, .cluster, "member \(name)", to: ["may be replaced"])
+        case .settleTransfers(let verdicts, isApproval: true):
+            verdicts.byZone.keys.min().map {
+                HistoryItem(
+                    origin, .publishing, "\($0) at secondaries", to: ["may be unsigned"],
+                    zone: "\($0)")
+            }
         case .turnClockBack: HistoryItem(origin, .cluster, "time", to: ["set back"])
         case .raiseLevel(let level): HistoryItem(origin, .cluster, "level", to: ["\(level)"])
         default: nil

@@ -79,7 +79,7 @@ struct CommandContext: Sendable {
             .reportMember, .requestJoin, .allowReplacement, .editRecords, .stageRecords,
             .publishZone, .keepSecret, .shareSecret, .markGuestsPending, .recordGuests,
             .restoreState,
-            .reportDevices, .reportResolver,
+            .reportDevices, .reportResolver, .settleTransfers,
             .reportLinks, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
             .freeAddress, .allocate, .stageBackup, .edit(.entries), .edit(.mute),
             .edit(.resolver), .turnClockBack, .keyed:

@@ -1,6 +1,5 @@
 package import ClusterState
 package import Inventory
-import Records
 import Signing
 package import Zones
 
@@ -38,6 +37,11 @@ package struct SigningHealth: Sendable {
     /// How many hosts have each cluster secret that encrypts a zone's keys, keyed by the secret's
     /// ID.
     var spreads: [UInt64: SecretHolders] = [:]
+    /// The delegations in our zones whose DS records fit no key, sorted by name.
+    let brokenDelegations: [OwnDelegation]
+    /// The unsigned zones that secondaries do not get, each with the one that has it signed.
+    let signedCopies: [DomainName: String]
+    let catalog: DomainName?
 
     /// Collects the status of all signed zones.
     package init(_ state: borrowing ReplicatedState, nowSeconds: UInt64) {
@@ -48,6 +52,11 @@ package struct SigningHealth: Sendable {
             if let zone = Zone(apex, in: set, nowSeconds: nowSeconds) { zones.append(zone) }
         }
         self.zones = zones
+        brokenDelegations = OwnDelegation.broken(in: set)
+        catalog = set.catalog
+        let verdicts = state.transferVerdicts
+        // A zone that is being signed gets to secondaries as soon as that is done.
+        signedCopies = verdicts.held(among: set).filter { set.signed[$0.key] == nil }
         for id in zones.reduce(into: Set<UInt64>(), { $0.formUnion($1.secrets) }) {
             spreads[id] = SecretHolders(state, id: id)
         }
@@ -66,11 +75,6 @@ extension SigningHealth.Zone {
         waiting = signed.open.count
         round = signed.round
         expiresSeconds = signed.firstExpirySeconds(near: nowSeconds)
-        parentTag =
-            signed.isServed
-            ? KeySchedule.keyForParent(
-                signed.policy, signed.keys,
-                keySet: signed.sets[RecordSetKey(owner: apex, type: .dnskey)],
-                atSeconds: nowSeconds) : nil
+        parentTag = ParentSchedule(apex, signed, atSeconds: nowSeconds).awaitedKey?.tag
     }
 }

@@ -26,8 +26,6 @@ package final class SigningResults: Sendable {
         package var expiresSeconds: UInt64?
         /// When the zone has to be signed next, in seconds since 1970.
         package var nextSeconds: UInt64?
-        /// The action that the operator has to take for this zone, if any.
-        package var task: String?
         /// Why the zone is not signed properly.
         package var problem: String?
         /// When signing began to fail; `nil` if it works.

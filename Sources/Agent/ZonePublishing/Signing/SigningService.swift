@@ -1,7 +1,6 @@
 import ClusterState
 import Inventory
 package import Logging
-import Problems
 import ServiceLifecycle
 import Signing
 package import StateStorage
@@ -102,7 +101,7 @@ package struct SigningService: Service {
 
     /// Does the zone's next task: re-encrypts keys, advances a rollover or signs a batch. Returns
     /// the zone's status if nothing was due, or `nil` if another step may follow at once.
-    private func step(
+    func step(
         of apex: DomainName, _ signers: inout [DomainName: CachedZoneSigner], under term: UInt64
     ) async throws -> SigningResults.ZoneResult? {
         guard let view = await stateStore.read({ SigningView(apex, $0) }) else { return .init() }
@@ -120,8 +119,7 @@ package struct SigningService: Service {
         guard let publication = try found.get() else {
             return SigningResults.ZoneResult(
                 expiresSeconds: signer.firstExpirySeconds,
-                nextSeconds: min(signer.nextDueSeconds, plan.nextSeconds ?? .max),
-                task: plan.task(in: apex))
+                nextSeconds: min(signer.nextDueSeconds, plan.nextSeconds ?? .max))
         }
         try await publish(publication, signer, &signers, under: term, atSeconds: now)
         return nil
@@ -149,10 +147,16 @@ package struct SigningService: Service {
         }
         signers[apex] = nil
         let opened = try signing.keys.open(view.keys, of: apex)
-        let published = await stateStore.read { $0.zones.signed[apex]?.sets ?? [:] }
+        let (published, journal) = await stateStore.read {
+            ($0.zones.signed[apex]?.sets ?? [:], $0.zones.journals[apex])
+        }
+        // The horizon knows only what was replaced while the zone was signed, from level 8 on.
+        let isKnown = view.caches != nil && view.isServed
+        let formerTTL = isKnown ? nil : journal?.longestFormerTTLSeconds
         let zoneSigner = try ZoneSigner(
             apex: apex, policy: view.policy, keys: view.keys, opened: opened,
-            published: published, atSeconds: seconds)
+            published: published, caches: view.caches, formerTTLSeconds: formerTTL ?? 0,
+            atSeconds: seconds)
         let signer = CachedZoneSigner(zoneSigner, version: view.version, round: view.round)
         signers[apex] = signer
         return signer
@@ -213,6 +217,7 @@ struct SigningView: Sendable {
     let round: UInt64
     /// Whether the name server already answers from the signed version of the zone.
     let isServed: Bool
+    let caches: CacheHorizon?
     /// The replicated state's time, in seconds since 1970.
     let advancedSeconds: UInt64
 
@@ -224,6 +229,7 @@ struct SigningView: Sendable {
         version = signed.version
         round = signed.round
         isServed = signed.isServed
+        caches = signed.caches
         advancedSeconds = state.advancedSeconds
     }
 }
@@ -249,26 +255,6 @@ enum SigningProblem: Error, Hashable, CustomStringConvertible {
                 + "most voters say; set it by NTP"
         case .refused: "the cluster refuses this host's signatures; restart pipam here"
         }
-    }
-}
-
-extension KeyPlan {
-    /// What a person has to do before a key change can continue; `nil` if nothing.
-    fileprivate func task(in apex: DomainName) -> String? {
-        for wait in waits {
-            if case .parent(let tag) = wait {
-                return Self.parentTask(of: tag, in: apex).description
-            }
-        }
-        return nil
-    }
-
-    /// Explains how to make a new key known to the parent zone.
-    static func parentTask(of tag: UInt16, in apex: DomainName) -> Phrase {
-        """
-        give the DS record of key \(tag) to the parent zone, then run `pipamctl zone dnssec \
-        ds-seen \(apex) \(tag)`
-        """
     }
 }
 

@@ -94,6 +94,9 @@ extension Command.Body {
         case .unsignZone(let message):
             self = .unsignZone(
                 try FieldReading.name(message.apex, "unsign_zone.apex"), base: message.base)
+        case .settleTransfers(let message):
+            self = .settleTransfers(
+                try TransferVerdicts(message.verdicts), isApproval: message.isApproval)
         case .keepSecret(let message): self = .keepSecret(SecretOffer(message))
         case .shareSecret(let message): self = .shareSecret(SecretOffer(message))
         case .oweGuests, .recordGuests, .hideGuest, .restoreState, .reportLinks, .keepMarks,
@@ -195,7 +198,7 @@ extension Command.Body {
         case .claim(let request): return .claimAddress(request.message)
         case .settleClaim(let settlement): return .settleClaim(settlement.message)
         case .editRecords, .stageRecords, .importZone, .removeZone, .reverseZone, .signZone,
-            .publishZone, .unsignZone, .keepSecret, .shareSecret:
+            .publishZone, .unsignZone, .settleTransfers, .keepSecret, .shareSecret:
             return zoneMessage
         case .markGuestsPending, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
             .reportDevices, .reportResolver, .forgetProvider, .allocate, .stageBackup,
@@ -226,6 +229,12 @@ extension Command.Body {
                 .with {
                     $0.apex = apex.description
                     $0.base = base
+                })
+        case .settleTransfers(let verdicts, let isApproval):
+            return .settleTransfers(
+                .with {
+                    $0.verdicts = verdicts.messages
+                    $0.isApproval = isApproval
                 })
         case .keepSecret(let offer):
             return .keepSecret(

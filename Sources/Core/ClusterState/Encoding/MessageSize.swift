@@ -64,6 +64,10 @@ extension MessageSize {
         visitSingularInt64Field(value: Int64(value.rawValue), fieldNumber: fieldNumber)
     }
 
+    mutating func visitPackedUInt32Field(value: [UInt32], fieldNumber: Int) {
+        visitPackedUInt64Field(value: value.map { UInt64($0) }, fieldNumber: fieldNumber)
+    }
+
     mutating func visitPackedUInt64Field(value: [UInt64], fieldNumber: Int) {
         add(counted: value.reduce(0) { $0 + Self.octets(ofNumber: $1) }, under: fieldNumber)
     }

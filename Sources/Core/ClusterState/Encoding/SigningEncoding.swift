@@ -1,6 +1,7 @@
 import ClusterMessages
 import Inventory
 import Records
+import SwiftProtobuf
 import Zones
 
 extension SigningOrder {
@@ -111,7 +112,8 @@ extension ZonePublication {
             serial: SerialNumber(message.serial),
             changed: try RecordSet.signedSets(message.changed, "publish_zone.changed"),
             removed: try FieldReading.keys(message.removed, "publish_zone.removed"),
-            isComplete: message.isComplete)
+            isComplete: message.isComplete,
+            caches: message.hasCaches ? try CacheHorizon(message.caches) : nil)
     }
 
     var message: MessagePublishZone {
@@ -122,6 +124,7 @@ extension ZonePublication {
         message.changed = changed.map(\.signedMessage)
         message.removed = removed.map(\.message)
         message.isComplete = isComplete
+        if let caches { message.caches = caches.message }
         return message
     }
 }
@@ -130,7 +133,8 @@ extension SignedZone {
     init(_ message: MessageSignedZone) throws(ClusterStateError) {
         self.init(
             policy: try SigningPolicy(message.policy), keys: try message.keys.map(ZoneKey.init),
-            version: message.version, round: message.round, isServed: message.isServed)
+            version: message.version, round: message.round, isServed: message.isServed,
+            caches: message.hasCaches ? try CacheHorizon(message.caches) : nil)
     }
 
     /// The zone without its record sets.
@@ -142,6 +146,63 @@ extension SignedZone {
         message.version = version
         message.round = round
         message.isServed = isServed
+        if let caches { message.caches = caches.message }
         return message
+    }
+}
+
+extension CacheHorizon {
+    fileprivate init(_ message: MessageCacheHorizon) throws(ClusterStateError) {
+        self.init()
+        for entry in message.signedSets {
+            addSet(signedBy: try Self.tags(of: entry), untilSeconds: entry.untilSeconds)
+        }
+        for entry in message.keySets {
+            addKeySet(listing: try Self.tags(of: entry), untilSeconds: entry.untilSeconds)
+        }
+    }
+
+    private static func tags(of entry: MessageCacheHorizon.Entry) throws(ClusterStateError) -> Tags
+    {
+        var tags = Tags()
+        for tag in entry.tags {
+            tags.insert(try FieldReading.valid(UInt16(exactly: tag), "cache_horizon"))
+        }
+        return tags
+    }
+
+    fileprivate var message: MessageCacheHorizon {
+        .with {
+            $0.signedSets = Self.entries(signedSets)
+            $0.keySets = Self.entries(keySets)
+        }
+    }
+
+    private static func entries(_ times: [Tags: UInt64]) -> [MessageCacheHorizon.Entry] {
+        times.map { tags, seconds in
+            MessageCacheHorizon.Entry.with {
+                $0.tags = tags.sorted().map { UInt32($0) }
+                $0.untilSeconds = seconds
+            }
+        }.sorted { $0.tags.lexicographicallyPrecedes($1.tags) }
+    }
+}
+
+extension TransferVerdicts {
+    init(_ messages: [MessageTransferVerdict]) throws(ClusterStateError) {
+        self.init()
+        for message in messages {
+            let apex = try FieldReading.name(message.apex, "transfer_verdict.apex")
+            byZone[apex] = message.hasSignedAt ? .held(secondary: message.signedAt) : .allowed
+        }
+    }
+
+    var messages: [MessageTransferVerdict] {
+        byZone.sorted { $0.key < $1.key }.map { apex, verdict in
+            .with {
+                $0.apex = apex.description
+                if case .held(let secondary) = verdict { $0.signedAt = secondary }
+            }
+        }
     }
 }

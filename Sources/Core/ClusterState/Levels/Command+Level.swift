@@ -22,6 +22,7 @@ extension Command.Body {
         case .stageBackup, .restoreBackup, .turnClockBack: Level.v030
         case .changeSDN, .reportDevices: Level.v040
         case .reportResolver: Level.v060
+        case .settleTransfers: Level.v080
         case .changeNetwork(let change): change.new?.level ?? Level.v040
         case .claim(let request): request.level
         case .settleClaim(let settlement): settlement.key.level

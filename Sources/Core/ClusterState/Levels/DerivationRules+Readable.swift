@@ -18,6 +18,9 @@ extension DerivationRules {
             return .edit(.entries(edit))
         case .freeAddress(let end) where !remembersEndedReservations:
             return .freeAddress(ReservationEnd(end.subject, in: end.pool))
+        case .publishZone(var publication) where !storesCacheTimes:
+            publication.caches = nil
+            return .publishZone(publication)
         default:
             return body
         }

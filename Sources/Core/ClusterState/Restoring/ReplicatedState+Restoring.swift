@@ -97,6 +97,7 @@ extension ReplicatedState {
             _ = configure(pending.settings, ConfigureTerms())
         }
         markEverythingPending(after: present)
+        if rules.guardsSignedCopies { transferVerdicts = present.transferVerdicts.restoring(zones) }
         return zones.succeed(present.zones, atSeconds: clockSeconds)
     }
 

@@ -16,6 +16,9 @@ extension ReplicatedState {
         guard zones.signed[apex] != nil else {
             return (.refused(.notSigned(apex)), [])
         }
+        if rules.guardsSignedCopies, zones.isServedSigned(apex) {
+            transferVerdicts.byZone[apex] = .allowed
+        }
         return (.done, zones.unsign(apex, atSeconds: clockSeconds))
     }
 

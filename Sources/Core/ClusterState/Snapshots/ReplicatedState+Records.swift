@@ -47,6 +47,7 @@ extension ReplicatedState {
         message.resolvers = resolvers.all.map(\.message)
         message.isResolverStepDismissed = resolvers.isStepDismissed
         message.orphanedAliases = orphanedAliases.map(\.message)
+        message.transferVerdicts = transferVerdicts.messages
         message.orderOffset = orderOffset
         message.beforeLeapSeconds = beforeLeapSeconds
         if let hostDomain { message.hostDomain = hostDomain.description }
@@ -135,6 +136,7 @@ extension ReplicatedState {
         for orphans in header.orphanedAliases {
             orphanedAliases.append(try OrphanedAliases(orphans))
         }
+        transferVerdicts = try TransferVerdicts(header.transferVerdicts)
         orderOffset = header.orderOffset
         beforeLeapSeconds = header.beforeLeapSeconds
         if header.hasHostDomain {

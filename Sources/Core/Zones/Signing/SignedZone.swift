@@ -14,6 +14,9 @@ package struct SignedZone: Hashable, Sendable {
     package internal(set) var round: UInt64
     /// Name servers answer with this version.
     package internal(set) var isServed: Bool
+    /// What resolvers may still have of earlier versions; `nil` until a leader has said so, which
+    /// it does from level 8 on.
+    package internal(set) var caches: CacheHorizon?
     /// Sets that differ between the zone and this version: they have yet to be signed.
     package internal(set) var open: Set<RecordSetKey> = []
     private var content = ZoneContent()
@@ -22,13 +25,14 @@ package struct SignedZone: Hashable, Sendable {
     /// A signed zone without sets: a new one, or one from a snapshot.
     package init(
         policy: SigningPolicy, keys: [ZoneKey], version: UInt64 = 1, round: UInt64 = 0,
-        isServed: Bool = false
+        isServed: Bool = false, caches: CacheHorizon? = nil
     ) {
         self.policy = policy
         self.keys = keys.sorted { $0.tag < $1.tag }
         self.version = version
         self.round = round
         self.isServed = isServed
+        self.caches = caches
     }
 
     /// Adds or replaces a set; `nil` removes it. Returns the former one.

@@ -15,10 +15,12 @@ package struct ZonePublication: Hashable, Sendable {
     package let removed: [RecordSetKey]
     /// Whether this change leaves everything signed, so that the zone may be served signed.
     package let isComplete: Bool
+    /// What resolvers may still have after this change; `nil` below level 8.
+    package var caches: CacheHorizon?
 
     package init(
         apex: DomainName, round: UInt64, serial: SerialNumber, changed: [RecordSet],
-        removed: [RecordSetKey], isComplete: Bool
+        removed: [RecordSetKey], isComplete: Bool, caches: CacheHorizon? = nil
     ) {
         self.apex = apex
         self.round = round
@@ -26,5 +28,6 @@ package struct ZonePublication: Hashable, Sendable {
         self.changed = changed
         self.removed = removed
         self.isComplete = isComplete
+        self.caches = caches
     }
 }

@@ -94,6 +94,7 @@ extension ZoneSet {
             changes.append(.init(former: former, present: nil))
         }
         signed[apex]?.round += 1
+        signed[apex]?.caches = publication.caches
         review(publication.changed.map(\.key) + publication.removed, in: apex)
         return changes
     }
@@ -192,7 +193,7 @@ extension ZoneSet {
         guard let former = signed[apex] else { return }
         signed[apex] = SignedZone(
             policy: former.policy, keys: former.keys, version: former.version,
-            round: former.round + 1)
+            round: former.round + 1, caches: former.caches)
     }
 }
 

@@ -10,23 +10,41 @@ struct Announcer {
     /// Each zone's current SOA set, keyed by apex.
     private var authorities: [DomainName: RecordSet] = [:]
     private var listener: Listener?
-    /// Zones that the listener is not told of, as if they did not exist.
+    /// Zones whose content is in doubt.
     private var withheld: Set<DomainName> = []
+    private var offered = TransferOffer.all(except: [])
+
+    /// Whether the listener is not told of a zone, as if it did not exist.
+    func isWithheld(_ apex: DomainName) -> Bool {
+        withheld.contains(apex) || !offered.includes(apex)
+    }
 
     /// Sets the listener, and reports the SOA sets of all zones that are not withheld.
     mutating func begin(_ listener: @escaping Listener) {
         self.listener = listener
-        listener(authorities.filter { !withheld.contains($0.key) }.mapValues(\.self))
+        listener(authorities.filter { !isWithheld($0.key) }.mapValues(\.self))
     }
 
-    /// Replaces the set of withheld zones. Newly withheld ones are reported as gone, and released
-    /// ones with their SOA.
+    /// Replaces the set of zones that are withheld even if they are offered.
     mutating func withhold(_ apexes: Set<DomainName>) {
-        var announced: [DomainName: RecordSet?] = [:]
-        for apex in apexes.symmetricDifference(withheld) {
-            announced[apex] = .some(apexes.contains(apex) ? nil : authorities[apex])
-        }
+        let former = self
         withheld = apexes
+        announceDifferences(from: former)
+    }
+
+    /// Replaces the offer. The zones that it leaves out are withheld.
+    mutating func offer(_ offer: TransferOffer) {
+        let former = self
+        offered = offer
+        announceDifferences(from: former)
+    }
+
+    /// Reports newly withheld zones as gone, and released ones with their SOA.
+    private func announceDifferences(from former: Announcer) {
+        var announced: [DomainName: RecordSet?] = [:]
+        for (apex, authority) in authorities where isWithheld(apex) != former.isWithheld(apex) {
+            announced[apex] = .some(isWithheld(apex) ? nil : authority)
+        }
         if !announced.isEmpty { listener?(announced) }
     }
 
@@ -47,7 +65,7 @@ struct Announcer {
                 authority = difference.changed.first { $0.isAuthority(of: apex) }
             }
             authorities[apex] = authority
-            if !withheld.contains(apex) { announced[apex] = .some(authority) }
+            if !isWithheld(apex) { announced[apex] = .some(authority) }
         }
         listener?(announced)
     }

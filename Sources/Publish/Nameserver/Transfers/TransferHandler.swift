@@ -170,7 +170,7 @@ extension TransferHandler {
         guard let (apex, zone) = zone(in: snapshot.view) else {
             return refuse(request, .notAuthorized)
         }
-        // Other members have another content at this serial. SERVFAIL has secondaries ask them.
+        // SERVFAIL has secondaries keep their copy, and ask the other members.
         guard !store.isWithheld(apex) else { return refuse(request, .serverFailure) }
         guard request.isIncremental else {
             let walk = ZoneWalk(zone: zone, of: snapshot.view)

@@ -53,6 +53,16 @@ package enum KeyRecord {
         return key.tag.networkOctets + [key.algorithm.rawValue, digest.rawValue] + hash
     }
 
+    /// Whether the data of a DS record name this key. A digest of a type that we cannot compute is
+    /// not compared.
+    package static func fits(_ delegation: [UInt8], _ key: ZoneKey, apex: DomainName) -> Bool {
+        guard delegation.starts(with: key.tag.networkOctets + [key.algorithm.rawValue]),
+            delegation.count > 4
+        else { return false }
+        guard let digest = DigestType(rawValue: delegation[3]) else { return true }
+        return delegation == self.delegation(of: key, apex: apex, digest: digest)
+    }
+
     /// The data of a CDS record that asks the parent to remove all DS records (RFC 8078 section 4).
     package static let deletingDelegation: [UInt8] = [0, 0, 0, 0, 0]
     /// The data of a CDNSKEY record that asks the parent to remove all DS records.

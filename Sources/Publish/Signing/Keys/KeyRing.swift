@@ -7,7 +7,7 @@ import Zones
 struct KeyRing: Sendable {
     let apex: DomainName
     let policy: SigningPolicy
-    private let keys: [ZoneKey]
+    let keys: [ZoneKey]
     /// The keys that sign everything but keys: one of each algorithm, in order of their tags.
     private let zoneSigners: [OpenedKey]
     /// The keys that sign the zone's keys, in order of their tags.
@@ -15,8 +15,6 @@ struct KeyRing: Sendable {
     /// The keys that sign the CDS and CDNSKEY sets. Keys that are not published are among them,
     /// since these sets are signed like any other.
     private let announcers: [OpenedKey]
-    /// When the keys are first published as they are now; 0 if they were published before.
-    var publishedSeconds: UInt64 = 0
 
     /// Throws if a key that has to sign is missing or not opened.
     init(
@@ -68,13 +66,14 @@ struct KeyRing: Sendable {
     }
 
     /// The DNSKEY, CDS or CDNSKEY set.
-    func set(_ type: RecordType, atSeconds seconds: UInt64) -> RecordSet {
+    func set(_ type: RecordType, _ caches: CacheHorizon, atSeconds seconds: UInt64) -> RecordSet {
         let data: [[UInt8]]
         switch type {
         case .cds where policy.isLeaving: data = [KeyRecord.deletingDelegation]
         case .cdnskey where policy.isLeaving: data = [KeyRecord.deletingKey]
-        case .cds: data = [KeyRecord.delegation(of: announced(atSeconds: seconds), apex: apex)]
-        case .cdnskey: data = [KeyRecord.data(of: announced(atSeconds: seconds))]
+        case .cds:
+            data = [KeyRecord.delegation(of: announced(caches, atSeconds: seconds), apex: apex)]
+        case .cdnskey: data = [KeyRecord.data(of: announced(caches, atSeconds: seconds))]
         default:
             precondition(type == .dnskey, "\(type) does not tell of keys")
             data = keys.filter(\.stage.isListed).map(KeyRecord.data)
@@ -85,9 +84,9 @@ struct KeyRing: Sendable {
 
     /// The key to announce in CDS and CDNSKEY: the newest that every resolver has seen. A resolver
     /// that still had only older keys would reject the whole zone if the parent named a newer one.
-    private func announced(atSeconds seconds: UInt64) -> ZoneKey {
+    private func announced(_ caches: CacheHorizon, atSeconds seconds: UInt64) -> ZoneKey {
         let candidates = keys.filter { $0.role.signsKeys && $0.stage.isListed }
-        let known = candidates.filter { announceSeconds(of: $0) <= seconds }
+        let known = candidates.filter { announceSeconds(of: $0, caches) <= seconds }
         let preferred = known.filter { $0.stage != .retired }
         let choice = preferred.isEmpty ? (known.isEmpty ? candidates : known) : preferred
         guard let key = choice.max(by: { $0.isOlder(than: $1) }) else {
@@ -97,17 +96,14 @@ struct KeyRing: Sendable {
     }
 
     /// When every resolver has seen a key.
-    private func announceSeconds(of key: ZoneKey) -> UInt64 {
-        guard key.stage == .published else { return 0 }
-        return max(key.stageSinceSeconds, publishedSeconds) + UInt64(policy.keyTTLSeconds)
-            + UInt64(policy.propagationSeconds)
+    private func announceSeconds(of key: ZoneKey, _ caches: CacheHorizon) -> UInt64 {
+        key.stage == .published ? caches.knownSeconds(of: key, policy) : 0
     }
 
     /// When the CDS and CDNSKEY sets change next by themselves; `nil` if they do not.
-    func nextAnnouncementSeconds(after seconds: UInt64) -> UInt64? {
-        keys.filter { $0.role.signsKeys && $0.stage.isListed }.map(announceSeconds).filter {
-            $0 > seconds
-        }.min()
+    func nextAnnouncementSeconds(_ caches: CacheHorizon, after seconds: UInt64) -> UInt64? {
+        keys.filter { $0.role.signsKeys && $0.stage.isListed }
+            .map { announceSeconds(of: $0, caches) }.filter { $0 > seconds }.min()
     }
 }
 

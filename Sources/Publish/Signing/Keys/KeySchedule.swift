@@ -1,4 +1,3 @@
-package import Records
 package import Zones
 
 /// Plans the DNSSEC key rollovers of a zone, from its keys and its signing state. Pure.
@@ -41,38 +40,18 @@ package enum KeySchedule {
             plan.steps = firstRoles(policy).map { .create($0, .active) }
             return plan
         }
-        guard let facts, let keysSince = facts.keysSinceSeconds else {
+        guard let facts, facts.areKeysPublished else {
             plan.waits = [.publication]
             return plan
         }
         let moment = Moment(
             policy: policy, keys: keys.sorted { $0.tag < $1.tag }, facts: facts,
-            keysSince: keysSince, seconds: seconds)
+            seconds: seconds)
         if !policy.isLeaving { moment.create(&plan) }
         moment.list(&plan)
         let succeeding = moment.advance(&plan)
         moment.remove(&plan, unless: succeeding)
         return plan
-    }
-
-    /// The key that waits until the parent has its DS record; `nil` if there is none. This needs
-    /// only the zone's keys, not all of the zone as `plan` does.
-    ///
-    /// - `keySet`: the DNSKEY set as it was published.
-    package static func keyForParent(
-        _ policy: SigningPolicy, _ keys: [ZoneKey], keySet: RecordSet?, atSeconds seconds: UInt64
-    ) -> UInt16? {
-        let listed = keys.filter(\.stage.isListed)
-        guard let keySet, Set(keySet.data) == Set(listed.map(KeyRecord.data)),
-            let since = SetSigner.madeSeconds(of: keySet, atSeconds: seconds)
-        else { return nil }
-        let facts = ZoneFacts(
-            longestTTLSeconds: 0, signatureCounts: [:], latestSignatureSeconds: 0,
-            keysSinceSeconds: since)
-        for case .parent(let tag) in plan(policy, keys, facts: facts, atSeconds: seconds).waits {
-            return tag
-        }
-        return nil
     }
 
     /// Why a key rollover cannot start now; `nil` if it can, by publishing a new key.
@@ -114,8 +93,6 @@ private struct Moment {
     let policy: SigningPolicy
     let keys: [ZoneKey]
     let facts: ZoneFacts
-    /// Since when the keys have been published as they are now, at the latest.
-    let keysSince: UInt64
     let seconds: UInt64
 
     private var propagation: UInt64 { UInt64(policy.propagationSeconds) }
@@ -146,10 +123,8 @@ private struct Moment {
     /// signatures too.
     func list(_ plan: inout KeyPlan) {
         let newcomers = keys.filter { $0.stage == .presigning }
-        guard let since = newcomers.map(\.stageSinceSeconds).max() else { return }
-        let covered =
-            max(since, facts.latestSignatureSeconds) + UInt64(facts.longestTTLSeconds)
-            + propagation
+        let tags = newcomers.map(\.tag)
+        let covered = facts.caches.endOfSets { $0.isDisjoint(with: tags) } + propagation
         for key in newcomers {
             if !facts.isSettled {
                 plan.waits.append(.coverage(tag: key.tag))
@@ -207,8 +182,7 @@ private struct Moment {
 
     /// What a published key still has to wait for; `nil`: nothing.
     private func wait(of key: ZoneKey) -> KeyPlan.Wait? {
-        let known =
-            max(key.stageSinceSeconds, keysSince) + UInt64(policy.keyTTLSeconds) + propagation
+        let known = facts.caches.knownSeconds(of: key, policy)
         guard known <= seconds else { return .spread(tag: key.tag, untilSeconds: known) }
         guard key.role.signsKeys else { return nil }
         guard key.parentSinceSeconds > 0 else { return .parent(tag: key.tag) }
@@ -231,9 +205,10 @@ private struct Moment {
                 plan.steps.append(.remove(tag: key.tag))
             }
         }
-        let unlisted = UInt64(policy.keyTTLSeconds) + propagation
         for key in keys where key.stage == .fading && !moved.contains(key.tag) {
-            let until = max(key.stageSinceSeconds, keysSince) + unlisted
+            let listed = facts.caches.endOfKeySets { $0.contains(key.tag) }
+            let until =
+                max(key.stageSinceSeconds + UInt64(policy.keyTTLSeconds), listed) + propagation
             if until > seconds {
                 plan.waits.append(.caches(tag: key.tag, untilSeconds: until))
             } else {
@@ -248,8 +223,12 @@ private struct Moment {
         if key.role.signsZone {
             let count = facts.signatureCounts[key.tag] ?? 0
             guard count == 0 else { return .signatures(tag: key.tag, count: count) }
-            let last = max(key.stageSinceSeconds, facts.latestSignatureSeconds)
-            until = max(until, last + UInt64(facts.longestTTLSeconds) + propagation)
+            // A set that another listed key has signed too does not need this one.
+            let others = keys.filter { $0.tag != key.tag && $0.stage.isListed }.map(\.tag)
+            let needed = facts.caches.endOfSets {
+                $0.contains(key.tag) && $0.isDisjoint(with: others)
+            }
+            until = max(until, needed + propagation)
         }
         if key.role.signsKeys {
             guard keys.contains(where: { $0.role.signsKeys && $0.stage == .active }) else {

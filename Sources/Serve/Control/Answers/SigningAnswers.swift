@@ -6,6 +6,8 @@ package struct SigningListAnswer: Codable, Hashable, Sendable {
     package let time: UInt64
     /// The signed zones, sorted by name.
     package let zones: [SigningStatus]
+    /// What a person should check after this request; missing if nothing.
+    package var warnings: [String]?
 
     package init(index: UInt64, time: UInt64, zones: [SigningStatus] = []) {
         self.index = index
@@ -47,6 +49,8 @@ package struct SigningStatus: Codable, Hashable, Sendable {
     package let problem: String?
     /// The zone's keys, in order of their tags.
     package let keys: [SigningKeyItem]
+    /// `true` if the zone was removed and only its keys are left; otherwise missing.
+    package var isRemoved: Bool?
 
     package init(
         zone: String, state: State, algorithm: SigningAlgorithm, denial: SigningDenial,
@@ -122,6 +126,11 @@ package struct SigningKeyItem: Codable, Hashable, Sendable {
     package let parentSince: UInt64?
     /// The DS record that the parent should have; missing for a key that needs none.
     package let ds: String?
+    /// Whether the parent may have the DS record now, without resolvers rejecting the zone; missing
+    /// for a key that needs none.
+    package var dsReady: Bool?
+    /// When it will be ready, in seconds since 1970; missing if it is, or that is not known yet.
+    package var dsReadyAt: UInt64?
     /// The key's DNSKEY record.
     package let dnskey: String
 

@@ -70,6 +70,11 @@ extension ProblemSamples {
             .zoneNotSigned(apex, reason: "this host does not know secret 1 of the cluster"),
             .keysOnTooFewHosts(apex, holders: 1, members: 3), .keysNotReadable(apex),
             .keyWaitsForParent(apex, tag: 4_711),
+            .dsMismatch(
+                try name("lab.example.com"), in: apex, records: ["4711 13 2 0123456789ABCDEF"],
+                isOfFormerKey: false, isSigned: true),
+            .secondaryHasSignedCopy(apex, at: "192.0.2.53:53"),
+            .secondaryHasCatalog(try name("catalog.invalid"), at: "192.0.2.53:53"),
             .signaturesEnding(apex, atSeconds: now, nowSeconds: now),
             .zoneOutdated(apex, round: 3, remedies: nil),
             .zoneWithheld(apex, serial: 7), .zoneDisputed(apex, serial: 7),

@@ -43,7 +43,7 @@ enum EntryKind: Hashable {
 
     enum Zones: CaseIterable {
         case editRecords, stageRecords, importZone, removeZone, reverseZone, restoreState
-        case sign, publish, unsign
+        case sign, publish, unsign, settleTransfers
     }
 
     enum Edits: CaseIterable {
@@ -110,6 +110,7 @@ extension Command.Body {
         case .signZone: .zones(.sign)
         case .publishZone: .zones(.publish)
         case .unsignZone: .zones(.unsign)
+        case .settleTransfers: .zones(.settleTransfers)
         case .hideGuest: .edits(.hide)
         case .edit(let edit): .edits(edit.kind)
         case .keyed(let change): .keys(change.kind)

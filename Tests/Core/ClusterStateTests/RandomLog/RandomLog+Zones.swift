@@ -34,6 +34,11 @@ extension RandomLog {
             try add(.zones(.sign))
             guard let apex = pick(state.zones.signed.keys.sorted()) else { return nil }
             return .unsignZone(apex, base: state.zones.signed[apex]?.version ?? 0)
+        case .settleTransfers:
+            return pick(state.zones.zones.keys.sorted()).map { apex in
+                let verdicts = TransferVerdicts([apex: any(.allowed, .held(secondary: "[::1]:53"))])
+                return .settleTransfers(verdicts, isApproval: oneIn(2))
+            }
         }
     }
 
@@ -113,9 +118,15 @@ extension RandomLog {
         let isComplete = signed.isServed || !oneIn(6)
         let sets = keys.compactMap { zone.set($0) } + (isComplete ? [zone.soa(at: serial)] : [])
         let signature = random.octets(16...16)
+        var caches = CacheHorizon()
+        for tags: Set<UInt16> in [[], [7], [7, 9]] where oneIn(2) {
+            caches.addSet(signedBy: tags, untilSeconds: cluster.time + 300)
+            caches.addKeySet(listing: tags, untilSeconds: cluster.time + 60)
+        }
         return ZonePublication(
             apex: apex, round: signed.round, serial: serial,
             changed: sets.map { $0.signed(with: [signature]) },
-            removed: keys.filter { zone.set($0) == nil }, isComplete: isComplete)
+            removed: keys.filter { zone.set($0) == nil }, isComplete: isComplete,
+            caches: state.rules.storesCacheTimes ? caches : nil)
     }
 }

@@ -8,7 +8,7 @@ import time
 import cluster_network
 from cluster_network import HUB
 from problem_hosts import write
-from problem_lab import DOMAIN, case, shown
+from problem_lab import ANEW, DOMAIN, case, shown
 from rig.name_server import NameServer
 from rig.waiting import wait
 
@@ -202,3 +202,38 @@ def a_secondary_gets_a_primary_that_serves_it(lab):
         follows(lab)
         problem.ends()
     forget(lab)
+
+
+@case('secondary_has_signed_copy', hosts=1, bare=True)
+def a_new_cluster_leaves_a_signed_copy_alone(lab):
+    host, copy = lab.leader, NameServer(HUB)
+
+    def sign():
+        host.run(f'pipamctl zone dnssec enable {DOMAIN}')
+        return wait('the secondary has the keys', lambda: copy.resolve(DOMAIN, 'DNSKEY'))
+
+    def install_anew(keys):
+        host.run(ANEW)
+        problem = lab.see('secondary_has_signed_copy', words=HUB)
+        for _ in range(3):
+            subprocess.run(['ldns-notify', '-z', DOMAIN, HUB], check=True, capture_output=True)
+            time.sleep(1)
+        assert copy.resolve(DOMAIN, 'DNSKEY') == keys
+        return problem
+
+    lab.start()
+    lab.set_up()
+    declare(lab, None)
+    with running(lab, bind, [host], None):
+        problem = install_anew(sign())
+        problem.type(f'pipamctl zone dnssec allow-unsigned {DOMAIN}.', host)
+        problem.ends()
+        follows(lab)
+        assert not copy.resolve(DOMAIN, 'DNSKEY')
+        keys = sign()
+        host.run('pipamctl backup /run/pipam.backup')
+        problem = install_anew(keys)
+        problem.type('pipamctl restore FILE', host, FILE='/run/pipam.backup')
+        problem.ends()
+        follows(lab)
+        assert copy.resolve(DOMAIN, 'DNSKEY') == keys

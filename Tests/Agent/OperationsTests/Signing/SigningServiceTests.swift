@@ -46,12 +46,12 @@ import Zones
             self.signing = signing
             let start = max(cluster.seconds, WallClock.nowSeconds())
             clock.seconds.withLock { $0 = start }
+            let clock = clock
             var subjects = Subjects(
                 stateStore: alone.stateStore, parts: PartStatus(startedSeconds: cluster.seconds),
-                host: "pve1")
+                host: "pve1", clock: { clock.seconds.withLock { $0 } })
             subjects.signing = signing
             control = subjects
-            let clock = clock
             await alone.stateStore.listen { applied in
                 for command in applied.commands { signing.results.count(command.body) }
                 signing.signal.send()
@@ -100,6 +100,11 @@ import Zones
             let time = now + seconds
             let signingHealth = await alone.stateStore.read { SigningHealth($0, nowSeconds: time) }
             return signingHealth.problems(nowSeconds: time)
+        }
+
+        /// What the owner of the only zone has to do.
+        var task: String? {
+            get async throws { try await control.dnssec.list(of: nil).zones.first?.task }
         }
 
         func zone(_ apex: DomainName) async -> SignedZone? {
@@ -209,9 +214,7 @@ import Zones
         }
         // The rollover waits until the parent's new DS record is confirmed, however long.
         try await lab.pass(5 * 86_400)
-        _ = try await sees("a task", lab) { _ in
-            lab.signing.results.current[apex]?.task?.contains("\(new.tag)") == true
-        }
+        #expect(try await lab.task?.contains("\(new.tag)") == true)
         #expect(
             await lab.zone(apex)?.keys.map(\.stage).sorted { $0.rawValue < $1.rawValue }
                 == [.published, .active])
@@ -268,10 +271,9 @@ import Zones
         _ = try await sees("published", lab) { $0.sets[keys]?.data.count == 4 }
         #expect(await lab.metric("pipam_zone_key_rollover") == [1])
         try await lab.pass(3 * 3_600)
-        _ = try await sees("a task", lab) { _ in lab.signing.results.current[apex]?.task != nil }
         let problems = await lab.problems()
         #expect(problems.map(\.code) == [.keyWaitsForParent], "\(problems)")
-        #expect(problems.first?.remedy == lab.signing.results.current[apex]?.task)
+        #expect(try await lab.task == problems.first?.remedy)
         #expect(await lab.metric("pipam_zone_key_rollover") == [2])
         _ = try await lab.control.dnssec.confirmParent(.init(zone: "example.com."))
         try await lab.pass(2 * 86_400)
