@@ -130,7 +130,7 @@ extension RandomLog {
 
     /// One of the things that the state has. If it has none, an entry of `kind` comes first.
     func pick<Element>(after kind: EntryKind, _ elements: () -> [Element]) throws -> Element? {
-        if elements().isEmpty { try add(kind) }
+        for _ in 1...Self.retryLimit where elements().isEmpty { try add(kind) }
         return pick(elements())
     }
 
