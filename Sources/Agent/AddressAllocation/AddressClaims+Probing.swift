@@ -152,10 +152,7 @@ extension AddressClaims {
         }
         guard result.mac == nil, result != .answered(nil) else { return .answers(result.mac) }
         let seen = await stateStore.read { state in
-            let address = claim.scopedAddress
-            return (state.devices.at(address) + state.behindGuests.at(address).prefix(1)).first {
-                !state.addressTable.isHolder($0.mac, of: claim)
-            }
+            state.addressTable.sighting(against: claim)
         }
         if let seen { return .seen(seen) }
         guard isChosen, case .impossible(let reason) = result else { return nil }

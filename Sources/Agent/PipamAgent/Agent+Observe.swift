@@ -70,7 +70,8 @@ extension Agent {
             watchDevices: {
                 await devices.run(
                     onBridges: loaded.configuration.hearsDevices,
-                    onPorts: loaded.configuration.listensToGuests == true)
+                    onPorts: loaded.configuration.listensToGuests == true,
+                    asks: loaded.configuration.asksGuests == true)
             },
             watchTags: {
                 await tags.run(

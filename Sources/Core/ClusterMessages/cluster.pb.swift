@@ -768,6 +768,16 @@ package nonisolated struct MessageDevice: Sendable {
   /// Clears the value of `conflict`. Subsequent reads from it will return its default value.
   package mutating func clearConflict() {self._conflict = nil}
 
+  /// From level 8 on.
+  package var port: MessageDevice.Port {
+    get {_port ?? MessageDevice.Port()}
+    set {_port = newValue}
+  }
+  /// Returns true if `port` has been explicitly set.
+  package var hasPort: Bool {self._port != nil}
+  /// Clears the value of `port`. Subsequent reads from it will return its default value.
+  package mutating func clearPort() {self._port = nil}
+
   /// The rest is only in snapshots.
   package var firstSeconds: UInt64 = 0
 
@@ -799,9 +809,28 @@ package nonisolated struct MessageDevice: Sendable {
     package init() {}
   }
 
+  /// The NIC of a guest whose port its frames came from.
+  package nonisolated struct Port: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var vmid: UInt32 = 0
+
+    package var interface: String = String()
+
+    /// 0 if the frames were in no VLAN, or that is not known.
+    package var vlan: UInt32 = 0
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
   package init() {}
 
   fileprivate var _conflict: MessageDevice.Conflict? = nil
+  fileprivate var _port: MessageDevice.Port? = nil
 }
 
 /// The devices that a host has seen in one network. From level 4 on.
@@ -833,6 +862,10 @@ package nonisolated struct MessageReportDevices: Sendable {
   package var hasScanned: Bool {self._scanned != nil}
   /// Clears the value of `scanned`. Subsequent reads from it will return its default value.
   package mutating func clearScanned() {self._scanned = nil}
+
+  /// Those that a running guest was asked for, and did not answer for. Only address and MAC address
+  /// are set. From level 8 on.
+  package var silent: [MessageDevice] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -5265,6 +5298,12 @@ package nonisolated struct MessageInterface: @unchecked Sendable {
     set {_uniqueStorage()._addressesBeforeMove = newValue}
   }
 
+  /// From level 8 on.
+  package var nextAddresses: [String] {
+    get {_storage._nextAddresses}
+    set {_uniqueStorage()._nextAddresses = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -5359,6 +5398,9 @@ package nonisolated struct MessageHeardAddress: Sendable {
   package var hasOtherMac: Bool {self._otherMac != nil}
   /// Clears the value of `otherMac`. Subsequent reads from it will return its default value.
   package mutating func clearOtherMac() {self._otherMac = nil}
+
+  /// A gratuitous ARP had it. From level 8 on.
+  package var isAnnounced: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -5507,6 +5549,9 @@ package nonisolated struct MessageAddress: Sendable {
 
   /// The guest reported it after its prefix had run out. From level 6 on.
   package var outlivesPrefix: Bool = false
+
+  /// A Linux guest agent listed it first of several in its IPv4 network. From level 8 on.
+  package var isPrimary: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -7186,6 +7231,16 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
     /// Clears the value of `ipv4Losses`. Subsequent reads from it will return its default value.
     package mutating func clearIpv4Losses() {self._ipv4Losses = nil}
 
+    /// When it last started, or got other IPv4 addresses. From level 8 on.
+    package var startedSeconds: UInt64 {
+      get {_startedSeconds ?? 0}
+      set {_startedSeconds = newValue}
+    }
+    /// Returns true if `startedSeconds` has been explicitly set.
+    package var hasStartedSeconds: Bool {self._startedSeconds != nil}
+    /// Clears the value of `startedSeconds`. Subsequent reads from it will return its default value.
+    package mutating func clearStartedSeconds() {self._startedSeconds = nil}
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package nonisolated struct Name: Sendable {
@@ -7207,6 +7262,7 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
     fileprivate var _returnsBySeconds: UInt64? = nil
     fileprivate var _name: MessageGuestEntry.Past.Name? = nil
     fileprivate var _ipv4Losses: MessageGuestEntry.IPv4Losses? = nil
+    fileprivate var _startedSeconds: UInt64? = nil
   }
 
   package init() {}
@@ -8796,7 +8852,7 @@ nonisolated extension MessageLinkPrefix: SwiftProtobuf.Message, SwiftProtobuf._M
 
 nonisolated extension MessageDevice: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Device"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}mac\0\u{3}is_reply\0\u{1}conflict\0\u{3}first_seconds\0\u{3}last_seconds\0\u{3}is_bulk\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}mac\0\u{3}is_reply\0\u{1}conflict\0\u{3}first_seconds\0\u{3}last_seconds\0\u{3}is_bulk\0\u{1}port\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8811,6 +8867,7 @@ nonisolated extension MessageDevice: SwiftProtobuf.Message, SwiftProtobuf._Messa
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.firstSeconds) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self.lastSeconds) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.isBulk) }()
+      case 8: try { try decoder.decodeSingularMessageField(value: &self._port) }()
       default: break
       }
     }
@@ -8842,6 +8899,9 @@ nonisolated extension MessageDevice: SwiftProtobuf.Message, SwiftProtobuf._Messa
     if self.isBulk != false {
       try visitor.visitSingularBoolField(value: self.isBulk, fieldNumber: 7)
     }
+    try { if let v = self._port {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8850,6 +8910,7 @@ nonisolated extension MessageDevice: SwiftProtobuf.Message, SwiftProtobuf._Messa
     if lhs.mac != rhs.mac {return false}
     if lhs.isReply != rhs.isReply {return false}
     if lhs._conflict != rhs._conflict {return false}
+    if lhs._port != rhs._port {return false}
     if lhs.firstSeconds != rhs.firstSeconds {return false}
     if lhs.lastSeconds != rhs.lastSeconds {return false}
     if lhs.isBulk != rhs.isBulk {return false}
@@ -8903,9 +8964,49 @@ nonisolated extension MessageDevice.Conflict: SwiftProtobuf.Message, SwiftProtob
   }
 }
 
+nonisolated extension MessageDevice.Port: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageDevice.protoMessageName + ".Port"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}interface\0\u{1}vlan\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.vmid) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.interface) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.vlan) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.vmid != 0 {
+      try visitor.visitSingularUInt32Field(value: self.vmid, fieldNumber: 1)
+    }
+    if !self.interface.isEmpty {
+      try visitor.visitSingularStringField(value: self.interface, fieldNumber: 2)
+    }
+    if self.vlan != 0 {
+      try visitor.visitSingularUInt32Field(value: self.vlan, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageDevice.Port, rhs: MessageDevice.Port) -> Bool {
+    if lhs.vmid != rhs.vmid {return false}
+    if lhs.interface != rhs.interface {return false}
+    if lhs.vlan != rhs.vlan {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension MessageReportDevices: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ReportDevices"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}devices\0\u{3}was_asked\0\u{1}scanned\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}devices\0\u{3}was_asked\0\u{1}scanned\0\u{1}silent\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8917,6 +9018,7 @@ nonisolated extension MessageReportDevices: SwiftProtobuf.Message, SwiftProtobuf
       case 2: try { try decoder.decodeRepeatedMessageField(value: &self.devices) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.wasAsked) }()
       case 4: try { try decoder.decodeSingularMessageField(value: &self._scanned) }()
+      case 5: try { try decoder.decodeRepeatedMessageField(value: &self.silent) }()
       default: break
       }
     }
@@ -8939,6 +9041,9 @@ nonisolated extension MessageReportDevices: SwiftProtobuf.Message, SwiftProtobuf
     try { if let v = self._scanned {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
     } }()
+    if !self.silent.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.silent, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8947,6 +9052,7 @@ nonisolated extension MessageReportDevices: SwiftProtobuf.Message, SwiftProtobuf
     if lhs.devices != rhs.devices {return false}
     if lhs.wasAsked != rhs.wasAsked {return false}
     if lhs._scanned != rhs._scanned {return false}
+    if lhs.silent != rhs.silent {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -16084,7 +16190,7 @@ nonisolated extension MessageGuest.RunState: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Interface"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}mac\0\u{3}guest_name\0\u{1}bridge\0\u{1}vlan\0\u{3}routing_domain\0\u{3}is_link_down\0\u{1}addresses\0\u{1}gateways\0\u{1}heard\0\u{1}question\0\u{1}doubt\0\u{1}leases\0\u{1}ended\0\u{1}silent\0\u{3}lacks_dhcp_answer\0\u{3}inherits_vlan\0\u{3}uses_dhcp\0\u{3}addresses_before_move\0\u{2}E\u{4}attachment\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}mac\0\u{3}guest_name\0\u{1}bridge\0\u{1}vlan\0\u{3}routing_domain\0\u{3}is_link_down\0\u{1}addresses\0\u{1}gateways\0\u{1}heard\0\u{1}question\0\u{1}doubt\0\u{1}leases\0\u{1}ended\0\u{1}silent\0\u{3}lacks_dhcp_answer\0\u{3}inherits_vlan\0\u{3}uses_dhcp\0\u{3}addresses_before_move\0\u{3}next_addresses\0\u{2}D\u{4}attachment\0")
 
   fileprivate class _StorageClass {
     var _key: String = String()
@@ -16107,6 +16213,7 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
     var _inheritsVlan: Bool = false
     var _usesDhcp: Bool = false
     var _addressesBeforeMove: [String] = []
+    var _nextAddresses: [String] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -16137,6 +16244,7 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
       _inheritsVlan = source._inheritsVlan
       _usesDhcp = source._usesDhcp
       _addressesBeforeMove = source._addressesBeforeMove
+      _nextAddresses = source._nextAddresses
     }
   }
 
@@ -16174,6 +16282,7 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
         case 17: try { try decoder.decodeSingularBoolField(value: &_storage._inheritsVlan) }()
         case 18: try { try decoder.decodeSingularBoolField(value: &_storage._usesDhcp) }()
         case 19: try { try decoder.decodeRepeatedStringField(value: &_storage._addressesBeforeMove) }()
+        case 20: try { try decoder.decodeRepeatedStringField(value: &_storage._nextAddresses) }()
         case 280: try { try decoder.decodeSingularMessageField(value: &_storage._attachment) }()
         default: break
         }
@@ -16244,6 +16353,9 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
       if !_storage._addressesBeforeMove.isEmpty {
         try visitor.visitRepeatedStringField(value: _storage._addressesBeforeMove, fieldNumber: 19)
       }
+      if !_storage._nextAddresses.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._nextAddresses, fieldNumber: 20)
+      }
       try { if let v = _storage._attachment {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 280)
       } }()
@@ -16276,6 +16388,7 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
         if _storage._inheritsVlan != rhs_storage._inheritsVlan {return false}
         if _storage._usesDhcp != rhs_storage._usesDhcp {return false}
         if _storage._addressesBeforeMove != rhs_storage._addressesBeforeMove {return false}
+        if _storage._nextAddresses != rhs_storage._nextAddresses {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -16375,7 +16488,7 @@ nonisolated extension MessageEndedAddress: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension MessageHeardAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".HeardAddress"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}evidence\0\u{3}prefix_length\0\u{3}since_seconds\0\u{1}tag\0\u{3}other_mac\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}evidence\0\u{3}prefix_length\0\u{3}since_seconds\0\u{1}tag\0\u{3}other_mac\0\u{3}is_announced\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -16389,6 +16502,7 @@ nonisolated extension MessageHeardAddress: SwiftProtobuf.Message, SwiftProtobuf.
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.sinceSeconds) }()
       case 5: try { try decoder.decodeSingularUInt32Field(value: &self.tag) }()
       case 6: try { try decoder.decodeSingularFixed64Field(value: &self._otherMac) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.isAnnounced) }()
       default: break
       }
     }
@@ -16417,6 +16531,9 @@ nonisolated extension MessageHeardAddress: SwiftProtobuf.Message, SwiftProtobuf.
     try { if let v = self._otherMac {
       try visitor.visitSingularFixed64Field(value: v, fieldNumber: 6)
     } }()
+    if self.isAnnounced != false {
+      try visitor.visitSingularBoolField(value: self.isAnnounced, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -16427,6 +16544,7 @@ nonisolated extension MessageHeardAddress: SwiftProtobuf.Message, SwiftProtobuf.
     if lhs.sinceSeconds != rhs.sinceSeconds {return false}
     if lhs.tag != rhs.tag {return false}
     if lhs._otherMac != rhs._otherMac {return false}
+    if lhs.isAnnounced != rhs.isAnnounced {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -16622,7 +16740,7 @@ nonisolated extension MessageAttachment.Range: SwiftProtobuf.Message, SwiftProto
 
 nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Address"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}origin\0\u{1}device\0\u{3}device_mac\0\u{3}is_also_configured\0\u{3}is_given_up\0\u{3}is_listed_last\0\u{3}outlives_prefix\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}origin\0\u{1}device\0\u{3}device_mac\0\u{3}is_also_configured\0\u{3}is_given_up\0\u{3}is_listed_last\0\u{3}outlives_prefix\0\u{3}is_primary\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -16638,6 +16756,7 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case 6: try { try decoder.decodeSingularBoolField(value: &self.isGivenUp) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.isListedLast) }()
       case 8: try { try decoder.decodeSingularBoolField(value: &self.outlivesPrefix) }()
+      case 9: try { try decoder.decodeSingularBoolField(value: &self.isPrimary) }()
       default: break
       }
     }
@@ -16672,6 +16791,9 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if self.outlivesPrefix != false {
       try visitor.visitSingularBoolField(value: self.outlivesPrefix, fieldNumber: 8)
     }
+    if self.isPrimary != false {
+      try visitor.visitSingularBoolField(value: self.isPrimary, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -16684,6 +16806,7 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if lhs.isGivenUp != rhs.isGivenUp {return false}
     if lhs.isListedLast != rhs.isListedLast {return false}
     if lhs.outlivesPrefix != rhs.outlivesPrefix {return false}
+    if lhs.isPrimary != rhs.isPrimary {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -19327,7 +19450,7 @@ nonisolated extension MessageGuestEntry.IPv4Losses.Last: SwiftProtobuf.Message, 
 
 nonisolated extension MessageGuestEntry.Past: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageGuestEntry.protoMessageName + ".Past"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}returns_by_seconds\0\u{1}name\0\u{1}names\0\u{1}addresses\0\u{1}moved\0\u{1}missing\0\u{3}ipv4_losses\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}returns_by_seconds\0\u{1}name\0\u{1}names\0\u{1}addresses\0\u{1}moved\0\u{1}missing\0\u{3}ipv4_losses\0\u{3}started_seconds\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -19342,6 +19465,7 @@ nonisolated extension MessageGuestEntry.Past: SwiftProtobuf.Message, SwiftProtob
       case 5: try { try decoder.decodeRepeatedMessageField(value: &self.moved) }()
       case 6: try { try decoder.decodeRepeatedMessageField(value: &self.missing) }()
       case 7: try { try decoder.decodeSingularMessageField(value: &self._ipv4Losses) }()
+      case 8: try { try decoder.decodeSingularUInt64Field(value: &self._startedSeconds) }()
       default: break
       }
     }
@@ -19373,6 +19497,9 @@ nonisolated extension MessageGuestEntry.Past: SwiftProtobuf.Message, SwiftProtob
     try { if let v = self._ipv4Losses {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
     } }()
+    try { if let v = self._startedSeconds {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 8)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -19384,6 +19511,7 @@ nonisolated extension MessageGuestEntry.Past: SwiftProtobuf.Message, SwiftProtob
     if lhs.moved != rhs.moved {return false}
     if lhs.missing != rhs.missing {return false}
     if lhs._ipv4Losses != rhs._ipv4Losses {return false}
+    if lhs._startedSeconds != rhs._startedSeconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -143,6 +143,12 @@ extension ReplicatedState {
         if rules.storesCededNames, !former.storesCededNames {
             setCededLabels(NameCessions.inferred(in: self))
         }
+        if rules.keepsSightings, !former.keepsSightings {
+            for (_, entry) in guests.sorted(by: { $0.key < $1.key })
+            where entry.goneAtSeconds == nil {
+                recordFurtherAddresses(of: entry.guest, after: nil)
+            }
+        }
         if rules.guardsSignedCopies, !former.guardsSignedCopies {
             // Secondaries have copied these zones already, and may sign them by themselves.
             transferVerdicts = TransferVerdicts(allowing: zones.zones.keys)

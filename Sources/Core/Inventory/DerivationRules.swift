@@ -309,4 +309,18 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// A reverse zone in a provider's list stands for the provider's zones in it and around it too.
     package var nestsListedReverseZones: Bool { level >= Level.v080 }
+
+    /// A sighting has the port that it came from, and stays when its MAC address gets another
+    /// owner. It ends if its guest is asked for it, and does not answer.
+    package var keepsSightings: Bool { level >= Level.v080 }
+
+    /// Reports have the addresses that guests get at their next start, and say which addresses were
+    /// announced.
+    package var reportsNextAddresses: Bool { level >= Level.v080 }
+
+    /// A template keeps no address from another guest.
+    package var templatesYield: Bool { level >= Level.v080 }
+
+    /// An address is a floating one also if it moved from a guest that was switched off.
+    package var detectsTakeovers: Bool { level >= Level.v080 }
 }

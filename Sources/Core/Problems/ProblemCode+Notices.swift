@@ -40,7 +40,10 @@ extension ProblemCode {
         remedies: "run `pipamctl guest unset VMID --address`, or correct the address in the guest")
     package static let guestAddressDoubted = Self(
         "guest_address_doubted", .notice, .guests, title: "Heard with another address",
-        "For a minute, a VM has used only an address other than its published one.",
+        """
+        For a minute, a VM has used only an address other than its published one. Or it uses two, \
+        and its traffic does not show which is its own.
+        """,
         remedies: Remedy(
             "if it still has the published address, ping that",
             "if not, install the QEMU guest agent in it"), see: "A name is not answered")

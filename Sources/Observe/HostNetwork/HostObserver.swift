@@ -85,7 +85,11 @@ package final class HostObserver {
                 orFor: [events.descriptor, fileEvents.descriptor, ports.descriptor])
             if heard.contains(ports.descriptor) {
                 let changed = ports.read(at: .now) { frame, tag, port in
-                    bridges.add(frame, tag: tag, from: model.attachments[port.vmid]?[port.tap.key])
+                    guard let attachment = model.attachments[port.vmid]?[port.tap.key] else {
+                        return
+                    }
+                    let nic = BridgeSighting.NIC(vmid: port.vmid, key: port.tap.key)
+                    bridges.add(frame, tag: tag, from: nic, attached: attachment)
                 }
                 for vmid in changed { server.enqueue(.guest(vmid)) }
             }

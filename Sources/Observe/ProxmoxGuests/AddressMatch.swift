@@ -23,7 +23,7 @@ package enum AddressMatch {
         _ observed: [ObservedInterface], to interfaces: [GuestInterface],
         origin: GuestAddress.Origin
     ) -> (interfaces: [GuestInterface], isCrowded: Bool) {
-        var matches = Matches(interfaces, listedLast: origin == .agent ? observed.listedLast : [])
+        var matches = Matches(interfaces, ordered: origin == .agent ? observed : [])
         var others = observed.filter { !matches.matchByMAC($0, origin: origin) }
         // A VM's agent reports names that the guest chose, not Proxmox.
         if origin == .host { others = others.filter { !matches.matchByName($0) } }
@@ -55,6 +55,8 @@ private struct Matches {
     private let indexByMAC: [MACAddress: Int]
     /// The IPv6 addresses that a Linux guest lists last in their prefix, and so are likely stable.
     private let listedLast: Set<IPAddress>
+    /// The IPv4 addresses that a Linux guest lists first in their network.
+    private let primaries: Set<IPAddress>
     /// The interfaces that were seen with their own MAC address.
     private var foundByMAC: Set<Int> = []
     /// Addresses that were found and are not on the interfaces yet, by interface.
@@ -62,9 +64,11 @@ private struct Matches {
     /// How many more addresses fit within the limit for one guest.
     private var room = Bounds.guestAddresses
 
-    init(_ interfaces: [GuestInterface], listedLast: Set<IPAddress>) {
+    /// - Parameter ordered: What was observed, if its addresses are in the guest's own order.
+    init(_ interfaces: [GuestInterface], ordered: [ObservedInterface]) {
         self.interfaces = interfaces
-        self.listedLast = listedLast
+        listedLast = ordered.listedLast
+        primaries = ordered.primaries
         found = interfaces.map { _ in [] }
         let pairs = interfaces.enumerated().compactMap { index, interface in
             interface.mac.map { ($0, index) }
@@ -168,9 +172,10 @@ private struct Matches {
     /// Adds the found addresses to the interfaces, as far as there is room.
     mutating func settle() {
         for index in found.indices where !found[index].isEmpty {
-            let added = found[index].sorted().prefix(room).map { [listedLast] found in
+            let added = found[index].sorted().prefix(room).map { [listedLast, primaries] found in
                 var found = found
                 found.isListedLast = listedLast.contains(found.address.address)
+                found.isPrimary = primaries.contains(found.address.address)
                 return found
             }
             if added.count < found[index].count { isCrowded = true }

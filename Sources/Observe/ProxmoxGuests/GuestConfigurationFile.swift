@@ -11,13 +11,18 @@ package enum GuestConfigurationFile {
     /// without a parent lacks it.
     package static let parentTagsKey = "parent.tags"
 
+    /// What the keys begin with under which `values` has the NICs' values for the next start, as
+    /// far as they differ from those in force. An empty value is one that goes.
+    static let nextPrefix = "next."
+
     /// The file's path below `/etc/pve`.
     package static func name(of vmid: UInt32, _ kind: Guest.Kind, on node: String) -> String {
         "nodes/\(node)/\(kind == .qemu ? "qemu-server" : "lxc")/\(vmid).conf"
     }
 
-    /// The values in force that `GuestConfiguration` reads, by key, and the parent's tags. Nothing
-    /// else leaves this function, since the file has passwords too.
+    /// The values in force that `GuestConfiguration` reads, by key, the parent's tags, and the
+    /// NICs' values for the next start. Nothing else leaves this function, since the file has
+    /// passwords too.
     package static func values(in octets: [UInt8]) -> [String: String] {
         var values: [String: String] = [:]
         var notes: [String] = []
@@ -39,12 +44,22 @@ package enum GuestConfigurationFile {
             let tags = section(parent, in: lines).last { $0.key == "tags" }?.value ?? ""
             values[parentTagsKey] = tags.cut(toOctets: Bounds.tags)
         }
+        var next = values
+        for (key, value) in section("PENDING", in: lines) + section("pve:pending", in: lines) {
+            next[key] = value.cut(toOctets: Bounds.tags)
+        }
         for (key, value) in section("special:cloudinit", in: lines) {
             if isCloudInitValue(key) { values[key] = value.cut(toOctets: Bounds.tags) }
             guard key == "added" else { continue }
             for added in value.split(separator: ",").map(\.trimmed) where isCloudInitValue(added) {
                 values[added] = nil
             }
+        }
+        for key in Set(values.keys).union(next.keys)
+        where (key == "cicustom" || isNumbered(key) || GuestDisks.isKey(key))
+            && next[key] != values[key]
+        {
+            values[nextPrefix + key] = next[key] ?? ""
         }
         return values
     }

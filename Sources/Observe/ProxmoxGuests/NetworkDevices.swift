@@ -7,6 +7,26 @@ enum NetworkDevices {
 
     /// The interfaces, sorted by key, each with the addresses that the configuration gives it.
     static func interfaces(in members: [String: String], kind: Guest.Kind) -> [GuestInterface] {
+        let present = configuredInterfaces(in: members, kind: kind)
+        let prefix = GuestConfigurationFile.nextPrefix
+        let changes = members.filter { $0.key.hasPrefix(prefix) }
+            .map { (String($0.key.dropFirst(prefix.count)), $0.value) }
+        guard !changes.isEmpty else { return present }
+        let next = configuredInterfaces(in: members.merging(changes) { $1 }, kind: kind)
+        let keys = present.map(\.key)
+        return present.map { interface in
+            // The first NIC stands in for those that the guest does not have yet.
+            let own = next.filter { (keys.contains($0.key) ? $0.key : keys[0]) == interface.key }
+            var interface = interface
+            interface.nextAddresses = own.flatMap(\.addresses)
+                .map(\.address.address).filter { !interface.has($0) }.sorted()
+            return interface
+        }
+    }
+
+    private static func configuredInterfaces(in members: [String: String], kind: Guest.Kind)
+        -> [GuestInterface]
+    {
         // A network configuration of the operator's own replaces every ipconfigN.
         let isCustom = PropertyString(members["cicustom"] ?? "")["network"] != nil
         let hasCloudInit = kind == .qemu && !isCustom && Self.hasCloudInit(members)

@@ -20,14 +20,23 @@ extension [ObservedInterface] {
     /// The last of several IPv6 addresses in each /64 of a Linux guest, which is likely the stable
     /// one: Linux lists the newest first, and creates temporary addresses after the stable one.
     var listedLast: Set<IPAddress> {
+        Set(linuxGroups { $0.prefixLength == 64 }.compactMap(\.last?.address))
+    }
+
+    /// The first of several IPv4 addresses in each network of a Linux guest. Linux lists the
+    /// primary address before those that were added to it.
+    var primaries: Set<IPAddress> {
+        Set(linuxGroups { $0.address.isIPv4 }.compactMap(\.first?.address))
+    }
+
+    /// The addresses of an interface that share a network, in the order of a Linux guest; none for
+    /// another system, whose order says nothing.
+    private func linuxGroups(where isWanted: (InterfaceAddress) -> Bool) -> [[InterfaceAddress]] {
         guard contains(where: { $0.name == "lo" }) else { return [] }
-        let groups = flatMap { seen in
-            Dictionary(
-                grouping: seen.addresses.filter { $0.prefixLength == 64 && $0.address.isUsable },
-                by: \.network
-            ).values
+        return flatMap { seen in
+            let wanted = seen.addresses.filter { isWanted($0) && $0.address.isUsable }
+            return Dictionary(grouping: wanted, by: \.network).values.filter { $0.count > 1 }
         }
-        return Set(groups.filter { $0.count > 1 }.compactMap(\.last?.address))
     }
 
     /// Drops the temporary IPv6 addresses of Windows (RFC 8981), which reports them as /128 beside

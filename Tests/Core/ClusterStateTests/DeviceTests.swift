@@ -135,6 +135,32 @@ import Testing
         #expect(addresses.isEmpty)
     }
 
+    /// Its last frames are reported only after its stop.
+    @Test(arguments: [(3, []), (4, ["10.0.0.5"])] as [(UInt64, [String])])
+    mutating func aStoppedGuestThatIsHeardRunsElsewhere(seconds: UInt64, kept: [String]) throws {
+        let moved = try device(5, mac: 5)
+        var report = try StateUnderTest().report(100) { $0.interfaces[0].mac = moved.mac }
+        report.guest.interfaces[0].addresses = [
+            GuestAddress(try #require(InterfaceAddress("10.0.0.5/24")), origin: .agent)
+        ]
+        try apply(.reportGuests([report]))
+        report.guest.runState = .stopped
+        try apply(.reportGuests([report]))
+        try hear([moved], after: seconds)
+        #expect(state.addressTable.entry(of: ScopedAddress(moved.address)).others.isEmpty)
+        try apply(.reportGone([report.guest.id]), after: seconds)
+        #expect(addresses == kept)
+    }
+
+    @Test func anEarlierLevelGetsNoPortAndNoSilence() throws {
+        var seen = try device(5, mac: 5)
+        #expect(Command.Body.reportDevices(DeviceReport([seen], in: pool)).level == 4)
+        #expect(
+            Command.Body.reportDevices(DeviceReport([], in: pool, silent: [seen.key])).level == 8)
+        seen.port = Device.Port(vmid: 100, interface: "net0")
+        #expect(Command.Body.reportDevices(DeviceReport([seen], in: pool)).level == 8)
+    }
+
     /// Reports a round of questions about 10.0.0.5, which these devices answer.
     private mutating func ask(_ answering: [Device], after seconds: UInt64 = 0) throws {
         let address = ScopedAddress(try device(5, mac: 1).address)

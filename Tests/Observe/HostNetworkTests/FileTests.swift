@@ -341,7 +341,8 @@ import Testing
         #expect(
             values.keys.sorted()
                 == [
-                    "cores", "description", "ide2", "ipconfig0", "name", "net0", "scsi0", "smbios1",
+                    "cores", "description", "ide2", "ipconfig0", "name", "net0", "next.ipconfig0",
+                    "scsi0", "smbios1",
                 ])
         let guest = GuestConfiguration(values, kind: .qemu)
         #expect(guest.name == "web" && guest.virtualCPUs == 2)
@@ -349,6 +350,23 @@ import Testing
         #expect(guest.incarnation == "0b7f0f2a-6b5c-4e1c-9a67-0123456789ab")
         #expect(guest.interfaces.map(\.vlan?.number) == [5])
         #expect(guest.interfaces[0].addresses.map(\.address.description) == ["10.9.9.9/24"])
+    }
+
+    @Test(arguments: [
+        ("ipconfig0: ip=10.0.0.2/24\n[special:cloudinit]\nipconfig0: ip=10.0.0.1/24", ["10.0.0.2"]),
+        ("ipconfig0: ip6=fd00::2/64\n[special:cloudinit]\nadded: ipconfig0", ["fd00::2"]),
+        ("ipconfig0: ip=10.0.0.2/24\n[special:cloudinit]\ncicustom: network=a:b", ["10.0.0.2"]),
+        ("ipconfig0: ip=10.0.0.1/24\n[PENDING]\nipconfig0: ip=10.0.0.2/24", ["10.0.0.2"]),
+        ("ipconfig1: ip=10.0.0.2/24\n[PENDING]\nnet1: virtio=BC:24:11:AA:BB:02", ["10.0.0.2"]),
+        ("ipconfig0: ip=10.0.0.2/24\nide2: none\n[PENDING]\nide2: a:cloudinit", ["10.0.0.2"]),
+        ("ipconfig0: ip=dhcp\n[special:cloudinit]\nipconfig0: ip=10.0.0.1/24", []),
+        ("ipconfig0: ip=10.0.0.1/24\n[snapshot]\nipconfig0: ip=10.0.0.2/24", []),
+    ])
+    func whatCloudInitSetsAtTheNextStartIsReadApart(lines: String, next: [String]) {
+        let text = "ide2: local:cloudinit\nnet0: virtio=BC:24:11:AA:BB:01\n" + lines
+        let values = GuestConfigurationFile.values(in: Array(text.utf8))
+        let nics = GuestConfiguration(values, kind: .qemu).interfaces
+        #expect(nics.flatMap(\.nextAddresses).map(\.description) == next)
     }
 
     @Test func rawLinesOfContainersAreNoSettings() {

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Addresses behind guests: keepalived in two VMs, and a load balancer in a container.
+"""Addresses behind guests: keepalived, a load balancer, macvlan, and addresses that were left.
 
 Claims send no probe here, so that only what pipam has heard keeps them from an address. Prints a
 line for each check.
@@ -15,6 +15,7 @@ from home_lab import NETWORK, Guest, Home  # noqa: E402
 from rig.waiting import becomes, check, stays  # noqa: E402
 
 FLOATING = "192.168.1.10"
+MACVLAN = "02:42:c0:a8:01:50"
 BALANCED = [f"192.168.1.{number}" for number in range(20, 60)]
 KEEPALIVED = """\
 vrrp_instance web {{
@@ -91,6 +92,70 @@ def load_balancer(home: Home) -> None:
     check("none of it is a notice", home.codes(), [])
 
 
+def old_evidence(home: Home) -> None:
+    """A VM has a macvlan container and a further address, and gives both up in silence."""
+    inner, further = "192.168.1.80", "192.168.1.81"
+    docker = Guest(home, 104, "qemu").start()
+    docker.ip(f"address add {docker.address}/24 dev eth0")
+    docker.talk(docker.address)
+    becomes("the VM has its name", docker.answer, [docker.address])
+    docker.ip(
+        f"link add inner link eth0 address {MACVLAN} up type macvlan",
+        f"address add {inner}/32 dev inner",
+        f"address add {further}/32 dev eth0",
+    )
+    docker.run("sysctl -w net.ipv4.conf.all.arp_ignore=1")
+    for link, address, user in [("inner", inner, MACVLAN), ("eth0", further, "behind g104")]:
+        docker.spawn("announce", f"busybox arping -q -U -I {link} {address}")
+        becomes(f"{address} is listed", lambda address=address: users(home, address), [user])
+        docker.kill("announce")
+    claim(home, f"lan --name g104 --address {further}")
+    home.type("pipamctl network scan lan")
+    check("a scan leaves what answers", users(home, inner), [MACVLAN])
+    check("also the claim", expiry(home, further), None)
+    docker.ip("link delete inner", f"address delete {further}/32 dev eth0")
+    rival = Guest(home, 105, "qemu").start()
+    rival.ip(f"address add {further}/24 dev eth0")
+    rival.talk(further)
+    becomes("a rival has the VM asked on its port", lambda: expiry(home, further) is not None)
+    check("which ends nothing else", users(home, inner), [MACVLAN])
+    home.type("pipamctl network scan lan")
+    check("a scan ends the container's address at once", users(home, inner), [])
+    rival.stop()
+    silent_move(home, docker)
+
+
+def silent_move(home: Home, docker: Guest) -> None:
+    """A macvlan container moves from a VM to another machine, where it only answers."""
+    address = "192.168.1.82"
+    container = [
+        f"link add inner link eth0 address {MACVLAN} up type macvlan",
+        f"address add {address}/32 dev inner",
+    ]
+
+    def is_on_port() -> list[bool]:
+        return ["of guest 104" in use["evidence"] for use in home.uses(address)]
+
+    docker.ip(*container)
+    docker.spawn("announce", f"busybox arping -q -U -I inner {address}")
+    becomes("the container is listed on the VM's port", is_on_port, [True])
+    docker.kill("announce")
+    docker.ip("link delete inner")
+    home.router.run("sysctl -w net.ipv4.conf.all.arp_ignore=1")
+    home.router.ip(*container)
+
+    def after_scan() -> list[bool]:
+        home.type("pipamctl network scan lan")
+        return is_on_port()
+
+    becomes("a scan shows that it has left the VM", after_scan, [False])
+
+
+def expiry(home: Home, address: str) -> int | None:
+    claims = json.loads(home.type("pipamctl address list --json"))["claims"]
+    return next(one for one in claims if one["address"] == address).get("expires_at")
+
+
 def default_network(home: Home) -> None:
     home.type("pipamctl network add far 192.168.9.0/24")
     answer = claim(home, "--key five")
@@ -104,6 +169,7 @@ def main() -> None:
         becomes("the network is known", lambda: NETWORK in home.host.ctl("network", "list"))
         home.type(f"pipamctl network set {NETWORK} --name lan --no-probe")
         failover(home)
+        old_evidence(home)
         home.restart_agents(home_lab.LISTENING)
         home.hears("lan")
         load_balancer(home)

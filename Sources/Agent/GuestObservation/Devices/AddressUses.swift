@@ -17,21 +17,22 @@ struct AddressUses: Sendable {
 
         let pool: ClaimPool
         var device: Device
+        /// Whether the MAC address is no guest's.
+        let isForeign: Bool
         var doubt: Doubt?
     }
 
-    /// When one MAC address was last seen using one IP address, in which pool, and whether all of
-    /// its sightings were replies.
+    /// When one MAC address was last seen using one IP address, in which pool, on which guest's
+    /// port if on any, and whether all of its sightings were replies.
     private struct Use {
         let pool: ClaimPool
         var seconds: UInt64
         var isReply: Bool
+        var port: Device.Port?
     }
 
     /// With more pairs of address and MAC address, as in a flood, all are forgotten.
     private static let limit = 32_768
-    /// What is heard up to this long after a guest was destroyed may have been sent before.
-    private static let hearingDelaySeconds: UInt64 = 3
 
     private var uses: [ScopedAddress: [MACAddress: Use]] = [:]
     private var count = 0
@@ -43,8 +44,12 @@ struct AddressUses: Sendable {
         let address = ScopedAddress(sighting.address, in: pool.routingDomain)
         let former = uses[address]?[sighting.mac]
         if former == nil { count += 1 }
+        let port = sighting.nic.map {
+            Device.Port(vmid: $0.vmid, interface: $0.key, vlan: sighting.vlan)
+        }
         uses[address, default: [:]][sighting.mac] = Use(
-            pool: pool, seconds: now, isReply: sighting.isReply && former?.isReply ?? true)
+            pool: pool, seconds: now, isReply: sighting.isReply && former?.isReply ?? true,
+            port: port ?? (former?.seconds == now ? former?.port : nil))
         fresh[address, default: []].insert(sighting.mac)
     }
 
@@ -79,8 +84,8 @@ struct AddressUses: Sendable {
             return (uses[address] ?? [:]).keys.compactMap { mac -> Finding? in
                 let isFresh = fresh[address]?.contains(mac) ?? false
                 guard isFresh || holder != nil, !Self.isLeftToOthers(holder, than: node, state),
-                    now > (state.destroyedSeconds(of: mac) ?? 0) + Self.hearingDelaySeconds,
-                    var found = finding(of: mac, at: address, holder, state, now)
+                    now > (state.destroyedSeconds(of: mac) ?? 0) + Device.hearingDelaySeconds,
+                    var found = finding(of: mac, at: address, on: node, holder, state, now)
                 else { return nil }
                 if found.device.conflict != nil, !DeviceAsker.all(for: address, in: state).isEmpty {
                     found.device.conflict = nil
@@ -92,21 +97,52 @@ struct AddressUses: Sendable {
         }
     }
 
-    /// The addresses behind guests that were just heard, and are news to the state.
-    func findingsBehindGuests(in state: ReplicatedState, atSeconds now: UInt64) -> [Finding] {
-        fresh.flatMap { address, macs in
-            macs.compactMap { findingBehindGuest($0, at: address, state, now) }
-        }
-        .filter { state.behindGuests.isChange($0.device, in: $0.pool, atSeconds: now) ?? true }
+    /// The sightings of guests' MAC addresses that were just heard, and are news to the state.
+    func findingsOfGuests(in state: ReplicatedState, atSeconds now: UInt64) -> [Finding] {
+        fresh.flatMap { address, macs in macs.compactMap { sighting(of: $0, at: address, state) } }
+            .filter { found in
+                guard
+                    let table = SightingIntake(state).table(
+                        ofGuests: found.device, in: found.pool, atSeconds: now)
+                else { return false }
+                return table.isChange(found.device, in: found.pool, atSeconds: now) ?? true
+            }
     }
 
-    private func findingBehindGuest(
-        _ mac: MACAddress, at address: ScopedAddress, _ state: ReplicatedState, _ now: UInt64
+    /// What was heard of a MAC address at an address.
+    ///
+    /// - Parameter node: The host that heard it, if it tells its guests' ports from the rest.
+    private func sighting(
+        of mac: MACAddress, at address: ScopedAddress, on node: String? = nil,
+        _ state: ReplicatedState
     ) -> Finding? {
         guard let use = uses[address]?[mac] else { return nil }
-        let seen = Device(address.address, mac: mac, isReply: use.isReply)
-        return state.addressTable.isBehindGuest(seen, in: use.pool, atSeconds: now)
-            ? Finding(pool: use.pool, device: seen) : nil
+        var seen = Device(address.address, mac: mac, isReply: use.isReply)
+        if state.rules.keepsSightings {
+            seen.port = Self.port(of: mac, at: address, heardOn: use.port, node, state)
+        }
+        return Finding(pool: use.pool, device: seen, isForeign: !state.isOnGuest(mac))
+    }
+
+    /// The port to report. It counts only for the guest's own MAC address, or for a made-up one
+    /// like that of a macvlan container. Any other is that of a machine which the guest only
+    /// bridges, and which outlasts it.
+    private static func port(
+        of mac: MACAddress, at address: ScopedAddress, heardOn heard: Device.Port?, _ node: String?,
+        _ state: ReplicatedState
+    ) -> Device.Port? {
+        let owners = state.addressTable.guests(with: mac).map(\.guest)
+        if let heard,
+            owners.isEmpty ? mac.isMadeUp : owners.contains(where: { $0.id.vmid == heard.vmid })
+        {
+            return heard
+        }
+        // Only a guest's own host can tell that a frame did not come from the recorded port.
+        let table = owners.isEmpty ? state.devices : state.behindGuests
+        guard let known = table.at(address).first(where: { $0.mac == mac })?.port,
+            let guest = state.guest(numbered: known.vmid)?.guest
+        else { return nil }
+        return guest.node != node && guest.runState != .stopped ? known : nil
     }
 
     /// The devices and addresses behind guests among the answers to a scan, which were recorded
@@ -116,12 +152,13 @@ struct AddressUses: Sendable {
     ) -> [Finding] {
         answers.compactMap { answer in
             let address = ScopedAddress(answer.address)
-            if let found = findingBehindGuest(answer.mac, at: address, state, now) { return found }
             let holder = state.soleUser(of: address)
-            if holder == nil, state.isQuietGuests(answer.mac), let use = uses[address]?[answer.mac]
+            if let found = sighting(of: answer.mac, at: address, state),
+                SightingIntake(state).table(ofGuests: found.device, in: found.pool, atSeconds: now)
+                    != nil
+                    || holder == nil && SightingIntake(state).isDeviceBeforeLevelEight(answer.mac)
             {
-                return Finding(
-                    pool: use.pool, device: Device(answer.address, mac: answer.mac, isReply: true))
+                return found
             }
             guard case .host? = holder else {
                 return finding(of: answer.mac, at: address, holder, state, now)
@@ -144,14 +181,13 @@ struct AddressUses: Sendable {
     }
 
     private func finding(
-        of mac: MACAddress, at address: ScopedAddress, _ holder: SoleUser?,
+        of mac: MACAddress, at address: ScopedAddress, on node: String? = nil, _ holder: SoleUser?,
         _ state: ReplicatedState, _ now: UInt64
     ) -> Finding? {
         guard let use = uses[address]?[mac], Self.isRecent(use, now),
-            !state.isGuests(mac, at: address)
+            !state.isGuests(mac, at: address),
+            var found = sighting(of: mac, at: address, on: node, state)
         else { return nil }
-        var found = Finding(
-            pool: use.pool, device: Device(address.address, mac: mac, isReply: use.isReply))
         let holdersUse = holder?.mac.flatMap { uses[address]?[$0] }
         var isUsed = holdersUse.map { Self.isRecent($0, now) } ?? false
         switch holder {

@@ -1,4 +1,6 @@
+import ClusterState
 import HostNetwork
+import Inventory
 import Synchronization
 import Threads
 
@@ -62,6 +64,22 @@ final class BridgeChannel: Sendable {
             }
         }
         return nil
+    }
+
+    /// Has the observer send one ARP request for each target. Returns who answered for which
+    /// address; `nil` if it could not send them all.
+    func ask(_ targets: [BridgeOrders.Scan.Target], from sender: IPAddress, on link: String) async
+        -> Set<Device.Key>?
+    {
+        var answers: Set<Device.Key> = []
+        for start in stride(from: 0, to: targets.count, by: BridgeOrders.Scan.targetLimit) {
+            let order = BridgeOrders.Scan(
+                number: .random(in: .min ... .max), link: link, sender: sender,
+                targets: Array(targets.dropFirst(start).prefix(BridgeOrders.Scan.targetLimit)))
+            guard let scan = await scan(order), scan.problem.isEmpty else { return nil }
+            answers.formUnion(scan.answers.map { Device.Key(address: $0.address, mac: $0.mac) })
+        }
+        return answers
     }
 
     /// Updates the state under the lock, and sends the resulting orders to the observer.

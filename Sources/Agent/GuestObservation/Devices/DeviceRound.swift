@@ -49,11 +49,9 @@ struct DeviceRound: Sendable {
         )
     }
 
-    private func send(_ questions: [Device.Key]) async -> [Device.Key]? {
-        let order = BridgeOrders.Scan(
-            number: .random(in: .min ... .max), link: asker.link, sender: asker.own.address,
-            targets: questions.map { .init($0.address, mac: $0.mac) })
-        guard let scan = await channel.scan(order), scan.problem.isEmpty else { return nil }
-        return scan.answers.map { Device.Key(address: $0.address, mac: $0.mac) }
+    private func send(_ questions: [Device.Key]) async -> Set<Device.Key>? {
+        await channel.ask(
+            questions.map { .init($0.address, mac: $0.mac) }, from: asker.own.address,
+            on: asker.link)
     }
 }

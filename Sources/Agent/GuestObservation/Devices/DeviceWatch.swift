@@ -23,6 +23,7 @@ package actor DeviceWatch {
     private let stateStore: StateStore
     private let logger: Logger
     private let duplicates: DuplicateWatch
+    private let sightings: SightingWatch
     private var networks = BridgeNetworks()
     private var uses = AddressUses()
     /// Findings that wait to be proposed.
@@ -41,25 +42,29 @@ package actor DeviceWatch {
         self.stateStore = stateStore
         self.logger = logger
         duplicates = DuplicateWatch(view: view, stateStore: stateStore, logger: logger)
+        sightings = SightingWatch(view: view, stateStore: stateStore, logger: logger)
     }
 
     /// Reports what is heard until the task is cancelled.
     ///
     /// - `onBridges`: listen for devices, and ask about duplicates.
     /// - `onPorts`: the host listens to its VMs, which alone shows the addresses behind them.
-    package func run(onBridges: Bool, onPorts: Bool) async {
+    /// - `asks`: the host may ask its guests for those addresses without a scan.
+    package func run(onBridges: Bool, onPorts: Bool, asks: Bool) async {
         if !onBridges { view.bridges.listen(on: []) }
         guard onBridges || onPorts else { return }
         index = nil
         async let asking: Void = onBridges ? duplicates.run() : ()
+        async let doubting: Void = sightings.run(asks: asks)
         while !Task.isCancelled {
             await turn(onBridges: onBridges)
             await propose()
             if onBridges { await duplicates.turn(heard: uses.fresh) }
+            await sightings.turn()
             uses.settle()
             await view.bridges.signal.wait(untilBeat: Self.idleInterval)
         }
-        await asking
+        _ = await (asking, doubting)
     }
 
     /// Refreshes the known networks, records new ARP sightings, and queues the devices to report.
@@ -89,25 +94,28 @@ package actor DeviceWatch {
             }
         }
         let node = view.withValues { $0.picture.node }
-        let everywhere = changed != nil
+        let everywhere = onBridges && changed != nil
         let findings = await stateStore.read { [uses] state in
-            let devices =
-                onBridges
-                ? uses.findings(on: node, everywhere: everywhere, in: state, atSeconds: now) : []
-            return devices + uses.findingsBehindGuests(in: state, atSeconds: now)
+            let devices = uses.findings(on: node, everywhere: everywhere, in: state, atSeconds: now)
+            return devices.filter { onBridges || $0.device.port != nil }
+                + uses.findingsOfGuests(in: state, atSeconds: now)
         }
-        for found in resolved(findings)
+        for var found in resolved(findings)
         where pending[found.pool]?.count ?? 0 < DeviceReport.deviceLimit {
+            // A host that hears only its VMs' ports looks for no duplicates.
+            if !onBridges { found.device.conflict = nil }
             pending[found.pool, default: [:]][found.device.key] = found.device
         }
     }
 
-    /// The findings without those that belong to this host or to one of its guests.
+    /// The findings without those that belong to this host or to one of its guests. A finding
+    /// loses its port if the bridge has seen its MAC address elsewhere since.
     private func resolved(_ findings: [AddressUses.Finding], limit: Int = doubtsInTurn)
         -> [AddressUses.Finding]
     {
         var kept: [AddressUses.Finding] = []
         var room = limit
+        var roomForPorts = limit
         for var found in findings {
             let device = found.device
             if let doubt = found.doubt {
@@ -118,6 +126,12 @@ package actor DeviceWatch {
                 guard let holder = verdicts[device.key] ?? nil else { continue }
                 if doubt == .ownAddress, let conflict = device.conflict {
                     found.device.conflict = .init(holderMAC: holder, seconds: conflict.seconds)
+                }
+            }
+            if let port = device.port, found.isForeign, roomForPorts > 0 {
+                roomForPorts -= 1
+                if HostKernel.isBehindPort(ofGuest: port.vmid, device.mac) == false {
+                    found.device.port = nil
                 }
             }
             kept.append(found)
@@ -133,7 +147,7 @@ package actor DeviceWatch {
         switch doubt {
         case .ownAddress: HostKernel.ownMAC(at: device.address, against: device.mac)
         case .insideGuest(let vmid):
-            HostKernel.isBehindPort(ofGuest: vmid, device.mac) ? nil : device.mac
+            HostKernel.isBehindPort(ofGuest: vmid, device.mac) == true ? nil : device.mac
         }
     }
 
@@ -164,7 +178,8 @@ package actor DeviceWatch {
             Device.Key(address: target, mac: mac), in: network, since: start, through: channel)
     }
 
-    /// Probes each address of a range once, and records the devices that answer.
+    /// Probes each address of a range once, and records the devices that answer. Ends the sightings
+    /// behind running guests that do not.
     package func scan(_ range: AddressRange, of pool: ClaimPool) async -> ScanResult {
         let own = HostKernel.ownAddresses(in: pool.subnet)
             .first { $0.address.network.contains(pool.subnet) }
@@ -192,6 +207,9 @@ package actor DeviceWatch {
         do throws(StateStoreError) { _ = try await stateStore.propose(ifNews: report) } catch {
             return .failed(reason: "\(error)")
         }
+        await sightings.finishStep(
+            of: range, in: pool, answers: scan.answers,
+            by: DeviceAsker(link: own.link, own: own.address))
         if range.last.number >= pool.subnet.hostNumbers.upperBound {
             await duplicates.finishScan(of: pool)
         }

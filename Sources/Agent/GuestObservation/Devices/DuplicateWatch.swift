@@ -121,7 +121,7 @@ actor DuplicateWatch {
     private func inner(of suspect: SuspectedDuplicate, _ answers: Set<Device.Key>) -> [Device.Key] {
         guard case .guest(let id, node, _, _)? = suspect.parties.first?.user else { return [] }
         return suspect.present(answers)
-            .filter { $0.user == nil && HostKernel.isBehindPort(ofGuest: id.vmid, $0.mac) }
+            .filter { $0.user == nil && HostKernel.isBehindPort(ofGuest: id.vmid, $0.mac) == true }
             .map { Device.Key(address: suspect.address.address, mac: $0.mac) }
     }
 }

@@ -103,7 +103,7 @@ extension AddressUse {
         case .record(_, isProvisioned: false): "pipamctl record remove frees this one"
         case .keyRecord(let key, let name):
             "pipamctl record remove \(key.owner.shellWord) --key \(name) frees this one"
-        case .guest(let id, _, _, _), .behind(let id, _):
+        case .guest(let id, _, _, _), .behind(let id, _, _):
             "pipamctl guest show \(id) shows that guest's addresses"
         default: "pipamctl network show shows the free ones"
         }

@@ -55,7 +55,8 @@ extension AddressHolder {
             let entry = state.guests[id]
             self.init(
                 .guest, name: entry.map { $0.guest.name ?? $0.guest.syntheticName } ?? "\(id)",
-                evidence: origin.sentence)
+                evidence: origin.sentence
+                    + (use.beginsAtNextStart ? ", from its next start on" : ""))
             vmid = id.vmid
             interface = key
             self.mac = mac?.description
@@ -92,16 +93,17 @@ extension AddressHolder {
         case .keyRecord(let key, let name): self.init(key, of: name, in: state)
         case .nameServer: self.init(.nameServer, name: "", evidence: "named in the settings")
         case .device(let device):
-            self.init(.device, name: "\(device.mac)", evidence: "last seen on \(device.lastDay)")
+            self.init(.device, name: "\(device.mac)", evidence: device.evidence)
             mac = "\(device.mac)"
             lastSeen = device.lastSeconds
-        case .behind(let id, let key):
+        case .behind(let id, let key, let seen):
             let name = state.guests[id]?.guest.name ?? "\(id)"
             self.init(.device, name: "behind \(name)", evidence: "seen on \(key) of guest \(id)")
             vmid = id.vmid
             interface = key
-            mac = state.guests[id]?.guest.interfaces.first { $0.key == key }?.mac?.description
-            lastSeen = state.behindGuests.at(address).first?.lastSeconds
+            let nic = state.guests[id]?.guest.interfaces.first { $0.key == key }
+            mac = (seen?.mac ?? nic?.mac)?.description
+            lastSeen = seen?.lastSeconds
         case .range(let range, .edge): self.init(.reserved, name: "\(range)", evidence: "\(use)")
         case .range(let range, let purpose):
             self.init(purpose == .dhcp ? .dhcp : .reserved, name: "\(range)", evidence: "declared")
@@ -121,6 +123,12 @@ extension AddressHolder {
             .record, name: "\(set.owner)", evidence: "\(set.type) record of key \(keyName)\(day)")
         key = keyName
         lastWritten = written
+    }
+}
+
+extension Device {
+    fileprivate var evidence: String {
+        "last seen on \(lastDay)" + (port.map { ", on \($0.interface) of guest \($0.vmid)" } ?? "")
     }
 }
 

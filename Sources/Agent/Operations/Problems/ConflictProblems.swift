@@ -102,7 +102,7 @@ extension ReplicatedState {
         let start = "\(label(of: [first])) has \(conflict.address)"
         if let other = conflict.other {
             var remedies = renumbering([first])
-            if let claim = other.claim { remedies.append(claim.release) }
+            if let claim = other.claim { remedies.append(claim.release(after: "or")) }
             if other.entry != nil {
                 remedies.append(
                     """
@@ -124,13 +124,16 @@ extension ReplicatedState {
 }
 
 extension Claim {
-    /// How to release the claim, without the key, which not every reader may know.
-    fileprivate var release: Remedy {
-        var options = if case .id = key { ["--id", "KEY"] } else { ["--key", "KEY"] }
+    /// How to release the claim, without its key if not every reader may know that.
+    func release(after start: Phrase) -> Remedy {
+        let text = key.isPublic ? key.text : "KEY"
+        var options = if case .id = key { ["--id", text] } else { ["--key", text] }
         if let user = key.user { options += ["--user", user] }
         options += pool.routingDomain.option
-        return Remedy(
-            "or release the claim with `pipamctl address release \(pool.subnet) \(words: options)`",
-            "`pipamctl address list` shows the key")
+        let step: Phrase = """
+            \(start) release the claim with `pipamctl address release \(pool.subnet) \
+            \(words: options)`
+            """
+        return key.isPublic ? Remedy(step) : Remedy(step, "`pipamctl address list` shows the key")
     }
 }

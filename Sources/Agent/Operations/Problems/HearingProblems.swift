@@ -68,6 +68,9 @@ struct HearingProblems {
             if let address = nic.silent.first(where: isPublished) {
                 return notice(about: guest, silent: address, on: nic)
             }
+            if let (known, other) = validator.ambiguity(on: nic, of: guest), isPublished(known) {
+                return notice(about: guest, published: known, or: other, on: nic)
+            }
         }
         return validator.refusedAddress(of: guest, isNamed: true).map { notice(about: guest, $0) }
     }
@@ -92,6 +95,25 @@ struct HearingProblems {
                 Remedy(
                     "if it still has \(doubt.old), ping that address from its network",
                     "if not, \(ending)"), .setAddress(of: guest.id.vmid),
+            ])
+    }
+
+    func notice(
+        about guest: Guest, published known: IPAddress, or other: IPAddress, on nic: GuestInterface
+    ) -> Problem {
+        // Addresses that are set take the place of those that were found.
+        let kept = guest.interfaces.filter { !$0.isOtherNIC }.flatMap { $0.addresses(of: .ipv4) }
+            .map(\.address.address).filter { $0 != known && $0.isUsable }
+        let setting = command(setting: kept + [other], of: guest)
+        return Problem(
+            .guestAddressDoubted, .guest(guest.id.vmid),
+            """
+            \(guest.label) is published with \(known), but its \(nic.key) uses \(other) too, and \
+            its traffic does not show which is its own
+            """,
+            remedies: [
+                Remedy("if \(other) is its own, run \(setting)", action: .setAddress),
+                "if \(known) is, ping an unused address of that network from the VM",
             ])
     }
 
@@ -183,7 +205,11 @@ struct HearingProblems {
         guard !addresses.contains(where: HeardAddressValidator(state).isFromDHCP),
             !isFresh(refused.heard)
         else { return nil }
-        let options = Set(addresses.map(\.0)).sorted().flatMap { ["--address", "\($0)"] }
+        return command(setting: addresses.map(\.0), of: guest)
+    }
+
+    private func command(setting addresses: [IPAddress], of guest: Guest) -> ShellCommand {
+        let options = Set(addresses).sorted().flatMap { ["--address", "\($0)"] }
         return "pipamctl guest set \(guest.id.vmid) \(words: options)"
     }
 
@@ -199,7 +225,10 @@ struct HearingProblems {
         let key = refused.interface.key
         let agent = "install the QEMU guest agent in it"
         switch refused.objection {
-        case .held(let use): return remedies(for: address, heldBy: use, guest, setting: setting)
+        case .held(let use):
+            return remedies(
+                for: address, in: refused.interface.routingDomain, heldBy: use, guest,
+                setting: setting)
         case .vlanNotCarried(let tag):
             return [
                 """
@@ -247,19 +276,15 @@ struct HearingProblems {
     }
 
     private func remedies(
-        for address: IPAddress, heldBy use: AddressUse, _ guest: Guest, setting: ShellCommand?
+        for address: IPAddress, in domain: RoutingDomain, heldBy use: AddressUse, _ guest: Guest,
+        setting: ShellCommand?
     ) -> [Remedy] {
         guard let other = use.guest else {
             guard use.canBeReleased else {
                 return ["give the guest another address, and keep \(address) out of the DHCP pool"]
             }
-            return [
-                """
-                give the guest another address, or free this one with `pipamctl address release \
-                NETWORK --key KEY`
-                """,
-                "`pipamctl search \(address)` shows who holds it",
-            ]
+            let claim = use.claim ?? state.claim(on: ScopedAddress(address, in: domain))
+            return claim.map { [remedy(against: $0, setting: setting)] } ?? []
         }
         guard state.guests[other]?.guest.runState == .stopped else {
             return [
@@ -277,6 +302,17 @@ struct HearingProblems {
                 "if both are to stay, \(guest.renumbering)",
                 action: setting == nil ? nil : .setAddress)
         ]
+    }
+
+    /// How a guest gets its name for an address that a claim has. Where the key is not for every
+    /// reader, setting the address does that without it.
+    private func remedy(against claim: Claim, setting: ShellCommand?) -> Remedy {
+        guard !claim.key.isPublic, let setting else {
+            return claim.release(after: "give the guest another address, or")
+        }
+        return Remedy(
+            "give the guest another address, or let it have this one with `\(setting) --replace`",
+            action: .setAddress)
     }
 }
 

@@ -31,6 +31,7 @@ extension ReplicatedState {
         let seen = family.filter { !$0.origin.isConfigured }
         let evidence = seen.isEmpty ? family : seen
         guard let other = evidence.first, interface.doubt?.new != address,
+            !interface.heard.contains(where: { $0.address == address && $0.hasStrongEvidence }),
             !evidence.contains(where: { $0.address.address == address })
         else { return nil }
         return .guestAddressContradicted(

@@ -126,6 +126,8 @@ package struct EventFeed: Sendable {
         case .reportLinks(let links):
             [("\(links.node) reported \(Wording.count(links.links.count, "link"))", nil)]
         case .reportResolver(let passed): [("resolver \(passed.endpoint) passed", nil)]
+        case .reportDevices(let report) where !report.silent.isEmpty:
+            [("\(Wording.count(report.silent.count, "sighting")) ended in \(report.pool)", nil)]
         case .reportDevices(let report):
             [("\(Wording.count(report.devices.count, "device")) seen in \(report.pool)", nil)]
         case .keepMarks(let provider, let marks):

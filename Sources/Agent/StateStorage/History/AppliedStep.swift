@@ -65,7 +65,8 @@ package struct AppliedStep: Sendable {
         if context.settings != nil { settings = state.settings }
         if case .advance = command.body { expiredClaims = state.expiredClaims }
         switch command.body {
-        case .advance, .reportDevices: devices = state.devices.changes
+        case .advance, .reportDevices:
+            devices = state.devices.changes.filter { !state.isOnGuest($0.mac) }
         default: break
         }
         editSteps = state.lastSteps

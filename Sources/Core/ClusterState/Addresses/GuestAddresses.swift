@@ -9,6 +9,8 @@ struct GuestAddresses: Sendable {
     private(set) var destroyed = AddressIndex<GuestID>()
     /// Guests of a restored backup that are not back yet.
     private(set) var missing = AddressIndex<GuestID>()
+    /// The addresses that existing guests do not have yet, and get at their next start.
+    private(set) var next = AddressIndex<GuestID>()
     /// The addresses seen in the traffic of existing guests, whether accepted as theirs or not.
     private(set) var heard = AddressIndex<GuestID>()
     /// The addresses in `heard`, plus those that a guest has only sent replies for.
@@ -47,6 +49,7 @@ struct GuestAddresses: Sendable {
         missing.move(id, from: wasMissing ? before : [], to: isMissing ? after : [])
         destroyed.move(
             id, from: wasGone && !wasMissing ? before : [], to: isGone && !isMissing ? after : [])
+        next.move(id, from: former?.nextAddresses ?? [], to: entry?.nextAddresses ?? [])
         heard.move(
             id, from: former?.heard(.announcement) ?? [], to: entry?.heard(.announcement) ?? [])
         heardOrAnswered.move(id, from: former?.heard(.reply) ?? [], to: entry?.heard(.reply) ?? [])
@@ -67,6 +70,15 @@ struct GuestAddresses: Sendable {
 }
 
 extension GuestEntry {
+    fileprivate var nextAddresses: Set<ScopedAddress> {
+        guard goneAtSeconds == nil || isMissing else { return [] }
+        return guest.interfaces.reduce(into: []) { addresses, interface in
+            for address in interface.nextAddresses where !guest.has(address) {
+                addresses.insert(ScopedAddress(address, in: interface.routingDomain))
+            }
+        }
+    }
+
     /// The addresses seen in the guest's own traffic with at least this strength of evidence.
     fileprivate func heard(_ least: HeardAddress.Evidence) -> Set<ScopedAddress> {
         guard goneAtSeconds == nil else { return [] }

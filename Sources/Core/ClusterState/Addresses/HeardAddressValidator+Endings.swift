@@ -71,14 +71,34 @@ extension HeardAddressValidator {
             || device(at: scoped, afterStopOf: guest) != nil
     }
 
-    /// Whether somebody else uses an address that a stopped guest may have leased.
+    /// Whether a guest has an address as a floating one, and so has another guest that runs, and
+    /// that got it later.
+    package func isTakenOver(_ address: IPAddress, on nic: GuestInterface, from guest: Guest)
+        -> Bool
+    {
+        let rivals = others(than: guest, at: address, on: nic)
+        guard !rivals.isEmpty, let entry = state.guests[guest.id] else { return false }
+        let published = state.published(ScopedAddress(address, in: nic.routingDomain))
+        let order = { (entry: GuestEntry) in entry.addressStamps[published]?.order ?? 0 }
+        let isFloating = { (entry: GuestEntry) in
+            entry.guest.interfaces.contains { state.isFloating(address, on: $0, of: entry) }
+        }
+        return isFloating(entry)
+            && rivals.contains {
+                $0.guest.runState == .running && order($0) > order(entry) && isFloating($0)
+            }
+    }
+
+    /// Whether somebody else uses an address that a stopped guest may have leased, or has taken
+    /// over its floating one.
     package func hasReusedAddress(_ vmid: UInt32) -> Bool {
-        guard let guest = state.guest(numbered: vmid)?.reported, guest.stoppedAtSeconds != nil
+        guard let guest = state.guest(numbered: vmid)?.reported, guest.runState == .stopped
         else { return false }
         return guest.interfaces.contains { nic in
             nic.addresses.map(\.address.address).contains {
-                ($0.isIPv4 || nic.lease(of: $0) != nil)
+                guest.stoppedAtSeconds != nil && ($0.isIPv4 || nic.lease(of: $0) != nil)
                     && isReused($0, on: nic, ofStopped: guest)
+                    || isTakenOver($0, on: nic, from: guest)
             }
         }
     }

@@ -120,7 +120,8 @@ package struct HeardAddressValidator {
         -> Bool
     {
         state.guestAddresses.heard[ScopedAddress(address, in: interface.routingDomain)]
-            .contains { $0.vmid != guest.id.vmid }
+            .compactMap { state.guests[$0]?.guest }
+            .contains { $0.id.vmid != guest.id.vmid && !state.addressTable.yields($0) }
     }
 
     /// Returns the address with a prefix length: that of its lease, else of its network, else the

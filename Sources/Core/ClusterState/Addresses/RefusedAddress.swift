@@ -39,11 +39,41 @@ extension HeardAddressValidator {
             ?? guest.interfaces.compactMap { answeredOnly(on: $0, of: guest) }.first
     }
 
+    /// Two addresses of a NIC whose frames do not tell which is the VM's own: the one that it is
+    /// known by, which was only the source of packets, and one that it sends ARP requests from.
+    /// Either may be a floating address or that of a jail. `nil` if there is no such pair.
+    package mutating func ambiguity(on interface: GuestInterface, of guest: Guest)
+        -> (known: IPAddress, other: IPAddress)?
+    {
+        guard !interface.addresses(of: .ipv4).contains(where: { $0.origin == .assigned }) else {
+            return nil
+        }
+        for known in interface.heard where known.evidence == .traffic {
+            guard
+                interface.addresses.contains(where: {
+                    $0.origin == .heard && $0.address.address == known.address
+                })
+            else { continue }
+            let other = interface.heard.first { other in
+                let isSilent =
+                    interface.question?.new == other.address && interface.question?.answer == .old
+                return other.address.isIPv4 && other.evidence == .request && other.tag == known.tag
+                    && !other.isAdded(to: known) && !isSilent && !guest.has(other.address)
+                    && isMapped(other.address, on: interface)
+                    && !isShared(other.address, on: interface, of: guest)
+                    && objection(to: other, on: interface, of: guest) == nil
+            }
+            if let other { return (known.address, other.address) }
+        }
+        return nil
+    }
+
     /// The addresses that a NIC has only replied for, on its port or to a scan.
     package func replies(on interface: GuestInterface) -> [HeardAddress] {
-        let scanned = (interface.mac.map(state.devices.addresses(of:)) ?? [])
-            .flatMap(state.devices.at).filter { device in
-                device.mac == interface.mac
+        let table = rules.keepsSightings ? state.behindGuests : state.devices
+        let scanned = Set(interface.mac.map(table.addresses(of:)) ?? []).sorted().flatMap(table.at)
+            .filter { device in
+                device.mac == interface.mac && device.isReply
                     && !interface.heard.contains { $0.address == device.address }
             }
             .map { HeardAddress($0.address, evidence: .reply, sinceSeconds: $0.firstSeconds) }

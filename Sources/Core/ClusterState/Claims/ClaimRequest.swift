@@ -26,6 +26,11 @@ package enum ClaimKey: Hashable, Sendable {
         return user
     }
 
+    /// Whether anybody may see the key's text.
+    package var isPublic: Bool {
+        if case .id = self { false } else { user == nil }
+    }
+
     /// The key as its holder gave it.
     package var text: String {
         switch self {

@@ -26,6 +26,30 @@ extension ClaimedGuest: CustomStringConvertible {
     package var description: String { name ?? "guest \(vmid ?? matchedVMID ?? 0)" }
 }
 
+extension ClaimKey {
+    /// Whether a claim with this key is for a guest's NIC: the key is the NIC's MAC address, or the
+    /// claim names the guest. If it names neither a MAC address nor a guest, the key may be the
+    /// guest's name.
+    fileprivate func isFor(_ guest: Guest, mac: MACAddress?, naming named: ClaimedGuest?) -> Bool {
+        if mac != nil, self.mac == mac { return true }
+        return named?.matches(guest) ?? (self.mac == nil && guest.isCalled(text))
+    }
+}
+
+extension Claim {
+    /// Whether the claim is for a guest, or for its NIC with this MAC address.
+    package func isFor(_ guest: Guest, mac: MACAddress?) -> Bool {
+        key.isFor(guest, mac: mac, naming: self.guest)
+    }
+}
+
+extension ClaimRequest {
+    /// Whether the request is for a guest, or for its NIC with this MAC address.
+    func isFor(_ guest: Guest, mac: MACAddress?) -> Bool {
+        key.isFor(guest, mac: mac, naming: self.guest)
+    }
+}
+
 extension Guest {
     /// Whether this is the guest's name in Proxmox, ignoring case; either may lack the domain.
     package func isCalled(_ text: String) -> Bool {

@@ -40,8 +40,25 @@ package struct Device: Hashable, Sendable {
         }
     }
 
+    /// The NIC of a guest whose port a device's frames came from.
+    package struct Port: Hashable, Sendable {
+        package let vmid: UInt32
+        /// The NIC's key, such as `net0`.
+        package let interface: String
+        /// The VLAN that the frames were in; `nil` if they were in none, or that is not known.
+        package let vlan: VLANID?
+
+        package init(vmid: UInt32, interface: String, vlan: VLANID? = nil) {
+            self.vmid = vmid
+            self.interface = interface
+            self.vlan = vlan
+        }
+    }
+
     package let address: IPAddress
     package let mac: MACAddress
+    /// Where it was last heard; `nil` if not on a guest's port, and before level 8.
+    package var port: Port?
     /// Whether the device has only replied for the address, as a router with proxy ARP does too.
     package internal(set) var isReply: Bool
     package var conflict: Conflict?
@@ -56,6 +73,9 @@ package struct Device: Hashable, Sendable {
     package static let keptDays: UInt64 = 30
     /// The days that an unseen device is kept in a DHCP pool, where phones change MAC addresses.
     package static let keptDaysInPool: UInt64 = 1
+    /// A frame that is reported up to this long after an event may have been sent before it.
+    package static let hearingDelaySeconds: UInt64 = 3
+    private static let longestMovePauseSeconds: UInt64 = 600
 
     package init(_ address: IPAddress, mac: MACAddress, isReply: Bool) {
         self.address = address
@@ -67,6 +87,12 @@ package struct Device: Hashable, Sendable {
 
     /// The day on which it was last seen, such as `2026-05-01`.
     package var lastDay: String { String(UTCText.minute(lastSeconds).prefix { $0 != " " }) }
+
+    /// Whether a move to another guest is recorded now. The pause between two moves grows, since
+    /// several guests may use an address all the time.
+    func mayMove(atSeconds now: UInt64) -> Bool {
+        now > lastSeconds.adding(min(Self.longestMovePauseSeconds, lastSeconds &- firstSeconds))
+    }
 
     /// Days since 1970, in UTC.
     static func day(of seconds: UInt64) -> UInt64 { seconds / 86_400 }
@@ -80,6 +106,8 @@ package struct DeviceReport: Hashable, Sendable {
     package let wasAsked: Bool
     /// The addresses that a scan asked for.
     package let scanned: AddressRange?
+    /// The sightings that end, since a running guest did not answer for them. From level 8 on.
+    package let silent: [Device.Key]
 
     /// The most devices in one report; more than are needed to detect a flood.
     package static let deviceLimit = 2_048
@@ -87,12 +115,13 @@ package struct DeviceReport: Hashable, Sendable {
     /// Sorts the devices, and keeps no more than `deviceLimit`.
     package init(
         _ devices: some Sequence<Device>, in pool: ClaimPool, wasAsked: Bool = false,
-        scanned: AddressRange? = nil
+        scanned: AddressRange? = nil, silent: [Device.Key] = []
     ) {
         self.pool = pool
         self.devices = Array(devices.sorted { $0.key < $1.key }.prefix(Self.deviceLimit))
         self.wasAsked = wasAsked
         self.scanned = scanned
+        self.silent = Array(silent.sorted().prefix(Self.deviceLimit))
     }
 
     /// The report with only the devices that meet a condition.

@@ -2,9 +2,9 @@ package import Inventory
 
 /// The devices' part of the address table: those that hosts have heard, or that answered them.
 package struct DeviceTable: Sendable {
-    /// Whether a table holds the MAC addresses of devices or of guests. Guests have a separate
-    /// table: their extra addresses come in dozens and move between them, which among devices would
-    /// look like a flood or a duplicate.
+    /// Who sent the frames that a table records. That decides only its bounds: the extra addresses
+    /// of running guests come in dozens and move between them, which among devices would look like
+    /// a flood or a duplicate. `AddressTable.sightings(at:)` says whose a sighting is now.
     enum Senders: Sendable {
         case devices, guests
     }
@@ -41,8 +41,6 @@ package struct DeviceTable: Sendable {
     static let limit = 100_000
     /// The most networks with devices.
     static let networkLimit = 4_096
-    /// The longest pause before the return of an address to a guest is recorded again.
-    private static let returnPauseSeconds: UInt64 = 600
 
     let senders: Senders
     private(set) var networks: [ClaimPool: NetworkDevices] = [:]
@@ -53,6 +51,8 @@ package struct DeviceTable: Sendable {
     package private(set) var changes: [Change] = []
     private var index = AddressIndex<Place>()
     private var addressesByMAC: [MACAddress: [ScopedAddress]] = [:]
+    /// For each VMID, the networks with a sighting from one of its ports.
+    private var poolsByVMID: [UInt32: Set<ClaimPool>] = [:]
     private var count = 0
 
     init(of senders: Senders) { self.senders = senders }
@@ -84,6 +84,40 @@ package struct DeviceTable: Sendable {
     }
 
     func addresses(of mac: MACAddress) -> [ScopedAddress] { addressesByMAC[mac] ?? [] }
+
+    /// Every MAC address in the table, in no particular order.
+    var macs: some Collection<MACAddress> { addressesByMAC.keys }
+
+    /// The guests on whose ports something was seen, in no particular order.
+    var vmids: some Collection<UInt32> { poolsByVMID.keys }
+
+    /// The sightings of a MAC address, in no particular order.
+    func listings(of mac: MACAddress) -> [Listing] {
+        Set(addresses(of: mac)).flatMap(listings(at:)).filter { $0.device.mac == mac }
+    }
+
+    /// The sightings of a guest's MAC addresses and those from its ports, in no particular order.
+    func listings(of guest: Guest) -> [Listing] {
+        let macs = Set(guest.interfaces.compactMap(\.mac))
+        let onPorts = (poolsByVMID[guest.id.vmid] ?? []).flatMap { pool in
+            (networks[pool]?.devices ?? [:]).values
+                .filter { $0.port?.vmid == guest.id.vmid && !macs.contains($0.mac) }
+                .map { (pool: pool, device: $0) }
+        }
+        return macs.flatMap { listings(of: $0) } + onPorts
+    }
+
+    /// The sightings that a report ends, in each network that lists them.
+    func listings(endedBy report: DeviceReport) -> [Listing] {
+        report.silent.flatMap { key in
+            listings(at: ScopedAddress(key.address, in: report.pool.routingDomain))
+                .filter { $0.device.mac == key.mac }
+        }
+    }
+
+    static func address(of listing: Listing) -> ScopedAddress {
+        ScopedAddress(listing.device.address, in: listing.pool.routingDomain)
+    }
 
     func numbers(in space: AddressSpace) -> NumberRuns { index.numbers(in: space) }
 
@@ -119,12 +153,9 @@ package struct DeviceTable: Sendable {
         }
     }
 
-    /// Whether a new sighting shows that an address is back at a guest from another one. Several
-    /// guests may answer for it all the time, so the pause between two returns grows.
+    /// Whether a new sighting shows that an address is back at a guest from another one.
     private func isReturn(of known: Device, in pool: ClaimPool, atSeconds now: UInt64) -> Bool {
-        guard senders == .guests else { return false }
-        let pause = min(Self.returnPauseSeconds, known.lastSeconds &- known.firstSeconds)
-        return now > known.lastSeconds.adding(pause)
+        senders == .guests && known.mayMove(atSeconds: now)
             && at(ScopedAddress(known.address, in: pool.routingDomain)).first?.mac != known.mac
     }
 
@@ -157,25 +188,39 @@ package struct DeviceTable: Sendable {
     /// Forgets the devices that have not been seen for too long; sooner inside DHCP ranges.
     ///
     /// - `pools`: the DHCP ranges in a routing domain.
-    mutating func expire(atSeconds now: UInt64, pools: (RoutingDomain) -> [AddressRange]) {
+    /// - `isKept`: whether a sighting stays however old it is.
+    mutating func expire(
+        atSeconds now: UInt64, pools: (RoutingDomain) -> [AddressRange],
+        isKept: (ScopedAddress, MACAddress) -> Bool
+    ) {
         changes = []
         for (pool, former) in networks.sorted(by: { $0.key < $1.key }) {
             var network = former
             let ranges = pools(pool.routingDomain)
-            network.expire(atSeconds: now) { address in ranges.contains { $0.contains(address) } }
+            network.expire(
+                atSeconds: now, isInPool: { address in ranges.contains { $0.contains(address) } },
+                isKept: { isKept(ScopedAddress($0.address, in: pool.routingDomain), $0.mac) })
             if network != former { changes += replace(pool, with: network) }
         }
     }
 
-    /// Removes the sightings of a MAC address, at all addresses or at those that meet a condition.
-    mutating func forget(_ mac: MACAddress, where isMeant: (IPAddress) -> Bool = { _ in true }) {
-        let pools = addresses(of: mac).filter { isMeant($0.address) }.flatMap { index[$0] }
-            .map(\.pool)
-        for pool in Set(pools) {
+    /// Removes the sightings of a MAC address.
+    mutating func forget(_ mac: MACAddress) { forget(listings(of: mac)) }
+
+    /// Removes these sightings.
+    mutating func forget(_ listings: [Listing]) {
+        change(listings) { $0 = nil }
+    }
+
+    /// Records the port that these sightings came from.
+    mutating func assign(_ listings: [Listing], to port: Device.Port) {
+        change(listings) { $0?.port = port }
+    }
+
+    private mutating func change(_ listings: [Listing], _ body: (inout Device?) -> Void) {
+        for (pool, listed) in Dictionary(grouping: listings, by: \.pool) {
             guard var network = networks[pool] else { continue }
-            network.devices = network.devices.filter {
-                $0.key.mac != mac || !isMeant($0.key.address)
-            }
+            for listing in listed { body(&network.devices[listing.device.key]) }
             replace(pool, with: network)
         }
     }
@@ -211,6 +256,13 @@ package struct DeviceTable: Sendable {
         let former = networks[pool]?.devices ?? [:]
         networks[pool] = network.isEmpty ? nil : network
         count += network.devices.count - former.count
+        for vmid in former.values.compactMap(\.port?.vmid) {
+            poolsByVMID[vmid]?.remove(pool)
+            if poolsByVMID[vmid]?.isEmpty ?? false { poolsByVMID[vmid] = nil }
+        }
+        for vmid in network.devices.values.compactMap(\.port?.vmid) {
+            poolsByVMID[vmid, default: []].insert(pool)
+        }
         let gone = former.keys.filter { network.devices[$0] == nil }.sorted().map { ($0, false) }
         let new = network.devices.keys.filter { former[$0] == nil }.sorted().map { ($0, true) }
         return (gone + new).map { key, isNew in

@@ -20,7 +20,8 @@ package struct MovedDevice: Sendable {
     }
 
     private init?(_ stored: OwnEntry, in state: ReplicatedState) {
-        guard let mac = stored.mac, state.devices.isElsewhere(mac, than: stored.address),
+        guard let mac = stored.mac, !state.isOnGuest(mac),
+            state.devices.isElsewhere(mac, than: stored.address),
             let entry = state.ownEntry(at: stored.address), entry.name != nil
         else { return nil }
         let here = state.devices.at(entry.address)

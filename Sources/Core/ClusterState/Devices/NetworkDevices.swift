@@ -23,9 +23,6 @@ struct NetworkDevices: Equatable, Sendable {
     private static let proxyLimit = 16
     /// The interval at which the timestamp of an ongoing conflict is refreshed.
     private static let conflictStepSeconds: UInt64 = 120
-    /// How long new sightings of a conflict are ignored after a scan or probe ended it, since their
-    /// frames may have been sent earlier.
-    private static let hearingDelaySeconds: UInt64 = 3
 
     var devices: [Device.Key: Device] = [:]
     /// MAC addresses that were seen at too many addresses, and when.
@@ -61,6 +58,8 @@ struct NetworkDevices: Equatable, Sendable {
         for seen in report.devices where report.pool.subnet.contains(seen.address) {
             if let known = devices[seen.key] {
                 devices[seen.key] = Self.updated(known, by: seen, report.wasAsked, atSeconds: now)
+                // A scan's answer keeps the recorded port, unless it surely came from elsewhere.
+                if report.scanned != nil, seen.port == nil { devices[seen.key]?.port = nil }
             } else if seen.conflict?.isOver != true {
                 new[seen.key] = seen
             }
@@ -117,9 +116,14 @@ struct NetworkDevices: Equatable, Sendable {
         if Device.day(of: now) > Device.day(of: known.lastSeconds) { device.lastSeconds = now }
         device.isReply = known.isReply && seen.isReply
         device.isBulk = known.isBulk && !wasAsked && device.lastSeconds == known.lastSeconds
+        if !wasAsked, seen.port != known.port {
+            // A port that may be wrong goes at once. A frame may pass several, so one comes slowly.
+            device.port = seen.port != nil && known.mayMove(atSeconds: now) ? seen.port : nil
+            if device.port != nil { device.lastSeconds = now }
+        }
         guard let conflict = seen.conflict else { return device }
         let due = known.conflict.map {
-            $0.seconds.adding($0.isOver ? hearingDelaySeconds : conflictStepSeconds)
+            $0.seconds.adding($0.isOver ? Device.hearingDelaySeconds : conflictStepSeconds)
         }
         if wasAsked || conflict.seconds > due ?? 0 { device.conflict = conflict }
         return device
@@ -221,11 +225,13 @@ struct NetworkDevices: Equatable, Sendable {
     }
 
     /// Forgets what has not been seen for long.
-    mutating func expire(atSeconds now: UInt64, isInPool: (IPAddress) -> Bool) {
+    mutating func expire(
+        atSeconds now: UInt64, isInPool: (IPAddress) -> Bool, isKept: (Device.Key) -> Bool
+    ) {
         let today = Device.day(of: now)
         for (key, device) in devices {
             let day = Device.day(of: device.lastSeconds)
-            guard today > day + Device.keptDaysInPool else { continue }
+            guard today > day + Device.keptDaysInPool, !isKept(key) else { continue }
             if today > day + Device.keptDays || isInPool(key.address) { devices[key] = nil }
         }
         proxies = proxies.filter { now < $0.value.adding(Self.proxySeconds) }

@@ -34,18 +34,10 @@ extension ReplicatedState {
     package func isChange(_ report: DeviceReport, atSeconds now: UInt64) -> Bool {
         guard rules.keepsDevices else { return false }
         let now = max(now, clockSeconds)
-        return devices.isChange(devicesPart(of: report), rules, atSeconds: now)
-            || behindGuests.isChange(guestsPart(of: report, atSeconds: now), rules, atSeconds: now)
-    }
-
-    /// The sightings for the `devices` table: non-guests, and quiet guests that answered a scan.
-    private func devicesPart(of report: DeviceReport) -> DeviceReport {
-        report.filter { !isOnGuest($0.mac) || report.scanned != nil && isQuietGuests($0.mac) }
-    }
-
-    /// The sightings for the `behindGuests` table: guests' NICs at addresses that are not theirs.
-    private func guestsPart(of report: DeviceReport, atSeconds now: UInt64) -> DeviceReport {
-        report.filter { addressTable.isBehindGuest($0, in: report.pool, atSeconds: now) }
+        let parts = SightingIntake(self).parts(of: report, atSeconds: now)
+        return devices.isChange(parts.devices, rules, atSeconds: now)
+            || behindGuests.isChange(parts.behindGuests, rules, atSeconds: now)
+            || [devices, behindGuests].contains { !$0.listings(endedBy: report).isEmpty }
     }
 
     /// The networks in which not all devices, or addresses behind guests, are recorded; sorted.
@@ -72,22 +64,8 @@ extension ReplicatedState {
 
     /// Whether the MAC address belongs to a guest's NIC. A destroyed guest does not count, since it
     /// may have moved to a host without pipam.
-    func isOnGuest(_ mac: MACAddress) -> Bool {
+    package func isOnGuest(_ mac: MACAddress) -> Bool {
         guestsByMAC[mac] != nil && (!rules.probesDevices || destroyedSeconds(of: mac) == nil)
-    }
-
-    /// Whether the MAC address is that of a running guest's NIC of which no IPv4 address is known
-    /// or heard. Its answer to a scan is recorded as a device's, until the NIC changes.
-    package func isQuietGuests(_ mac: MACAddress) -> Bool {
-        let running = (guestsByMAC[mac] ?? []).compactMap { guests[$0]?.guest }.filter {
-            $0.runState == .running
-        }
-        return rules.endsAddresses && isOnGuest(mac)
-            && running.flatMap(\.interfaces).contains { nic in
-                nic.mac == mac
-                    && (nic.addresses.map(\.address.address) + nic.heard.map(\.address)).allSatisfy
-                    { $0.isIPv6 }
-            }
     }
 
     /// When the last guest with the MAC address was destroyed; `nil` if one lives or none is known.
@@ -114,15 +92,16 @@ extension ReplicatedState {
             let macs = macAddresses(keeping: address)
             return macs.count == 1 ? macs.first.map(SoleUser.claim) : nil
         }
-        guard running.count == 1, entry.past.moved[published(address)] == nil else { return nil }
+        guard running.count == 1 else { return nil }
         let guest = entry.guest
         for interface in guest.interfaces
         where interface.routingDomain == address.routingDomain && !interface.isLinkDown {
             let found = interface.addresses.filter { $0.address.address == address.address }
             guard let mac = interface.mac, !found.isEmpty else { continue }
-            guard !found.contains(where: { guest.shares($0, on: interface) || $0.isGivenUp }) else {
-                return nil
-            }
+            guard !found.contains(where: { $0.deviceMAC != nil || $0.isGivenUp }),
+                !isFloating(address.address, on: interface, of: entry),
+                !guest.mayServe(at: address.address, on: interface)
+            else { return nil }
             let isObserved = guest.addressProblem == nil && found.contains(where: guest.hasInUse)
             return .guest(guest.id, node: guest.node, mac: mac, isObserved: isObserved)
         }
@@ -184,49 +163,81 @@ extension ReplicatedState {
             deviceMAC: device.mac,
             purpose: addressTable.uses(of: address).first { $0.entry != nil || $0.isGateway })
     }
+}
 
-    // MARK: Commands
+// MARK: - Commands
 
+extension ReplicatedState {
     mutating func record(_ report: DeviceReport) {
         guard rules.keepsDevices else { return }
-        devices.record(devicesPart(of: report), rules, atSeconds: clockSeconds)
-        let further = guestsPart(of: report, atSeconds: clockSeconds)
-        behindGuests.record(further, rules, atSeconds: clockSeconds)
-        claimTable.touched.formUnion(behindGuests.changes.map(\.address))
+        let parts = SightingIntake(self).parts(of: report, atSeconds: clockSeconds)
+        devices.record(parts.devices, rules, atSeconds: clockSeconds)
+        behindGuests.record(parts.behindGuests, rules, atSeconds: clockSeconds)
+        touchChangedSightings()
+        let ended = [devices, behindGuests].map { $0.listings(endedBy: report) }
+        devices.forget(ended[0])
+        behindGuests.forget(ended[1])
+        claimTable.touched.formUnion(ended.joined().map(DeviceTable.address))
     }
 
+    /// Forgets the sightings that are too old, except those that a VM's port still lists.
     mutating func expireDevices() {
         let networks = statedNetworks.all
         let dhcpRanges = { (domain: RoutingDomain) in
             networks.filter { $0.routingDomain == domain }.flatMap(\.dhcpRanges)
         }
-        devices.expire(atSeconds: advancedSeconds, pools: dhcpRanges)
-        behindGuests.expire(atSeconds: advancedSeconds, pools: dhcpRanges)
-        claimTable.touched.formUnion(behindGuests.changes.map(\.address))
+        let listed = rules.keepsSightings ? guestAddresses.heardOrAnswered : AddressIndex()
+        devices.expire(atSeconds: advancedSeconds, pools: dhcpRanges) { _, _ in false }
+        behindGuests.expire(atSeconds: advancedSeconds, pools: dhcpRanges) {
+            [guestsByMAC] address, mac in
+            guestsByMAC[mac]?.isDisjoint(with: listed[address]) == false
+        }
+        touchChangedSightings()
     }
 
-    /// Called after a guest has changed. Forgets the addresses behind NICs that are gone, and those
-    /// that have turned out to be the guest's own, which end by the rules for those.
-    mutating func reviewAddresses(behind former: GuestEntry) {
-        for mac in former.guest.interfaces.compactMap(\.mac) {
-            let addresses = behindGuests.addresses(of: mac)
-            guard !addresses.isEmpty else { continue }
-            claimTable.touched.formUnion(addresses)
-            let nics = addressTable.guests(with: mac).flatMap(\.guest.interfaces)
-            behindGuests.forget(mac) { address in
-                nics.isEmpty || nics.contains { $0.has(address) }
-            }
+    /// Called after a guest has changed. Ends its sightings that are outdated by that.
+    mutating func reviewSightings(of guest: Guest) {
+        let further = behindGuests.listings(of: guest)
+        let others = rules.keepsSightings ? devices.listings(of: guest) : []
+        guard !further.isEmpty || !others.isEmpty else { return }
+        claimTable.touched.formUnion((further + others).map(DeviceTable.address))
+        behindGuests.forget(
+            further.filter { SightingIntake(self).isOutdated($0.device, in: behindGuests) })
+        devices.forget(others.filter { SightingIntake(self).isOutdated($0.device, in: devices) })
+    }
+
+    /// Ties the sightings of a guest's removed NICs to the guest, before the NICs are forgotten.
+    mutating func keepSightings(ofNICsIn former: Guest, thatLeave guest: Guest) {
+        for nic in former.interfaces where !guest.interfaces.contains(where: nic.isSameNIC) {
+            guard let mac = nic.mac else { continue }
+            behindGuests.assign(
+                behindGuests.listings(of: mac).filter { $0.device.port == nil },
+                to: Device.Port(vmid: guest.id.vmid, interface: nic.key))
         }
+    }
+
+    /// Records what a guest's report shows of addresses that are not its own.
+    mutating func recordFurtherAddresses(of guest: Guest, after former: Guest?) {
+        let reports = SightingIntake(self).furtherAddresses(of: guest, after: former)
+        for report in reports {
+            behindGuests.record(report, rules, atSeconds: clockSeconds)
+            claimTable.touched.formUnion(behindGuests.changes.map(\.address))
+        }
+    }
+
+    /// Has claims follow the sightings that came or went.
+    private mutating func touchChangedSightings() {
+        let changes = behindGuests.changes + (rules.keepsSightings ? devices.changes : [])
+        claimTable.touched.formUnion(changes.map(\.address))
     }
 }
 
 extension Guest {
-    /// Whether the address may be a floating one that moves between machines, as with keepalived.
-    fileprivate func shares(_ found: GuestAddress, on interface: GuestInterface) -> Bool {
-        let address = found.address.address
-        let isConfigured = interface.isConfigured(address)
-        let hasAnother = interface.sightings(of: address.family).count > 1
-        guard settings.service == nil else { return !isConfigured || !hasAnother }
-        return found.deviceMAC != nil || !isConfigured && hasAnother && !found.address.impliesSubnet
+    /// Whether the address may be that of the service that the guest's notes name, which several
+    /// guests have.
+    fileprivate func mayServe(at address: IPAddress, on interface: GuestInterface) -> Bool {
+        settings.service != nil
+            && (!interface.isConfigured(address)
+                || interface.sightings(of: address.family).count <= 1)
     }
 }

@@ -65,7 +65,7 @@ package struct SuspectedDuplicate: Sendable {
     private static func unnamedGuests(at address: ScopedAddress, in state: ReplicatedState)
         -> [SoleUser]
     {
-        let scanned = state.devices.listings(at: address).map(\.device.mac)
+        let scanned = state.addressTable.sightings(at: address).map(\.device.mac)
         let ids =
             state.guestAddresses.heardOrAnswered[address]
             + scanned.flatMap { state.guestsByMAC[$0]?.sorted() ?? [] }

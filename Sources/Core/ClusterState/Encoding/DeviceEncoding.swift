@@ -10,6 +10,11 @@ extension Device {
         firstSeconds = message.firstSeconds
         lastSeconds = message.lastSeconds
         isBulk = message.isBulk
+        if message.hasPort {
+            port = Port(
+                vmid: message.port.vmid, interface: message.port.interface,
+                vlan: VLANID(Int(message.port.vlan)))
+        }
         guard message.hasConflict else { return }
         conflict = Conflict(
             holderMAC: try FieldReading.mac(message.conflict.holderMac, "device.holder_mac"),
@@ -26,6 +31,11 @@ extension Device {
         message.isBulk = isBulk
         message.firstSeconds = firstSeconds
         message.lastSeconds = lastSeconds
+        if let port {
+            message.port.vmid = port.vmid
+            message.port.interface = port.interface
+            message.port.vlan = UInt32(port.vlan?.number ?? 0)
+        }
         if let conflict {
             message.conflict.holderMac = conflict.holderMAC.bits
             message.conflict.seconds = conflict.seconds
@@ -42,7 +52,10 @@ extension DeviceReport {
             try message.devices.map { device throws(ClusterStateError) in try Device(device) },
             in: try ClaimPool(message.pool), wasAsked: message.wasAsked,
             scanned: message.hasScanned
-                ? try AddressRange(message.scanned, "report_devices.scanned") : nil)
+                ? try AddressRange(message.scanned, "report_devices.scanned") : nil,
+            silent: try message.silent.map { device throws(ClusterStateError) in
+                try Device(device).key
+            })
     }
 
     var message: MessageReportDevices {
@@ -50,6 +63,7 @@ extension DeviceReport {
         message.pool = pool.message
         message.devices = devices.map(\.message)
         message.wasAsked = wasAsked
+        message.silent = silent.map { Device($0.address, mac: $0.mac, isReply: false).message }
         if let scanned { message.scanned = scanned.message }
         return message
     }

@@ -134,6 +134,8 @@ extension GuestInterface {
         usesDHCP = message.usesDhcp
         addressesBeforeMove = try FieldReading.addresses(
             message.addressesBeforeMove, "interface.addresses_before_move")
+        nextAddresses = try FieldReading.addresses(
+            message.nextAddresses, "interface.next_addresses")
     }
 
     var message: MessageInterface {
@@ -158,6 +160,7 @@ extension GuestInterface {
         message.lacksDhcpAnswer = lacksDHCPAnswer
         message.usesDhcp = usesDHCP
         message.addressesBeforeMove = addressesBeforeMove.map(\.description)
+        message.nextAddresses = nextAddresses.map(\.description)
         return message
     }
 }
@@ -173,6 +176,7 @@ extension GuestAddress {
         isGivenUp = message.isGivenUp
         isListedLast = message.isListedLast
         outlivesPrefix = message.outlivesPrefix
+        isPrimary = message.isPrimary
     }
 
     var message: MessageAddress {
@@ -185,6 +189,7 @@ extension GuestAddress {
         message.isGivenUp = isGivenUp
         message.isListedLast = isListedLast
         message.outlivesPrefix = outlivesPrefix
+        message.isPrimary = isPrimary
         return message
     }
 }

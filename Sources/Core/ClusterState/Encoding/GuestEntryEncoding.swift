@@ -107,6 +107,7 @@ extension GuestPast {
         for held in message.moved { moved[try ScopedAddress(held)] = held.untilSeconds }
         for held in message.missing { missing[try ScopedAddress(held)] = held.untilSeconds }
         ipv4Losses = try IPv4Losses(message.ipv4Losses)
+        startedSeconds = message.hasStartedSeconds ? message.startedSeconds : nil
     }
 
     fileprivate var message: MessageGuestEntry.Past {
@@ -125,6 +126,7 @@ extension GuestPast {
         message.moved = Self.messages(of: moved)
         message.missing = Self.messages(of: missing)
         if ipv4Losses != IPv4Losses() { message.ipv4Losses = ipv4Losses.message }
+        if let startedSeconds { message.startedSeconds = startedSeconds }
         return message
     }
 

@@ -14,6 +14,7 @@ extension HeardAddress {
             sinceSeconds: message.sinceSeconds, tag: VLANID(Int(message.tag)),
             otherMAC: message.hasOtherMac
                 ? try FieldReading.mac(message.otherMac, "heard_address.other_mac") : nil)
+        isAnnounced = message.isAnnounced
     }
 
     var message: MessageHeardAddress {
@@ -24,6 +25,7 @@ extension HeardAddress {
         message.sinceSeconds = sinceSeconds
         message.tag = UInt32(tag?.number ?? 0)
         if let otherMAC { message.otherMac = otherMAC.bits }
+        message.isAnnounced = isAnnounced
         return message
     }
 }

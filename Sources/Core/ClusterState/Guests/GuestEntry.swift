@@ -134,11 +134,14 @@ package struct GuestEntry: Hashable, Sendable {
 
     /// Decides which of the guest's addresses may be published, ignoring conflicts with others.
     func verdicts(under policy: NamingPolicy, _ rules: DerivationRules) -> [AddressVerdict] {
+        selection(under: policy, rules).verdicts()
+    }
+
+    func selection(under policy: NamingPolicy, _ rules: DerivationRules) -> AddressSelection {
         AddressSelection(
             of: named, under: policy, by: rules, nowSeconds: derivedAtSeconds,
             firstSeen: { addressStamps[$0]?.seconds ?? derivedAtSeconds },
-            hasMoved: { past.moved[$0] != nil }
-        ).verdicts()
+            hasMoved: { past.moved[$0] != nil })
     }
 
     /// Derives the guest's claims, each stamped with when the guest got its name and address. Also

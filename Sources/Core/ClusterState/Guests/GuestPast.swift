@@ -45,12 +45,17 @@ struct GuestPast: Hashable, Sendable {
     /// Addresses that it lost, and until when they stay at IPAM servers.
     var missing: [ScopedAddress: UInt64] = [:]
     var ipv4Losses = IPv4Losses()
+    /// When it last started, or was renumbered while running. `nil` before level 8.
+    var startedSeconds: UInt64?
 
     /// The next expiry that affects the guest's records, what IPAM servers show, or a notice.
     var nextSeconds: UInt64? {
         [returnsBySeconds, name?.untilSeconds, missing.values.min(), ipv4Losses.last?.untilSeconds]
             .compactMap(\.self).min()
     }
+
+    /// When the guest stopped; `nil` if it runs, or if that was more than a restart's time ago.
+    var stoppedSeconds: UInt64? { returnsBySeconds.map { $0 - min($0, Self.restartSeconds) } }
 
     var rememberedAddresses: Set<ScopedAddress> { Set(addresses.keys).union(moved.keys) }
 
@@ -76,6 +81,14 @@ extension GuestPast {
         } else if let text = former.name {
             name = Name(text: text, untilSeconds: now.adding(Self.renameSeconds))
         }
+    }
+
+    /// Records the time if the guest has started, or has been renumbered after its start is over.
+    mutating func noteStart(of guest: Guest, after former: Guest, atSeconds now: UInt64) {
+        guard guest.runState == .running else { return }
+        guard former.runState == .running else { return startedSeconds = now }
+        let isStarting = now <= (startedSeconds ?? 0).adding(DoubtedSighting.startSeconds)
+        if !isStarting, guest.isRenumbered(since: former) { startedSeconds = now }
     }
 
     /// Forgets what has expired. A guest that Proxmox is still working on counts as restarting for
@@ -120,6 +133,7 @@ extension GuestPast {
         moved = moved.mapValues { min($0, now.adding(Self.moveSeconds)) }
         missing = missing.mapValues { min($0, now.adding(graceSeconds)) }
         ipv4Losses.turnClockBack(to: now)
+        startedSeconds = startedSeconds.map { min($0, now) }
     }
 
     /// Marks an address as floating, since it came from another guest that is still running.
@@ -154,5 +168,14 @@ extension GuestPast {
             past = Dictionary(uniqueKeysWithValues: kept.map { ($0.key, $0.value) })
         }
         return stamps
+    }
+}
+
+extension Guest {
+    /// Whether it has its first IPv4 address, or a new one in place of another.
+    fileprivate func isRenumbered(since former: Guest) -> Bool {
+        let before = Set(former.nicsByIPv4Address.keys)
+        let after = Set(nicsByIPv4Address.keys)
+        return !after.isSubset(of: before) && (before.isEmpty || !before.isSubset(of: after))
     }
 }

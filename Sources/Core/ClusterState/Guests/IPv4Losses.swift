@@ -62,7 +62,7 @@ struct IPv4Losses: Hashable, Sendable {
 extension Guest {
     /// The key of the NIC that has each usable address. NICs that Proxmox does not know may be
     /// inner networks, and are left out.
-    fileprivate var nicsByIPv4Address: [ScopedAddress: String] {
+    var nicsByIPv4Address: [ScopedAddress: String] {
         var keys: [ScopedAddress: String] = [:]
         for nic in interfaces where !nic.isOtherNIC {
             for address in nic.addresses(of: .ipv4).map(\.address.address) where address.isUsable {

@@ -85,6 +85,10 @@ extension ReplicatedState {
             for address in entry.usedAddresses { devices.forget(at: address, before: stop) }
         }
         guard rules.remembersGuests else { return derive(entry, atSeconds: clockSeconds) }
+        if rules.keepsSightings {
+            entry.past.noteStart(of: entry.guest, after: former, atSeconds: clockSeconds)
+            keepSightings(ofNICsIn: former, thatLeave: entry.guest)
+        }
         entry.past.note(entry.guest, after: former, atSeconds: clockSeconds)
         if awaitsAddresses {
             entry.past.noteAddresses(
@@ -96,6 +100,11 @@ extension ReplicatedState {
             noteSharedArrivals(at: &entry)
         }
         derive(entry, atSeconds: clockSeconds)
+        if rules.keepsSightings {
+            recordFurtherAddresses(of: entry.guest, after: former)
+            reviewSightings(of: entry.guest)
+        }
+        if rules.detectsTakeovers { noteTakeovers(around: id) }
         guard case .observed = report.addresses else { return }
         noteDepartures(from: id)
         noteSharedDepartures(from: id)
@@ -243,7 +252,9 @@ extension ReplicatedState {
         if isBack || former?.guest.interfaces != entry?.guest.interfaces {
             indexMACAddresses(of: entry, after: former, as: id)
         }
-        if let former { reviewAddresses(behind: former) }
+        guard let former else { return }
+        // Before level 8, the sightings of a removed NIC end with it.
+        reviewSightings(of: rules.keepsSightings ? (entry ?? former).guest : former.guest)
     }
 
     private mutating func indexMACAddresses(
@@ -255,7 +266,7 @@ extension ReplicatedState {
         }
         for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] {
             guestsByMAC[mac, default: []].insert(id)
-            devices.forget(mac)
+            if !rules.keepsSightings { devices.forget(mac) }
         }
     }
 

@@ -45,6 +45,44 @@ extension ReplicatedState {
         }
     }
 
+    /// Records as moved the addresses that a guest shares with one other, if the one that had them
+    /// first is switched off. Each has to keep another address in that network. A primary address
+    /// does not float: whoever else has it has made a mistake.
+    mutating func noteTakeovers(around id: GuestID) {
+        let seen = guests[id]?.seenAddresses(under: settings.naming) ?? [:]
+        guard seen.count > 1 else { return }
+        for (address, network) in seen.sorted(by: { $0.key < $1.key }) {
+            let order = { (entry: GuestEntry) in entry.addressStamps[address]?.order ?? 0 }
+            let pair = zones.guests(having: address).compactMap { guests[$0] }
+                .filter { $0.goneAtSeconds == nil }.sorted { order($0) < order($1) }
+            guard pair.count == 2, pair[0].guest.runState == .stopped,
+                pair[1].guest.runState == .running, order(pair[0]) < order(pair[1]),
+                pair.allSatisfy({ entry in
+                    let own = entry.seenAddresses(under: settings.naming).keys
+                    return own.contains(address)
+                        && !entry.isPrimary(address, under: settings.naming)
+                        && own.contains {
+                            $0 != address && entry.hasHad($0, in: network, before: order(pair[1]))
+                        }
+                })
+            else { continue }
+            for var entry in pair where entry.past.moved[address] == nil {
+                entry.past.noteMove(of: address, atSeconds: clockSeconds)
+                derive(entry, atSeconds: clockSeconds)
+            }
+        }
+    }
+
+    /// Whether an address of a NIC moves between guests. Names, conflicts and the search for
+    /// duplicates all go by this.
+    func isFloating(_ address: IPAddress, on interface: GuestInterface, of entry: GuestEntry)
+        -> Bool
+    {
+        let found = interface.addresses(of: address.family)
+        guard found.count > 1 || found.first?.deviceMAC != nil else { return false }
+        return entry.selection(under: settings.naming, rules).isFloating(address, on: interface)
+    }
+
     /// Whether the guest is running, recently lost the address, and keeps another in that network.
     private func gaveAway(_ address: ScopedAddress, in network: CIDR, _ id: GuestID) -> Bool {
         guard let entry = guests[id], entry.goneAtSeconds == nil, entry.guest.runState == .running,
@@ -79,6 +117,13 @@ extension GuestEntry {
                 networks[ScopedAddress(address, in: interface.routingDomain)] =
                     InterfaceAddress(address, prefixLength: found.address.prefixLength)?.network
             }
+        }
+    }
+
+    /// Whether the guest's other addresses in its network were added to this published one.
+    fileprivate func isPrimary(_ address: ScopedAddress, under policy: NamingPolicy) -> Bool {
+        guest.interfaces.flatMap(\.addresses).contains {
+            $0.isPrimary && policy.selection.published(for: $0.address.address) == address.address
         }
     }
 

@@ -20,7 +20,8 @@ extension Command.Body {
             .freeAddress, .allocate:
             Level.v020
         case .stageBackup, .restoreBackup, .turnClockBack: Level.v030
-        case .changeSDN, .reportDevices: Level.v040
+        case .changeSDN: Level.v040
+        case .reportDevices(let report): report.level
         case .reportResolver: Level.v060
         case .settleTransfers: Level.v080
         case .changeNetwork(let change): change.new?.level ?? Level.v040
@@ -40,6 +41,12 @@ extension [RecordSet] {
     /// The lowest level that supports these sets. Older name servers stop at an empty CAA value.
     fileprivate var level: UInt32 {
         contains { $0.data.contains(where: $0.key.type.isEmptyCAA) } ? Level.v060 : Level.v010
+    }
+}
+
+extension DeviceReport {
+    fileprivate var level: UInt32 {
+        silent.isEmpty && devices.allSatisfy { $0.port == nil } ? Level.v040 : Level.v080
     }
 }
 

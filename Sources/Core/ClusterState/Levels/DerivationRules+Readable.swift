@@ -48,10 +48,12 @@ extension DerivationRules {
 
     /// A guest's report as this level stores it.
     package func readable(_ report: GuestReport) -> GuestReport {
+        guard !reportsNextAddresses else { return report }
+        var report = report.atLevelSeven
         guard !followsMoves else { return report }
         guard !endsAddresses else { return report.atLevelFive }
         guard !weighsEvidence else { return report.atLevelFive.atLevelFour }
-        var report = report.atLevelFive.atLevelFour.atLevelThree
+        report = report.atLevelFive.atLevelFour.atLevelThree
         guard !believesEvidence else { return report }
         report.guest = report.guest.judgedByNames
         for index in report.guest.interfaces.indices {

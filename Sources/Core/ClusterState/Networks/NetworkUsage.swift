@@ -40,7 +40,7 @@ package struct NetworkUsage: Sendable {
         let spared = numbers(own + known.likelyGateways) + inner
         let sighted = [
             state.devices.numbers(in: pool.space), state.behindGuests.numbers(in: pool.space),
-            table.heardAddresses.numbers(in: pool.space),
+            table.heardAddresses(of: pool.space.family).numbers(in: pool.space),
         ].flatMap { $0.runs(in: pool.subnet.numbers) }
         taken =
             TakenNumbers(
@@ -135,6 +135,7 @@ extension ReplicatedState {
         }
         add(guestAddresses.living.all.lazy.map(\.key))
         add(guestAddresses.missing.all.lazy.map(\.key))
+        add(guestAddresses.next.all.lazy.map(\.key))
         add(guestAddresses.destroyed.all.lazy.map(\.key))
         add(claims.lazy.map(\.scopedAddress))
         add(entries.all.keys)
@@ -143,7 +144,10 @@ extension ReplicatedState {
         add(zones.provisioned.keyed.addresses.all.lazy.map(\.key))
         add(devices.addresses)
         add(behindGuests.addresses)
-        add(addressTable.heardAddresses.all.lazy.map(\.key))
+        for family in [AddressFamily.ipv4, .ipv6] {
+            let heard = addressTable.heardAddresses(of: family).all.lazy.map(\.key)
+            add(heard.filter { $0.address.family == family })
+        }
         add(hostAddresses.keys)
         add(sdn.addresses.all.lazy.map(\.key).filter(addressTable.hasSDNEntry))
         add(guestAddresses.gateways.keys)

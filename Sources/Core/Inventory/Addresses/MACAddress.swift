@@ -38,6 +38,10 @@ package struct MACAddress: Hashable, Sendable {
     /// The group bit is set: never the address of one interface.
     package var isMulticast: Bool { bits >> 40 & 1 == 1 }
 
+    /// Whether the address is in no maker's range, as those of containers are. QEMU's 52:54:00
+    /// counts as a maker's, although it is locally administered.
+    package var isMadeUp: Bool { bits >> 41 & 1 == 1 && bits >> 24 != 0x52_54_00 }
+
     /// Whether the address is that of a VRRP virtual router: it begins with 00-00-5E-00-01 for IPv4
     /// or 00-00-5E-00-02 for IPv6 (RFC 9568 section 7.3).
     package var isVirtualRouter: Bool {

@@ -81,6 +81,9 @@ package struct Guest: Hashable, Sendable {
         }
     }
 
+    /// Whether one of its NICs has the address, from any source.
+    package func has(_ address: IPAddress) -> Bool { interfaces.contains { $0.has(address) } }
+
     /// The guest in a message: "haos (VM 202)".
     package var label: String {
         let number = "\(kind == .qemu ? "VM" : "CT") \(id.vmid)"
@@ -154,6 +157,9 @@ package struct GuestInterface: Hashable, Sendable {
     /// The addresses that the NIC had before it moved to another link or IPv4 network, and that are
     /// not known to work on the new one. The most recent is last. Empty before level 6.
     package var addressesBeforeMove: [IPAddress] = []
+    /// The addresses that the configuration gives it only from the guest's next start on; sorted.
+    /// Empty before level 8.
+    package var nextAddresses: [IPAddress] = []
 
     /// An interface of which nothing but its key is known.
     package init(key: String) {
@@ -283,6 +289,9 @@ package struct GuestAddress: Hashable, Sendable {
     /// The guest reported the address after its prefix had run out, so that it does not depend on
     /// router advertisements. `false` before level 6.
     package var outlivesPrefix = false
+    /// A Linux guest agent listed this address first of several in its IPv4 network, so the others
+    /// were added to it. `false` before level 8.
+    package var isPrimary = false
 
     package init(
         _ address: InterfaceAddress, origin: Origin, device: String = "",

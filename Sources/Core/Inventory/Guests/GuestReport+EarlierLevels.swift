@@ -3,6 +3,15 @@
 // here may change. From level 4 on, `AddressChoice` decides before the report is made.
 
 extension GuestReport {
+    /// The report for a cluster at level 7 (see `Level`): without the fields that level 8 added.
+    package var atLevelSeven: GuestReport {
+        var report = self
+        for index in report.guest.interfaces.indices {
+            report.guest.interfaces[index].dropLevelEight()
+        }
+        return report
+    }
+
     /// The report for a cluster at level 5 (see `Level`): without the fields that level 6 added.
     package var atLevelFive: GuestReport {
         var report = self
@@ -62,6 +71,13 @@ extension Guest {
 }
 
 extension GuestInterface {
+    /// Clears the data that cluster level 8 added, which earlier levels cannot store.
+    fileprivate mutating func dropLevelEight() {
+        nextAddresses = []
+        for index in heard.indices { heard[index].isAnnounced = false }
+        for index in addresses.indices { addresses[index].isPrimary = false }
+    }
+
     /// Clears the data that cluster level 6 added, which earlier levels cannot store.
     fileprivate mutating func dropLevelSix() {
         usesDHCP = false

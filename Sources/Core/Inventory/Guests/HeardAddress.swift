@@ -31,6 +31,9 @@ package struct HeardAddress: Hashable, Sendable {
     package var tag: VLANID?
     /// The frames' source MAC address, if it differs from the NIC's. `nil` before level 4.
     package var otherMAC: MACAddress?
+    /// Whether a gratuitous ARP had it, as when an address is added or taken over. `false` before
+    /// level 8.
+    package var isAnnounced = false
 
     /// The maximum number of heard addresses kept for one NIC.
     package static let limit = 8
@@ -53,6 +56,10 @@ package struct HeardAddress: Hashable, Sendable {
     /// Ranks the evidence, greater is better. Frames from another MAC address rank just above an
     /// ARP reply.
     package var weight: Int { otherMAC == nil ? 2 * Int(evidence.rawValue) : 3 }
+
+    /// Whether the VM had the other address first, and added this one or took it over: only this
+    /// one was announced.
+    package func isAdded(to other: HeardAddress) -> Bool { isAnnounced && !other.isAnnounced }
 
     /// The address is from a DHCPv6 lease.
     package var isIPv6Lease: Bool { address.isIPv6 && evidence >= .lease }

@@ -44,6 +44,14 @@ package struct AddressSelection {
             ? plugged : all
     }
 
+    /// Whether an address of a NIC moves between guests, also if the settings withhold it anyway.
+    package func isFloating(_ address: IPAddress, on interface: GuestInterface) -> Bool {
+        verdicts(on: interface) { AddressClass.rejection(of: $0.address.address) }.contains {
+            guard case .floating = $0.outcome else { return false }
+            return $0.found.address.address == address
+        }
+    }
+
     /// Returns the verdicts for all NICs. On the NICs whose keys are in `unplugged`, only addresses
     /// that the operator has set are accepted.
     private func verdicts(unplugged: Set<String>) -> [AddressVerdict] {
@@ -81,6 +89,12 @@ package struct AddressSelection {
     }
 
     private func verdicts(on interface: GuestInterface) -> [AddressVerdict] {
+        verdicts(on: interface) { rejection(of: $0, on: interface) }
+    }
+
+    private func verdicts(
+        on interface: GuestInterface, rejecting rejection: (GuestAddress) -> Withholding?
+    ) -> [AddressVerdict] {
         var found: [IPAddress: GuestAddress] = [:]
         for candidate in interface.addresses {
             let known = found[candidate.address.address]
@@ -89,7 +103,7 @@ package struct AddressSelection {
             }
         }
         let candidates = found.values.sorted()
-        let eligible = candidates.filter { rejection(of: $0, on: interface) == nil }
+        let eligible = candidates.filter { rejection($0) == nil }
         let withheldIPv6 = withheldGeneratedIPv6(among: eligible, on: interface)
         let prefixed = Set(
             eligible.map(\.address).filter { $0.prefixLength < $0.address.bitWidth }
@@ -99,7 +113,8 @@ package struct AddressSelection {
                 interface: interface.key, found: candidate,
                 address: scoped(candidate, on: interface),
                 outcome: outcome(
-                    of: candidate, on: interface, besidePrefixes: prefixed,
+                    of: candidate, on: interface, rejection: rejection(candidate),
+                    besidePrefixes: prefixed,
                     withheldIPv6: withheldIPv6))
         }
         return rules.detectsFloatingAddresses
@@ -135,14 +150,12 @@ package struct AddressSelection {
     ///
     /// - `families`: the families in which the NIC has a prefix shorter than /32 or /128.
     private func outcome(
-        of candidate: GuestAddress, on interface: GuestInterface,
+        of candidate: GuestAddress, on interface: GuestInterface, rejection: Withholding?,
         besidePrefixes families: Set<AddressFamily>,
         withheldIPv6: [IPAddress: Withholding]
     ) -> AddressVerdict.Outcome {
         if candidate.origin == .assigned { return .accepted }
-        if let reason = rejection(of: candidate, on: interface) {
-            return .withheld(reason)
-        }
+        if let rejection { return .withheld(rejection) }
         if let mac = candidate.deviceMAC, mac.isVirtualRouter {
             return .floating(.virtualRouter(mac))
         }

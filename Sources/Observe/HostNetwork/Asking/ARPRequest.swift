@@ -5,7 +5,7 @@ package import Inventory
 package struct ARPRequest: Hashable, Sendable {
     /// The IPv4 dummy address 192.0.0.8 (RFC 7600), which no device has. A request from 0.0.0.0
     /// looks like an ARP probe, and would make some guests drop their address.
-    static let dummySender = IPAddress.v4(IPv4Address(bits: 0xC000_0008))
+    package static let dummySender = IPAddress.v4(IPv4Address(bits: 0xC000_0008))
     /// A documentation address (RFC 5737) that detects proxy ARP: only a proxy answers for it.
     static let farTarget = IPAddress.v4(IPv4Address(bits: 0xC633_644D))
 

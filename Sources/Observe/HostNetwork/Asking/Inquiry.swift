@@ -109,15 +109,17 @@ struct Inquiry: Sendable {
 }
 
 /// The pauses between repeated inquiries, which double up to an hour.
-struct GrowingPause: Sendable {
+package struct GrowingPause: Sendable {
     static let longest = Duration.seconds(3_600)
 
     private var length = Duration.seconds(8)
 
+    package init() {}
+
     /// Whether no pause returned so far was longer than 64 s.
     var isShort: Bool { length <= .seconds(128) }
 
-    mutating func next() -> Duration {
+    package mutating func next() -> Duration {
         defer { length = min(length * 2, Self.longest) }
         return length
     }

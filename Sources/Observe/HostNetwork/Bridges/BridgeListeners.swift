@@ -1,5 +1,3 @@
-import CNetlink
-import Glibc
 import Inventory
 
 /// Listens for ARP on the host's bridges, and on request on uplinks. The sockets cause no
@@ -69,8 +67,10 @@ final class BridgeListeners {
     /// those in the host's own VLANs.
     ///
     /// - `tag`: the one that the VM has put on the frame.
-    func add(_ frame: ARPFrame, tag: VLANID?, from port: Attachment?) {
-        guard let port, let bridge = port.bridge,
+    func add(
+        _ frame: ARPFrame, tag: VLANID?, from nic: BridgeSighting.NIC, attached port: Attachment
+    ) {
+        guard let bridge = port.bridge,
             fromGuests[bridge]?.count ?? 0 < Self.framesInTurn.each
         else { return }
         if let tag, port.vlan != nil, !port.trunks.contains(where: { $0.contains(tag.number) }) {
@@ -78,7 +78,8 @@ final class BridgeListeners {
         }
         let vlan = tag ?? port.vlan
         fromGuests[bridge, default: []].insert(
-            BridgeSighting(frame.sender, mac: frame.mac, isReply: frame.asker != nil, vlan: vlan))
+            BridgeSighting(
+                frame.sender, mac: frame.mac, isReply: frame.asker != nil, vlan: vlan, nic: nic))
     }
 
     private func open(_ wanted: [Uplink]) {
@@ -110,45 +111,5 @@ final class BridgeListeners {
             }
         }
         sockets = kept
-    }
-}
-
-/// A packet socket for the ARP frames of one link.
-final class ARPSocket {
-    let link: Int32
-    private let descriptor: Int32
-
-    /// Opens the socket; `nil` if the link has gone meanwhile.
-    init?(_ link: Int32) throws(HostNetworkError) {
-        let descriptor = pipam_arp_open(link)
-        guard descriptor != -ENODEV else { return nil }
-        guard descriptor >= 0 else { throw .failed("packet socket", descriptor) }
-        self.link = link
-        self.descriptor = descriptor
-    }
-
-    deinit { close(descriptor) }
-
-    /// Passes on the frames that wait, each with whether it had a VLAN tag.
-    func read(upTo limit: Int, _ apply: (ARPFrame, Bool) -> Void) {
-        var buffer = [UInt8](repeating: 0, count: ARPFrame.octets)
-        for _ in 0..<limit {
-            var wasTagged = false
-            let count = pipam_host_receive(descriptor, link, &buffer, buffer.count, &wasTagged)
-            guard count != -EAGAIN else { return }
-            if count > 0, let frame = ARPFrame(buffer[..<count]) { apply(frame, wasTagged) }
-        }
-    }
-
-    /// Sends an ARP request from the link's MAC address: unicast to `mac`, or broadcast if `nil`.
-    func ask(_ request: ARPRequest, of mac: MACAddress?) throws(HostNetworkError) {
-        var octets = [UInt8](repeating: 0, count: 6)
-        guard pipam_port_address(descriptor, &octets) == 0,
-            let own = MACAddress(octets: octets[...]), let all = MACAddress(bits: (1 << 48) - 1)
-        else { throw .failed(call: "ARP request", reason: "the link has no MAC address") }
-        let frame = request.frame(from: own, to: mac ?? all)
-        // A full queue loses one request, as the wire may.
-        guard send(descriptor, frame, frame.count, 0) >= 0 || errno == ENOBUFS || errno == EAGAIN
-        else { throw .failed("ARP request", errno) }
     }
 }

@@ -1,7 +1,8 @@
 import Inventory
 
 /// Runs the ARP scans that the agent orders, one at a time and rate-limited. Checks that the sender
-/// is the host's own address in the targets' network. Only one thread may use it.
+/// is the host's own address in the targets' network, unless the requests go to single MAC
+/// addresses on a guest's port. Only one thread may use it.
 final class BridgeScanner {
     private struct Running {
         let order: BridgeOrders.Scan
@@ -62,6 +63,12 @@ final class BridgeScanner {
     private static func begin(_ order: BridgeOrders.Scan, on host: HostModel)
         throws(HostNetworkError) -> Running
     {
+        if let port = host.table[order.link]?.guestPort {
+            guard order.targets.allSatisfy({ $0.mac != nil }),
+                let socket = try ARPSocket(port.index, isPort: true)
+            else { throw .failed(call: order.link, reason: "a guest's port gets no broadcast") }
+            return Running(order: order, socket: socket, rest: order.targets[...])
+        }
         let isOwn = host.ownAddresses[order.link]?.contains { own in
             own.address == order.sender
                 && order.targets.allSatisfy { own.network.contains($0.address) }
@@ -78,16 +85,23 @@ final class BridgeScanner {
         defer { running = scan }
         let order = scan.order
         let socket = scan.socket
-        socket.read(upTo: Self.answerLimit) { frame, wasTagged in
-            guard !wasTagged, frame.asker == order.sender,
-                order.targets.contains(where: { $0.address == frame.sender }),
+        let add = { (frame: ARPFrame) in
+            guard order.targets.contains(where: { $0.address == frame.sender }),
                 scan.answers.count < Self.answerLimit
             else { return }
             scan.answers.insert(BridgeSighting(frame.sender, mac: frame.mac, isReply: true))
         }
+        if socket.isPort {
+            socket.readFromGuest(upTo: Self.answerLimit, add)
+        } else {
+            socket.read(upTo: Self.answerLimit) { frame, wasTagged in
+                if !wasTagged, frame.asker == order.sender { add(frame) }
+            }
+        }
         guard let target = scan.rest.popFirst() else { return false }
         if target.address != order.sender {
-            let request = ARPRequest(sender: order.sender, target: target.address, tag: nil)
+            let tag = socket.isPort ? target.tag : nil
+            let request = ARPRequest(sender: order.sender, target: target.address, tag: tag)
             try socket.ask(request, of: target.mac)
         }
         nextTurn = now + (scan.rest.isEmpty ? Self.timeout : Self.pause)

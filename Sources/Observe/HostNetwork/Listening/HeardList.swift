@@ -37,15 +37,18 @@ struct HeardList: Sendable {
     mutating func add(_ new: HeardAddress, at now: Moment) -> Hearing {
         var hearing = next(at: now)
         var best = new
+        var isAnnounced = new.evidence == .announcement
         if let place = addresses.firstIndex(where: { $0.address == new.address }) {
             let known = addresses.remove(at: place)
             if known.weight >= new.weight { best = known }
             let isLeasedAnew = known.evidence < .lease && new.evidence >= .lease
             best.sinceSeconds = isLeasedAnew ? new.sinceSeconds : known.sinceSeconds
             best.prefixLength = new.prefixLength ?? known.prefixLength
+            isAnnounced = isAnnounced || known.isAnnounced
         } else if !makeRoom(for: new, now.instant) {
             return hearing
         }
+        best.isAnnounced = isAnnounced
         hearing.isFromOtherMAC = best.otherMAC != nil
         addresses = (addresses + [best]).sorted { $0.address < $1.address }
         hearings[new.address] = hearing

@@ -57,7 +57,7 @@ final class Port {
     var holdsLease: Bool { memory.holdsLease }
 
     /// Reads and records the queued frames, up to the rate limit. Calls `arp` with each ARP frame
-    /// from the NIC's own MAC address, and its VLAN tag.
+    /// and its VLAN tag.
     func read(
         into buffer: inout [UInt8], at now: ContinuousClock.Instant,
         arp: (ARPFrame, VLANID?) -> Void
@@ -71,14 +71,14 @@ final class Port {
             // Errors count towards the limit but do not close the socket: a port that is down
             // returns an error, and works again once it is up.
             second.frames += 1
+            if count > 0, !isOutgoing, let frame = ARPFrame(buffer[..<count]) {
+                arp(frame, VLANID(Int(tag)))
+            }
             guard count > 0,
                 let frame = PortFrame(buffer[..<count], isOutgoing: isOutgoing, of: tap.mac)
             else {
                 if count == PortFilter.sampleOctets { memory.skipSample(at: now) }
                 continue
-            }
-            if let own = ARPFrame(buffer[..<count]), own.mac == tap.mac {
-                arp(own, VLANID(Int(tag)))
             }
             memory.record(
                 frame, tag: VLANID(Int(tag)), isBroadcast: buffer[0] == 0xFF,

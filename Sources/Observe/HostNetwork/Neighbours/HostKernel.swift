@@ -58,14 +58,16 @@ package enum HostKernel {
         return links.first { $0.index == own.link }?.mac
     }
 
-    /// Whether a bridge reaches a MAC address through a port of this guest.
-    package static func isBehindPort(ofGuest vmid: UInt32, _ mac: MACAddress) -> Bool {
+    /// Whether a bridge reaches a MAC address through a port of this guest; `nil` if none of the
+    /// guest's bridges knows it, or the guest does not run on this host.
+    package static func isBehindPort(ofGuest vmid: UInt32, _ mac: MACAddress) -> Bool? {
         guard let kernel = try? NetlinkSocket(), let table = try? LinkTable(askedOf: kernel) else {
-            return false
+            return nil
         }
-        return table.guestPorts.filter { $0.vmid == vmid }.contains {
-            table.reaches(mac, through: table[$0.index], askedOf: kernel)
+        let verdicts = table.guestPorts.filter { $0.vmid == vmid }.compactMap {
+            table.isLastSeen(mac, at: table[$0.index], askedOf: kernel)
         }
+        return verdicts.isEmpty ? nil : verdicts.contains(true)
     }
 
     private static func addresses() -> [LinkAddress] {

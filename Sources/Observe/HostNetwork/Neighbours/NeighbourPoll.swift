@@ -14,8 +14,8 @@ extension HostModel {
         self.nics = nics
         let table = table
         return self.neighbours.update(neighbours, networks: networks, nics: nics) { nic, mac in
-            table.reaches(
-                mac, through: table["tap\(nic.vmid)i\(nic.key.dropFirst(3))"], askedOf: kernel)
+            let port = table["tap\(nic.vmid)i\(nic.key.dropFirst(3))"]
+            return table.isLastSeen(mac, at: port, askedOf: kernel) == true
         }
     }
 

@@ -18,14 +18,16 @@ extension LinkTable {
         }
     }
 
-    /// Whether the bridge of a port last saw a MAC address there.
-    func reaches(_ mac: MACAddress, through port: Link?, askedOf kernel: some LinkKernel) -> Bool {
+    /// Whether the bridge of a port last saw a MAC address there, and not at another port; `nil` if
+    /// the bridge does not know it.
+    func isLastSeen(_ mac: MACAddress, at port: Link?, askedOf kernel: some LinkKernel) -> Bool? {
         guard let port, let bridge = self[port.master], case .bridge = bridge.kind else {
-            return false
+            return nil
         }
         let request = LinkRequest.port(
             of: mac, bridge: bridge.index, vlan: bridge.hasVLANs ? vlans(of: port)?.native : nil)
         // The kernel refuses if the bridge does not know the address.
-        return (try? kernel.list(request) { Neighbour.port($0) })?.contains(port.index) ?? false
+        let ports = (try? kernel.list(request) { Neighbour.port($0) }) ?? []
+        return ports.isEmpty ? nil : ports.contains(port.index)
     }
 }

@@ -22,6 +22,7 @@ extension FrameWriter {
             writer.put(scan.targets) { writer, target in
                 writer.put(UInt32(truncatingIfNeeded: target.address.number))
                 writer.put(target.mac?.bits ?? 0)
+                writer.put(target.tag?.number ?? 0)
             }
         }
     }
@@ -32,6 +33,10 @@ extension FrameWriter {
         put(sighting.isReply)
         put(sighting.wasTagged)
         put(sighting.vlan?.number ?? 0)
+        put([sighting.nic].compactMap(\.self)) { writer, nic in
+            writer.put(nic.vmid)
+            writer.put(nic.key)
+        }
     }
 }
 
@@ -62,7 +67,8 @@ extension FrameReader {
             let address = try reader.ipv4()
             let bits = try reader.u64()
             guard let mac = MACAddress(bits: bits) else { throw FrameError.malformed }
-            return BridgeOrders.Scan.Target(address, mac: bits == 0 ? nil : mac)
+            return BridgeOrders.Scan.Target(
+                address, mac: bits == 0 ? nil : mac, tag: VLANID(Int(try reader.u16())))
         }
         guard targets.count <= BridgeOrders.Scan.targetLimit else { throw .malformed }
         return BridgeOrders.Scan(number: number, link: link, sender: sender, targets: targets)
@@ -74,8 +80,14 @@ extension FrameReader {
             guard let mac = MACAddress(bits: try reader.u64()) else { throw FrameError.malformed }
             return BridgeSighting(
                 address, mac: mac, isReply: try reader.flag(), wasTagged: try reader.flag(),
-                vlan: VLANID(Int(try reader.u16())))
+                vlan: VLANID(Int(try reader.u16())), nic: try reader.nic())
         }
+    }
+
+    private mutating func nic() throws(FrameError) -> BridgeSighting.NIC? {
+        try list { reader throws(FrameError) in
+            BridgeSighting.NIC(vmid: try reader.u32(), key: try reader.text())
+        }.first
     }
 
     /// Reads an IPv4 address. Refuses 0.0.0.0 and the like, since root puts it into ARP requests.

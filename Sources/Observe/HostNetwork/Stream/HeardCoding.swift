@@ -9,6 +9,7 @@ extension FrameWriter {
             writer.put(heard.sinceSeconds)
             writer.put(UInt32(heard.tag?.number ?? 0))
             writer.put(heard.otherMAC?.bits ?? .max)
+            writer.put(heard.isAnnounced)
         }
         put(port.questions) { writer, question in
             writer.put(question.old)
@@ -135,10 +136,12 @@ extension FrameReader {
         guard let evidence = HeardAddress.Evidence(rawValue: try u8()),
             case let length = Int(try u8()), length <= address.bitWidth
         else { throw .malformed }
-        return HeardAddress(
+        var heard = HeardAddress(
             address, evidence: evidence, prefixLength: length == 0 ? nil : length,
             sinceSeconds: try u64(), tag: VLANID(Int(try u32())),
             otherMAC: MACAddress(bits: try u64()))
+        heard.isAnnounced = try flag()
+        return heard
     }
 
     private mutating func contest() throws(FrameError) -> AddressContest {

@@ -249,8 +249,45 @@ import Testing
         #expect(hosts.answer(100) == ["10.0.0.5"])
         for seconds in [15, 400] {
             try wait(seconds)
-            #expect(hosts.answer(100) == [answers ? "10.0.0.5" : "10.0.0.6"] && codes == [])
+            #expect(hosts.answer(100) == [answers ? "10.0.0.5" : "10.0.0.6"])
+            #expect(codes == (answers ? ["guest_address_doubted"] : []))
         }
+    }
+
+    /// Has a VM that was known by the source of its packets send an ARP request from 10.0.0.6.
+    private mutating func hearTwoAddresses(announcing announced: [String]) throws {
+        try start()
+        alive = ["10.0.0.5", "10.0.0.6"]
+        for _ in 0..<2 {
+            try hosts.send([.source(try ip("10.0.0.5"))], from: 100)
+            try wait(10)
+        }
+        try hosts.send(announced.map { .announcement(try ip($0)) }, from: 100)
+        try speak("10.0.0.6")
+    }
+
+    @Test mutating func aJailThatAnnouncesItsAddressIsNoNotice() throws {
+        try hearTwoAddresses(announcing: ["10.0.0.6"])
+        for seconds in [0, 400] {
+            try wait(seconds)
+            #expect(hosts.answer(100) == ["10.0.0.5"] && codes == [])
+        }
+    }
+
+    @Test(arguments: [[], ["10.0.0.5"], ["10.0.0.5", "10.0.0.6"]])
+    mutating func twoAddressesThatLookAlikeAreOneNotice(announced: [String]) throws {
+        try hearTwoAddresses(announcing: announced)
+        let notice = try #require(hosts.notices.first)
+        #expect(
+            notice.message == """
+                g100 (VM 100) is published with 10.0.0.5, but its net0 uses 10.0.0.6 too, and its \
+                traffic does not show which is its own
+                """)
+        #expect(notice.remedy.contains("pipamctl guest set 100 --address 10.0.0.6"))
+        try wait(400)
+        #expect(hosts.notices.count == 1)
+        try speak("10.0.0.5")
+        #expect(hosts.answer(100) == ["10.0.0.5"] && codes == [])
     }
 
     @Test(arguments: [UInt32(3), 4])

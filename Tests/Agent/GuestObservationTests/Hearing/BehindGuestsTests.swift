@@ -73,7 +73,9 @@ import Testing
         #expect(try nextFree() == "10.0.0.10")
     }
 
-    @Test mutating func itEndsWithItsGuestOrItsNIC() throws {
+    @Test(arguments: [Level.v070, Level.v080])
+    mutating func itEndsWithItsGuestAndAtLevelSevenWithItsNIC(level: UInt32) throws {
+        hosts = try ListeningHosts(level: level)
         try startNodes()
         try announce(10...10)
         try announce(11...11, from: 101)
@@ -81,7 +83,10 @@ import Testing
         #expect(try nextFree() == "10.0.0.10" && nextFree(from: 11) == "10.0.0.12")
         try hosts.run(101, false)
         try hosts.write(101, ["net0: virtio=BC:24:11:00:09:09,bridge=vmbr0"])
-        #expect(try nextFree(from: 11) == "10.0.0.11")
+        #expect(try nextFree(from: 11) == (level == Level.v070 ? "10.0.0.11" : "10.0.0.12"))
+        #expect(try nextFree(from: 6) == (level == Level.v070 ? "10.0.0.6" : "10.0.0.7"))
+        try hosts.destroy(101)
+        #expect(try nextFree(from: 11) == "10.0.0.11" && nextFree(from: 6) == "10.0.0.6")
     }
 
     @Test mutating func anOwnAddressIsFreeOnceItIsLeftThoughFramesComeEarlyOrLate() throws {

@@ -133,6 +133,20 @@ import Zones
         }
     }
 
+    @Test mutating func aFixedAddressReturnsBesideAnotherOne() throws {
+        let both = ["2001:db8:1::10", "2001:db8:1::11"]
+        try start(["agent: 1"])
+        try advertise()
+        try hosts.agent(of: 100, says: ["10.0.0.5/24"] + both.map { "\($0)/64" })
+        try hosts.agent(of: 100, says: nil)
+        for answering in [both, [both[1]], both] {
+            alive = ["10.0.0.5"] + answering
+            try hosts.send([.linkLocalProbe], from: 100)
+            try wait(60)
+            #expect(six == answering)
+        }
+    }
+
     // MARK: Link and prefix
 
     @Test(arguments: ["bridge=vmbr1", "bridge=vmbr0,tag=30"], [true, false])

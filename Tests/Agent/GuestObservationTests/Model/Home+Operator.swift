@@ -207,9 +207,11 @@ extension Home {
             let text = lines(names, number)
             var request = ZoneImportRequest(text: Array(text.utf8), zone: notebook.domain)
             request.merge = merges
+            // Inside setup's zone, the import would make a new zone, and take the guests' names.
+            let isInner = pipam.isFromSetup && notebook.domain == "lab.home.example."
             let intention = Intention(
                 makes: [.init("\(full(names[2])) A", "\(IPAddress.lan(number + 1))")],
-                mayBeRefused: names.contains(where: isInUse))
+                mayBeRefused: isInner || names.contains(where: isInUse))
             try await edit(
                 "zone import\(merges ? " --merge" : ""), of \(text.debugDescription)", intention
             ) {

@@ -158,6 +158,12 @@ extension Installation {
                 try hosts.apply(.changeSDN(change))
             }
         case .lease: _ = update("lease.\(Rack.domain)", .a, to: address.octets, key: "rack")
+        case .nextAddress:
+            var guest = try stranger(Rack.renumbered)
+            guest.name = "renumbered"
+            guest.runState = .stopped
+            guest.interfaces[0].nextAddresses = [address]
+            try hosts.apply(.reportGuests([GuestReport(guest: guest, addresses: .observed)]))
         default:
             var guest = try stranger(Rack.docker)
             guest.interfaces[0].heard = [

@@ -36,10 +36,11 @@ struct Home {
     private var backup: (text: String, books: Books, world: World)?
     private(set) var restoredAt: Int?
 
-    init(habits: [Story.Habit]) throws {
+    init(habits: [Story.Habit], level: UInt32 = DerivationRules.latest.level) throws {
         world = World(habits: habits)
         pipam = try Installation(
-            asks: !habits.contains(.hostsDoNotAsk), isFromSetup: habits.contains(.startsFromSetup))
+            asks: !habits.contains(.hostsDoNotAsk), isFromSetup: habits.contains(.startsFromSetup),
+            level: level)
     }
 
     var notebook: Notebook { books.notebook }
@@ -64,6 +65,7 @@ struct Home {
         case .pipam(let event): try await perform(event)
         case .seconds(let count): try count > 600 ? leap(count) : pass(count)
         case .days(let count): try leap(count * 86_400)
+        case .scan: if world.isHeard { try await scan() }
         case .rest: try await rest()
         case .routine: try await checkThatStateDoesNotGrow()
         }
@@ -75,7 +77,8 @@ struct Home {
     private mutating func rest() async throws {
         try start()
         let awaitsLease = world.guests.values.contains { $0.client.isDead || !$0.lost.isEmpty }
-        try pass(awaitsLease ? 145 : 90)
+        // Without questions, a doubt takes a minute from a VM's next ARP request.
+        try pass(awaitsLease ? 145 : asks ? 90 : 110)
         world.settle()
         world.note("the world has come to rest")
         try await checkInvariants()
@@ -206,12 +209,16 @@ struct Home {
         edits = []
         restoredAt = world.time
         books.missing = books.missing.merging(backup.world.guests) { $1 }.filter {
-            world.guests[$0.key] == nil
+            world.guests[$0.key] == nil && world.templates[$0.key] == nil
         }
-        world.destroyed = backup.world.destroyed.filter { world.guests[$0.key] == nil }
+        world.destroyed = backup.world.destroyed.filter {
+            world.guests[$0.key] == nil && world.templates[$0.key] == nil
+        }
         try pipam.hosts.reportAll()
         try pipam.hosts.reportGone(books.missing.keys.sorted())
-        for number in books.rack?.placed[.behindVM] ?? [] { try pipam.place(.behindVM, at: number) }
+        for use in [Rack.Use.behindVM, .nextAddress] {
+            for number in books.rack?.placed[use] ?? [] { try pipam.place(use, at: number) }
+        }
         try pipam.hosts.apply(.advance)
         try deliver()
         try checkThatWorkIsKept()

@@ -24,6 +24,8 @@ enum Event {
     case pipam(PipamEvent)
     case seconds(Int)
     case days(Int)
+    /// The operator scans the home's network.
+    case scan
     /// The world comes to rest, and all invariants are checked.
     case rest
     /// Months pass in which as much goes as comes.
@@ -52,6 +54,21 @@ enum GuestEvent {
     /// A container starts before the router does, and has no address until it `findsRouter`.
     case bootsAlone
     case findsRouter
+    /// Its load balancers and macvlan containers go, and say nothing.
+    case stopsServing
+    /// A container in it gets an address, with a MAC address of its own.
+    case runsMacvlan
+    /// A server is switched off, and becomes a VM with the same MAC address.
+    case isImported
+    /// While it is stopped, its first NIC gets another MAC address.
+    case getsNewNIC
+    /// It is stopped, is heard from another cluster, and is destroyed here.
+    case emigrates
+    /// While it runs, cloud-init gets another address for its next start.
+    case changesCloudInit
+    case becomesTemplate
+    /// It takes the floating address, unless a running guest has that.
+    case takesOver
 }
 
 enum DeviceEvent {
@@ -104,6 +121,21 @@ enum PipamEvent {
 }
 
 extension Story {
+    /// One of two load balancers has the floating address, is switched off, and the other takes it.
+    static let failover: [Event] =
+        [UInt32(106), 107].flatMap { vmid in
+            [
+                .guest(vmid, .isCreated(.agentVM, nics: 1, configured: Int(vmid) - 70)),
+                .guest(vmid, .boots(0)),
+            ]
+        } + [
+            .guest(106, .takesOver), .guest(106, .stops(releases: false)), .guest(107, .takesOver),
+        ]
+
+    static func clone(_ vmid: UInt32, from source: UInt32) -> [Event] {
+        [.guest(vmid, .isCloned(from: source)), .guest(vmid, .boots(0))]
+    }
+
     /// Leaves out events and habits as long as the story still fails.
     func shortened(while fails: (Story) async -> Bool) async -> Story {
         var best = self

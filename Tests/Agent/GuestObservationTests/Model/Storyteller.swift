@@ -18,7 +18,32 @@ struct Storyteller {
         var story = teller.story(isOfRack: seed % 10 == 3, hasRoutine: seed % 40 == 5)
         if seed % 4 < 2 { story.habits.append(.startsFromSetup) }
         if seed.isMultiple(of: 2) { story = teller.addingIPv6(to: story) }
-        return seed.isMultiple(of: 3) ? teller.addingLoadBalancer(to: story) : story
+        if seed.isMultiple(of: 3) { story = teller.addingLoadBalancer(to: story) }
+        return seed % 5 < 2 ? teller.addingRareDays(to: story) : story
+    }
+
+    /// Strews in what leaves an address in use that no guest is known to have.
+    private mutating func addingRareDays(to story: Story) -> Story {
+        var events: [Event] = []
+        for event in story.events { events += (random.oneIn(5) ? rareDay() : []) + [event] }
+        return Story(habits: story.habits, events: events)
+    }
+
+    private mutating func rareDay() -> [Event] {
+        let vmid = random.pick(Self.vmids)
+        let on = { (events: [GuestEvent]) in events.map { Event.guest(vmid, $0) } }
+        let stop = GuestEvent.stops(releases: false)
+        let settled = on([.takes(own(vmid), announces: true)]) + [.rest] + on([stop])
+        return switch number(0...7) {
+        case 0: on([.runsMacvlan])
+        case 1: on([.isDestroyed, .isImported])
+        case 2: settled + on([.getsNewNIC])
+        case 3: settled + [.seconds(6)] + on([.emigrates])
+        case 4: on([.changesCloudInit])
+        case 5: settled + on([.becomesTemplate]) + Story.clone(104, from: vmid)
+        case 6: Story.failover
+        default: on([.stopsServing]) + [.scan]
+        }
     }
 
     /// Strews in addresses that come to be behind guests, and move between them.

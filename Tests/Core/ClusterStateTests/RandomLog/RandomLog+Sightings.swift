@@ -82,12 +82,15 @@ extension RandomLog {
         case 0:
             guest.runState = .stopped
             guest.stoppedAtSeconds = cluster.time
+            if oneIn(3) { nic.mac = try mac() }
         case 1: guest.name = oneIn(3) ? nil : label()
         case 2: nic.ended = nic.addresses.popLast().map { [EndedAddress($0, .prefixEnded)] } ?? []
         case 3: nic.leases = found.prefix(1).map { Lease($0, lengthSeconds: 600, isGranted: true) }
         case 4:
             nic.heard = [HeardAddress(address(), evidence: .traffic, sinceSeconds: cluster.time)]
+            nic.heard[0].isAnnounced = oneIn(2)
             nic.gateways = [address()]
+            nic.nextAddresses = [address()]
         case 5:
             nic.addressesBeforeMove = Array(found.prefix(1))
             nic.addresses = []
@@ -131,9 +134,17 @@ extension RandomLog {
         let devices = try (0..<number(2...8)).map { _ in
             var device = Device(address(), mac: try mac(), isReply: oneIn(3))
             if oneIn(4) { device.conflict = .init(holderMAC: try mac(), seconds: cluster.time) }
+            if state.rules.keepsSightings, oneIn(3) {
+                device.port = Device.Port(vmid: vmid(), interface: "net0", vlan: VLANID(20))
+            }
             return device
         }
         let scanned = oneIn(4) ? AddressRange(text: "10.0.5.0/24") : nil
-        return DeviceReport(devices, in: try pool(), wasAsked: oneIn(3), scanned: scanned)
+        let known = [state.devices, state.behindGuests].flatMap {
+            $0.addresses.sorted().flatMap($0.at)
+        }
+        return DeviceReport(
+            devices, in: try pool(), wasAsked: oneIn(3), scanned: scanned,
+            silent: state.rules.keepsSightings ? half(of: half(of: known)).map(\.key) : [])
     }
 }

@@ -129,8 +129,7 @@ def a_claim_for_another_guest_is_released(lab):
     lab.leader.run('pipamctl address claim 10.0.5.0/24 --key shop --name shop --address 10.0.5.226')
     lab.proxmox.add_container(lab.follower, 226, 'squatter', '10.0.5.226')
     problem = lab.see('address_contested')
-    assert 'shop' in problem.type('pipamctl address list', lab.follower)
-    problem.type('pipamctl address release 10.0.5.0/24 --key KEY', lab.follower, KEY='shop')
+    problem.type('pipamctl address release 10.0.5.0/24 --key shop', lab.follower)
     problem.ends()
 
 

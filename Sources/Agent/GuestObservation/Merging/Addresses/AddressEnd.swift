@@ -10,6 +10,7 @@ enum AddressEnd: String, CaseIterable {
     case moved
     case notReported = "not reported"
     case reconfigured
+    case takenOver = "taken over"
     case leaseOver = "lease over"
     case newLease = "new lease"
     case notAnswering = "not answering"
@@ -30,7 +31,7 @@ extension NICChoice {
         case .leaseOver where isLeasedToOther(found, validator): .leasedToOther
         case .leaseOver: leftBehind.contains(found) ? .leaseOver : .leaseRunOut
         case .notAnswering: found.kind == .ipv4 ? nil : .notAnswering
-        case .notReported, .reconfigured, .newLease, .missing, .outweighed: nil
+        case .notReported, .reconfigured, .takenOver, .newLease, .missing, .outweighed: nil
         }
     }
 
@@ -42,6 +43,8 @@ extension NICChoice {
         case .moved: leftOnFormerLink(validator)
         case .notReported: notReported(validator)
         case .reconfigured: reconfigured
+        case .takenOver:
+            earlier.filter { validator.isTakenOver($0.address.address, on: interface, from: guest) }
         case .leaseOver:
             leftBehind.filter {
                 isLeasedToOther($0, validator) || isReusedAfterLease($0.address.address, validator)

@@ -248,16 +248,18 @@ extension NICChoice {
 
     /// Returns the addresses removed by a move, a failed check or an expired lease. Each is
     /// remembered until it returns or is replaced, its prefix ends, or the guest starts again.
+    /// Those from a former guest agent do not replace each other, since a NIC may have several.
     func endedIPv6(_ validator: HeardAddressValidator) -> [EndedAddress] {
         let former = (facts.hasJustStarted ? [] : facts.former?.ended ?? []).filter {
             prefixStatus(of: $0.found, validator)?.isValid != false
                 && !(facts.isSeen && ($0.found.origin == .heard || $0.cause == .notAnswering))
         }
         return (interface.ended + former).filter { ended in
-            ended.cause.isOfLevelSix
+            let isReplaceable = ended.found.origin != .agent || facts.isSeen
+            return ended.cause.isOfLevelSix
                 && !interface.addresses.contains {
                     $0.address.address == ended.found.address.address
-                        || $0.kind == ended.found.kind
+                        || isReplaceable && $0.kind == ended.found.kind
                             && isIPv6Lease($0) == isIPv6Lease(ended.found)
                 }
         }

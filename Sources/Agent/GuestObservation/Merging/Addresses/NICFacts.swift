@@ -146,6 +146,7 @@ extension HeardAddress {
         var joined = earlier.weight > weight ? earlier : self
         joined.sinceSeconds = evidence >= .lease ? sinceSeconds : earlier.sinceSeconds
         joined.prefixLength = prefixLength ?? earlier.prefixLength
+        joined.isAnnounced = isAnnounced || earlier.isAnnounced
         return joined
     }
 }

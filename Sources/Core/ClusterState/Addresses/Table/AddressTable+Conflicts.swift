@@ -116,11 +116,15 @@ extension AddressTable {
 
     /// The guests that compete for an address. If one has it by DHCP lease or from the operator,
     /// omits those that neither run nor have it configured: they will ask for a new lease anyway.
+    /// A floating address belongs to whichever guest answers there.
     private func rivals(among living: [AddressUse], at address: ScopedAddress) -> [GuestUse] {
-        let all = living.compactMap { GuestUse($0, at: address, in: state) }.filter(\.isRival)
-        guard all.count > 1, all.contains(where: { $0.isLeased || $0.isAssigned }) else {
-            return all
+        let all = living.compactMap { GuestUse($0, at: address, in: state) }
+            .filter { $0.isRival && !$0.isLeftBehind }
+        guard all.count > 1 else { return all }
+        if all.allSatisfy({ state.isFloating(address.address, on: $0.interface, of: $0.entry) }) {
+            return all.filter(\.isOnWire)
         }
+        guard all.contains(where: { $0.isLeased || $0.isAssigned }) else { return all }
         return all.filter { $0.isRunning || $0.isConfigured }
     }
 

@@ -81,6 +81,11 @@ extension AddressTable {
         }
     }
 
+    /// Whether a claim is for the guest or NIC with this MAC address.
+    package func isHolder(_ mac: MACAddress, of claim: Claim) -> Bool {
+        claim.key.mac == mac || guests(with: mac).contains { claim.isFor($0.guest, mac: mac) }
+    }
+
     /// The guests that have an address, except templates. Includes those awaited after a restore.
     package func guests(at address: ScopedAddress) -> [Guest] {
         (state.guestAddresses.living[address] + state.guestAddresses.missing[address])

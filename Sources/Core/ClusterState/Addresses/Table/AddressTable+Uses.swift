@@ -23,6 +23,8 @@ extension AddressTable {
         case .host: state.hostAddresses[address].map { [AddressUse(kind, .host($0))] } ?? []
         case .guest: guestUses(kind, of: address, in: state.guestAddresses.living)
         case .missingGuest: guestUses(kind, of: address, in: state.guestAddresses.missing)
+        case .nextAddress:
+            state.guestAddresses.next[address].compactMap { nextUse(of: address, by: $0) }
         case .destroyedGuest: guestUses(kind, of: address, in: state.guestAddresses.destroyed)
         case .reservation:
             state.reservationTable.reservations(of: address).map {
@@ -51,11 +53,13 @@ extension AddressTable {
         claim.map { [AddressUse(kind, .claim($0), sinceSeconds: $0.grantedAtSeconds)] } ?? []
     }
 
-    /// The devices seen at an address. Omits a MAC address already listed as behind a guest, since
-    /// a scan also records a guest without a known address as a device.
-    private func deviceUses(of address: ScopedAddress) -> [AddressUse] {
-        state.devices.at(address).filter { $0.mac != state.behindGuests.at(address).first?.mac }
-            .map { AddressUse(.device, .device($0), sinceSeconds: $0.firstSeconds) }
+    private func nextUse(of address: ScopedAddress, by id: GuestID) -> AddressUse? {
+        guard let guest = state.guests[id]?.guest,
+            let nic = guest.interfaces.first(where: { $0.nextAddresses.contains(address.address) })
+        else { return nil }
+        let origin: GuestAddress.Origin = guest.kind == .qemu ? .cloudInit : .configured
+        return AddressUse(
+            .nextAddress, .guest(id, interface: nic.key, mac: nic.mac, origin: origin))
     }
 
     private func guestUses(

@@ -39,13 +39,17 @@ package struct AddressTable {
     /// Whether an address is in use, ignoring sightings of this guest's own NICs at it.
     func isUsed(_ address: ScopedAddress, besidesRepliesOf guest: Guest) -> Bool {
         uses(of: address).contains { use in
-            if case .behind(guest.id, _) = use.usedBy { return false }
+            if case .behind(guest.id, _, _) = use.usedBy { return false }
             if case .device(let device) = use.usedBy {
                 return !guest.interfaces.contains { $0.mac == device.mac }
             }
-            return use.useKind.countsAsUsed
+            return use.useKind.countsAsUsed && !use.beginsAtNextStart
+                && use.guest.flatMap { state.guests[$0]?.guest }.map(yields) != true
         }
     }
+
+    /// Whether a guest keeps no address from another guest, since it is a template and never runs.
+    func yields(_ guest: Guest) -> Bool { guest.isTemplate && state.rules.templatesYield }
 
     /// The living guest that answers at an address: its holder, else the first of those that
     /// contest it.
@@ -122,6 +126,13 @@ struct GuestUse {
     var isRival: Bool {
         !entry.guest.isTemplate && !interface.isOtherNIC && !address.isLinkLocal
             && found.contains { $0.deviceMAC == nil && !$0.isGivenUp }
+    }
+
+    /// Whether the guest is stopped and was only heard at the address, and the operator has set
+    /// another as its own.
+    var isLeftBehind: Bool {
+        entry.guest.runState == .stopped && found.allSatisfy { $0.origin == .heard }
+            && interface.addresses(of: address.family).contains { $0.origin == .assigned }
     }
 
     /// Whether the guest is believed to answer at the address right now.

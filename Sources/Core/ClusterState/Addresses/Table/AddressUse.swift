@@ -20,8 +20,9 @@ package struct AddressUse: Hashable, Sendable {
         /// One that the settings name.
         case nameServer
         case device(Device)
-        /// Something that sends from a guest's interface, whose address it is not.
-        case behind(GuestID, interface: String)
+        /// Something that sends from a guest's interface, whose address it is not. `seen` is `nil`
+        /// if only the port's list has the address.
+        case behind(GuestID, interface: String, seen: Device?)
         /// A range to keep away from.
         case range(AddressRange, RangePurpose)
     }
@@ -90,6 +91,9 @@ package struct AddressUse: Hashable, Sendable {
     /// Whether a guest or a host has the address, so that names may lead to it without an entry.
     package var isGuestOrHost: Bool { guest != nil || useKind == .host }
 
+    /// Whether a guest has the address only from its next start on.
+    package var beginsAtNextStart: Bool { useKind == .nextAddress }
+
     /// Whether `pipamctl address release` would end this use.
     package var canBeReleased: Bool { useKind == .claim || useKind == .reservation }
 
@@ -122,7 +126,7 @@ extension AddressUse: CustomStringConvertible {
         case .keyRecord(let key, let name): "the record \(key) of key \(name)"
         case .nameServer: "a name server"
         case .device(let device): "the device \(device.mac)"
-        case .behind(let id, let key): "something behind \(key) of guest \(id)"
+        case .behind(let id, let key, _): "something behind \(key) of guest \(id)"
         case .range(let range, .dhcp): "in the DHCP range \(range)"
         case .range(let range, .reserved): "in the reserved range \(range)"
         case .range(let range, .edge(let prefix)):

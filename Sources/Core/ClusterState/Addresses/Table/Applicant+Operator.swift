@@ -31,11 +31,11 @@ extension AddressTable {
     ) -> Bool {
         let macs = Set(guest.interfaces.compactMap(\.mac))
         return switch use.usedBy {
-        case .guest(let id, _, _, _): id == guest.id
+        case .guest(let id, _, _, _):
+            id == guest.id || state.guests[id].map { yields($0.guest) } ?? false
         case .reservation(let reservation): reservation.key.mac.map(macs.contains) ?? false
         case .claim(let claim):
-            claim.key.mac.map(macs.contains)
-                ?? (claim.guest ?? ClaimedGuest(name: claim.key.text)).matches(guest)
+            claim.key.mac.map(macs.contains) ?? claim.isFor(guest, mac: nil)
         case .entry(let entry): state.fits(entry, guest)
         case .sdnEntry(let entry): guest.interfaces.contains { entry.fits(guest.id, mac: $0.mac) }
         case .record, .gateway, .nameServer: uses.contains { $0.guest == guest.id }

@@ -107,6 +107,11 @@ extension AddressTable {
                 && (claim.pool == request.pool || use.useKind == .endedClaim)
         // The claim that holds its address speaks for it.
         case .reservation: return true
+        case .guest(let id, _, let mac, _) where use.beginsAtNextStart:
+            guard let guest = state.guests[id]?.guest else { return true }
+            let ended = state.endedClaims.claim(on: address)
+            return hasGuest || request.isFor(guest, mac: mac)
+                || ended?.key == request.key && ended?.isFor(guest, mac: mac) == true
         case .guest(let id, _, _, _):
             return has(id, request.key.mac, at: address) || isForGuest(at: address, request)
         // A key's record takes nothing from whoever has the address.
@@ -117,9 +122,9 @@ extension AddressTable {
         case .record(let key, _):
             return hasGuest || reservation.map { isRecord(key, of: $0) } ?? false
         case .device(let device): return hasGuest || device.mac == request.key.mac
-        case .behind(let id, _):
+        case .behind(let id, _, let seen):
             return hasGuest || id.vmid == request.takesOver
-                || state.behindGuests.at(address).prefix(1).contains { $0.mac == request.key.mac }
+                || seen != nil && seen?.mac == request.key.mac
         case .entry(let entry):
             // A note on an address does not keep a rebuilt guest from it.
             return hasGuest || entry.mac != nil && entry.mac == request.key.mac
@@ -186,9 +191,7 @@ extension AddressTable {
         switch use.usedBy {
         case .guest(let other, _, _, _):
             return other.vmid == guest.id.vmid || yields(other, address, to: heard)
-        case .claim(let claim):
-            return isKeptForIt || claim.key.mac == interface.mac
-                || claim.guest?.matches(guest) ?? false
+        case .claim(let claim): return isKeptForIt || claim.isFor(guest, mac: interface.mac)
         case .reservation: return isKeptForIt
         case .sdnEntry(let entry): return entry.fits(guest.id, mac: interface.mac)
         // Every guest may answer for its gateway, but only the gateway asks from its address.
@@ -197,12 +200,12 @@ extension AddressTable {
         }
     }
 
-    /// Whether a guest loses an address to another that a DHCP server granted it to. It does if it
-    /// is stopped or has given the address up.
+    /// Whether a guest loses an address to another that was heard with it. A template always does.
+    /// Others lose it to a DHCP server's grant, if they are stopped or have given the address up.
     private func yields(_ id: GuestID, _ address: ScopedAddress, to heard: HeardAddress) -> Bool {
-        guard heard.evidence == .grant, state.rules.weighsEvidence,
-            let guest = state.guests[id]?.guest
-        else { return false }
+        guard let guest = state.guests[id]?.guest else { return false }
+        if yields(guest) { return true }
+        guard heard.evidence == .grant, state.rules.weighsEvidence else { return false }
         return guest.runState == .stopped
             || guest.interfaces.flatMap(\.addresses)
                 .allSatisfy { $0.address.address != address.address || $0.isGivenUp }

@@ -57,6 +57,7 @@ struct TakenNumbers {
         switch kind {
         case .guest: indexes.append(state.guestAddresses.living.numbers(in: space))
         case .missingGuest: indexes.append(state.guestAddresses.missing.numbers(in: space))
+        case .nextAddress: indexes.append(state.guestAddresses.next.numbers(in: space))
         case .destroyedGuest: indexes.append(state.guestAddresses.destroyed.numbers(in: space))
         // A claim holds the address of each.
         case .reservation: break
@@ -67,7 +68,7 @@ struct TakenNumbers {
         case .device: indexes.append(state.devices.numbers(in: space))
         case .behindGuest:
             indexes.append(state.behindGuests.numbers(in: space))
-            indexes.append(table.heardAddresses.numbers(in: space))
+            indexes.append(table.heardAddresses(of: space.family).numbers(in: space))
         case .record:
             indexes.append(state.zones.statics.addresses.numbers(in: space))
             indexes.append(state.zones.provisioned.addresses.numbers(in: space))

@@ -5,7 +5,8 @@
 /// `TakenNumbers.swift`, and a line in docs/reference/address-rules.md.
 enum UseKind: CaseIterable, Sendable {
     case host, guest, reservation, claim, entry, gateway, sdnEntry, record, nameServer
-    case missingGuest, keyRecord, device, behindGuest, destroyedGuest, range, endedClaim
+    case missingGuest, nextAddress, keyRecord, device, behindGuest, destroyedGuest, range,
+        endedClaim
 
     /// Whether an applicant may have an address that has such a use.
     enum Verdict: String {
@@ -57,6 +58,7 @@ enum UseKind: CaseIterable, Sendable {
         case .nameServer: Row("a name server", .own, .own, .no, .yes, .own)
         case .missingGuest:
             Row("a guest that is not back after a restore", .own, .own, .own, .yes, .own)
+        case .nextAddress: Row("a guest from its next start on", .own, .own, .own, .yes, .yes)
         case .keyRecord:
             Row("a record that an update key has written", .own, .own, .own, .yes, .yes)
         case .device: Row("a device that was seen", .last, .yes, .yes, .yes, .yes)

@@ -53,27 +53,68 @@ extension Home {
         }
         if let rack = books.rack { try askAsStrangers(rack) }
         try await checkAddressesBehindGuests()
+        for (address, pledge) in world.pledged.sorted(by: { $0.key < $1.key })
+        where world.holds(pledge, for: address) {
+            let isGiven = try await isOffered(address)
+            try expect(!isGiven, "the address of \(pledge.reason.rawValue) is given out")
+            exercised.insert(pledge.reason.rawValue)
+        }
+        if world.guests.values.count(where: \.hasFloating) > 1 { exercised.insert("failover") }
+        let copies = world.running.compactMap(\.value.fixed)
+        if world.templates.values.compactMap(\.fixed).contains(where: copies.contains) {
+            exercised.insert("template")
+        }
+    }
+
+    /// Whether a claim for any address from this one on would get it.
+    private mutating func isOffered(_ address: IPAddress) async throws -> Bool {
+        var request = AddressClaimRequest(subnet: "lan", key: "stranger")
+        request.range = AddressBounds(first: "\(address)", last: "192.168.1.253")
+        request.dryRun = true
+        return try await pipam.operate { try await $0.claims.claim(request).claim.address }
+            == "\(address)"
+    }
+
+    /// address-rules.md: a scan frees the addresses that running guests no longer answer for.
+    mutating func scan() async throws {
+        try pass(30)
+        world.note("the operator scans the network")
+        try pipam.hosts.scan(world.answers)
+        let answers = await pipam.answers()
+        for (address, times) in world.announced.sorted(by: { $0.key < $1.key })
+        where world.served[address] == nil {
+            let senders = world.guests.filter { times[$0.value.serial] != nil }
+            let others = Array(books.missing.values) + world.templates.values
+            guard !senders.isEmpty, !others.contains(where: { times[$0.serial] != nil }),
+                senders.allSatisfy({ vmid, guest in
+                    guest.isRunning && !world.hasLostAddresses(guest) && !guest.awaitsRouter
+                        && isRight(guest, vmid, answers)
+                })
+            else { continue }
+            let isFree = try await isOffered(address)
+            try expect(isFree, "a scan has not freed \(address)")
+            exercised.insert("freed by a scan")
+        }
     }
 
     /// address-rules.md: an address that a guest has announced is not given out for 30 days, also
     /// if the guest has stopped. It is free once every guest that announced it is destroyed.
     private mutating func checkAddressesBehindGuests() async throws {
         for (address, times) in world.announced.sorted(by: { $0.key < $1.key }) {
-            var request = AddressClaimRequest(subnet: "lan", key: "stranger")
-            request.range = AddressBounds(first: "\(address)", last: "192.168.1.220")
-            request.dryRun = true
-            let given = try await pipam.operate { try await $0.claims.claim(request).claim.address }
-            let senders = (Array(world.guests.values) + books.missing.values)
+            let isGiven = try await isOffered(address)
+            let senders =
+                (Array(world.guests.values) + books.missing.values + world.templates.values)
                 .filter { times[$0.serial] != nil }
             if senders.isEmpty {
-                try expect(given == "\(address)", "\(address) outlasts its destroyed guests")
+                try expect(isGiven, "\(address) outlasts its destroyed guests")
                 exercised.insert("freed behind a guest")
             }
             for guest in senders
             where world.served[address] == guest.serial
                 && times[guest.serial, default: 0] + 30 * 86_400 > world.time
             {
-                try expect(given != "\(address)", "\(address) is given out behind \(guest.name)")
+                try expect(!isGiven, "\(address) is given out behind \(guest.name)")
+                if World.isOfMacvlan(address) { exercised.insert("macvlan") }
                 exercised.insert("behind \(guest.isRunning ? "\(guest.kind)" : "a stopped guest")")
             }
         }

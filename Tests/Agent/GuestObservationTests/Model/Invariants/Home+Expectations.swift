@@ -62,6 +62,7 @@ extension Home {
         let mayHaveShared = world.guests[vmid].map { $0.hasShared || $0.isAgentDead } ?? false
         return Set(own.flatMap { answers[$0, "A"] })
             .subtracting(mayHaveShared ? ["\(World.shared)"] : [])
+            .subtracting(world.guests[vmid]?.hasFloating == true ? ["\(World.floating)"] : [])
     }
 
     func isRight(_ guest: Machine, _ vmid: UInt32, _ answers: Answers) -> Bool {

@@ -23,8 +23,10 @@ struct Installation {
     private var secrets = SecretStore()
     /// The settings file maps the home's network, as `pipamctl setup` does.
     let isFromSetup: Bool
+    private let level: UInt32
 
-    init(asks: Bool, isFromSetup: Bool) throws {
+    init(asks: Bool, isFromSetup: Bool, level: UInt32) throws {
+        self.level = level
         self.isFromSetup = isFromSetup
         hosts = try ListeningHosts(asks: asks)
         try setUp()
@@ -36,7 +38,7 @@ struct Installation {
     mutating func setUp() throws {
         stop()
         let number = state.index
-        hosts.state = ReplicatedState()
+        hosts.state = ReplicatedState(knownLevels: 1...level)
         secrets = SecretStore()
         secrets.add(try ClusterSecret.make(id: number))
         var settings = ClusterSettings()
@@ -124,6 +126,7 @@ struct Installation {
         case .migrates(let vmid): try hosts.migrate(vmid)
         case .isGone(let vmid): try hosts.destroy(vmid)
         case .frames(let vmid, let nic, let frames): try hosts.send(frames, from: vmid, nic: nic)
+        case .macvlan(let vmid, let address): try hosts.sendFromMacvlan(address, in: vmid)
         case .inside(let vmid, let nics): try hosts.look(into: vmid, nics)
         case .arp(let address, let mac):
             if hosts.isListening { try bridges.hear(address, from: mac, on: &hosts) }

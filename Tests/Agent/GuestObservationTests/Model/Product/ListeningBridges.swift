@@ -10,19 +10,24 @@ struct ListeningBridges {
     private var schedules: [String: DuplicateSchedule] = [:]
     private var index: UInt64?
 
-    mutating func hear(_ address: IPAddress, from mac: String, on hosts: inout ListeningHosts)
+    mutating func hear(
+        _ address: IPAddress, from mac: String, in pool: ClaimPool? = nil,
+        on hosts: inout ListeningHosts
+    )
         throws
     {
         let now = hosts.now.seconds
         let state = hosts.state
         guard let mac = MACAddress(mac),
-            let pool = state.networks.stated(around: ScopedAddress(address)).narrowest?.network.pool
+            let pool = pool
+                ?? state.networks.stated(around: ScopedAddress(address)).narrowest?.network.pool
         else { return }
         uses.expire(atSeconds: now)
         uses.record(BridgeSighting(address, mac: mac, isReply: false), in: pool, atSeconds: now)
         for node in ListeningHosts.nodes {
             schedules[node]?.note(mac, heardAt: ScopedAddress(address))
             for found in uses.findings(on: node, everywhere: false, in: hosts.state, atSeconds: now)
+                + uses.findingsOfGuests(in: hosts.state, atSeconds: now)
             {
                 try hosts.report(DeviceReport([found.device], in: found.pool))
             }

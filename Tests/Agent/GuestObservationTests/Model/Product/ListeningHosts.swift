@@ -36,6 +36,7 @@ struct ListeningHosts {
     /// By VMID and NIC.
     private var ports: [UInt32: [PortMemory]] = [:]
     private var guests: [UInt32: (node: String, guest: HostGuest)] = [:]
+    private(set) var sightings = AskingHosts()
 
     init(level: UInt32 = DerivationRules.latest.level, asks: Bool = true, hints: Bool = false)
         throws
@@ -64,6 +65,7 @@ struct ListeningHosts {
             merges[node] = GuestMerge(configuration, cluster: try #require(state.cluster))
             prefixes[node] = HostPrefixes(state.links[node]?.prefixes ?? [:], at: now.instant)
         }
+        sightings.start(asks: configuration.asksGuests == true)
         for vmid in guests.keys.sorted() { try plug(vmid) }
         try reportGone(exchange(&unreportedEnds, with: []).filter { guests[$0] == nil })
     }
@@ -81,6 +83,7 @@ struct ListeningHosts {
         merges = [:]
         ports = [:]
         prefixes = [:]
+        sightings.stop()
     }
 
     mutating func apply(_ body: Command.Body) throws {
@@ -183,7 +186,8 @@ struct ListeningHosts {
             return
         }
         guard var guest = state.guest(numbered: vmid)?.reported else { return }
-        guest.interfaces = AddressMatch.attach(inside, to: nics, origin: .agent)
+        let loopback = ObservedInterface(name: "lo", mac: nil, addresses: [])
+        guest.interfaces = AddressMatch.attach([loopback] + inside, to: nics, origin: .agent)
         guest.runState = runState
         let report = GuestReport(
             guest: guest,
@@ -210,27 +214,51 @@ struct ListeningHosts {
             ports[vmid]?[nic].record(frame, tag: tag, at: now)
         }
         try reportChanges(of: vmid)
-        if isListening { try hearARP(among: frames, from: vmid, nic: nic) }
+        if isListening { try hearARP(among: frames, tag: tag, from: vmid, nic: nic) }
+    }
+
+    /// A container in a VM sends ARP with a MAC address of its own, at which alone it answers.
+    mutating func sendFromMacvlan(_ address: IPAddress, tag: VLANID? = nil, in vmid: UInt32) throws
+    {
+        let mac = try #require(MACAddress(bits: 0x0242 << 32 | UInt64(address.number)))
+        sightings.macvlans[address] = mac
+        try send([.otherRequest(sender: address, mac)], tag: tag, from: vmid)
+    }
+
+    /// Asks for all sightings behind running guests, as a scan does.
+    mutating func scan(_ respond: Responder) throws {
+        for outcome in sightings.scan(state, atSeconds: now.seconds, respond) {
+            try report(outcome)
+        }
     }
 
     /// Reports the addresses behind a guest, as `DeviceWatch` does. Each network is a /24.
-    private mutating func hearARP(among frames: [PortFrame], from vmid: UInt32, nic: Int) throws {
+    private mutating func hearARP(
+        among frames: [PortFrame], tag: VLANID?, from vmid: UInt32, nic: Int
+    ) throws {
         let nics = state.guest(numbered: vmid)?.guest.interfaces ?? []
         guard let mac = nics.first(where: { $0.key == "net\(nic)" })?.mac else { return }
+        let port = BridgeSighting.NIC(vmid: vmid, key: "net\(nic)")
         var uses = AddressUses()
         for frame in frames {
             let sighting: BridgeSighting
             switch frame {
             case .request(let sender), .announcement(let sender):
-                sighting = BridgeSighting(sender, mac: mac, isReply: false)
+                sighting = BridgeSighting(sender, mac: mac, isReply: false, vlan: tag, nic: port)
             case .reply(let sender, _, false):
-                sighting = BridgeSighting(sender, mac: mac, isReply: true)
+                sighting = BridgeSighting(sender, mac: mac, isReply: true, vlan: tag, nic: port)
+            case .otherRequest(let sender, let other) where state.rules.keepsSightings:
+                sighting = BridgeSighting(sender, mac: other, isReply: false, vlan: tag, nic: port)
             default: continue
             }
             let network = try #require(CIDR(sighting.address, prefixLength: 24))
             uses.record(sighting, in: ClaimPool(network), atSeconds: now.seconds)
         }
-        let findings = uses.findingsBehindGuests(in: state, atSeconds: now.seconds)
+        let node = try #require(guests[vmid]).node
+        let findings =
+            uses.findingsOfGuests(in: state, atSeconds: now.seconds)
+            + uses.findings(on: node, everywhere: false, in: state, atSeconds: now.seconds)
+            .filter { $0.doubt == nil }
         for (pool, found) in Dictionary(grouping: findings, by: \.pool) {
             try report(DeviceReport(found.map(\.device), in: pool))
         }
@@ -275,7 +303,7 @@ struct ListeningHosts {
             guard orders == merges.mapValues(\.orders), asked == questions.count else { continue }
             let times =
                 ports.values.joined().map { $0.nextChange(after: now.instant) }
-                + merges.values.map(\.nextReview)
+                + merges.values.map(\.nextReview) + [sightings.nextTurn(after: now)]
             let idle = times.compactMap(\.self).min().map {
                 Int(($0 - now.instant).components.seconds) - 1
             }
@@ -302,6 +330,7 @@ struct ListeningHosts {
             for vmid in ports.keys.sorted().filter(needsReview) { try sendReport(vmid) }
         }
         for node in merges.keys.sorted() { try reportWhatIsDue(on: node) }
+        for outcome in sightings.ask(state, atSeconds: now.seconds, respond) { try report(outcome) }
         if state.nextDueSeconds ?? .max <= now.seconds { try apply(.advance) }
     }
 
@@ -325,7 +354,8 @@ struct ListeningHosts {
                 for request in ports[vmid]?[nic].advance(to: now) ?? [] {
                     questions.append(request.target)
                     senders.insert(request.sender)
-                    guard respond(vmid, request.target) else { continue }
+                    guard respond(vmid, request.target), sightings.macvlans[request.target] == nil
+                    else { continue }
                     let answer = PortFrame.reply(sender: request.target, to: request.sender)
                     ports[vmid]?[nic].record(answer, tag: request.tag, at: now)
                 }

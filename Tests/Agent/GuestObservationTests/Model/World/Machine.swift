@@ -1,4 +1,5 @@
 import Inventory
+import ProxmoxGuests
 
 /// A guest as it really is.
 struct Machine {
@@ -39,6 +40,11 @@ struct Machine {
     var nicCount = 1
     /// What Proxmox's configuration says, whether the guest follows it or not.
     var configured: IPAddress?
+    /// What cloud-init will say in place of `configured` from its next start on.
+    var next: IPAddress?
+    /// How often its first NIC was replaced.
+    var nicChanges = 0
+    var isTemplate = false
     /// What its first NIC takes at a start; `nil` for a lease.
     var fixed: IPAddress?
     /// By NIC. A stopped guest keeps a lease until the router gives it to another.
@@ -61,6 +67,8 @@ struct Machine {
     var client = (isDead: false, keepsAddresses: false)
     /// It also has the address that moves between VMs.
     var hasShared = false
+    /// It has the floating address, or had it when it stopped.
+    var hasFloating = false
     /// Its last start or stop, renewal, change of address, new listener on its port, and router
     /// advertisement.
     var times = (power: 0, renewal: 0, change: 0, port: 0, advertisement: 0)
@@ -76,14 +84,16 @@ struct Machine {
 
     var leases: [(key: Int, value: IPAddress)] { plugged.filter { $0.value != fixed } }
 
-    func mac(_ nic: Int) -> String { "bc:24:11:00:0\(nic):\(String(serial, radix: 16))" }
+    func mac(_ nic: Int) -> String {
+        "bc:24:11:0\(nic == 0 ? nicChanges : 0):0\(nic):\(String(serial, radix: 16))"
+    }
 
     /// The address that it has in a prefix, or would have in another way.
     func address(in prefix: Int, _ way: IPv6? = nil) -> String? {
         let start = "2001:db8:1:\(prefix)"
         let end = String(serial, radix: 16)
         return switch way ?? ipv6 {
-        case .fromMAC: "\(start):be24:11ff:fe00:\(end)"
+        case .fromMAC: "\(start):be24:11ff:fe0\(nicChanges):\(end)"
         case .random: "\(start):9a1c:77e2:5b0d:\(end)"
         case .leased: "\(start)::\(end)"
         case .off: nil
@@ -104,12 +114,17 @@ struct Machine {
             let bridge = nic == 0 && isMoved ? "vmbr1" : "vmbr0"
             settings["net\(nic)"] = "\(own),bridge=\(bridge),link_down=\(isUnplugged ? nic : 0)"
         }
+        settings["template"] = isTemplate ? "1" : nil
         guard kind != .container else { return settings }
         settings["smbios1"] = "uuid=\(serial)"
         settings["ide2"] = "local:cloudinit,media=cdrom"
         settings["ipconfig0"] = address
         settings["agent"] = kind == .agentVM ? "1" : nil
-        return settings
+        guard let next, let address else { return settings }
+        settings["ipconfig0"] = "ip=\(next)/24"
+        let lines =
+            settings.map { "\($0): \($1)" } + ["[special:cloudinit]", "ipconfig0: \(address)"]
+        return GuestConfigurationFile.values(in: Array(lines.joined(separator: "\n").utf8))
     }
 
     /// What `ip address` shows for each NIC.
@@ -117,6 +132,7 @@ struct Machine {
         let further =
             ipv6Addresses.map { $0 + (ipv6 == .leased ? "/128" : "/64") }
             + (hasShared ? ["\(World.shared)/24"] : [])
+            + (hasFloating ? ["\(World.floating)/24"] : [])
         guard !awaitsRouter else { return Array(repeating: [], count: nicCount) }
         return (0..<nicCount).map { nic in
             (addresses[nic].map { ["\($0)/24"] } ?? []) + (nic == 0 ? further : [])

@@ -6,18 +6,18 @@ struct Rack {
     /// What the world does with addresses.
     enum Use: String, CaseIterable, CustomStringConvertible {
         case host, guest, reservation, claim, entry, gateway, sdnEntry, record, nameServer
-        case missingGuest, lease, device, behindVM, destroyedGuest, range, endedClaim
+        case missingGuest, nextAddress, lease, device, behindVM, destroyedGuest, range, endedClaim
 
         /// The address is a certain machine's, whatever a VM sends.
         static let firm: Set<Use> = [.host, .guest, .reservation, .claim, .sdnEntry]
         /// The operator cannot give it to another machine without ending that use.
         static let promised = firm.union([.entry, .record, .missingGuest])
         /// No claim gets it.
-        static let taken = promised.union([.gateway, .nameServer, .lease, .range])
+        static let taken = promised.union([.gateway, .nameServer, .nextAddress, .lease, .range])
         /// It may be in use, so it is chosen last.
         static let doubtful: Set<Use> = [.device, .behindVM, .endedClaim]
         static let placeable: [Use] = [
-            .record, .reservation, .entry, .sdnEntry, .lease, .device, .behindVM,
+            .record, .reservation, .entry, .sdnEntry, .lease, .device, .behindVM, .nextAddress,
         ]
 
         var description: String { rawValue }
@@ -35,6 +35,8 @@ struct Rack {
     static let host = 2
     /// The VM with a further address behind its NIC.
     static let docker: UInt32 = 200
+    /// The VM that gets an address at its next start.
+    static let renumbered: UInt32 = 201
     /// What a claim for any address may get: nothing of the inner network.
     static let choices: [Int] = Array(1...15) + Array(20...30)
 

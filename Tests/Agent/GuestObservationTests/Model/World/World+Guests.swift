@@ -4,13 +4,14 @@ import Inventory
 /// What guests do, and what is done to them in Proxmox.
 extension World {
     mutating func perform(_ event: GuestEvent, on vmid: UInt32) {
+        guard templates[vmid] == nil, !performRare(event, on: vmid) else { return }
         switch (event, guests[vmid]) {
         case (.isCreated(let kind, let nics, let number), nil):
             create(
                 vmid, kind, nics: nics, configured: kind == .quietVM ? nil : number.map { .lan($0) }
             )
         case (.isCloned(let source), nil):
-            guard let original = guests[source] else { return }
+            guard let original = guests[source] ?? templates[source] else { return }
             create(vmid, original.kind, configured: original.configured)
             note("it is a clone of \(source)")
             guests[vmid]?.fixed = original.fixed
@@ -85,8 +86,7 @@ extension World {
         case .serves(let number) where guest.kind != .quietVM && guest.evidence.isPlain:
             let address = IPAddress.lan(number)
             note("a load balancer in \(vmid) announces \(address)")
-            served[address] = guest.serial
-            if isHeard { announced[address, default: [:]][guest.serial] = time }
+            serve(address, by: guest)
             signs.append(.frames(vmid, nic: 0, [.announcement(address)]))
         case .forges(let victim) where speaks && victim != vmid:
             guard let other = guests[victim], other.isRunning, let address = other.addresses[0]
@@ -114,7 +114,7 @@ extension World {
         }
     }
 
-    private mutating func configure(_ vmid: UInt32, _ change: (inout Machine) -> Void) {
+    mutating func configure(_ vmid: UInt32, _ change: (inout Machine) -> Void) {
         guard var guest = guests[vmid] else { return }
         change(&guest)
         guests[vmid] = guest
@@ -131,6 +131,8 @@ extension World {
             $0.prefixes = []
             $0.lost = []
             $0.borrowed = []
+            $0.hasFloating = false
+            if let next = $0.next.take() { ($0.configured, $0.fixed) = (next, next) }
             $0.times.power = time
             if choice == 1, $0.kind != .container { $0.fixed = nil }
         }
@@ -194,6 +196,7 @@ extension World {
     private mutating func take(_ address: IPAddress, by vmid: UInt32, announces: Bool) {
         guard var guest = guests[vmid] else { return }
         note("\(vmid) takes \(address)\(announces ? ", and announces it" : "")")
+        if pledged[address]?.serial != guest.serial { pledged[address] = nil }
         guest.addresses[0] = address
         guest.fixed = address
         guest.times.change = time

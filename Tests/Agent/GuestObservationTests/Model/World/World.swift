@@ -11,6 +11,8 @@ struct World {
         case migrates(UInt32)
         case isGone(UInt32)
         case frames(UInt32, nic: Int, [PortFrame])
+        /// ARP from a container in a VM, with the container's own MAC address.
+        case macvlan(UInt32, IPAddress)
         /// What the kernel or the guest agent says of each NIC; `nil` if it does not answer.
         case inside(UInt32, [[String]]?)
         case arp(IPAddress, mac: String)
@@ -21,6 +23,8 @@ struct World {
     }
 
     static let shared = IPAddress.lan(200)
+    /// A pair of load balancers has it, one at a time.
+    static let floating = IPAddress.lan(201)
     /// The valid time of the router's prefixes.
     static let validSeconds = 7_200
     /// Machines act at multiples of this time.
@@ -31,6 +35,7 @@ struct World {
     var guests: [UInt32: Machine] = [:]
     /// The last guest that had each VMID, until another has it.
     var destroyed: [UInt32: Machine] = [:]
+    var templates: [UInt32: Machine] = [:]
     var devices: [String: Gadget] = [:]
     var prefix = 1
     var wanReturnsAt = 0
@@ -47,6 +52,10 @@ struct World {
     var served: [IPAddress: Int] = [:]
     /// When a listener could last hear each of those addresses, by the serial of the sender.
     var announced: [IPAddress: [Int: Int]] = [:]
+    /// The addresses that are spoken for, although no guest is known to have them.
+    var pledged: [IPAddress: Pledge] = [:]
+    /// A listener has missed a failover, or has forgotten it.
+    var isFailoverUnknown = false
     var signs: [Sign] = []
     /// What has happened, in words.
     var diary: [String]
@@ -99,6 +108,7 @@ struct World {
     func isMuddled(_ address: IPAddress) -> Bool {
         guests.values.contains { $0.borrowed.contains(address) }
             || justDestroyed.values.contains { $0.borrowed.contains(address) }
+            || address == Self.floating && isFailoverUnknown
     }
 
     func answers(_ vmid: UInt32, for address: IPAddress) -> Bool {
@@ -106,7 +116,8 @@ struct World {
         guard address.isIPv4 else { return guest.ipv6Addresses.contains("\(address)") }
         return !hasLostAddresses(guest)
             && (guest.addresses.values.contains(address) || served[address] == guest.serial
-                || guest.hasShared && address == Self.shared)
+                || guest.hasShared && address == Self.shared
+                || guest.hasFloating && address == Self.floating)
     }
 
     // MARK: Time
@@ -178,6 +189,11 @@ struct World {
         heardPrefixes = earlier.heardPrefixes
         preferredSeconds = 0
         announced = earlier.announced
+        pledged = pledged.filter { earlier.pledged[$0.key] == $0.value }
+        if guests.values.contains(where: \.hasFloating) { isFailoverUnknown = true }
+        for (address, serial) in served where earlier.served[address] != serial {
+            announced[address]?[serial]? = Self.longAgo
+        }
         for (vmid, guest) in guests {
             let former = earlier.guests[vmid].flatMap {
                 $0.serial == guest.serial && $0.times.change == guest.times.change ? $0 : nil

@@ -1,0 +1,85 @@
+import ClusterState
+import HostNetwork
+import Inventory
+
+/// When a host asks its guests for the sightings behind them. It has no clock.
+///
+///     a start    ten minutes later, until the guest answers anywhere
+///     a rival    at once, and again after growing pauses, since the guest may be about to let go
+///     a scan     at once, if the scan could not decide
+struct SightingSchedule: Sendable {
+    private struct Key: Hashable {
+        let vmid: UInt32
+        let sighting: Device.Key
+
+        init(_ doubted: DoubtedSighting) {
+            vmid = doubted.guest.id.vmid
+            sighting = doubted.device.key
+        }
+    }
+
+    private struct Entry {
+        let cause: DoubtedSighting.Cause?
+        /// `nil` if nothing is left to ask.
+        var dueSeconds: UInt64?
+        var pause = GrowingPause()
+    }
+
+    /// Whether starts and rivals are causes; otherwise only scans are.
+    private let asks: Bool
+    private var all: [DoubtedSighting] = []
+    private var entries: [Key: Entry] = [:]
+
+    init(asks: Bool) { self.asks = asks }
+
+    /// When the next inquiry is due; `nil` if none is.
+    var nextSeconds: UInt64? { entries.values.compactMap(\.dueSeconds).min() }
+
+    /// Takes over the sightings behind this host's guests.
+    mutating func update(_ doubted: [DoubtedSighting]) {
+        all = doubted
+        let pairs = doubted.map { sighting in
+            let key = Key(sighting)
+            let cause = asks ? sighting.cause : nil
+            if let known = entries[key], known.cause == cause { return (key, known) }
+            let due: UInt64? =
+                switch cause {
+                case .start(let seconds): seconds + DoubtedSighting.startSeconds
+                case .rival: 0
+                case nil: nil
+                }
+            return (key, Entry(cause: cause, dueSeconds: due))
+        }
+        entries = Dictionary(pairs) { $1 }
+    }
+
+    /// Makes the sightings due that a scan could not decide.
+    mutating func hurry(_ doubted: [DoubtedSighting]) {
+        for sighting in doubted { entries[Key(sighting)]?.dueSeconds = 0 }
+    }
+
+    /// The inquiries to make now.
+    func due(atSeconds now: UInt64) -> [SightingInquiry] {
+        guard nextSeconds ?? .max <= now else { return [] }
+        return SightingInquiry.all(among: all) { entries[Key($0)]?.dueSeconds ?? .max <= now }
+    }
+
+    /// Records an inquiry that is over.
+    ///
+    /// - Parameter isReported: The cluster has its outcome.
+    mutating func note(_ inquiry: SightingInquiry, isReported: Bool, atSeconds now: UInt64) {
+        for key in inquiry.doubted.map(Key.init) {
+            guard var entry = entries[key] else { continue }
+            let repeated = now + UInt64(entry.pause.next().components.seconds)
+            entry.dueSeconds =
+                switch entry.cause {
+                case .rival: repeated
+                case .start(let seconds) where now < seconds + DoubtedSighting.startSeconds:
+                    seconds + DoubtedSighting.startSeconds
+                case .start: inquiry.isUndecided || !isReported ? repeated : nil
+                case nil: nil
+                }
+            entries[key] = entry
+        }
+    }
+}
