@@ -37,14 +37,7 @@ final class ARPSocket {
 
     /// Passes on the frames that wait and that the guest on the port has sent.
     func readFromGuest(upTo limit: Int, _ apply: (ARPFrame) -> Void) {
-        var buffer = [UInt8](repeating: 0, count: ARPFrame.octets)
-        for _ in 0..<limit {
-            var isOutgoing = false
-            var tag = UInt16(0)
-            let count = pipam_port_receive(descriptor, &buffer, buffer.count, &isOutgoing, &tag)
-            guard count != -EAGAIN else { return }
-            if count > 0, !isOutgoing, let frame = ARPFrame(buffer[..<count]) { apply(frame) }
-        }
+        ARPFrame.readIncoming(from: descriptor, upTo: limit) { frame, _ in apply(frame) }
     }
 
     /// Sends an ARP request from the link's MAC address: unicast to `mac`, or broadcast if `nil`.
@@ -57,5 +50,22 @@ final class ARPSocket {
         // A full queue loses one request, as the wire may.
         guard send(descriptor, frame, frame.count, 0) >= 0 || errno == ENOBUFS || errno == EAGAIN
         else { throw .failed("ARP request", errno) }
+    }
+}
+
+extension ARPFrame {
+    /// Passes on the frames that wait at the socket of a bridge's port and that have come in by
+    /// that port, each with its VLAN tag, or 0 for none.
+    static func readIncoming(
+        from descriptor: Int32, upTo limit: Int, _ apply: (ARPFrame, UInt16) -> Void
+    ) {
+        var buffer = [UInt8](repeating: 0, count: octets)
+        for _ in 0..<limit {
+            var isOutgoing = false
+            var tag = UInt16(0)
+            let count = pipam_port_receive(descriptor, &buffer, buffer.count, &isOutgoing, &tag)
+            guard count != -EAGAIN else { return }
+            if count > 0, !isOutgoing, let frame = ARPFrame(buffer[..<count]) { apply(frame, tag) }
+        }
     }
 }

@@ -42,15 +42,8 @@ final class UplinkSocket {
 
     /// Passes on the frames that wait and that the bridge lets in, each with its VLAN there.
     func read(upTo limit: Int, _ apply: (ARPFrame, VLANID?) -> Void) {
-        var buffer = [UInt8](repeating: 0, count: ARPFrame.octets)
-        for _ in 0..<limit {
-            var isOutgoing = false
-            var tag = UInt16(0)
-            let count = pipam_port_receive(descriptor, &buffer, buffer.count, &isOutgoing, &tag)
-            guard count != -EAGAIN else { return }
-            guard count > 0, let frame = ARPFrame(buffer[..<count]),
-                let id = tag == 0 ? vlans.native : tag, vlans.run(of: id) != nil
-            else { continue }
+        ARPFrame.readIncoming(from: descriptor, upTo: limit) { frame, tag in
+            guard let id = tag == 0 ? vlans.native : tag, vlans.run(of: id) != nil else { return }
             apply(frame, VLANID(Int(id)))
         }
     }
