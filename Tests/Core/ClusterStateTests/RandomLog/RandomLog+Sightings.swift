@@ -91,6 +91,7 @@ extension RandomLog {
             nic.heard[0].isAnnounced = oneIn(2)
             nic.gateways = [address()]
             nic.nextAddresses = [address()]
+            if !nic.addresses.isEmpty { nic.addresses[0].isPrimary = true }
         case 5:
             nic.addressesBeforeMove = Array(found.prefix(1))
             nic.addresses = []
