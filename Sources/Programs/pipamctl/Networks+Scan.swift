@@ -12,7 +12,8 @@ extension Networks {
                 A host that has an address in the network sends about 100 ARP requests a second. \
                 The network must be IPv4, and a /22 or smaller. Progress goes to standard error. \
                 The host also asks your watched resolvers, or else the gateway, what they call \
-                the devices.
+                the devices. An address behind a running guest that no longer answers there \
+                becomes free; silent devices stay.
                 """)
 
         @OptionGroup var common: CommonOptions

@@ -8,7 +8,8 @@ extension ConfigurationKey {
                 "Learn addresses from the traffic of VMs without a guest agent."),
             Setting(
                 "listening.ask", \.asksGuests, .boolean, default: "(off; setup proposes it)",
-                "Ask such a VM on its own port whether it still has its addresses."),
+                "Ask such a VM on its own port whether it still has its addresses, and any guest "
+                    + "for the further addresses behind it."),
             Setting(
                 "listening.devices", .boolean, default: "(off; setup proposes it)",
                 "Find devices and duplicate addresses by ARP on the bridges. Off if "
