@@ -68,6 +68,7 @@ func module(
 let core: [Target] = [
     module("Core/Problems", settings: memorySafe),
     module("Core/Inventory", settings: memorySafe),
+    module("Core/Bridging", "Inventory", settings: memorySafe),
     module("Core/Planning", "Problems", "Inventory", settings: memorySafe),
     module("Core/Records", "Inventory", "Planning", settings: memorySafe),
     module("Core/Zones", "Inventory", "Planning", "Records", settings: memorySafe),
@@ -85,7 +86,8 @@ let edges: [Target] = [
         "Observe/Proxmox", "Problems", "ProxmoxGuests", "Inventory", "HTTPClient", deque,
         settings: strict),
     module(
-        "Observe/HostNetwork", "ProxmoxGuests", "Inventory", "Threads", "CNetlink", "CSystemCalls"),
+        "Observe/HostNetwork", "ProxmoxGuests", "Inventory", "Bridging", "Threads", "CNetlink",
+        "CSystemCalls"),
     module(
         "Publish/Nameserver", "Inventory", "Records", "Zones", "InternationalNames", "OpenSSL",
         "DNSWire", "DnstapMessages", "Threads", "CLDNS", "CSystemCalls", nioCore, nioPosix,
@@ -230,7 +232,7 @@ let agent: [Target] = [
         "Inventory", "Planning", "Records", "Zones", "ClusterState", "Consensus", "PeerConnections",
         "Nameserver", "Signing", "Webhook", "Control", "ControlServing", "InternationalNames",
         "OpenSSL", "TerminalText", "Threads", "DNSWire", "Imports", "SmartProxy", "HTTPClient",
-        "ResolverSetup", "AddressTags", "ProxmoxGuests", log),
+        "ResolverSetup", "AddressTags", "ProxmoxGuests", "Bridging", log),
     module(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
@@ -325,7 +327,8 @@ let tests: [Target] = [
     suite(
         "Agent/GuestObservationTests", "Problems", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory",
-        "Records", "Zones", "ClusterState", "Proxmox", "HostNetwork", "Operations", "TestSupport",
+        "Records", "Zones", "ClusterState", "Proxmox", "HostNetwork", "Bridging", "Operations",
+        "TestSupport",
         "Control", "ControlServing", "ZonePublishing", "AgentTestSupport", log),
     suite(
         "Agent/ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy",
@@ -391,7 +394,8 @@ let tests: [Target] = [
         "Observe/ProxmoxTests", "Problems", "Proxmox", "ProxmoxGuests", "Inventory", "HTTPClient",
         "TestServers", exclude: ["Fixtures"]),
     suite(
-        "Observe/HostNetworkTests", "ProxmoxGuests", "Inventory", "HostNetwork", "CNetlink",
+        "Observe/HostNetworkTests", "ProxmoxGuests", "Inventory", "Bridging", "HostNetwork",
+        "CNetlink",
         "TestServers", "TestSupport", exclude: ["Dumps"]),
     suite(
         "Publish/PowerDNSTests", "ForeignZones", "Inventory", "Planning", "Records", "PowerDNS",

@@ -2,6 +2,7 @@
 // configurations and frames, Proxmox's lists) and for what the agent reads from the observer. It is
 // compiled together with the sources that it tests, as one module.
 
+import Bridging
 import Glibc
 import Inventory
 import ProxmoxGuests

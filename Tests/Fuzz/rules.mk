@@ -153,7 +153,7 @@ fuzz-host: export PART := $(PART)
 FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Netlink/NetlinkMessages.swift \
     Netlink/NetlinkSocket.swift Netlink/LinkRequest.swift Links/*.swift Neighbours/Neighbour.swift \
     OpenVSwitch/OpenVSwitch.swift OpenVSwitch/SwitchedLinks.swift Topology/HostLinkList.swift \
-    Topology/FramePath.swift Topology/ContainerNamespace.swift Files/JSONText.swift Files/ProxmoxLists.swift \
+    Topology/ContainerNamespace.swift Files/JSONText.swift Files/ProxmoxLists.swift \
     Guests/HostGuest.swift Stream/HostFrame.swift Stream/FrameCoding.swift \
     Stream/LinkCoding.swift Stream/HeardCoding.swift Listening/PortFrame.swift \
     Listening/PortMemory.swift Listening/HeardList.swift Listening/HeardPort.swift Asking/*.swift \
@@ -168,10 +168,13 @@ fuzz-host: fuzz-core
 	    > .build/fuzz/modules/CNetlink/module.modulemap
 	clang -c -O1 -I Sources/System/CNetlink/include -o .build/fuzz/modules/Netlink.o \
 	    Sources/System/CNetlink/Netlink.c
+	$(FUZZ) -I .build/fuzz/modules -module-name Bridging -wmo -emit-module \
+	    -emit-module-path .build/fuzz/modules/Bridging.swiftmodule \
+	    -c -o .build/fuzz/modules/Bridging.o Sources/Core/Bridging/*.swift
 	$(FUZZ) -I .build/fuzz/modules -module-name ProxmoxGuests -wmo -emit-module \
 	    -emit-module-path .build/fuzz/modules/ProxmoxGuests.swiftmodule \
 	    -c -o .build/fuzz/modules/ProxmoxGuests.o Sources/Observe/ProxmoxGuests/*.swift
 	$(FUZZ) -I .build/fuzz/modules -I .build/fuzz/modules/CNetlink -module-name HostNetwork \
 	    -o .build/fuzz/host Tests/Fuzz/HostFuzz.swift $(FUZZ_HOST) \
-	    $(patsubst %,.build/fuzz/modules/%.o,Inventory ProxmoxGuests Netlink)
+	    $(patsubst %,.build/fuzz/modules/%.o,Inventory Bridging ProxmoxGuests Netlink)
 	.build/fuzz/host $(FUZZ_RUN) -max_len=8192 .build/fuzz/hosts Tests/Fuzz/Seeds/host

@@ -36,6 +36,7 @@ enum ImportRules {
     static let targets = [
         Target(.core, "Problems"),
         Target(.core, "Inventory"),
+        Target(.core, "Bridging", ["Inventory"]),
         Target(.core, "Planning", ["Problems", "Inventory"]),
         Target(.core, "Records", ["Inventory", "Planning"]),
         Target(.core, "Zones", ["Inventory", "Planning", "Records"]),
@@ -52,7 +53,7 @@ enum ImportRules {
             ["Problems", "ProxmoxGuests", "Inventory", "HTTPClient", "DequeModule"]),
         Target(
             .observe, "HostNetwork",
-            ["ProxmoxGuests", "Inventory", "Threads", "CNetlink", "CSystemCalls"]),
+            ["ProxmoxGuests", "Inventory", "Bridging", "Threads", "CNetlink", "CSystemCalls"]),
         Target(
             .publish, "Nameserver",
             nio.union([
@@ -244,7 +245,7 @@ enum ImportRules {
         Target(
             .agent, "Operations",
             [
-                "AddressTags", "ProxmoxGuests",
+                "AddressTags", "ProxmoxGuests", "Bridging",
                 "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
                 "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
                 "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState",

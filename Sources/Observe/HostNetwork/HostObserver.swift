@@ -1,3 +1,4 @@
+import Bridging
 import CSystemCalls
 import Glibc
 import Inventory

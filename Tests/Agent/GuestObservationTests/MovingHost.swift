@@ -1,3 +1,4 @@
+import Bridging
 import AgentStatus
 import ConfigurationFiles
 import Inventory

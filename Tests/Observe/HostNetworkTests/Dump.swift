@@ -1,3 +1,4 @@
+import Bridging
 import Foundation
 import Inventory
 import Testing

@@ -1,3 +1,4 @@
+import Bridging
 import Inventory
 import Testing
 

@@ -1,3 +1,4 @@
+import Bridging
 import Testing
 
 @testable import HostNetwork

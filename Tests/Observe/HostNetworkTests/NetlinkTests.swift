@@ -1,3 +1,4 @@
+import Bridging
 import CNetlink
 import Inventory
 import Testing

@@ -1,3 +1,4 @@
+import Bridging
 import Inventory
 
 /// Listens for ARP on the host's bridges, and on request on uplinks. The sockets cause no

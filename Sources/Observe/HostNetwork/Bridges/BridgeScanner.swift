@@ -1,3 +1,4 @@
+import Bridging
 import Inventory
 
 /// Runs the ARP scans that the agent orders, one at a time and rate-limited. Checks that the sender

@@ -1,3 +1,4 @@
+import Bridging
 import Glibc
 package import Inventory
 

@@ -1,3 +1,5 @@
+import Inventory
+import Bridging
 import CNetlink
 
 /// A change of one of the host's links, as the kernel reports it.

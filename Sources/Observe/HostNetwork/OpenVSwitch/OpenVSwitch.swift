@@ -1,3 +1,5 @@
+import Inventory
+
 /// The bridges of Open vSwitch and their VLANs, which the kernel does not know, as read from its
 /// database (ovs-vswitchd.conf.db(5)).
 struct OpenVSwitch: Hashable {

@@ -1,3 +1,6 @@
+import Inventory
+import Bridging
+
 /// The host's links, with those of Open vSwitch as if the kernel forwarded between them: its
 /// bridges become bridges with VLANs, and their ports become ports of these.
 struct SwitchedLinks {

@@ -1,4 +1,4 @@
-import Inventory
+package import Inventory
 
 /// Follows a frame without a tag from a guest's interface to where it leaves the host.
 ///
@@ -8,7 +8,7 @@ import Inventory
 ///
 /// A link's name only tells which guest it belongs to. Any arrangement of bridges, VLANs and veth
 /// pairs is followed as the kernel forwards frames in it.
-struct FramePath {
+package struct FramePath {
     private struct Tag: Hashable {
         let id: UInt16
         /// Whether this is a service tag (802.1ad). A bridge with VLANs of the other kind ignores
@@ -59,7 +59,7 @@ struct FramePath {
     private static let maximumLinks = 32
 
     /// How a guest's interface is connected.
-    static func attachment(of port: GuestPort, in table: LinkTable) -> Attachment {
+    package static func attachment(of port: GuestPort, in table: LinkTable) -> Attachment {
         var path = FramePath(table, port)
         guard let link = table[port.index] else { return path.result }
         path.enter(link.master, by: link, Frame(chain: [link.name]))
