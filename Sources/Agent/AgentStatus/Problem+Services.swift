@@ -3,6 +3,15 @@ import TerminalText
 
 /// The problems that the agent's services raise.
 extension Problem {
+    /// The file has `ca_file` beside these keys, such as `proxmox.fingerprint`.
+    package static func fingerprintNotRequired(path: String, keys: [String]) -> Problem {
+        let named = keys.joined(separator: " and ")
+        return Problem(
+            .fingerprintNotRequired, .file(path),
+            "ca_file is set beside \(named), so other certificates of that CA are accepted too"
+        )
+    }
+
     /// The configuration asks for NetBox, and `warning` says what it lacks.
     package static func netBoxUnused(path: String, warning: String) -> Problem {
         Problem(

@@ -50,6 +50,15 @@ package struct ConfigurationProblem: Hashable, Sendable {
     package let key: String?
     /// What was found, and what is wanted.
     package let message: String
+
+    /// Hides what looks like a secret, which may have been pasted as any key or value.
+    init(path: String, line: Int?, key: String?, message: String) {
+        let directory = path.lastIndex(of: "/").map { String(path[...$0]) } ?? ""
+        self.path = path
+        self.line = line
+        self.key = key.map { PastedSecret.hidden(in: $0, directory: directory) }
+        self.message = PastedSecret.hidden(in: message, directory: directory)
+    }
 }
 
 extension ConfigurationProblem: CustomStringConvertible {

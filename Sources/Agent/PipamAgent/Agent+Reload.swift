@@ -157,6 +157,9 @@ extension ConfigurationFile.Loaded {
     var problems: [Problem] {
         let api: Problem? = sourceProblem == nil ? nil : .apiNotConfigured(path: path)
         let netBox = netBoxGap.map { Problem.netBoxUnused(path: $0.path, warning: "\($0)") }
-        return [api, netBox].compactMap(\.self)
+        let pins = Dictionary(grouping: fingerprintsBesideCAs, by: \.path).map { path, warnings in
+            Problem.fingerprintNotRequired(path: path, keys: warnings.compactMap(\.key))
+        }
+        return [api, netBox].compactMap(\.self) + pins.sorted()
     }
 }

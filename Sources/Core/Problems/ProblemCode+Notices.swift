@@ -146,6 +146,10 @@ extension ProblemCode {
         "restart_needed", .notice, .configuration, title: "Restart needed",
         "The configuration has a change that takes effect only with a restart.",
         remedies: "run `systemctl restart pipam`")
+    package static let fingerprintNotRequired = Self(
+        "fingerprint_not_required", .notice, .configuration, title: "Fingerprint is not required",
+        "A server has both fingerprint and ca_file, so every certificate of that CA is accepted.",
+        remedies: "keep only one of the two keys, then run `systemctl reload pipam`")
     package static let dnstapUnread = Self(
         "dnstap_unread", .notice, .nameServer, title: "dnstap is not read",
         "For two minutes, dnstap has had no reader, or one that misses messages.",

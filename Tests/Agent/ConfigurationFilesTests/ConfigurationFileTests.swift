@@ -179,6 +179,11 @@ import Testing
                 "\(open):4: proxmox.token_uuid: every user on this host can read it; chmod o= "
                     + "\(open)"
             ])
+        let shared = try write(text, to: "c.toml", mode: 0o660)
+        #expect(
+            try load(shared).warnings.map(\.message) == [
+                "the group of this file can change it; chmod g-w \(shared)"
+            ])
     }
 
     @Test(arguments: ["", " \n", "two words", "h\u{e4}"])

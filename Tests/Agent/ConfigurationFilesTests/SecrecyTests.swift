@@ -14,6 +14,37 @@ import Testing
         }
     }
 
+    /// Secrets of 16, 32, 24 and 48 octets, as `openssl rand -base64` has printed them.
+    private static let keys = [
+        "q0/kTz+1mWvXbn4PLe8yRg==", "/Hx3dLr0/9cVt2mQeZ7bKs+uYw5NfJ1oAiGpE8hD4Tk=",
+        "Zm3kQ8vT/r2LxW9bYc5HdN7sPa1GuE4j",
+        "u7Rk2VbN9xLq/T4mWc8ZsH1yPd6GfJ3aEo0iKt5+nBv7XrM2QwL9hYg4UzC8eD1S",
+    ]
+
+    @Test(
+        arguments: keys + keys.map { $0.lowercased() },
+        [
+            "dns.rfc2136={server=\"192.0.2.1\", key=\"KEY\"}",
+            "dns.rfc2136={server=\"192.0.2.1\", key=\"hmac-sha256:lab:KEY\"}",
+            "nameserver.keys.lab.secret_file=\"KEY\"", "nameserver.keys.lab.algorithm=\"KEY\"",
+            "nameserver.transfer.keys=[\"KEY\"]",
+        ])
+    func aPastedKeyIsHidden(key: String, text: String) {
+        let found = message(text.replacing("KEY", with: key), .toml).lowercased()
+        #expect(!found.isEmpty)
+        for start in 0...key.count - 8 {
+            #expect(!found.contains(key.lowercased().dropFirst(start).prefix(8)), "\(found)")
+        }
+    }
+
+    @Test(arguments: [
+        "/etc/pipam/secrets/secondaries/ns1key2027", "keys/TransferKeyForSecondaryNameServers",
+        "/var/lib/pipam/credentials/tsig/rfc2136/current",
+    ])
+    func anOrdinaryPathIsQuoted(path: String) {
+        #expect(message("nameserver.keys.lab.secret_file=\"\(path)\"", .toml).contains(path))
+    }
+
     @Test(arguments: [
         ("proxmox.token_uuid=SECRETabc-12#x", "proxmox.token_uuid: found neither true nor false"),
         ("proxmox.token_uuid=12SECRET#x", "proxmox.token_uuid: found neither true nor false"),

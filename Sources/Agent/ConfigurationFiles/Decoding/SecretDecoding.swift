@@ -68,11 +68,7 @@ extension ConfigurationDecoder {
         }
         let host = LocalHost.name()
         let inline = section.text(key.key)
-        if inline != nil, let mode = surroundings.mode, mode & 0o007 != 0 {
-            warn(
-                section, key.key,
-                "every user on this host can read it; chmod o= \(surroundings.path)")
-        }
+        if inline != nil { warnOfOpenConfiguration(section, key.key) }
         if let text = surroundings.environment[key.variable], !text.isEmpty {
             return checked(text, key, owner, section, key.key, "in the variable \(key.variable)")?
                 .from(.variable(key.variable, host: host))
@@ -108,6 +104,17 @@ extension ConfigurationDecoder {
         else { return nil }
         return secret(inFile: file, key, owner, section, key.key)?
             .from(ClusterSecrets.origin(of: file, dataDirectory: dataDirectory))
+    }
+
+    /// Warns if others can get at a secret that stands in the configuration itself.
+    private mutating func warnOfOpenConfiguration(_ section: ConfigurationSection, _ key: String) {
+        let (path, mode) = (surroundings.path, surroundings.mode ?? 0)
+        if mode & 0o007 != 0 {
+            let change = mode & 0o020 == 0 ? "o=" : "o=,g-w"
+            warn(section, key, "every user on this host can read it; chmod \(change) \(path)")
+        } else if mode & 0o020 != 0 {
+            warn(section, key, "the group of this file can change it; chmod g-w \(path)")
+        }
     }
 
     /// Where a provider's missing secret can be given on this host.

@@ -59,7 +59,8 @@ extension ConfigurationKey {
                 "Trusted CA certificates (PEM)."),
             Setting(
                 "dns.powerdns.fingerprint", .text, default: "(none)",
-                "Accept only the certificate with this SHA-256."),
+                "Accept only the certificate with this SHA-256, and any that ca_file accepts."
+            ),
             Setting(
                 "dns.powerdns.insecure", .boolean, default: "false",
                 "Skip certificate verification; do not warn about http://."),

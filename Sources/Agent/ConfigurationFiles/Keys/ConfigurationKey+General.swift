@@ -102,7 +102,8 @@ extension ConfigurationKey {
                 "Trusted CA certificates (PEM)."),
             Setting(
                 "proxmox.fingerprint", .text, default: "(none)",
-                "Accept only the certificate with this SHA-256."),
+                "Accept only the certificate with this SHA-256, and any that ca_file accepts."
+            ),
             Setting(
                 "proxmox.insecure", \.isInsecure, .boolean,
                 "Skip certificate verification, and allow http:// to other hosts."),

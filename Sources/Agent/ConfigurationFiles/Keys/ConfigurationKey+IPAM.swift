@@ -25,7 +25,8 @@ extension ConfigurationKey {
                 "Trusted CA certificates (PEM)."),
             Setting(
                 "ipam.netbox.fingerprint", .text, default: "(none)",
-                "Accept only the certificate with this SHA-256."),
+                "Accept only the certificate with this SHA-256, and any that ca_file accepts."
+            ),
             Setting(
                 "ipam.netbox.insecure", .boolean, default: "false",
                 "Skip certificate verification; do not warn about http://."),
@@ -74,7 +75,8 @@ extension ConfigurationKey {
                 "Trusted CA certificates (PEM)."),
             Setting(
                 "ipam.phpipam.fingerprint", .text, default: "(none)",
-                "Accept only the certificate with this SHA-256."),
+                "Accept only the certificate with this SHA-256, and any that ca_file accepts."
+            ),
             Setting(
                 "ipam.phpipam.insecure", .boolean, default: "false",
                 "Skip certificate verification; do not warn about http://."),

@@ -103,6 +103,7 @@ extension ProblemSamples {
         ]
         let problems: [Problem] = [
             .apiNotConfigured(path: "/etc/pipam/config.toml"), .apiNotReadYet, .noDomain,
+            .fingerprintNotRequired(path: "/etc/pipam/config.toml", keys: ["proxmox.fingerprint"]),
             .netBoxUnused(
                 path: "/etc/pipam/config.toml",
                 warning: "/etc/pipam/config.toml:7: ipam: guests are not written to NetBox: "

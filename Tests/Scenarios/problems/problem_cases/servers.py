@@ -113,6 +113,16 @@ def a_netbox_without_a_token_is_taken_out(lab):
     problem.ends()
 
 
+@case('fingerprint_not_required')
+def a_fingerprint_beside_a_ca_is_taken_out(lab):
+    netbox = {'url': 'https://127.0.0.1:9', 'ca_file': '/etc/ssl/certs/ca-certificates.crt'}
+    lab.proxmox.configure({'ipam': {'netbox': {**netbox, 'fingerprint': 'ab' * 32}}})
+    problem = lab.see('fingerprint_not_required', words='ipam.netbox.fingerprint')
+    lab.proxmox.configure({'ipam': None})
+    problem.type('systemctl reload pipam', lab.follower)
+    problem.ends()
+
+
 @case('shared_settings_unusable')
 def a_mistake_in_the_shared_file_is_corrected(lab):
     lab.proxmox.configure({'dns': {'ttl_guest': 'long'}})
