@@ -152,7 +152,7 @@ fuzz-frame:
 fuzz-host: export PART := $(PART)
 FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Netlink/NetlinkMessages.swift \
     Netlink/NetlinkSocket.swift Netlink/LinkRequest.swift Links/*.swift Neighbours/Neighbour.swift \
-    OpenVSwitch/OpenVSwitch.swift OpenVSwitch/SwitchedLinks.swift Topology/HostLinkList.swift \
+    OpenVSwitch/OpenVSwitch.swift OpenVSwitch/SwitchedLinks.swift \
     Topology/ContainerNamespace.swift Files/JSONText.swift Files/ProxmoxLists.swift \
     Guests/HostGuest.swift Stream/HostFrame.swift Stream/FrameCoding.swift \
     Stream/LinkCoding.swift Stream/HeardCoding.swift Listening/PortFrame.swift \

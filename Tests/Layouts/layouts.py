@@ -14,6 +14,10 @@ import sys
 import time
 
 MODULES = ["bridge", "8021q", "dummy", "veth", "tun", "bonding", "vxlan", "macvlan"]
+PROPOSALS = [
+    "vlan_of_aware_bridge", "tag_on_plain_bridge", "default_vlan",
+    "vlan_of_bond_under_plain_bridge", "vlan_of_plain_bridge", "vlan_of_bond_under_aware_bridge",
+    "vlan_that_the_uplink_lacks", "second_nic"]
 FINIT_MODULE = {"x86_64": 313, "aarch64": 273}
 CLONE_NEWNET = 0x40000000
 LIBRARY = ctypes.CDLL(None, use_errno=True)
@@ -337,15 +341,16 @@ def neighbours(program):
     return int(not is_right)
 
 
-def listening(program, scenario):
-    """What is heard behind a VLAN-aware bridge, with the agent that lies beside the observer."""
+def scenario(program, path, argument):
+    """Runs a scenario with the agent that lies beside the observer."""
     socket.sethostname("pve1")
-    script = os.path.join(os.path.dirname(__file__), f"../Scenarios/hosts/{scenario}.py")
+    script = os.path.join(os.path.dirname(__file__), path)
     done = subprocess.run(
-        [sys.executable, script, "vlans"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+        [sys.executable, script, argument], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
         env=dict(os.environ, TMPDIR="/run", PIPAM_PROGRAMS=os.path.dirname(program),
                  PYTHONPATH=os.path.join(os.path.dirname(__file__), "../Servers")))
-    print(f"{'WRONG' if done.returncode else 'ok'} {scenario}: {done.stdout.splitlines()}")
+    print(f"{'WRONG' if done.returncode else 'ok'} {os.path.basename(path)} {argument}: "
+          f"{done.stdout.splitlines()}")
     return int(done.returncode != 0)
 
 
@@ -363,8 +368,10 @@ def main():
             layout(host)
             wrong += host.check(f"{layout.__name__} {seed}", sys.argv[1])
         wrong += neighbours(sys.argv[1])
-        wrong += listening(sys.argv[1], "host_listening")
-        wrong += listening(sys.argv[1], "host_ports")
+        for name in "host_listening", "host_ports":
+            wrong += scenario(sys.argv[1], f"../Scenarios/hosts/{name}.py", "vlans")
+        for name in PROPOSALS:
+            wrong += scenario(sys.argv[1], "proposals.py", name)
         print(f"layouts: {len(layouts)}, {wrong} wrong")
     except Exception as error:
         print(f"WRONG {error!r}")

@@ -19,6 +19,9 @@ package struct GuestPort: Hashable, Comparable, Sendable {
         self.index = index
     }
 
+    /// The bridge that Proxmox puts behind the port for the guest's firewall.
+    var firewallBridge: String { "fwbr\(vmid)i\(number)" }
+
     private static func parse(_ name: String) -> (UInt32, Int, Bool)? {
         let isContainer = name.hasPrefix("veth")
         guard isContainer || name.hasPrefix("tap") else { return nil }

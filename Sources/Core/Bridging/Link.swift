@@ -32,11 +32,11 @@ package struct Link: Hashable, Sendable {
     /// Its VLAN tags are service tags (802.1ad), which stand outside of customers' tags.
     package let isService: Bool
     /// The bridge or bond that it is a port of; 0 for none.
-    package let master: Int32
+    package var master: Int32
     /// The link below this one, or the other end of a veth pair; 0 for none.
     package let below: Int32
     /// The namespace that `below` is in, if that is another one.
-    package let namespaceBelow: Int32?
+    package var namespaceBelow: Int32?
     /// The guest that Proxmox made this link for, from the link's name.
     package let owner: UInt32?
     /// A guest's interface, if it is one.
@@ -46,6 +46,9 @@ package struct Link: Hashable, Sendable {
     package var hasVLANs: Bool {
         if case .bridge(isFiltering: true, _) = kind { true } else { false }
     }
+
+    /// Whether this is a bridge of Open vSwitch, where frames without a tag are in VLAN 0.
+    var isSwitchBridge: Bool { kind == .bridge(isFiltering: true, defaultVLAN: 0) }
 
     package var isVLAN: Bool {
         if case .vlan = kind { true } else { false }

@@ -603,6 +603,9 @@ package nonisolated struct MessageHostLinks: Sendable {
   /// Of devices. 1: off, 2: no observer, 3: failed, 4: own VLANs, 5: all VLANs. From level 5 on.
   package var hearing: UInt32 = 0
 
+  /// The host's addresses that no link lists. From level 8 on.
+  package var furtherAddresses: [String] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Link: Sendable {
@@ -642,6 +645,16 @@ package nonisolated struct MessageHostLinks: Sendable {
 
     /// From level 5 on.
     package var vlans: [MessageAttachment.Range] = []
+
+    /// Absent if it is not known. From level 8 on.
+    package var forwarding: MessageHostLinks.Forwarding {
+      get {_forwarding ?? MessageHostLinks.Forwarding()}
+      set {_forwarding = newValue}
+    }
+    /// Returns true if `forwarding` has been explicitly set.
+    package var hasForwarding: Bool {self._forwarding != nil}
+    /// Clears the value of `forwarding`. Subsequent reads from it will return its default value.
+    package mutating func clearForwarding() {self._forwarding = nil}
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -707,6 +720,85 @@ package nonisolated struct MessageHostLinks: Sendable {
 
     fileprivate var _master: String? = nil
     fileprivate var _below: String? = nil
+    fileprivate var _forwarding: MessageHostLinks.Forwarding? = nil
+  }
+
+  package nonisolated struct Forwarding: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// 0: ordinary, 1: macvlan, 2: end of a pair, 3: bridge and 4: port of Open vSwitch.
+    package var role: UInt32 = 0
+
+    package var isService: Bool = false
+
+    package var vlans: MessageHostLinks.PortVLANs {
+      get {_vlans ?? MessageHostLinks.PortVLANs()}
+      set {_vlans = newValue}
+    }
+    /// Returns true if `vlans` has been explicitly set.
+    package var hasVlans: Bool {self._vlans != nil}
+    /// Clears the value of `vlans`. Subsequent reads from it will return its default value.
+    package mutating func clearVlans() {self._vlans = nil}
+
+    package var switchVlans: MessageHostLinks.PortVLANs {
+      get {_switchVlans ?? MessageHostLinks.PortVLANs()}
+      set {_switchVlans = newValue}
+    }
+    /// Returns true if `switchVlans` has been explicitly set.
+    package var hasSwitchVlans: Bool {self._switchVlans != nil}
+    /// Clears the value of `switchVlans`. Subsequent reads from it will return its default value.
+    package mutating func clearSwitchVlans() {self._switchVlans = nil}
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _vlans: MessageHostLinks.PortVLANs? = nil
+    fileprivate var _switchVlans: MessageHostLinks.PortVLANs? = nil
+  }
+
+  package nonisolated struct PortVLANs: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// The VLAN of frames that come in without a tag; absent if they are dropped.
+    package var native: UInt32 {
+      get {_native ?? 0}
+      set {_native = newValue}
+    }
+    /// Returns true if `native` has been explicitly set.
+    package var hasNative: Bool {self._native != nil}
+    /// Clears the value of `native`. Subsequent reads from it will return its default value.
+    package mutating func clearNative() {self._native = nil}
+
+    package var runs: [MessageHostLinks.PortVLANs.Run] = []
+
+    package var isTunnel: Bool = false
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package nonisolated struct Run: Sendable {
+      // SwiftProtobuf.Message conformance is added in an extension below. See the
+      // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+      // methods supported on all messages.
+
+      package var first: UInt32 = 0
+
+      package var last: UInt32 = 0
+
+      package var isUntagged: Bool = false
+
+      package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+      package init() {}
+    }
+
+    package init() {}
+
+    fileprivate var _native: UInt32? = nil
   }
 
   package init() {}
@@ -5495,6 +5587,16 @@ package nonisolated struct MessageAttachment: Sendable {
   /// The tag in the guest's configuration; 0 for none.
   package var tag: UInt32 = 0
 
+  /// Where replies go astray; absent if they come back. From level 8 on.
+  package var linkLosingReplies: String {
+    get {_linkLosingReplies ?? String()}
+    set {_linkLosingReplies = newValue}
+  }
+  /// Returns true if `linkLosingReplies` has been explicitly set.
+  package var hasLinkLosingReplies: Bool {self._linkLosingReplies != nil}
+  /// Clears the value of `linkLosingReplies`. Subsequent reads from it will return its default value.
+  package mutating func clearLinkLosingReplies() {self._linkLosingReplies = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Range: Sendable {
@@ -5515,6 +5617,7 @@ package nonisolated struct MessageAttachment: Sendable {
 
   fileprivate var _bridge: String? = nil
   fileprivate var _doubt: String? = nil
+  fileprivate var _linkLosingReplies: String? = nil
 }
 
 package nonisolated struct MessageAddress: Sendable {
@@ -8670,7 +8773,7 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".HostLinks"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}links\0\u{3}has_pending_changes\0\u{1}routers\0\u{1}prefixes\0\u{1}hearing\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}links\0\u{3}has_pending_changes\0\u{1}routers\0\u{1}prefixes\0\u{1}hearing\0\u{3}further_addresses\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8684,6 +8787,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 4: try { try decoder.decodeRepeatedStringField(value: &self.routers) }()
       case 5: try { try decoder.decodeRepeatedMessageField(value: &self.prefixes) }()
       case 6: try { try decoder.decodeSingularUInt32Field(value: &self.hearing) }()
+      case 7: try { try decoder.decodeRepeatedStringField(value: &self.furtherAddresses) }()
       default: break
       }
     }
@@ -8708,6 +8812,9 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
     if self.hearing != 0 {
       try visitor.visitSingularUInt32Field(value: self.hearing, fieldNumber: 6)
     }
+    if !self.furtherAddresses.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.furtherAddresses, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8718,6 +8825,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.routers != rhs.routers {return false}
     if lhs.prefixes != rhs.prefixes {return false}
     if lhs.hearing != rhs.hearing {return false}
+    if lhs.furtherAddresses != rhs.furtherAddresses {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -8725,7 +8833,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageHostLinks.protoMessageName + ".Link"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}kind\0\u{1}number\0\u{1}master\0\u{1}below\0\u{1}addresses\0\u{1}vlans\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}kind\0\u{1}number\0\u{1}master\0\u{1}below\0\u{1}addresses\0\u{1}vlans\0\u{1}forwarding\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8740,6 +8848,7 @@ nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobu
       case 5: try { try decoder.decodeSingularStringField(value: &self._below) }()
       case 6: try { try decoder.decodeRepeatedStringField(value: &self.addresses) }()
       case 7: try { try decoder.decodeRepeatedMessageField(value: &self.vlans) }()
+      case 8: try { try decoder.decodeSingularMessageField(value: &self._forwarding) }()
       default: break
       }
     }
@@ -8771,6 +8880,9 @@ nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobu
     if !self.vlans.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.vlans, fieldNumber: 7)
     }
+    try { if let v = self._forwarding {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8782,6 +8894,7 @@ nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobu
     if lhs._below != rhs._below {return false}
     if lhs.addresses != rhs.addresses {return false}
     if lhs.vlans != rhs.vlans {return false}
+    if lhs._forwarding != rhs._forwarding {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -8789,6 +8902,139 @@ nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobu
 
 nonisolated extension MessageHostLinks.Link.Kind: SwiftProtobuf._ProtoNameProviding {
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0KIND_UNSPECIFIED\0\u{1}KIND_CARD\0\u{1}KIND_BRIDGE\0\u{1}KIND_VLAN_BRIDGE\0\u{1}KIND_BOND\0\u{1}KIND_VLAN\0\u{1}KIND_VXLAN\0\u{1}KIND_OTHER\0")
+}
+
+nonisolated extension MessageHostLinks.Forwarding: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageHostLinks.protoMessageName + ".Forwarding"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}role\0\u{3}is_service\0\u{1}vlans\0\u{3}switch_vlans\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.role) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.isService) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._vlans) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._switchVlans) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.role != 0 {
+      try visitor.visitSingularUInt32Field(value: self.role, fieldNumber: 1)
+    }
+    if self.isService != false {
+      try visitor.visitSingularBoolField(value: self.isService, fieldNumber: 2)
+    }
+    try { if let v = self._vlans {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    } }()
+    try { if let v = self._switchVlans {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageHostLinks.Forwarding, rhs: MessageHostLinks.Forwarding) -> Bool {
+    if lhs.role != rhs.role {return false}
+    if lhs.isService != rhs.isService {return false}
+    if lhs._vlans != rhs._vlans {return false}
+    if lhs._switchVlans != rhs._switchVlans {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageHostLinks.PortVLANs: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageHostLinks.protoMessageName + ".PortVLANs"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}native\0\u{1}runs\0\u{3}is_tunnel\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self._native) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.runs) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isTunnel) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._native {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 1)
+    } }()
+    if !self.runs.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.runs, fieldNumber: 2)
+    }
+    if self.isTunnel != false {
+      try visitor.visitSingularBoolField(value: self.isTunnel, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageHostLinks.PortVLANs, rhs: MessageHostLinks.PortVLANs) -> Bool {
+    if lhs._native != rhs._native {return false}
+    if lhs.runs != rhs.runs {return false}
+    if lhs.isTunnel != rhs.isTunnel {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageHostLinks.PortVLANs.Run: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageHostLinks.PortVLANs.protoMessageName + ".Run"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}first\0\u{1}last\0\u{3}is_untagged\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.first) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.last) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isUntagged) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.first != 0 {
+      try visitor.visitSingularUInt32Field(value: self.first, fieldNumber: 1)
+    }
+    if self.last != 0 {
+      try visitor.visitSingularUInt32Field(value: self.last, fieldNumber: 2)
+    }
+    if self.isUntagged != false {
+      try visitor.visitSingularBoolField(value: self.isUntagged, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageHostLinks.PortVLANs.Run, rhs: MessageHostLinks.PortVLANs.Run) -> Bool {
+    if lhs.first != rhs.first {return false}
+    if lhs.last != rhs.last {return false}
+    if lhs.isUntagged != rhs.isUntagged {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
 }
 
 nonisolated extension MessageLinkPrefix: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
@@ -16641,7 +16887,7 @@ nonisolated extension MessageAddressDoubt: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension MessageAttachment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Attachment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}bridge\0\u{1}vlan\0\u{1}trunks\0\u{1}uplinks\0\u{1}path\0\u{1}doubt\0\u{1}tag\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}bridge\0\u{1}vlan\0\u{1}trunks\0\u{1}uplinks\0\u{1}path\0\u{1}doubt\0\u{1}tag\0\u{3}link_losing_replies\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -16656,6 +16902,7 @@ nonisolated extension MessageAttachment: SwiftProtobuf.Message, SwiftProtobuf._M
       case 5: try { try decoder.decodeRepeatedStringField(value: &self.path) }()
       case 6: try { try decoder.decodeSingularStringField(value: &self._doubt) }()
       case 7: try { try decoder.decodeSingularUInt32Field(value: &self.tag) }()
+      case 8: try { try decoder.decodeSingularStringField(value: &self._linkLosingReplies) }()
       default: break
       }
     }
@@ -16687,6 +16934,9 @@ nonisolated extension MessageAttachment: SwiftProtobuf.Message, SwiftProtobuf._M
     if self.tag != 0 {
       try visitor.visitSingularUInt32Field(value: self.tag, fieldNumber: 7)
     }
+    try { if let v = self._linkLosingReplies {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 8)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -16698,6 +16948,7 @@ nonisolated extension MessageAttachment: SwiftProtobuf.Message, SwiftProtobuf._M
     if lhs.path != rhs.path {return false}
     if lhs._doubt != rhs._doubt {return false}
     if lhs.tag != rhs.tag {return false}
+    if lhs._linkLosingReplies != rhs._linkLosingReplies {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -146,6 +146,8 @@ package struct ReplicatedState: Sendable {
     var guestAddresses = GuestAddresses()
     /// The name of the host that has an address.
     var hostAddresses: [ScopedAddress: String] = [:]
+    /// The same for the hosts' other addresses, which only keep claims away.
+    var furtherHostAddresses: [ScopedAddress: String] = [:]
     /// The current or last guest with each VMID.
     var idsByNumber: [UInt32: GuestID] = [:]
     var guestsByMAC: [MACAddress: Set<GuestID>] = [:]

@@ -323,4 +323,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// An address is a floating one also if it moved from a guest that was switched off.
     package var detectsTakeovers: Bool { level >= Level.v080 }
+
+    /// Hosts report how their links pass frames on, and all of their addresses.
+    package var tracesLinks: Bool { level >= Level.v080 }
 }

@@ -18,6 +18,8 @@ struct HostModel {
     private(set) var links: [HostLink] = []
     /// The host's own addresses, by the name of the link.
     var ownAddresses: [String: [InterfaceAddress]] = [:]
+    /// Every address of the host, on whichever link and in whichever state.
+    var allAddresses: Set<IPAddress> = []
     /// The guests whose links changed with the last table.
     private(set) var replugged: Set<UInt32> = []
     /// The host's network was changed in Proxmox, and the change is not applied yet.
@@ -41,8 +43,17 @@ struct HostModel {
             assigned: own.assigned, neighbours: neighbours.addresses[vmid] ?? [:], heard: heard)
     }
 
+    /// The host's links and addresses, as the agent gets them.
+    var hostLinks: HostLinks {
+        var host = HostLinks(
+            node: files.node ?? "", links: addressedLinks, hasPendingChanges: hasPendingChanges)
+        let further = allAddresses.subtracting(host.links.flatMap(\.addresses).map(\.address))
+        host.furtherAddresses = Array(further.sorted().prefix(HostLinks.maximumFurtherAddresses))
+        return host
+    }
+
     /// The host's links with their addresses and VLANs.
-    var addressedLinks: [HostLink] {
+    private var addressedLinks: [HostLink] {
         links.map { link in
             var link = link
             link.addresses = ownAddresses[link.name] ?? []

@@ -234,11 +234,11 @@ package final class HostObserver {
     }
 
     private func apply(_ table: LinkTable, _ now: ContinuousClock.Instant) {
-        let links = model.addressedLinks
+        let links = model.hostLinks
         let found = model.apply(table)
         listen(to: model.replugged, now)
         if !model.replugged.isEmpty { routers.isOutdated = true }
-        if model.replugged.contains(0), model.addressedLinks != links { server.enqueue(.links) }
+        if model.replugged.contains(0), model.hostLinks != links { server.enqueue(.links) }
         changes.namespaces.formUnion(found.namespaces)
         // A guest that migrates away loses its configuration before its interfaces. The files are
         // read again, so that the report is not older than that.
@@ -256,11 +256,13 @@ package final class HostObserver {
         changes.concernsAddresses = false
         guard let found = try? kernel.list(.ownAddresses, { LinkAddress($0, namespace: nil) })
         else { return }
-        let former = model.addressedLinks
+        let former = model.hostLinks
+        model.allAddresses = Set(
+            found.map(\.address.address).filter { AddressClass.rejection(of: $0) == nil })
         let usable = found.filter { !$0.isDeprecated && !$0.address.address.isLinkLocal }
         model.ownAddresses = Dictionary(grouping: usable) { model.table[$0.link]?.name ?? "" }
             .mapValues { Array($0.map(\.address).sorted().prefix(HostLink.maximumAddresses)) }
-        if model.addressedLinks != former { server.enqueue(.links) }
+        if model.hostLinks != former { server.enqueue(.links) }
     }
 
     /// Opens or closes the packet sockets on these VMs' tap ports, as the agent has requested.
@@ -366,11 +368,7 @@ package final class HostObserver {
         case .zones: .zones(model.files.groups.zones)
         case .sdnLayout: model.files.sdn.layout.map(HostFrame.sdnLayout)
         case .sdnEntries: model.files.sdn.entries.map(HostFrame.sdnEntries)
-        case .links:
-            .links(
-                HostLinks(
-                    node: model.files.node ?? "", links: model.addressedLinks,
-                    hasPendingChanges: model.hasPendingChanges))
+        case .links: .links(model.hostLinks)
         case .guest(let vmid):
             model.guest(vmid, heard: heard(of: vmid)).map(HostFrame.guest)
                 ?? .departed(vmid: vmid)

@@ -141,6 +141,10 @@ extension GuestAnswer {
         let paths = interfaces.compactMap { interface in
             interface.path.map { path in
                 let tagged = interface.trunks.map { ", tagged \($0.joined(separator: " "))" }
+                if let reason = interface.lostReplies {
+                    return "\(interface.key) has no network: it sends through "
+                        + "\(path.joined(separator: ", ")), but \(reason)\n"
+                }
                 let way =
                     TableLayout.current.isTerminal ? "reaches the network through" : "leaves by"
                 let verb = interface.uplinks == nil ? "does not leave the host:" : way

@@ -25,13 +25,14 @@ extension TopologyAnswer.Host {
 
     fileprivate var linkLines: [String] {
         let nodes = links.map { "\(node($0.name)) [label=\(TopologyAnswer.quoted($0.name))]" }
-        let names = Set(links.map(\.name))
+        let byName = Dictionary(links.map { ($0.name, $0) }) { $1 }
         let edges = links.flatMap { link in
-            // The two ends of a pair name each other; neither is on top of the other.
-            let isPaired = links.contains { $0.name == link.below && $0.below == link.name }
-            let below = isPaired ? nil : link.below
-            return [link.master, below].compactMap(\.self).filter(names.contains).map { other in
-                "\(node(other)) -- \(node(link.name))"
+            // The two ends of a pair name each other, and get one edge.
+            let below = link.below.flatMap { byName[$0] }.flatMap {
+                $0.below == link.name && $0.name > link.name ? nil : $0
+            }
+            return [link.master.flatMap { byName[$0] }, below].compactMap(\.self).map { other in
+                "\(node(other.name)) -- \(node(link.name))"
             }
         }
         return nodes + edges
@@ -39,6 +40,7 @@ extension TopologyAnswer.Host {
 
     fileprivate var guestLines: [String] {
         let guests = Dictionary(grouping: interfaces, by: \.vmid).sorted { $0.key < $1.key }
+        let names = Set(links.map(\.name))
         return guests.flatMap { vmid, interfaces in
             let title = "\(vmid) \(interfaces[0].name ?? Wording.nothing)"
             let own =
@@ -46,10 +48,15 @@ extension TopologyAnswer.Host {
                 + "label=\(TopologyAnswer.quoted(title))]"
             return [own]
                 + interfaces.compactMap { interface in
-                    guard let bridge = interface.bridge else { return nil }
+                    // For a tag, Proxmox may have put it on another bridge than the configured one.
+                    guard
+                        let bridge = interface.path.first(where: names.contains) ?? interface.bridge
+                    else { return nil }
                     let vlan = interface.vlan.map { ", VLAN \($0)" } ?? ""
+                    let label =
+                        interface.key + vlan + (interface.hasUplink == false ? ", no uplink" : "")
                     return "\(node("guest \(vmid)")) -- \(node(bridge)) "
-                        + "[label=\(TopologyAnswer.quoted(interface.key + vlan))]"
+                        + "[label=\(TopologyAnswer.quoted(label))]"
                 }
         }
     }

@@ -50,9 +50,11 @@ extension TopologyAnswer.Host {
         let guests = Dictionary(grouping: interfaces) { $0.bridge ?? "" }
         let bridges = links.filter { $0.isBridge && (guests[$0.name] != nil || !isDerived($0)) }
         var branches = bridges.map { bridge in
-            TextTree(
-                label: bridge.title + uplinks(of: bridge),
-                branches: Self.branches(of: guests[bridge.name] ?? []))
+            let ports = links.filter { $0.master == bridge.name }.map(described)
+            let way = ports.isEmpty ? ", no uplink" : " over \(ports.joined(separator: " and "))"
+            return TextTree(
+                label: bridge.title + way,
+                branches: Self.branches(of: guests[bridge.name] ?? [], isMarked: ports.isEmpty))
         }
         let known = Set(bridges.map(\.name))
         for (bridge, interfaces) in guests.sorted(by: { $0.key < $1.key })
@@ -61,20 +63,26 @@ extension TopologyAnswer.Host {
             branches.append(
                 TextTree(
                     label: bridge.isEmpty ? "on no bridge" : bridge + note,
-                    branches: Self.branches(of: interfaces)))
+                    branches: Self.branches(of: interfaces, isMarked: true)))
         }
         return TextTree(
             label: isReported ? name : "\(name), by its guests' configuration", branches: branches)
     }
 
     /// Guests without a VLAN first, then VLAN by VLAN.
-    private static func branches(of interfaces: [TopologyAnswer.Interface]) -> [TextTree] {
+    ///
+    /// - Parameter isMarked: whether the bridge's line already says that there is no uplink.
+    private static func branches(of interfaces: [TopologyAnswer.Interface], isMarked: Bool)
+        -> [TextTree]
+    {
         let groups = Dictionary(grouping: interfaces) { $0.vlan ?? 0 }
-        let plain = (groups[0] ?? []).map { TextTree(label: $0.label) }
+        let plain = (groups[0] ?? []).map { $0.leaf(isMarked: isMarked) }
         return plain
             + groups.filter { $0.key != 0 }.sorted { $0.key < $1.key }.map { vlan, interfaces in
-                TextTree(
-                    label: "VLAN \(vlan)", branches: interfaces.map { TextTree(label: $0.label) })
+                let isCutOff = !isMarked && interfaces.haveUplink == false
+                return TextTree(
+                    label: "VLAN \(vlan)" + (isCutOff ? ", no uplink" : ""),
+                    branches: interfaces.map { $0.leaf(isMarked: isMarked || isCutOff) })
             }
     }
 
@@ -87,11 +95,6 @@ extension TopologyAnswer.Host {
             bridge.name[mark...].dropFirst().allSatisfy(\.isNumber)
         else { return false }
         return links.contains { $0.isBridge && $0.name == bridge.name[..<mark] }
-    }
-
-    private func uplinks(of bridge: TopologyAnswer.Link) -> String {
-        let ports = links.filter { $0.master == bridge.name }.map(described)
-        return ports.isEmpty ? ", no uplink" : " over \(ports.joined(separator: " and "))"
     }
 
     /// Describes an uplink with its bond members, parent or peer: "bond0 (eno1, eno2)", "eno2.50 on
@@ -115,11 +118,16 @@ extension TopologyAnswer.Link {
 extension TopologyAnswer.Interface {
     fileprivate var title: String { "\(vmid) \(name ?? Wording.nothing) \(key)" }
 
-    fileprivate var label: String {
+    /// - Parameter isMarked: whether a line above already says that there is no uplink.
+    fileprivate func leaf(isMarked: Bool) -> TextTree {
         var parts = [title] + addresses
         if !trunks.isEmpty { parts.append("tagged \(trunks.joined(separator: " "))") }
         if status != "running" { parts.append(status) }
         if drift != nil { parts.append("not as configured") }
-        return parts.joined(separator: ", ")
+        if hasUplink == false, !isMarked {
+            parts.append(trunks.isEmpty ? "no uplink" : "no uplink without a tag")
+        }
+        if let lostReplies { parts.append(lostReplies) }
+        return TextTree(label: parts.joined(separator: ", "))
     }
 }

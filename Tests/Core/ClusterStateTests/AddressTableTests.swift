@@ -64,6 +64,27 @@ import Zones
             ])
     }
 
+    @Test mutating func aHostsFurtherAddressesOnlyKeepClaimsAway() throws {
+        #expect(try claim(.token("backup")) == "10.0.5.1")
+        try start(100, "10.0.5.2")
+        let networks = cluster.state.networks.all()
+        var links = HostLinks(node: "pve1", links: [], hasPendingChanges: false)
+        links.furtherAddresses = ["10.0.5.1", "10.0.5.2", "10.0.5.3", "172.17.0.1"].compactMap {
+            IPAddress($0)
+        }
+        try cluster.apply(.reportLinks(links), by: 1)
+        try cluster.restart()
+        #expect(try claim(.token("new")) == "10.0.5.4")
+        #expect(try claim(.token("backup")) == "10.0.5.1")
+        let holders = try (1...3).map { try entry("10.0.5.\($0)").holder.map { "\($0)" } }
+        #expect(holders == ["the claim of backup", "guest 100", "host pve1"])
+        #expect(cluster.state.addressTable.conflicts.isEmpty)
+        #expect(cluster.state.networks.all() == networks)
+        links.furtherAddresses = []
+        try cluster.apply(.reportLinks(links), by: 1)
+        #expect(try claim(.token("next")) == "10.0.5.3")
+    }
+
     @Test mutating func aFirewallIsTheGatewayAndKeepsItsName() throws {
         let gateway = try #require(IPAddress("10.0.5.1"))
         try start(100, "10.0.5.1")

@@ -91,7 +91,9 @@ struct Layout {
         let port = try #require(table.guestPorts.first { table[$0.index]?.name == name })
         let found = FramePath.attachment(of: port, in: table)
         let vlan = found.doubt == nil ? found.vlan.map { "VLAN \($0)" } ?? "untagged" : "unknown"
-        let uplinks = found.uplinks.joined(separator: " and ")
+        let uplinks =
+            found.uplinks.joined(separator: " and ")
+            + (found.linkLosingReplies.map { ", replies lost at \($0)" } ?? "")
         return "\(vlan) on \(found.bridge ?? "nothing")"
             + (uplinks.isEmpty ? "" : " over \(uplinks)")
     }

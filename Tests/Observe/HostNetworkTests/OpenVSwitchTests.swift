@@ -76,8 +76,15 @@ import Testing
     }
 
     @Test func anInternalPortIsAVLANOnItsBridge() throws {
-        let port = HostLink(name: "vlan9", kind: .vlan(try #require(VLANID(9))), below: "vmbr0")
-        #expect(try Self.table().hostLinks.contains(port))
+        let port = try #require(Self.table().hostLinks.first { $0.name == "vlan9" })
+        #expect(port.kind == .vlan(try #require(VLANID(9))))
+        #expect(port.below == "vmbr0" && port.master == nil)
+    }
+
+    @Test(arguments: [("vlan9", "vmbr0 9"), ("vmbr0", "vmbr0 -")])
+    func aNewGuestJoinsTheHost(link: String, place: String) throws {
+        let host = try HostLinks(Self.table(), addressOn: link)
+        #expect(NICProposal(likely: "none", on: [host]).summary == place)
     }
 
     /// Proxmox's QinQ zones: frames from `sv_zone` get another tag around their own.
@@ -102,6 +109,10 @@ import Testing
         host.add("tap100i0", .tap, on: "vnet1")
         host.openVSwitch = openVSwitch
         #expect(try host.place(of: "tap100i0") == "VLAN 100 on vnet1 over eno1")
+        let stored = try HostLinks(host.table)
+        #expect(stored["sv_zone"]?.below == "vmbr0")
+        let tried = TracedHost(stored)?.attachment(at: NICPlace(bridge: "vnet1", tag: nil))
+        #expect(tried?.uplinks == ["eno1"] && tried?.linkLosingReplies == nil)
     }
 
     @Test func aPatchJoinsTwoBridges() throws {

@@ -89,6 +89,63 @@ import control_fixture
                 """)
     }
 
+    @Test func aVLANWithoutAnUplinkIsMarked() {
+        let interfaces = [(100, 30, true), (101, 40, false), (102, nil, false)].map {
+            vmid, vlan, hasUplink in
+            var interface = TopologyAnswer.Interface(
+                vmid: UInt32(vmid), name: "g", status: "running", key: "net0", bridge: "vmbr0",
+                vlan: vlan)
+            interface.hasUplink = hasUplink
+            return interface
+        }
+        let host = TopologyAnswer.Host(
+            name: "pve1", isReported: true,
+            links: [
+                .init(name: "eno1", type: .card, master: "vmbr0"),
+                .init(name: "vmbr0", type: .vlanBridge),
+            ],
+            interfaces: interfaces)
+        let answer = TopologyAnswer(index: 1, hosts: [host])
+        #expect(
+            answer.text == """
+                pve1
+                └─ vmbr0 (VLAN aware) over eno1
+                   ├─ 102 g net0, no uplink
+                   ├─ VLAN 30
+                   │  └─ 100 g net0
+                   └─ VLAN 40, no uplink
+                      └─ 101 g net0
+
+                """)
+        #expect(
+            answer.keeping(perGroup: 0).hosts[0].groups?.map(\.hasUplink) == [false, true, false])
+    }
+
+    /// A vnet of a VLAN zone on a bridge that is not VLAN aware, and a guest with the same tag.
+    @Test func aGraphHasTheEdgesThatFramesTake() {
+        let links: [TopologyAnswer.Link] = [
+            .init(name: "eno1", type: .card, master: "vmbr0"),
+            .init(name: "eno1.50", type: .vlan, master: "vmbr0v50", below: "eno1"),
+            .init(name: "ln_vnet1", type: .other, master: "vnet1", below: "pr_vnet1"),
+            .init(name: "pr_vnet1", type: .other, master: "vmbr0v50", below: "ln_vnet1"),
+            .init(name: "vmbr0", type: .bridge), .init(name: "vmbr0v50", type: .bridge),
+            .init(name: "vnet1", type: .bridge),
+        ]
+        let tagged = TopologyAnswer.Interface(
+            vmid: 100, status: "running", key: "net0", bridge: "vmbr0", vlan: 50,
+            path: ["tap100i0", "vmbr0v50", "eno1.50", "eno1"])
+        let host = TopologyAnswer.Host(
+            name: "h", isReported: true, links: links, interfaces: [tagged])
+        let edges = TopologyAnswer(index: 1, hosts: [host]).graph.matches(
+            of: /"h ([^"]+)" -- "h ([^"]+)"/)
+        #expect(
+            edges.map { "\($0.1) \($0.2)" } == [
+                "vmbr0 eno1", "vmbr0v50 eno1.50", "eno1 eno1.50", "vnet1 ln_vnet1",
+                "vmbr0v50 pr_vnet1",
+                "ln_vnet1 pr_vnet1", "guest 100 vmbr0v50",
+            ])
+    }
+
     /// A tenant may choose a guest's name.
     @Test func namesAreQuotedInAGraph() {
         let host = TopologyAnswer.Host(

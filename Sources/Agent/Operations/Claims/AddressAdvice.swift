@@ -1,3 +1,4 @@
+import Bridging
 package import ClusterState
 package import Control
 package import Inventory
@@ -20,8 +21,8 @@ package struct AddressAdvice: Sendable {
     /// Whether `pipamctl network set` can change this network even if no command has added it.
     private let canAmend: Bool
     private let gateway: IPAddress?
-    /// The bridge and VLAN tag that a new guest's NIC needs to be in this network.
-    private let place: (bridge: String?, tag: VLANID?)
+    /// What decides a new guest's bridge and tag. Frames are followed later, outside the state.
+    private let nic: NICProposal.Question
 
     /// How many host bits a network needs to have room for a router.
     private static let leastHostBits = 3
@@ -34,11 +35,11 @@ package struct AddressAdvice: Sendable {
     ) {
         let networks = NetworkResolver(copy state, file: file)
         known = networks[pool]
-        place = networks.guestPlace(in: known)
         naming = state.settings.naming
         canAmend = state.rules.amendsNetworks && (known.source != .seen || !known.ports.isEmpty)
         let near = routers.filter { pool.routingDomain == .global && pool.subnet.contains($0) }
         gateway = known.network.gateways.first ?? near.first
+        nic = .init(known, gateway: gateway, networks: networks, in: copy state)
         let local = known.values(from: [.foreman])
         range = local.ranges.first
         let unused = (near + local.gateways + local.nameServers).filter {
@@ -124,8 +125,10 @@ package struct AddressAdvice: Sendable {
         guest.nameServers = network.nameServers.map(\.description)
         let named = naming.mapping(for: ScopedAddress(address, in: pool.routingDomain))?.domain
         guest.domain = network.domain ?? known.domain ?? named.map(\.undotted)
-        guest.bridge = place.bridge
-        guest.vlan = place.tag.map { Int($0.number) }
+        let proposal = NICProposal(nic)
+        guest.bridge = proposal.bridge
+        guest.vlan = proposal.tag.map { Int($0.number) }
+        guest.warning = proposal.warning(in: known)
         let six = address.isIPv6 ? "6" : ""
         guest.ipconfig = "ip\(six)=\(guest.address)" + (gateway.map { ",gw\(six)=\($0)" } ?? "")
         let port = [guest.bridge.map { "bridge=\($0)" }, guest.vlan.map { "tag=\($0)" }]

@@ -283,10 +283,12 @@ extension AddressAnswer {
         _ claim: Claim, index: UInt64, time: UInt64, _ advice: AddressAdvice,
         warnings: [String] = []
     ) {
+        let settings = advice.settings(at: claim.address, in: claim.pool)
+        let warnings = warnings + [settings.warning].compactMap(\.self)
         self.init(
             index: index, time: time, claim: AddressClaim(claim),
             warning: warnings.isEmpty ? nil : warnings.joined(separator: "; "))
-        guest = advice.settings(at: claim.address, in: claim.pool)
+        guest = settings
     }
 }
 

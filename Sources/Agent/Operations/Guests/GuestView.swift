@@ -287,5 +287,6 @@ extension GuestAnswer.Interface {
             routingDomain: interface.routingDomain.name, path: attachment?.path,
             uplinks: uplinks.isEmpty ? nil : uplinks, trunks: trunks.isEmpty ? nil : trunks,
             drift: drift?.description)
+        lostReplies = attachment?.lostRepliesText
     }
 }

@@ -1,3 +1,4 @@
+import Bridging
 import ClusterState
 import Control
 import ControlServing
@@ -60,6 +61,17 @@ struct HostOperations: Sendable {
 
 extension TopologyAnswer.Host {
     fileprivate init(_ name: String, _ links: HostLinks?, _ guests: [Guest]) {
+        let traced = links.flatMap(TracedHost.init)
+        var tried: [NICPlace: Attachment?] = [:]
+        // How a NIC that the kernel does not have would be connected.
+        func attachment(ofIdle interface: GuestInterface) -> Attachment? {
+            guard let bridge = interface.bridge else { return nil }
+            let place = NICPlace(bridge: bridge, tag: interface.configuredTag)
+            if let known = tried[place] { return known }
+            let found = traced?.attachment(at: place)
+            tried.updateValue(found, forKey: place)
+            return found
+        }
         self.init(
             name: name, isReported: links != nil,
             hasPendingChanges: links?.hasPendingChanges ?? false,
@@ -67,7 +79,14 @@ extension TopologyAnswer.Host {
             interfaces: guests.sorted { $0.id < $1.id }.flatMap { guest in
                 let drifts = Dictionary(guest.networkDrift(on: links).map { ($0, $1) }) { $1 }
                 return guest.interfaces.filter { !$0.isOtherNIC }.map { interface in
-                    TopologyAnswer.Interface(interface, of: guest, drifts[interface.key])
+                    var shown = TopologyAnswer.Interface(
+                        interface, of: guest, drifts[interface.key])
+                    let way =
+                        guest.runState == .stopped
+                        ? attachment(ofIdle: interface) : interface.attachment
+                    shown.lostReplies = way?.lostRepliesText
+                    shown.hasUplink = shown.lostReplies == nil ? way?.hasUplink : false
+                    return shown
                 }
             })
     }
@@ -106,6 +125,15 @@ extension TopologyAnswer.Interface {
 }
 
 extension Attachment {
+    /// Why replies do not reach the guest; `nil` if they do.
+    var lostRepliesText: String? {
+        linkLosingReplies.map { link in
+            uplinks.contains(link)
+                ? "\(link) puts the replies into another VLAN"
+                : "\(link) takes the replies before they reach the bridge"
+        }
+    }
+
     /// The VLANs as text, such as `10` and `20-29`.
     var trunkTexts: [String] {
         trunks.map {

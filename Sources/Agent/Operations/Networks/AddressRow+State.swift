@@ -51,6 +51,7 @@ extension AddressHolder {
     ) {
         switch use.usedBy {
         case .host(let name): self.init(.host, name: name, evidence: "a Proxmox host")
+        case .otherHostLink(let name): self.init(.host, name: name, evidence: "a host's other link")
         case .guest(let id, let key, let mac, let origin):
             let entry = state.guests[id]
             self.init(

@@ -100,7 +100,7 @@ extension ReplicatedState {
         }
     }
 
-    /// Rebuilds `hostAddresses`. Called when the hosts or their links have changed.
+    /// Rebuilds the indexes of hosts' addresses, after the hosts or their links have changed.
     mutating func indexHostAddresses() {
         let linked = links.values.map { ($0.node, $0.links.flatMap(\.addresses).map(\.address)) }
         hostAddresses = [:]
@@ -109,5 +109,10 @@ extension ReplicatedState {
                 hostAddresses[address] = min(name, hostAddresses[address] ?? name)
             }
         }
+        let further = links.values.flatMap { host in
+            host.furtherAddresses.map { (ScopedAddress($0), host.node) }
+        }
+        furtherHostAddresses = Dictionary(
+            further.filter { hostAddresses[$0.0] == nil }, uniquingKeysWith: min)
     }
 }

@@ -8,6 +8,7 @@ extension Attachment {
             bridge: message.hasBridge ? message.bridge : nil, vlan: VLANID(Int(message.vlan)),
             trunks: trunks, uplinks: message.uplinks, path: message.path,
             doubt: message.hasDoubt ? message.doubt : nil, tag: VLANID(Int(message.tag)))
+        if message.hasLinkLosingReplies { linkLosingReplies = message.linkLosingReplies }
     }
 
     var message: MessageAttachment {
@@ -19,6 +20,7 @@ extension Attachment {
         message.path = path
         if let doubt { message.doubt = doubt }
         message.tag = UInt32(tag?.number ?? 0)
+        if let linkLosingReplies { message.linkLosingReplies = linkLosingReplies }
         return message
     }
 }
@@ -51,6 +53,8 @@ extension HostLinks {
         self.init(
             node: message.node, links: links, hasPendingChanges: message.hasPendingChanges_p)
         routers = try FieldReading.addresses(message.routers, "host_links.routers")
+        furtherAddresses = try FieldReading.addresses(
+            message.furtherAddresses, "host_links.further_addresses")
         hearing = try FieldReading.valid(Hearing(rawValue: message.hearing), "host_links.hearing")
         for prefix in message.prefixes {
             let link = LinkPrefix.Link(bridge: prefix.bridge, vlan: VLANID(Int(prefix.vlan)))
@@ -65,6 +69,7 @@ extension HostLinks {
         message.links = links.map(\.message)
         message.hasPendingChanges_p = hasPendingChanges
         message.routers = routers.map(\.description)
+        message.furtherAddresses = furtherAddresses.map(\.description)
         message.prefixes = prefixes.sorted { $0.key < $1.key }.flatMap { link, prefixes in
             prefixes.map { $0.message(on: link) }
         }
@@ -111,6 +116,7 @@ extension HostLink {
             name: message.name, kind: kind, master: message.hasMaster ? message.master : nil,
             below: message.hasBelow ? message.below : nil)
         vlans = try .init(message.vlans, field: "host_links.vlans")
+        if message.hasForwarding { forwarding = try LinkForwarding(message.forwarding) }
         for text in message.addresses {
             addresses.append(try FieldReading.interfaceAddress(text, "host_links.addresses"))
         }
@@ -135,6 +141,53 @@ extension HostLink {
         if let below { message.below = below }
         message.addresses = addresses.map(\.description)
         message.vlans = vlans.messages
+        if let forwarding { message.forwarding = forwarding.message }
+        return message
+    }
+}
+
+extension LinkForwarding {
+    fileprivate init(_ message: MessageHostLinks.Forwarding) throws(ClusterStateError) {
+        self.init()
+        role = try FieldReading.numbered(message.role, "forwarding.role")
+        isService = message.isService
+        if message.hasVlans { vlans = try PortVLANs(message.vlans) }
+        if message.hasSwitchVlans { switchVLANs = try PortVLANs(message.switchVlans) }
+    }
+
+    fileprivate var message: MessageHostLinks.Forwarding {
+        var message = MessageHostLinks.Forwarding()
+        message.role = UInt32(role.rawValue)
+        message.isService = isService
+        if let vlans { message.vlans = vlans.message }
+        if let switchVLANs { message.switchVlans = switchVLANs.message }
+        return message
+    }
+}
+
+extension PortVLANs {
+    fileprivate init(_ message: MessageHostLinks.PortVLANs) throws(ClusterStateError) {
+        let runs = try message.runs.map { run throws(ClusterStateError) in
+            guard let first = UInt16(exactly: run.first), let last = UInt16(exactly: run.last),
+                first <= last
+            else { throw .meaningless(field: "port_vlans.runs") }
+            return Run(ids: first...last, isUntagged: run.isUntagged)
+        }
+        let native = try FieldReading.valid(UInt16(exactly: message.native), "port_vlans.native")
+        self.init(native: message.hasNative ? native : nil, runs: runs, isTunnel: message.isTunnel)
+    }
+
+    fileprivate var message: MessageHostLinks.PortVLANs {
+        var message = MessageHostLinks.PortVLANs()
+        if let native { message.native = UInt32(native) }
+        message.runs = runs.map { run in
+            var message = MessageHostLinks.PortVLANs.Run()
+            message.first = UInt32(run.ids.lowerBound)
+            message.last = UInt32(run.ids.upperBound)
+            message.isUntagged = run.isUntagged
+            return message
+        }
+        message.isTunnel = isTunnel
         return message
     }
 }

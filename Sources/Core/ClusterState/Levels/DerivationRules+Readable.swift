@@ -33,6 +33,10 @@ extension DerivationRules {
     /// A host's links as this level stores them.
     package func readable(_ links: HostLinks) -> HostLinks {
         var links = links
+        if !tracesLinks {
+            links.furtherAddresses = []
+            for index in links.links.indices { links.links[index].forwarding = nil }
+        }
         if !checksIPv6 { links.prefixes = links.prefixes.mapValues { $0.map(\.atLevelFive) } }
         if !endsAddresses { links.prefixes = [:] }
         if !knowsUplinks {

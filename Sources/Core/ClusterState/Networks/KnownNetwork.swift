@@ -53,6 +53,9 @@ package struct KnownNetwork: Hashable, Sendable {
         ports.isEmpty ? Set([neighbour?.port].compactMap(\.self)) : ports
     }
 
+    /// Whether a new guest's NIC is modelled on another guest's, and not on a host's link.
+    package var followsGuest: Bool { neighbour.map { $0.source != .host } ?? false }
+
     /// Where the network itself comes from.
     package var source: Origin { origins[.prefix] ?? .seen }
 

@@ -76,6 +76,7 @@ extension NetworkResolver {
     }
 
     /// Returns the bridge and VLAN tag for a new guest, modelled on others in the same network.
+    /// `NICProposal` checks them where the hosts' links are known.
     package func guestPlace(in known: KnownNetwork) -> (bridge: String?, tag: VLANID?) {
         let vlan = known.neighbour.map(\.tag) ?? known.network.vlan
         guard let name = known.neighbour?.port?.bridge ?? known.network.bridges.first else {

@@ -149,6 +149,7 @@ extension ReplicatedState {
             add(heard.filter { $0.address.family == family })
         }
         add(hostAddresses.keys)
+        add(furtherHostAddresses.keys)
         add(sdn.addresses.all.lazy.map(\.key).filter(addressTable.hasSDNEntry))
         add(guestAddresses.gateways.keys)
         add(links.values.flatMap(\.routers).map { ScopedAddress($0) })

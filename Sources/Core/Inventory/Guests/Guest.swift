@@ -182,9 +182,7 @@ package struct GuestInterface: Hashable, Sendable {
     }
 
     /// Whether its frames can leave the host without being routed; `nil` if that is not known.
-    package var hasUplink: Bool? {
-        attachment.flatMap { $0.doubt == nil && $0.bridge != nil ? !$0.uplinks.isEmpty : nil }
-    }
+    package var hasUplink: Bool? { attachment?.hasUplink }
 
     /// The addresses of a family, from any source.
     package func addresses(of family: AddressFamily) -> [GuestAddress] {

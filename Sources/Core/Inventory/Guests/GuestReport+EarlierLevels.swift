@@ -74,6 +74,7 @@ extension GuestInterface {
     /// Clears the data that cluster level 8 added, which earlier levels cannot store.
     fileprivate mutating func dropLevelEight() {
         nextAddresses = []
+        attachment?.linkLosingReplies = nil
         for index in heard.indices { heard[index].isAnnounced = false }
         for index in addresses.indices { addresses[index].isPrimary = false }
     }

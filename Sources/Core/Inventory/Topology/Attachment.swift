@@ -16,6 +16,9 @@ package struct Attachment: Hashable, Sendable {
     package var doubt: String?
     /// The tag in the guest's configuration when this was seen; `nil` for none.
     package var tag: VLANID?
+    /// Set if frames leave the host and replies do not come back: the VLAN link that takes them, or
+    /// the uplink that puts them into another VLAN. From level 8 on.
+    package var linkLosingReplies: String?
 
     package init(
         bridge: String?, vlan: VLANID?, trunks: [ClosedRange<UInt16>] = [], uplinks: [String],
@@ -29,6 +32,9 @@ package struct Attachment: Hashable, Sendable {
         self.doubt = doubt
         self.tag = tag
     }
+
+    /// Whether its frames can leave the host without being routed; `nil` if that is not known.
+    package var hasUplink: Bool? { doubt == nil && bridge != nil ? !uplinks.isEmpty : nil }
 
     /// The bridge and VLAN; `nil` if the NIC is on no bridge, or its VLAN is not known.
     package var link: LinkPrefix.Link? {

@@ -23,11 +23,16 @@ package struct HostLinks: Hashable, Sendable {
     package var prefixes: [LinkPrefix.Link: [LinkPrefix]] = [:]
     /// Whether, and in which VLANs, the host listens for devices. `unknown` before level 5.
     package var hearing = Hearing.unknown
+    /// The host's addresses that none of `links` lists, such as that of a NIC for backups, sorted.
+    /// They only keep claims away. Empty before level 8.
+    package var furtherAddresses: [IPAddress] = []
 
     /// The maximum number of links kept, the first by name: a host may have one for each SDN vnet.
     package static let maximumLinks = 2048
     /// The most VLAN ranges kept for one link. A link with more is treated as carrying all VLANs.
     package static let maximumVLANRanges = 128
+    /// The most further addresses kept, the lowest first.
+    package static let maximumFurtherAddresses = 1_024
 
     /// Sorts the links, and keeps no more than `maximumLinks`.
     package init(node: String, links: some Sequence<HostLink>, hasPendingChanges: Bool) {
@@ -73,6 +78,8 @@ package struct HostLink: Hashable, Sendable {
     /// The VLANs of a VLAN-aware bridge that the host is in, or those that one of its ports
     /// carries. Empty before level 5.
     package var vlans: [ClosedRange<UInt16>] = []
+    /// How the link passes frames on; `nil` if that is not known, and before level 8.
+    package var forwarding: LinkForwarding?
 
     /// The maximum number of addresses kept for one link.
     package static let maximumAddresses = 16

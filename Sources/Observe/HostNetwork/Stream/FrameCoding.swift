@@ -89,6 +89,7 @@ struct FrameWriter {
         put(attachment.uplinks) { $0.put($1) }
         put(attachment.path) { $0.put($1) }
         put(attachment.doubt ?? "")
+        put(attachment.linkLosingReplies ?? "")
     }
 }
 
@@ -214,10 +215,12 @@ struct FrameReader {
         let bridge = try optionalText()
         let vlan = VLANID(Int(try u16()))
         let trunks = try vlans()
-        return Attachment(
+        var attachment = Attachment(
             bridge: bridge, vlan: vlan, trunks: trunks,
             uplinks: try list { reader throws(FrameError) in try reader.text() },
             path: try list { reader throws(FrameError) in try reader.text() },
             doubt: try optionalText())
+        attachment.linkLosingReplies = try optionalText()
+        return attachment
     }
 }

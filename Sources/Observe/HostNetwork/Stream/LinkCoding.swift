@@ -13,7 +13,30 @@ extension FrameWriter {
             writer.put(link.below ?? "")
             writer.put(link.addresses) { $0.put($1) }
             writer.put(vlans: link.vlans)
+            writer.put(link.forwarding != nil)
+            if let forwarding = link.forwarding { writer.put(forwarding) }
         }
+        put(links.furtherAddresses) { $0.put($1) }
+    }
+
+    private mutating func put(_ forwarding: LinkForwarding) {
+        put(forwarding.role.rawValue)
+        put(forwarding.isService)
+        put(port: forwarding.vlans)
+        put(port: forwarding.switchVLANs)
+    }
+
+    private mutating func put(port: PortVLANs?) {
+        put(port != nil)
+        guard let port else { return }
+        put(port.native != nil)
+        if let native = port.native { put(native) }
+        put(port.runs) { writer, run in
+            writer.put(run.ids.lowerBound)
+            writer.put(run.ids.upperBound)
+            writer.put(run.isUntagged)
+        }
+        put(port.isTunnel)
     }
 
     mutating func put(vlans: [ClosedRange<UInt16>]) {
@@ -38,18 +61,42 @@ extension FrameReader {
                 below: try reader.optionalText())
             link.addresses = try reader.list { reader throws(FrameError) in try reader.address() }
             link.vlans = try reader.vlans()
+            if try reader.flag() { link.forwarding = try reader.forwarding() }
             return link
         }
-        return HostLinks(node: node, links: links, hasPendingChanges: hasPendingChanges)
+        var host = HostLinks(node: node, links: links, hasPendingChanges: hasPendingChanges)
+        host.furtherAddresses = try list { reader throws(FrameError) in try reader.ip() }
+        return host
+    }
+
+    private mutating func forwarding() throws(FrameError) -> LinkForwarding {
+        guard let role = LinkForwarding.Role(rawValue: try u8()) else { throw .malformed }
+        var forwarding = LinkForwarding()
+        forwarding.role = role
+        forwarding.isService = try flag()
+        forwarding.vlans = try portVLANs()
+        forwarding.switchVLANs = try portVLANs()
+        return forwarding
+    }
+
+    private mutating func portVLANs() throws(FrameError) -> PortVLANs? {
+        guard try flag() else { return nil }
+        let native = try flag() ? try u16() : nil
+        let runs = try list { reader throws(FrameError) in
+            PortVLANs.Run(ids: try reader.vlanRange(), isUntagged: try reader.flag())
+        }
+        return PortVLANs(native: native, runs: runs, isTunnel: try flag())
     }
 
     mutating func vlans() throws(FrameError) -> [ClosedRange<UInt16>] {
-        try list { reader throws(FrameError) in
-            let first = try reader.u16()
-            let last = try reader.u16()
-            guard first <= last else { throw FrameError.malformed }
-            return first...last
-        }
+        try list { reader throws(FrameError) in try reader.vlanRange() }
+    }
+
+    private mutating func vlanRange() throws(FrameError) -> ClosedRange<UInt16> {
+        let first = try u16()
+        let last = try u16()
+        guard first <= last else { throw .malformed }
+        return first...last
     }
 }
 

@@ -112,6 +112,9 @@ extension GuestAnswer {
         package let trunks: [String]?
         /// How the host's network differs from the guest's configuration; missing if it does not.
         package let drift: String?
+        /// Why replies do not reach the guest although its frames leave the host; missing if they
+        /// do.
+        package var lostReplies: String?
         /// The addresses that the host saw in frames on this NIC's port; missing if none.
         package var heard: [Heard]?
         /// The host's last ARP probe on this NIC's port; missing if there was none.

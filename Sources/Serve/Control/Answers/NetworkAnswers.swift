@@ -307,7 +307,7 @@ package struct GuestNetworkSettings: Codable, Hashable, Sendable {
     package var nameServers: [String] = []
     /// The domain for short names.
     package var domain: String?
-    /// The bridge or vnet.
+    /// The bridge or vnet; missing if none is known, or the likely one would cut off a host.
     package var bridge: String?
     /// The tag for the guest's NIC; missing if the bridge or vnet adds the VLAN itself.
     package var vlan: Int?
@@ -315,6 +315,8 @@ package struct GuestNetworkSettings: Codable, Hashable, Sendable {
     package var ipconfig = ""
     /// The value for `pct set --net0`.
     package var net = ""
+    /// Why a guest would not reach the network, and the remedy; missing if nothing shows that.
+    package var warning: String?
 
     package init(address: String, prefixLength: Int) {
         self.address = address

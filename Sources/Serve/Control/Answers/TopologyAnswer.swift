@@ -115,6 +115,12 @@ extension TopologyAnswer {
         package let addresses: [String]
         /// How the host's network differs from the guest's configuration; missing if it does not.
         package let drift: String?
+        /// Whether the guest's frames leave the host and replies come back, or would if it ran;
+        /// missing if that is not known.
+        package var hasUplink: Bool?
+        /// Why replies do not reach the guest although its frames leave the host; missing if they
+        /// do.
+        package var lostReplies: String?
 
         package init(
             vmid: UInt32, name: String? = nil, status: String, key: String, bridge: String? = nil,
@@ -178,6 +184,14 @@ extension TopologyAnswer {
     }
 }
 
+extension [TopologyAnswer.Interface] {
+    /// Whether any has an uplink; `nil` if none is known to, and of some it is not known.
+    package var haveUplink: Bool? {
+        contains { $0.hasUplink == true }
+            ? true : allSatisfy { $0.hasUplink == false } ? false : nil
+    }
+}
+
 extension TopologyAnswer {
     /// The interfaces on one bridge and VLAN of a host.
     /// - Name: TopologyGroup
@@ -188,6 +202,8 @@ extension TopologyAnswer {
         package let vlan: Int?
         /// How many interfaces.
         package var count = 0
+        /// Whether any of them has an uplink; missing if that is not known of all.
+        package var hasUplink: Bool?
     }
 
     /// The answer with this many duplicates, and this many interfaces of each group at most: those
@@ -202,7 +218,9 @@ extension TopologyAnswer {
             }
             var host = host
             host.groups = groups.map {
-                Group(bridge: $0.key.bridge, vlan: $0.key.vlan, count: $0.value.count)
+                Group(
+                    bridge: $0.key.bridge, vlan: $0.key.vlan, count: $0.value.count,
+                    hasUplink: $0.value.haveUplink)
             }
             host.interfaces = groups.flatMap { _, all in
                 (all.filter { $0.drift != nil } + all.filter { $0.drift == nil }).prefix(limit)

@@ -61,14 +61,14 @@
  *   edit?: EditReport}} GuestHideAnswer
  * @typedef {{key: string, name?: string, mac?: string, bridge?: string, vlan?: number,
  *   routing_domain: string, path?: string[], uplinks?: string[], trunks?: string[], drift?: string,
- *   heard?: HeardAddress[], question?: AskedAddresses}} GuestInterface
+ *   lost_replies?: string, heard?: HeardAddress[], question?: AskedAddresses}} GuestInterface
  * @typedef {{value: string, origin: string, interface?: string, since?: number,
  *   age_seconds?: number, is_published: boolean, reason?: string, zone?: string,
  *   records: GuestRecord[], providers: EntryState[]}} GuestItem
  * @typedef {{index: number, guests: GuestSummary[]}} GuestListAnswer
  * @typedef {{address: string, prefix_length: number, gateway?: string, name_servers: string[],
- *   domain?: string, bridge?: string, vlan?: number, ipconfig: string,
- *   net: string}} GuestNetworkSettings
+ *   domain?: string, bridge?: string, vlan?: number, ipconfig: string, net: string,
+ *   warning?: string}} GuestNetworkSettings
  * @typedef {{name?: string, aliases: string[], addresses: string[], link?: string}} GuestOverrides
  * @typedef {{name: string, type: string, ttl: number, data: string}} GuestRecord
  * @typedef {{vmid: number, type: string, node: string, status: string, name?: string,
@@ -188,14 +188,14 @@
  * @typedef {{index: number, hosts: TopologyHost[], duplicates: TopologyDuplicate[]}} TopologyAnswer
  * @typedef {{address: string, is_in_use_twice: boolean,
  *   holders: TopologyHolder[]}} TopologyDuplicate
- * @typedef {{bridge?: string, vlan?: number, count: number}} TopologyGroup
+ * @typedef {{bridge?: string, vlan?: number, count: number, has_uplink?: boolean}} TopologyGroup
  * @typedef {{vmid: number, name?: string, node: string, interface: string,
  *   is_running: boolean}} TopologyHolder
  * @typedef {{name: string, is_reported: boolean, has_pending_changes: boolean,
  *   links: TopologyLink[], interfaces: TopologyInterface[], groups?: TopologyGroup[]}} TopologyHost
  * @typedef {{vmid: number, name?: string, status: string, key: string, bridge?: string,
  *   vlan?: number, trunks: string[], uplinks: string[], path: string[], addresses: string[],
- *   drift?: string}} TopologyInterface
+ *   drift?: string, has_uplink?: boolean, lost_replies?: string}} TopologyInterface
  * @typedef {{name: string, type: string, number?: number, master?: string,
  *   below?: string}} TopologyLink
  * @typedef {{index?: number, time: number, user: string, request: string}} UndoneChange

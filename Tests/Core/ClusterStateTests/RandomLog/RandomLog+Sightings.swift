@@ -117,11 +117,19 @@ extension RandomLog {
     private func links() throws -> HostLinks {
         var bridge = HostLink(name: "vmbr0", kind: .bridge(hasVLANs: oneIn(2)))
         bridge.addresses = [try #require(InterfaceAddress(address(), prefixLength: 24))]
+        var forwarding = LinkForwarding()
+        forwarding.role = any(.ordinary, .switchBridge)
+        forwarding.isService = oneIn(2)
+        forwarding.vlans = PortVLANs(
+            native: any(nil, 0, 5), runs: [.init(ids: 5...9, isUntagged: oneIn(2))])
+        forwarding.switchVLANs = PortVLANs(native: 7, runs: [], isTunnel: oneIn(2))
+        bridge.forwarding = forwarding
         var links = HostLinks(
             node: any("pve1", "pve2"),
             links: [bridge, HostLink(name: "eno1", kind: .nic, master: "vmbr0")],
             hasPendingChanges: oneIn(4))
         links.routers = [address()]
+        links.furtherAddresses = [address()]
         links.hearing = .ownVLANs
         let prefix = LinkPrefix(
             try #require(CIDR("2001:db8:0:5::/64")), router: try #require(IPAddress("fe80::1")),

@@ -69,7 +69,9 @@ extension AddressTable {
                 isDisplaced(owner(of: address, among: living), at: address)
                     || foreignHolder(at: claim) != nil
             case .entry(let entry): !rivals.contains { state.fits(entry, $0.entry.guest) }
-            case .guest, .gateway, .record, .keyRecord, .nameServer, .device, .behind, .range: false
+            case .otherHostLink, .guest, .gateway, .record, .keyRecord, .nameServer, .device,
+                .behind, .range:
+                false
             }
         }
         guard rivals.count > 1 || other != nil else { return nil }

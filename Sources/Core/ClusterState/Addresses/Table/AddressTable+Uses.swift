@@ -42,6 +42,8 @@ extension AddressTable {
         case .record: records(naming: address)
         case .keyRecord: keyRecords(naming: address)
         case .nameServer: isNameServer(address, declared) ? [AddressUse(kind, .nameServer)] : []
+        case .furtherHostAddress:
+            state.furtherHostAddresses[address].map { [AddressUse(kind, .otherHostLink($0))] } ?? []
         case .device: deviceUses(of: address)
         case .behindGuest: usesBehindGuests(of: address)
         case .range:

@@ -36,6 +36,11 @@ package struct AddressTable {
         uses(of: address).allSatisfy { !$0.useKind.countsAsUsed || $0.useKind.row.chosen == .last }
     }
 
+    /// Whether a host, a guest or something behind a guest has the address.
+    package func isOnProxmox(_ address: ScopedAddress) -> Bool {
+        uses(of: address).contains { $0.isGuestOrHost || $0.useKind == .behindGuest }
+    }
+
     /// Whether an address is in use, ignoring sightings of this guest's own NICs at it.
     func isUsed(_ address: ScopedAddress, besidesRepliesOf guest: Guest) -> Bool {
         uses(of: address).contains { use in

@@ -12,7 +12,7 @@ extension AddressUse {
     private var identity: String? {
         let text = { (mac: MACAddress?) in mac.map { "\($0.bits)" } ?? "" }
         return switch usedBy {
-        case .host(let name): "host \(name)"
+        case .host(let name), .otherHostLink(let name): "host \(name)"
         case .guest(let id, _, let mac, _): "guest \(id.vmid) \(text(mac))"
         case .entry(let entry): "entry \(text(entry.mac)) \(entry.name?.undotted ?? "")"
         case .gateway: "gateway"

@@ -6,6 +6,8 @@ package struct AddressUse: Hashable, Sendable {
     /// Who or what uses an address.
     package enum User: Hashable, Sendable {
         case host(String)
+        /// The host of this name, on a link that guests' frames do not pass.
+        case otherHostLink(String)
         /// A guest's interface, and how the address was found there.
         case guest(GuestID, interface: String, mac: MACAddress?, origin: GuestAddress.Origin)
         case reservation(Reservation)
@@ -114,7 +116,7 @@ package struct AddressUse: Hashable, Sendable {
 extension AddressUse: CustomStringConvertible {
     package var description: String {
         switch usedBy {
-        case .host(let name): "host \(name)"
+        case .host(let name), .otherHostLink(let name): "host \(name)"
         case .guest(let id, _, _, _): "guest \(id)"
         case .reservation(let reservation): "Foreman's reservation for \(reservation.key)"
         case .claim(let claim): "the claim of \(claim.holder)"

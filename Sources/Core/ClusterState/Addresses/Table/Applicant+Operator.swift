@@ -21,7 +21,7 @@ extension AddressTable {
         // The entry says what the router or the server is.
         case .gateway, .nameServer: true
         case .range(_, let purpose): purpose == .dhcp || purpose == .reserved
-        case .host, .keyRecord, .device, .behind: false
+        case .host, .otherHostLink, .keyRecord, .device, .behind: false
         }
     }
 
@@ -40,7 +40,7 @@ extension AddressTable {
         case .sdnEntry(let entry): guest.interfaces.contains { entry.fits(guest.id, mac: $0.mac) }
         case .record, .gateway, .nameServer: uses.contains { $0.guest == guest.id }
         case .range(_, let purpose): purpose == .dhcp || purpose == .reserved
-        case .host, .keyRecord, .device, .behind: false
+        case .host, .otherHostLink, .keyRecord, .device, .behind: false
         }
     }
 

@@ -129,6 +129,8 @@ extension AddressTable {
             // A note on an address does not keep a rebuilt guest from it.
             return hasGuest || entry.mac != nil && entry.mac == request.key.mac
                 || entry.isNote && state.endedClaims.claim(on: address)?.key == request.key
+        // The address may have been claimed for that very link.
+        case .otherHostLink: return hasGuest || uses.contains { $0.useKind == .claim }
         case .host, .gateway, .nameServer, .range: return hasGuest
         }
     }
@@ -178,6 +180,7 @@ extension AddressTable {
         case .entry(let entry): return isHosts(entry.mac)
         case .record(_, let isProvisioned): return isProvisioned || !macs.isEmpty
         case .keyRecord: return !state.guests(using: address).isEmpty || !macs.isEmpty
+        case .otherHostLink: return !macs.isEmpty
         case .host, .gateway, .nameServer, .device, .behind, .range: return false
         }
     }
@@ -196,7 +199,9 @@ extension AddressTable {
         case .sdnEntry(let entry): return entry.fits(guest.id, mac: interface.mac)
         // Every guest may answer for its gateway, but only the gateway asks from its address.
         case .gateway: return heard.evidence == .request
-        case .host, .entry, .record, .keyRecord, .nameServer, .device, .behind, .range: return false
+        case .host, .otherHostLink, .entry, .record, .keyRecord, .nameServer, .device, .behind,
+            .range:
+            return false
         }
     }
 

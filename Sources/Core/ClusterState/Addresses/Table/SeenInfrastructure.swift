@@ -4,6 +4,7 @@ package import Inventory
 /// of networks builds it once, and not for each network.
 package struct SeenInfrastructure {
     let hosts: PrefixIndex<ScopedAddress>
+    let furtherHostAddresses: PrefixIndex<ScopedAddress>
     let gateways: PrefixIndex<ScopedAddress>
     let pools: PrefixIndex<ClaimPool>
 
@@ -13,6 +14,8 @@ package struct SeenInfrastructure {
         }
         let routers = state.links.values.flatMap(\.routers).map { ScopedAddress($0) }
         hosts = PrefixIndex(state.hostAddresses.keys.filter(isWanted), address: { $0 })
+        furtherHostAddresses = PrefixIndex(
+            state.furtherHostAddresses.keys.filter(isWanted), address: { $0 })
         gateways = PrefixIndex(
             state.guestAddresses.gateways.keys.filter(isWanted) + routers, address: { $0 })
         pools = PrefixIndex(

@@ -74,6 +74,7 @@ struct TakenNumbers {
             indexes.append(state.zones.provisioned.addresses.numbers(in: space))
         case .keyRecord: indexes.append(state.zones.provisioned.keyed.addresses.numbers(in: space))
         case .host: add(seen.hosts.overlapping(pool), in: pool)
+        case .furtherHostAddress: add(seen.furtherHostAddresses.overlapping(pool), in: pool)
         case .gateway:
             add(declared.flatMap { $0.scoped($0.gateways) }, in: pool)
             add(seen.gateways.overlapping(pool), in: pool)

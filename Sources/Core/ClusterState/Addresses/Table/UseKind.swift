@@ -5,8 +5,8 @@
 /// `TakenNumbers.swift`, and a line in docs/reference/address-rules.md.
 enum UseKind: CaseIterable, Sendable {
     case host, guest, reservation, claim, entry, gateway, sdnEntry, record, nameServer
-    case missingGuest, nextAddress, keyRecord, device, behindGuest, destroyedGuest, range,
-        endedClaim
+    case missingGuest, nextAddress, keyRecord, furtherHostAddress, device, behindGuest
+    case destroyedGuest, range, endedClaim
 
     /// Whether an applicant may have an address that has such a use.
     enum Verdict: String {
@@ -61,6 +61,8 @@ enum UseKind: CaseIterable, Sendable {
         case .nextAddress: Row("a guest from its next start on", .own, .own, .own, .yes, .yes)
         case .keyRecord:
             Row("a record that an update key has written", .own, .own, .own, .yes, .yes)
+        case .furtherHostAddress:
+            Row("a host's further address, as on a NIC for backups", .own, .own, .own, .yes, .yes)
         case .device: Row("a device that was seen", .last, .yes, .yes, .yes, .yes)
         case .behindGuest:
             Row("a further address behind a guest's NIC", .last, .yes, .yes, .yes, .yes)

@@ -96,7 +96,7 @@ async function offerMove({ address, routing_domain }, { name, aliases, ...given 
  * @param {string} [name]
  */
 function proxmoxSettings(settings, name) {
-  const { net, ipconfig, bridge, vlan, address, gateway } = settings;
+  const { net, ipconfig, bridge, vlan, address, gateway, warning } = settings;
   const family = address.includes(':') ? 'IPv6' : 'IPv4';
   const mac = /hwaddr=([^,]+)/.exec(net)?.[1];
   const model = mac ? `virtio=${mac}` : 'virtio';
@@ -108,6 +108,7 @@ function proxmoxSettings(settings, name) {
   ]);
   return [
     element('p', {}, 'If it is to be a guest, fill in these fields in Proxmox:'),
+    ...warningNotes(warning ? [warning] : []),
     facts([
       ['Hostname or Name', name && copyable(name)],
       ['Bridge', bridge && copyable(bridge)],

@@ -264,6 +264,8 @@ function wayRow(card) {
         [badge(card.key, 'guest'), ...steps].map((step) => element('li', {}, step)),
       ),
       card.path && !card.uplinks && aside('It does not leave the host.'),
+      card.lost_replies &&
+        element('div', { class: 'bad' }, `It has no network: ${card.lost_replies}.`),
       trunks && aside(`Tagged VLANs: ${trunks.join(', ')}`),
       domain !== 'global' && aside(`Routing domain: ${domain}`),
       question &&

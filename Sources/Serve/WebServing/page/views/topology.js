@@ -58,7 +58,7 @@ function bridgePicture(host, bridge) {
   const uplinks = [...new Set([...cards.flatMap((card) => card.uplinks), ...ports])];
   const vlans = (host.groups || [])
     .filter((group) => group.bridge === bridge)
-    .map(({ vlan, count }) => {
+    .map(({ vlan, count, has_uplink }) => {
       const shown = cards.filter((card) => card.vlan === vlan);
       const guests = shown.map((card) =>
         element(
@@ -70,10 +70,16 @@ function bridgePicture(host, bridge) {
           ),
         ),
       );
+      const isCutOff = has_uplink === false && uplinks.length > 0;
+      const reason = shown.find((card) => card.lost_replies)?.lost_replies;
       return element(
         'li',
         {},
-        aside(vlan ? `VLAN ${vlan}` : 'Untagged'),
+        aside(
+          vlan ? `VLAN ${vlan}` : 'Untagged',
+          isCutOff ? ', no uplink' : '',
+          reason ? `: ${reason}` : '',
+        ),
         line(
           guests,
           count > shown.length &&
