@@ -4,7 +4,7 @@
     page_problems.py
 
 Compares the text and the buttons with Tests/Transcripts/page.txt, which `make reference` writes.
-Ends with 1 if they differ.
+Presses each Copy button at a phone's width. Ends with 1 if a check fails.
 """
 
 import difflib
@@ -14,24 +14,43 @@ import sys
 
 sys.dont_write_bytecode = True
 from page_lab import ROOT, chromium  # noqa: E402
-from playwright.sync_api import Route  # noqa: E402
+from playwright.sync_api import Page, Route  # noqa: E402
 from rig.waiting import check  # noqa: E402
 
 PAGE = ROOT / "Sources/Serve/WebServing/page"
 TRANSCRIPTS = ROOT / "Tests/Transcripts"
-ORIGIN = "http://page.lab.example/"
+ORIGIN = "https://page.lab.example/"
 SHOW = """async (problems) => {
-  const { element } = await import('./dom.js');
+  const { element, line } = await import('./dom.js');
   const { problemWithGuests } = await import('./parts/problems.js');
   return problems.map((problem) => {
     const vmids = (problem.subjects ?? []).filter((one) => /^\\d+(,|$)/.test(one));
     const guests = vmids.map((one) => ({ vmid: parseInt(one, 10) }));
     const shown = element('div', {}, problemWithGuests(problem, guests, true));
     shown.querySelectorAll('details').forEach((one) => (one.open = true));
+    shown.querySelectorAll('.command').forEach((box) => {
+      const lines = [...box.querySelectorAll('code')].map((one) => line(`$ ${one.textContent} `));
+      lines.at(-1).append(box.querySelector('button'));
+      box.replaceChildren(...lines);
+    });
     shown.querySelectorAll('button').forEach((one) => one.replaceWith(`[${one.textContent}] `));
     shown.querySelector('thead')?.remove();
     document.body.replaceChildren(shown);
     return shown.innerText;
+  });
+}"""
+# For each problem: what its Copy buttons copy, and whether it fits the window.
+COPY = """async (problems) => {
+  const { element } = await import('./dom.js');
+  const { problemNote } = await import('./parts/problems.js');
+  return problems.map((problem) => {
+    const copied = [];
+    navigator.clipboard.writeText = async (text) => copied.push(text);
+    const shown = element('main', {}, problemNote(problem, false));
+    shown.querySelectorAll('details').forEach((one) => (one.open = true));
+    document.body.replaceChildren(shown, element('div', { id: 'toast' }));
+    shown.querySelectorAll('button').forEach((one) => one.click());
+    return [copied, document.documentElement.scrollWidth <= innerWidth];
   });
 }"""
 
@@ -43,14 +62,8 @@ def serve(route: Route) -> None:
         route.fulfill(content_type="text/html", body="<body></body>")
 
 
-def transcript() -> str:
-    with (TRANSCRIPTS / "problems.jsonl").open() as lines:
-        problems = [json.loads(line) for line in lines]
-    with chromium() as browser:
-        page = browser.new_page()
-        page.route("**/*", serve)
-        page.goto(ORIGIN)
-        texts = page.evaluate(SHOW, problems)
+def transcript(page: Page, problems: list[dict]) -> str:
+    texts = page.evaluate(SHOW, problems)
     return "\n".join(
         f"== {problem['code']}\n"
         + "".join(f"{line.strip()}\n" for line in text.splitlines() if line.strip())
@@ -58,8 +71,37 @@ def transcript() -> str:
     )
 
 
+def commands_of(problem: dict) -> set[str]:
+    """The commands of its remedies and details. A chain with && counts as one."""
+    told = problem.get("explanations", [])
+    steps = [step for one in told for remedy in one.get("remedies", []) for step in remedy["steps"]]
+    text = "".join(
+        part["text"] if "command" in part or part["text"].strip() in ("&&", "") else "\n"
+        for step in steps + [one["details"] for one in told if "details" in one]
+        for part in (*step["parts"], {"text": "."})
+    )
+    return {line.strip() for line in text.splitlines()} - {""}
+
+
+def copying(page: Page, problems: list[dict]) -> None:
+    page.set_viewport_size({"width": 320, "height": 640})
+    for sheet in ("page.css", "views.css"):
+        page.add_style_tag(url=ORIGIN + sheet)
+    results = list(zip(problems, page.evaluate(COPY, problems), strict=True))
+    wrong = [(one["code"], got) for one, (got, _) in results if set(got) != commands_of(one)]
+    check("a button copies each command, and a chain whole", wrong, [])
+    check("each fits a phone", [one["code"] for one, (_, fits) in results if not fits], [])
+
+
 if __name__ == "__main__":
-    shown, file = transcript(), TRANSCRIPTS / "page.txt"
+    with (TRANSCRIPTS / "problems.jsonl").open() as lines:
+        samples = [json.loads(line) for line in lines]
+    with chromium() as browser:
+        tab = browser.new_page()
+        tab.route("**/*", serve)
+        tab.goto(ORIGIN)
+        shown, file = transcript(tab, samples), TRANSCRIPTS / "page.txt"
+        copying(tab, samples)
     if os.environ.get("PIPAM_WRITE_REFERENCE"):
         file.write_text(shown)
     changes = difflib.unified_diff(file.read_text().splitlines(), shown.splitlines(), n=1)

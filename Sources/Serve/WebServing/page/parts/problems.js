@@ -10,6 +10,7 @@ import { askToNameNetwork } from '../forms/network.js';
 import { askToApprove } from '../forms/plan.js';
 import { askToConnectResolver } from '../forms/resolver.js';
 import { amount, guestName, sentence, undotted } from '../words.js';
+import { sentenceLines } from './commands.js';
 
 /** @typedef {import('../types.js').ReportedProblem} Problem */
 /** @typedef {import('../types.js').GuestSummary} GuestSummary */
@@ -137,11 +138,7 @@ const summaryOf = ({ explanations, message }) =>
 function paragraphs(sentences) {
   const distinct = new Map(sentences.map(({ parts }) => [JSON.stringify(parts), parts]));
   return [...distinct.values()].map((parts) =>
-    element(
-      'p',
-      { class: 'muted' },
-      parts.map(({ text, command }) => (command ? element('code', { class: 'mono' }, text) : text)),
-    ),
+    element('div', { class: 'sentence' }, sentenceLines(parts)),
   );
 }
 
