@@ -116,7 +116,7 @@ def search(visit: Visit, page: Page) -> None:
     expect(page).to_have_url(f"{visit.node.url}/#/guests/101")
     expect(page.locator("h1")).to_have_text("web1")
     press(page, "10.0.5.11")
-    expect(page.locator("#toast")).to_contain_text("Copied")
+    expect(page.locator(".toast")).to_contain_text("Copied")
     check(
         "search finds, a click copies", page.evaluate("navigator.clipboard.readText()"), "10.0.5.11"
     )

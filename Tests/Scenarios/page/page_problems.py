@@ -14,7 +14,7 @@ import sys
 
 sys.dont_write_bytecode = True
 from page_lab import ROOT, chromium  # noqa: E402
-from playwright.sync_api import Page, Route  # noqa: E402
+from playwright.sync_api import Page, Route, expect  # noqa: E402
 from rig.waiting import check  # noqa: E402
 
 PAGE = ROOT / "Sources/Serve/WebServing/page"
@@ -48,10 +48,15 @@ COPY = """async (problems) => {
     navigator.clipboard.writeText = async (text) => copied.push(text);
     const shown = element('main', {}, problemNote(problem, false));
     shown.querySelectorAll('details').forEach((one) => (one.open = true));
-    document.body.replaceChildren(shown, element('div', { id: 'toast' }));
+    document.body.replaceChildren(shown, element('div', { class: 'toast' }));
     shown.querySelectorAll('button').forEach((one) => one.click());
     return [copied, document.documentElement.scrollWidth <= innerWidth];
   });
+}"""
+IN_DIALOG = """async (problem) => {
+  const { ask } = await import('./dialog.js');
+  const { problemNote } = await import('./parts/problems.js');
+  ask(problem.title, problemNote(problem, false), []);
 }"""
 
 
@@ -91,6 +96,9 @@ def copying(page: Page, problems: list[dict]) -> None:
     wrong = [(one["code"], got) for one, (got, _) in results if set(got) != commands_of(one)]
     check("a button copies each command, and a chain whole", wrong, [])
     check("each fits a phone", [one["code"] for one, (_, fits) in results if not fits], [])
+    page.evaluate(IN_DIALOG, next(one for one in problems if commands_of(one)))
+    page.locator("dialog .command button").first.click()
+    expect(page.locator("dialog .toast")).to_have_text("Copied the command")
 
 
 if __name__ == "__main__":

@@ -138,6 +138,7 @@ export function ask(heading, content, choices) {
     content,
     element('div', { class: 'actions' }, cancel, choices.map(offer)),
     answer,
+    element('div', { class: 'toast', role: 'status' }),
   );
   /** @type {HTMLDialogElement} */
   const dialog = element('dialog', { 'aria-labelledby': id, close: () => dialog.remove() }, form);

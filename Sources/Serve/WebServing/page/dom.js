@@ -36,9 +36,13 @@ let toastTimer = 0;
 
 /** @param {string} text Shown for a moment, and read out. */
 function toast(text) {
-  byId('toast').textContent = text;
+  // A dialog covers the page's own, so each has another.
+  const places = [...document.querySelectorAll('.toast')];
+  const clear = () => places.forEach((place) => place.replaceChildren());
+  clear();
+  places[places.length - 1].textContent = text;
   clearTimeout(toastTimer);
-  toastTimer = window.setTimeout(() => byId('toast').replaceChildren(), 3000);
+  toastTimer = window.setTimeout(clear, 3000);
 }
 
 /**
