@@ -80,6 +80,20 @@ VIEWS = {
     "topology": "vmbr0",
 }
 RECORD = {"name": "forged.lab.example", "type": "A", "data": ["10.0.5.99"]}
+# The MAC addresses that stand on more than one line.
+BROKEN_MACS = """() => {
+  const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  const broken = [];
+  for (let node; (node = texts.nextNode()); ) {
+    for (const { 0: mac, index } of node.data.matchAll(/(\\w\\w:){5}\\w\\w/g)) {
+      const range = new Range();
+      range.setStart(node, index);
+      range.setEnd(node, index + mac.length);
+      if (new Set([...range.getClientRects()].map(({ top }) => top)).size > 1) broken.push(mac);
+    }
+  }
+  return broken;
+}"""
 
 
 def views(visit: Visit, page: Page) -> None:
@@ -245,6 +259,29 @@ def stories(visit: Visit, page: Page) -> None:
         visit.node.ctl(*line.split())
         expect(page.locator("main tbody p").first).to_have_text(story)
     check("Activity has sentences, and folds the rest", page.locator(".change:visible").count(), 0)
+
+
+def macs_on_a_phone(visit: Visit, page: Page) -> None:
+    mac, faults = "30:05:5c:12:34:56", []
+    visit.node.ctl("address", "add", "10.0.5.51", "--name", "copier", "--mac", mac)
+    visit.node.ctl("address", "add", "192.168.178.208", "--mac", "30:05:5c:00:00:00")
+    visit.node.ctl("record", "add", "wake.lab.example", "TXT", mac, "--comment", f"wakes {mac}")
+    for width in (320, 360):
+        page.set_viewport_size({"width": width, "height": 800})
+        for path, text in (
+            ("guests/101", "bc:24:11:00:00:65"),
+            ("networks/10.0.5.0/24", mac),
+            ("search?q=30:05:5c", "192.168.178.208"),
+            ("records", mac),
+            ("activity", mac),
+        ):
+            visit.go(page, path, text)
+            page.locator("main details").evaluate_all("all => all.map((one) => (one.open = true))")
+            faults += [(path, width, one) for one in page.evaluate(BROKEN_MACS)]
+            if page.evaluate("document.documentElement.scrollWidth") > width:
+                faults.append((path, width, "is wider than the window"))
+    page.set_viewport_size({"width": 1200, "height": 800})
+    check("no MAC address breaks on a phone", faults, [])
 
 
 def long_lists(visit: Visit, page: Page) -> None:
@@ -414,7 +451,7 @@ def main() -> None:
         for step in (views, search, changes):
             step(visit, page)
         approval(visit, page, powerdns.facts)
-        for step in (removing_several, leases, stories, long_lists, restart):
+        for step in (removing_several, leases, stories, macs_on_a_phone, long_lists, restart):
             step(visit, page)
         refusals(visit, ticket)
         form_of_a_guest(visit, ticket)

@@ -6,6 +6,8 @@ import { amount, sentence } from './words.js';
 /** @typedef {Node | string | number | false | null | undefined} Part */
 /** @typedef {Part | Part[] | Part[][]} Content */
 
+const MAC_LENGTH = '00:00:00:00:00:00'.length;
+
 /**
  * @template {keyof HTMLElementTagNameMap} Name
  * @param {Name} name
@@ -55,15 +57,24 @@ export const copy = (text, what = text) =>
     () => toast('The browser does not allow copying.'),
   );
 
+/** @param {string} text A narrow column may break it anywhere, but not inside a MAC address. */
+export const withWholeMACs = (text) =>
+  text
+    .split(/((?:[\da-f]{2}:){5,}[\da-f]{2})/i)
+    .map((part, place) =>
+      place % 2 && part.length === MAC_LENGTH ? element('span', { class: 'mac' }, part) : part,
+    );
+
 /** @param {string} text A name or address that a click copies. */
 export function copyable(text) {
   const click = () => copy(text);
-  return element('button', { type: 'button', class: 'copy', title: 'Copy', click }, text);
+  const attributes = { type: 'button', class: 'copy', title: 'Copy', click };
+  return element('button', attributes, withWholeMACs(text));
 }
 
 /**
  * @param {string} text Its beginning, if it is long, and all of it after a click.
- * @param {(text: string) => Part} [show]
+ * @param {(text: string) => Part | Part[]} [show]
  */
 export function folded(text, show = copyable) {
   if (text.length <= 80) return show(text);

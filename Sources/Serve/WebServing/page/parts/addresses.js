@@ -13,6 +13,7 @@ import {
   link,
   muted,
   table,
+  withWholeMACs,
 } from '../dom.js';
 import {
   askToEditEntry,
@@ -74,10 +75,10 @@ function holderLine(use, rank, address) {
   return line(
     badge(rank && use.kind === 'entry' && !name ? 'Note' : wordsOf(use)[0], use.kind),
     ' ',
-    use.vmid ? link(`#/guests/${use.vmid}`, name) : name,
+    use.vmid ? link(`#/guests/${use.vmid}`, name) : withWholeMACs(name),
     use.status && use.status !== 'running' && muted(` ${use.status}`),
     use.link && [' ', openLink([name, address], use.link, 'away')],
-    details && aside(folded(details, (text) => text)),
+    details && aside(folded(details, withWholeMACs)),
     hints && aside(hints),
   );
 }

@@ -1,6 +1,6 @@
 // Changes of record sets, done or planned.
 
-import { andMore, badge, element, folded, line, muted, table } from '../dom.js';
+import { andMore, badge, element, folded, line, muted, table, withWholeMACs } from '../dom.js';
 import { sentence, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').RecordDifference & {action?: string}} Step */
@@ -23,7 +23,7 @@ export const isRemoval = (step) => actionOf(step) === 'remove';
 /** @param {{from: string[], to: string[]}} change */
 export function fromTo({ from, to }) {
   /** @param {string[]} side */
-  const text = (side) => folded(side.join(', '), (whole) => whole);
+  const text = (side) => folded(side.join(', '), withWholeMACs);
   return element(
     'div',
     { class: 'mono' },
