@@ -105,6 +105,28 @@ def name_by_maker(page: Page) -> None:
     wait("two clicks name the printer", lambda: LOCAL.resolve(PRINTER) == ["10.20.0.57"])
 
 
+def named_devices(page: Page, host: host_lab.Host) -> None:
+    """The printer has an entry, the phone a record of a key, and the third device no name."""
+    lease = host.configuration.with_name("lease.zone")
+    lease.write_text(f"phone 60 IN A 10.20.0.133\nphone 60 IN TXT 31{0:032}\n")
+    host.ctl("key", "add", "router", "--for", "kea")
+    host.ctl("zone", "import", str(lease), "--merge", "--zone", "lab.example", "--key", "router")
+    press(page, "Scan")
+    submit(page, "Scan", {})
+    expect_outcome(page, "254 of 254", PRINTER, "phone.lab.example")
+    for address, offered in (("57", ["Edit"]), ("133", []), ("134", ["Name it"])):
+        row = page.locator("#outcome tr", has_text=f"10.20.0.{address}")
+        texts = row.locator(".button").all_inner_texts()
+        check(f"a scan offers {offered} for 10.20.0.{address}", texts, offered)
+    press(page, "Edit 10.20.0.57", "#outcome")
+    expect(page.locator("dialog h2")).to_have_text(f"Edit {PRINTER}")
+    press(page, "Cancel", "dialog")
+    press(page, "Dismiss", "#outcome")
+    row = page.locator("main tr", has_text="phone.lab.example")
+    expect(row).to_contain_text("Device")
+    expect(row).not_to_contain_text("Name it")
+
+
 def hints_in_commands(host: host_lab.Host, router: subprocess.Popen) -> None:
     for text, address in (("brother", "10.20.0.57"), ("PIXEL", "10.20.0.133")):
         rows = host.ask("search", text)["addresses"]
@@ -140,6 +162,7 @@ def main() -> None:
         submit(page, "Scan", {})
         expect_outcome(page, "254 of 254", printer.mac)
         name_by_maker(page)
+        named_devices(page, host)
         press(page, f"10.20.0.180: Device {printer.mac}")
         submit(page, "Add entry", {"Name": "printer"})
         expect_outcome(page, "printer.lab.example A")

@@ -4,38 +4,52 @@ import { get, post } from '../api.js';
 import { ask } from '../dialog.js';
 import { aside, button, copyable, element, table } from '../dom.js';
 import { report, warningNotes } from '../outcome.js';
-import { amount } from '../words.js';
+import { dnsNameOf } from '../parts/addresses.js';
+import { amount, undotted } from '../words.js';
 import { askToEditEntry, askToNameDevice } from './address.js';
 
+/** @typedef {import('../types.js').NetworkSummary} Network */
+/** @typedef {import('../types.js').ScannedDevice} Device */
+
+/** As `NetworkScanRequest.addressLimit`. */
+const SCANNED_ADDRESSES = 1024;
+
 /**
- * The result of a scan does not say whether an address has its entry already.
- *
- * @param {import('../types.js').ScannedDevice} device
- * @param {import('../types.js').NetworkSummary} network
+ * @param {Device} device
+ * @param {Network} network
+ * @param {import('../types.js').AddressRow} [row] What else is known of its address.
  */
-async function askToName(device, { prefix, routing_domain }) {
-  const query = { network: prefix, routing_domain, from: device.address, limit: 1 };
+function deviceCells(device, { routing_domain }, row) {
+  const { address, mac, vendor, reported_name: reported } = device;
+  const place = { address, routing_domain };
+  const entry = row && [row.holder, ...row.others].find((use) => use?.fingerprint !== undefined);
+  const name = row && dnsNameOf(row);
+  const text = name ? 'Edit' : 'Name it';
+  const act = () => (entry ? askToEditEntry(place, entry) : askToNameDevice(place, device));
+  return [
+    [copyable(address), aside(copyable(mac))],
+    [name && element('div', { class: 'strong' }, undotted(name)), vendor, aside(reported)],
+    (entry || !name) && button(text, act, 'small', `${text} ${address}`),
+  ];
+}
+
+/**
+ * The result of a scan does not say which addresses have names, so this asks for them.
+ *
+ * @param {Device[]} devices
+ * @param {Network} network
+ */
+async function deviceTable(devices, network) {
+  const { prefix, routing_domain } = network;
+  const query = { network: prefix, routing_domain, limit: SCANNED_ADDRESSES };
   /** @type {import('../types.js').NetworkAnswer} */
   const { rows } = await get('/v1/networks/addresses', query);
-  const entry = [rows[0].holder, ...rows[0].others].find((use) => use?.fingerprint !== undefined);
-  const place = { address: device.address, routing_domain };
-  return entry ? askToEditEntry(place, entry) : askToNameDevice(place, device);
+  const known = new Map(rows.map((row) => [row.address, row]));
+  const cells = devices.map((device) => deviceCells(device, network, known.get(device.address)));
+  return table(['Address|whole', 'Name, maker, and router’s name', '|end'], cells);
 }
 
-/**
- * @param {import('../types.js').ScannedDevice[]} devices
- * @param {import('../types.js').NetworkSummary} network
- */
-function deviceTable(devices, network) {
-  const rows = devices.map((device) => [
-    [copyable(device.address), aside(copyable(device.mac))],
-    [device.vendor, device.reported_name && aside(device.reported_name)],
-    button('Name it', () => askToName(device, network), 'small', `Name it ${device.address}`),
-  ]);
-  return table(['Address|whole', 'Maker, and router’s name', '|end'], rows);
-}
-
-/** @param {import('../types.js').NetworkSummary} network */
+/** @param {Network} network */
 export function askToScan(network) {
   const { prefix, routing_domain } = network;
   const progress = element('p', { role: 'status' });
@@ -55,7 +69,7 @@ export function askToScan(network) {
     const proxies = [...new Set(steps.flatMap((step) => step.proxies))];
     report(`${progress.textContent} ${amount(devices.length, 'device')} answered.`, [
       warningNotes(proxies.map((mac) => `${mac} answers for other addresses, and is left out`)),
-      devices.length > 0 ? [deviceTable(devices, network)] : [],
+      devices.length > 0 ? [await deviceTable(devices, network)] : [],
     ]);
   };
   const text =

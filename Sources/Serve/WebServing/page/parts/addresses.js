@@ -59,6 +59,10 @@ const usesOf = (row) => [
   ...row.others.filter((use) => !['dhcp', 'reserved'].includes(use.kind)),
 ];
 
+/** @param {Row} row The name that an entry or a record gives to its address, if any does. */
+export const dnsNameOf = (row) =>
+  usesOf(row).find(({ kind, name }) => name && ['entry', 'record'].includes(kind))?.name;
+
 /** @param {Holder} use */
 const hintsOf = ({ vendor, reported_name: name }) => [vendor, name].filter(Boolean).join(' · ');
 
@@ -107,7 +111,8 @@ export function actionsOf(row) {
     return [{ text: 'Remove', act: () => askToRemoveKeyRecord(set, row.address) }];
   }
   if (record) return [{ text: 'Edit', act: () => askToEditEntry(row, record) }];
-  return device ? [{ text: 'Name it', act: () => askToNameDevice(row, device) }] : [];
+  if (!device || dnsNameOf(row)) return [];
+  return [{ text: 'Name it', act: () => askToNameDevice(row, device) }];
 }
 
 /**
