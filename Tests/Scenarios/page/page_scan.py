@@ -125,6 +125,10 @@ def named_devices(page: Page, host: host_lab.Host) -> None:
     row = page.locator("main tr", has_text="phone.lab.example")
     expect(row).to_contain_text("Device")
     expect(row).not_to_contain_text("Name it")
+    press(page, "Remove 10.20.0.133")
+    submit(page, "Remove", {})
+    expect_outcome(page, "phone.lab.example A is removed")
+    expect(page.get_by_role("button", name="Name it 10.20.0.133")).to_be_visible()
 
 
 def hints_in_commands(host: host_lab.Host, router: subprocess.Popen) -> None:

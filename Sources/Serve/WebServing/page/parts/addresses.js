@@ -106,11 +106,12 @@ export function actionsOf(row) {
   }
   if (find('guest') || find('host')) return [];
   if (claim) return [{ text: 'Release', act: () => askToReleaseClaim(row, claim) }];
-  if (record?.key) {
-    const set = { ...record, type: row.address.includes(':') ? 'AAAA' : 'A' };
+  if (record) return [{ text: 'Edit', act: () => askToEditEntry(row, record) }];
+  const lease = usesOf(row).find((use) => use.key);
+  if (lease) {
+    const set = { ...lease, type: row.address.includes(':') ? 'AAAA' : 'A' };
     return [{ text: 'Remove', act: () => askToRemoveKeyRecord(set, row.address) }];
   }
-  if (record) return [{ text: 'Edit', act: () => askToEditEntry(row, record) }];
   if (!device || dnsNameOf(row)) return [];
   return [{ text: 'Name it', act: () => askToNameDevice(row, device) }];
 }
