@@ -136,6 +136,20 @@ def search(visit: Visit, page: Page) -> None:
     )
 
 
+def offers_of_a_scan(visit: Visit, page: Page) -> None:
+    def offers(where: Page, text: str) -> list[str]:
+        visit.go(where, f"search?q={text}", f"“{text}”")
+        return where.locator("main .offer .button").all_inner_texts()
+
+    for text in ("fridge", "30:05:5c:ab:cd:ef", "10.0.5.77", "10.0.5.210"):
+        check(f"a search for {text} offers a scan", offers(page, text), ["Scan lan"])
+    others = ("web1", "lan", "10.0.5.11", "999", "192.0.2.1", "192.0.2.0/24", "2001:db8:5::77")
+    check("other searches offer none", [text for text in others if offers(page, text)], [])
+    viewer = visit.open(visit.ticket("vera@pve", LOOKING))
+    check("who may only look is offered none", offers(viewer, "fridge"), [])
+    viewer.close()
+
+
 def changes(visit: Visit, page: Page) -> None:
     for address, name in (("10.0.5.30", "new"), ("10.0.5.31", "tv")):
         visit.go(page, "networks/10.0.5.0/24", "Map")
@@ -448,7 +462,7 @@ def main() -> None:
         visit.node.ctl("record", "add", "note.lab.example", "TXT", MARKUP)
         ticket = visit.ticket("ann@pve", CHANGING)
         page = visit.open(ticket)
-        for step in (views, search, changes):
+        for step in (views, search, offers_of_a_scan, changes):
             step(visit, page)
         approval(visit, page, powerdns.facts)
         for step in (removing_several, leases, stories, macs_on_a_phone, long_lists, restart):

@@ -96,6 +96,18 @@ def start_router(folder: pathlib.Path) -> subprocess.Popen:
     return process
 
 
+def scan_from_a_search(page: Page) -> None:
+    page.get_by_role("searchbox").fill("brother")
+    expect(page.locator("main")).to_contain_text("Nothing matches")
+    press(page, "Scan 10.20.0.0/24")
+    submit(page, "Scan", {})
+    expect_outcome(page, "254 of 254")
+    expect(page.locator("main")).to_contain_text("10.20.0.57")
+    check("a search finds it after its scan", page.locator("main .offer").count(), 0)
+    page.go_back()
+    expect(page.locator("#outcome")).to_be_empty()
+
+
 def name_by_maker(page: Page) -> None:
     expect_outcome(page, "private address", "pixel-8", "<b>bold")
     expect(page.locator("main")).to_contain_text("private address · pixel-8")
@@ -162,6 +174,7 @@ def main() -> None:
         page.get_by_role("link", name="Networks").click()
         page.get_by_role("link", name="10.20.0.0/24").click()
         check("the router is not asked unprompted", "query[" in log.read_text(), False)
+        scan_from_a_search(page)
         press(page, "Scan")
         submit(page, "Scan", {})
         expect_outcome(page, "254 of 254", printer.mac)

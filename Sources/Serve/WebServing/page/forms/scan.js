@@ -15,6 +15,17 @@ import { askToEditEntry, askToNameDevice } from './address.js';
 const SCANNED_ADDRESSES = 1024;
 
 /**
+ * Whether ARP can cover the network. A scan also needs a host with an address in it, which the
+ * API tells only by refusing.
+ *
+ * @param {Network} network
+ */
+export const isScannable = ({ prefix, routing_domain }) =>
+  routing_domain === 'global' &&
+  !prefix.includes(':') &&
+  2 ** (32 - Number(prefix.split('/')[1])) <= SCANNED_ADDRESSES;
+
+/**
  * @param {Device} device
  * @param {Network} network
  * @param {import('../types.js').AddressRow} [row] What else is known of its address.

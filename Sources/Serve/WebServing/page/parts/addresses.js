@@ -45,6 +45,7 @@ const KINDS = new Map([
   ['reserved', ['Reserved', '×']],
   ['conflict', ['Conflict', '!']],
 ]);
+const RANGES = ['dhcp', 'reserved'];
 const UNUSED = 'Not known to be in use';
 
 /** @param {{kind: string, name?: string, mac?: string}} use */
@@ -56,8 +57,11 @@ function wordsOf({ kind, name, mac }) {
 /** @param {Row} row */
 const usesOf = (row) => [
   ...(row.holder ? [row.holder] : []),
-  ...row.others.filter((use) => !['dhcp', 'reserved'].includes(use.kind)),
+  ...row.others.filter((use) => !RANGES.includes(use.kind)),
 ];
+
+/** @param {Row} row Nothing has its address, though it may lie in a range. */
+export const isUnused = (row) => usesOf(row).every(({ kind }) => RANGES.includes(kind));
 
 /** @param {Row} row The name that an entry or a record gives to its address, if any does. */
 export const dnsNameOf = (row) =>

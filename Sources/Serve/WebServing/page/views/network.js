@@ -11,7 +11,7 @@ import {
   askToReserveRange,
   rangesText,
 } from '../forms/network.js';
-import { askToScan } from '../forms/scan.js';
+import { askToScan, isScannable } from '../forms/scan.js';
 import { actionsOf, ADDRESS_LIST, addressGrid, addressTable } from '../parts/addresses.js';
 import { listing, needsAll } from '../parts/listing.js';
 import { nested, networkTable, portsOf } from '../parts/networks.js';
@@ -36,7 +36,7 @@ function networkButtons(network) {
   return buttons(
     button('Add an entry', () => askToUseAddress(network), 'primary'),
     button('Import', askToImport),
-    fitsMap(network.prefix) && button('Scan', () => askToScan(network)),
+    isScannable(network) && button('Scan', () => askToScan(network)),
     button('Edit network', () => askToEditNetwork(network)),
     !network.is_declared &&
       button('Use for new guests', () => askToDeclareNetwork(network)),

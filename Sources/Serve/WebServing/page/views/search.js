@@ -1,15 +1,63 @@
 // What a text finds, the exact holder first.
 
 import { get } from '../api.js';
-import { copyable, element, line, link, moreLink, section, table, title } from '../dom.js';
-import { addressTable } from '../parts/addresses.js';
+import {
+  button,
+  buttons,
+  copyable,
+  element,
+  line,
+  link,
+  moreLink,
+  section,
+  table,
+  title,
+} from '../dom.js';
+import { askToScan, isScannable } from '../forms/scan.js';
+import { addressTable, isUnused } from '../parts/addresses.js';
 import { guestTable } from '../parts/guests.js';
 import { networkTable } from '../parts/networks.js';
 import { recordsOf, recordTable } from '../parts/records.js';
 import { limitOf, linkTo } from '../place.js';
 import { amount, sentence, undotted } from '../words.js';
 
+/** @typedef {import('../types.js').NetworkSummary} Network */
+
 const ROWS = 25;
+const OFFERED_SCANS = 6;
+/** A VMID, a prefix, or a part of an IPv4 address that no network has. */
+const NO_DEVICE = /^\d{0,9}$|\/\d+$|^\d{0,3}(\.\d{0,3})+$/;
+
+/**
+ * The networks in which a scan might find what the search did not.
+ *
+ * @param {string} sought
+ * @param {import('../types.js').SearchAnswer} found
+ * @returns {Promise<Network[]>}
+ */
+async function networksToScan(sought, { guests, addresses, networks, records, hosts = [] }) {
+  if (guests.length || records.length || hosts.length || !addresses.every(isUnused)) return [];
+  // A whole address gets a row even if it is unused, and the networks that contain it.
+  if (addresses.length) return networks.filter(isScannable);
+  if (networks.length || NO_DEVICE.test(sought)) return [];
+  /** @type {import('../types.js').NetworkListAnswer} */
+  const all = await get('/v1/networks');
+  return all.networks.filter(isScannable);
+}
+
+/** @param {Network[]} networks */
+function scanOffer(networks) {
+  const offered = networks
+    .slice(0, OFFERED_SCANS)
+    .map((one) => button(`Scan ${one.name || one.prefix}`, () => askToScan(one)));
+  const hasMore = networks.length > offered.length;
+  return element(
+    'div',
+    { class: 'offer', 'data-key': 'scan' },
+    element('p', { class: 'muted' }, 'Looking for a device? A scan finds those that are silent.'),
+    buttons(offered, hasMore && link('#/networks', 'Other networks', 'button')),
+  );
+}
 
 /** @param {import('../place.js').Place} place */
 export async function searchView(place) {
@@ -36,8 +84,10 @@ export async function searchView(place) {
   const kinds = (found.order || Object.keys(tables)).filter((kind) => tables[kind]);
   const matches = amount(found.guest_count, 'guest matches', 'guests match');
   const summary = kinds.length ? found.guest_count > 0 && `${matches}.` : 'Nothing matches.';
+  const scannable = session.may_change ? await networksToScan(sought, found) : [];
   return [
     title(`Results for “${text}”`, element('span', { role: 'status' }, summary)),
+    scannable.length > 0 && scanOffer(scannable),
     ...kinds.map((kind) => section(sentence(kind), tables[kind])),
     found.is_cut && moreLink(limit),
   ];
