@@ -58,12 +58,14 @@ export const copy = (text, what = text) =>
   );
 
 /** @param {string} text A narrow column may break it anywhere, but not inside a MAC address. */
-export const withWholeMACs = (text) =>
-  text
+export function withWholeMACs(text) {
+  const parts = text
     .split(/((?:[\da-f]{2}:){5,}[\da-f]{2})/i)
     .map((part, place) =>
       place % 2 && part.length === MAC_LENGTH ? element('span', { class: 'mac' }, part) : part,
     );
+  return parts.length > 1 ? element('span', {}, parts) : text;
+}
 
 /** @param {string} text A name or address that a click copies. */
 export function copyable(text) {
@@ -74,7 +76,7 @@ export function copyable(text) {
 
 /**
  * @param {string} text Its beginning, if it is long, and all of it after a click.
- * @param {(text: string) => Part | Part[]} [show]
+ * @param {(text: string) => Part} [show]
  */
 export function folded(text, show = copyable) {
   if (text.length <= 80) return show(text);
