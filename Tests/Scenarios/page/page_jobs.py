@@ -141,7 +141,7 @@ def networks(visit: Visit, page: Page) -> None:
     submit(page, "Approve", {})
     expect(page.get_by_role("alert")).to_contain_text("The plan has changed")
     submit(page, "Approve", {})
-    expect_outcome(page, "in force")
+    expect_outcome(page, "The settings are applied")
     check("a removal waits for approval", "10.0.20.5" in visit.records(), False)
 
 

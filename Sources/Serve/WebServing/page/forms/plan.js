@@ -102,7 +102,7 @@ export async function askToApproveSettings(held) {
   /** @type {PlanAnswer} */
   const answer = await get('/v1/plan', { provider: 'settings' });
   if (JSON.stringify(answer.settings) !== JSON.stringify(held)) throw outdated('the plan');
-  const act = () => apply({ provider: 'settings' }, answer, 'The settings are in force.');
+  const act = () => apply({ provider: 'settings' }, answer, 'The settings are applied.');
   ask(`Approve settings that remove ${amount(held.names, 'name')}?`, heldNames(held), [
     { text: 'Approve', style: 'danger', act },
   ]);

@@ -38,7 +38,7 @@ function providerState({ name, state: word }, problems) {
   if (word === 'failing') return state('Failing', 'bad');
   if (word !== 'in_step') return state(sentence(word.replace('_', ' ')), 'warn');
   const hasProblem = problems.some(({ subject }) => subject?.provider === name);
-  return hasProblem ? state('Has a problem', 'warn') : state('In step', 'good');
+  return hasProblem ? state('Has a problem', 'warn') : state('Up to date', 'good');
 }
 
 /** @param {import('../types.js').ZoneSummary[]} zones */
