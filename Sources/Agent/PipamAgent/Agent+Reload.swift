@@ -113,6 +113,7 @@ extension Agent {
         guard !keys.isEmpty else { return stateStore.failures.clear(.awaitingRestart) }
         stateStore.failures.set([.restartNeeded(for: keys)], of: .awaitingRestart)
         if isAskedFor {
+            stateStore.failures.reportAtOnce(.awaitingRestart)
             logger.warning("\(keys): these change with a restart, ignoring until then")
         } else {
             logger.notice("\(keys): these change with the next restart")

@@ -34,6 +34,16 @@ import Threads
         #expect(failures.lasting(atSeconds: 1_220).count == 1)
     }
 
+    @Test func aFailureThatIsReportedAtOnceStaysSoUntilItEnds() {
+        _ = fail(at: 1_000)
+        failures.reportAtOnce(.writingHistory)
+        _ = fail(at: 1_001)
+        #expect(failures.lasting(atSeconds: 1_001).map(\.sinceSeconds) == [1_000])
+        failures.clear(.writingHistory)
+        _ = fail(at: 1_002)
+        #expect(failures.lasting(atSeconds: 1_002).isEmpty)
+    }
+
     @Test func aClockThatIsSetBackHidesNothing() {
         _ = fail(at: 90_000)
         _ = fail(at: 1_000)

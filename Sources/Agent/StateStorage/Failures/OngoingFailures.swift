@@ -27,6 +27,8 @@ package final class OngoingFailures: Sendable {
         /// Each has the time of the first attempt that failed in this way.
         let problems: [Problem]
         let atSeconds: UInt64
+        /// The failure is a problem without having lasted.
+        var isReportedAtOnce = false
     }
 
     private let failures = Mutex<[Work: Attempt]>([:])
@@ -50,9 +52,16 @@ package final class OngoingFailures: Sendable {
                 dated.sinceSeconds = min(starts[Identity(problem)] ?? now, now)
                 return dated
             }
-            failures[work] = Attempt(problems: dated, atSeconds: now)
+            failures[work] = Attempt(
+                problems: dated, atSeconds: now,
+                isReportedAtOnce: !former.isEmpty && failures[work]?.isReportedAtOnce == true)
             return former.map(\.message) != problems.map(\.message)
         }
+    }
+
+    /// Makes the present failure of some work a problem at once, for a person who waits for it.
+    package func reportAtOnce(_ work: Work) {
+        failures.withLock { $0[work]?.isReportedAtOnce = true }
     }
 
     /// Records that the work has succeeded, or is not this node's to do any more.
@@ -76,6 +85,7 @@ package final class OngoingFailures: Sendable {
     /// The failures that have lasted long enough to be problems.
     package func lasting(atSeconds now: UInt64) -> [Problem] {
         failures.withLock { $0 }.sorted { $0.key < $1.key }.flatMap { work, attempt in
+            if attempt.isReportedAtOnce { return attempt.problems }
             // A member lags for moments when all is well, and the clock may step meanwhile.
             let end = work == .changingMembers ? min(attempt.atSeconds, now) : now
             return attempt.problems.filter { ($0.sinceSeconds ?? end) + Self.lastingSeconds <= end }
