@@ -13,6 +13,10 @@ enum PastedSecret {
     /// fourth. Words and paths do so far less often than at every eighth.
     private static let digitsPerChange = 8
 
+    private static let systemFolders = [
+        "etc", "home", "mnt", "opt", "root", "run", "srv", "tmp", "usr", "var",
+    ].map { "/\($0)/" }
+
     /// The text with every such secret replaced.
     ///
     /// - Parameter directory: that of the configuration, with its final slash. Relative paths begin
@@ -33,9 +37,14 @@ enum PastedSecret {
             rest = rest.dropFirst(word.count)
             // In `name=value`, the sign is no padding.
             let isPadded = !padding.isEmpty && rest.first?.isLetterOrDigit != true
+            let isPath =
+                systemFolders.contains { digits.starts(with: $0.utf8) }
+                || rest.first == UInt8(ascii: ".")
+                    && rest.dropFirst().first?.isLetterOrDigit == true
             let isSecret =
                 isPadded && digits.count >= leastPaddedDigits
-                || digits.count >= leastUnpaddedDigits && looksRandom(digits)
+                || !isPath && digits.count >= leastUnpaddedDigits
+                    && (hasLongWord(digits) || looksRandom(digits))
             shown += isSecret ? Array(replacement.utf8) : Array(word)
         }
         return String(decoding: shown, as: UTF8.self)
@@ -43,6 +52,13 @@ enum PastedSecret {
 
     private static func isDigitOfBase64(_ octet: UInt8) -> Bool {
         octet.isLetterOrDigit || "+/".utf8.contains(octet)
+    }
+
+    /// Whether there is a word with a figure that is too long for a name in a path.
+    private static func hasLongWord(_ digits: ArraySlice<UInt8>) -> Bool {
+        digits.split(separator: UInt8(ascii: "/")).contains {
+            $0.count >= leastPaddedDigits && $0.contains(where: \.isDigit)
+        }
     }
 
     private static func looksRandom(_ digits: ArraySlice<UInt8>) -> Bool {

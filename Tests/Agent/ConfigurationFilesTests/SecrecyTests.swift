@@ -28,6 +28,7 @@ import Testing
             "dns.rfc2136={server=\"192.0.2.1\", key=\"hmac-sha256:lab:KEY\"}",
             "nameserver.keys.lab.secret_file=\"KEY\"", "nameserver.keys.lab.algorithm=\"KEY\"",
             "nameserver.transfer.keys=[\"KEY\"]",
+            "nameserver.keys.\"KEY\".algorithm=\"hmac-sha256\"",
         ])
     func aPastedKeyIsHidden(key: String, text: String) {
         let found = message(text.replacing("KEY", with: key), .toml).lowercased()
@@ -39,7 +40,8 @@ import Testing
 
     @Test(arguments: [
         "/etc/pipam/secrets/secondaries/ns1key2027", "keys/TransferKeyForSecondaryNameServers",
-        "/var/lib/pipam/credentials/tsig/rfc2136/current",
+        "/var/lib/pipam/credentials/tsig/rfc2136/current", "/srv/k8s/site1/rack2/pve01/ns1/tsig",
+        "k8s/site1/rack2/pve01r2dc1/ns1/tsig2026.key",
     ])
     func anOrdinaryPathIsQuoted(path: String) {
         #expect(message("nameserver.keys.lab.secret_file=\"\(path)\"", .toml).contains(path))

@@ -60,7 +60,11 @@ extension ConfigurationDecoder {
             }
             let source = SecretKey.transferKey(entry.key)
             guard let found = foundSecret(source, in: own, of: entry.key) else {
-                require(own, "secret", or: ["secret_file"], remedy(forMissing: source))
+                // The usual remedy spells out the name, in the name of a variable.
+                let isPasted = PastedSecret.hidden(in: entry.key, directory: "") != entry.key
+                require(
+                    own, "secret", or: ["secret_file"],
+                    isPasted ? "name this section after the key" : remedy(forMissing: source))
                 continue
             }
             var key = Configuration.Transfer.Key(name: name, secret: found.secret)
