@@ -42,7 +42,6 @@ package struct NICProposal: Hashable, Sendable {
     package init(_ question: Question) {
         (bridge, tag) = question.likely
         let hosts = question.hosts.compactMap(TracedHost.init)
-        let candidates = question.candidates(on: hosts)
         let faults = { (place: NICPlace) in
             hosts.compactMap { host in
                 host.fault(
@@ -50,6 +49,14 @@ package struct NICProposal: Hashable, Sendable {
                 ).map { (host: host.node, fault: $0) }
             }
         }
+        // Another place must not take the network from the hosts on which the best one works.
+        let all = question.candidates(on: hosts)
+        let served = hosts.filter { host in
+            all.first.map { place in
+                host.hasUplink(at: place) && !faults(place).contains { $0.host == host.node }
+            } ?? false
+        }
+        let candidates = all.filter { place in served.allSatisfy { $0.hasUplink(at: place) } }
         let cutsOffHost = { (place: NICPlace) in faults(place).contains(where: \.fault.cutsOffHost)
         }
         guard
@@ -60,9 +67,9 @@ package struct NICProposal: Hashable, Sendable {
             return
         }
         (bridge, tag) = (place.bridge, place.tag)
-        let all = faults(place)
-        let cuts = all.filter(\.fault.cutsOffHost)
-        let worst = cuts.isEmpty ? all : cuts
+        let found = faults(place)
+        let cuts = found.filter(\.fault.cutsOffHost)
+        let worst = cuts.isEmpty ? found : cuts
         obstacle = worst.first.map { .fault($0.fault, at: place, hosts: worst.map(\.host)) }
         if !cuts.isEmpty, question.statedBridges.isEmpty || question.statedVLAN == nil {
             (bridge, tag) = (nil, nil)
@@ -71,10 +78,11 @@ package struct NICProposal: Hashable, Sendable {
 
     /// Says why no host has a bridge for the network, if the links of all hosts are known.
     private mutating func explainMissingBridge(_ question: Question, _ hosts: [TracedHost]) {
-        guard question.hasAllHosts, !hosts.isEmpty, hosts.count == question.hosts.count else {
-            return
-        }
-        if let bridge, question.followsGuest || !question.statedBridges.isEmpty {
+        // The guest whose bridge it is may be on a host that nobody has listed.
+        guard question.hasAllHosts, !question.followsGuest, !hosts.isEmpty,
+            hosts.count == question.hosts.count
+        else { return }
+        if let bridge, !question.statedBridges.isEmpty {
             obstacle = .missingBridge(bridge)
             return
         }

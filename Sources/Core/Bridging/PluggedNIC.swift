@@ -28,9 +28,15 @@ struct PluggedNIC {
     /// VLAN link on each of the bridge's NICs into it. It takes a link that has the name already.
     private static func addingBridge(
         for tag: VLANID, beside bridge: Link, to table: LinkTable
-    ) throws(NICFault) -> (table: LinkTable, bridge: Int32) {
+    ) throws(NICFault) -> (table: LinkTable?, bridge: Int32) {
         let nics = table.exits(of: bridge).filter(\.canCarryVLANLinks)
         guard !nics.isEmpty else { throw .noNICForTag }
+        let name = "\(bridge.name)v\(tag)"
+        if let made = table[name],
+            nics.allSatisfy({ table["\($0.name).\(tag)"]?.master == made.index })
+        {
+            return (nil, made.index)
+        }
         var links = Dictionary(uniqueKeysWithValues: table.all.map { ($0.index, $0) })
         var last = links.keys.max() ?? 0
         func add(_ name: String, _ kind: Link.Kind, below: Int32 = 0) throws(NICFault) -> Link {
@@ -38,7 +44,6 @@ struct PluggedNIC {
             last += 1
             return Link(index: last, name: name, kind: kind, below: below)
         }
-        let name = "\(bridge.name)v\(tag)"
         let made = if let known = table[name] { known } else { try add(name, bridge.kind) }
         links[made.index] = made
         for nic in nics {

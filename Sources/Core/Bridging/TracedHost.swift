@@ -34,6 +34,8 @@ package struct TracedHost: Sendable {
         return (try? PluggedNIC(on: bridge, tag: place.tag, of: table))?.path.attachment
     }
 
+    func hasUplink(at place: NICPlace) -> Bool { attachment(at: place)?.hasUplink == true }
+
     func bridge(named name: String) -> Link? {
         guard let link = table[name], case .bridge = link.kind else { return nil }
         return link

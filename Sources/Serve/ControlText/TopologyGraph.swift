@@ -54,7 +54,8 @@ extension TopologyAnswer.Host {
                     else { return nil }
                     let vlan = interface.vlan.map { ", VLAN \($0)" } ?? ""
                     let label =
-                        interface.key + vlan + (interface.hasUplink == false ? ", no uplink" : "")
+                        interface.key + vlan
+                        + (interface.hasUplink == false ? ", \(interface.noUplinkText)" : "")
                     return "\(node("guest \(vmid)")) -- \(node(bridge)) "
                         + "[label=\(TopologyAnswer.quoted(label))]"
                 }

@@ -118,15 +118,20 @@ extension TopologyAnswer.Link {
 extension TopologyAnswer.Interface {
     fileprivate var title: String { "\(vmid) \(name ?? Wording.nothing) \(key)" }
 
+    /// A guest that may tag frames itself can still have an uplink in those VLANs. Of a stopped
+    /// one, only its own tag is known.
+    var noUplinkText: String {
+        !trunks.isEmpty || status == "stopped" && vlan == nil
+            ? "no uplink without a tag" : "no uplink"
+    }
+
     /// - Parameter isMarked: whether a line above already says that there is no uplink.
     fileprivate func leaf(isMarked: Bool) -> TextTree {
         var parts = [title] + addresses
         if !trunks.isEmpty { parts.append("tagged \(trunks.joined(separator: " "))") }
         if status != "running" { parts.append(status) }
         if drift != nil { parts.append("not as configured") }
-        if hasUplink == false, !isMarked {
-            parts.append(trunks.isEmpty ? "no uplink" : "no uplink without a tag")
-        }
+        if hasUplink == false, !isMarked { parts.append(noUplinkText) }
         if let lostReplies { parts.append(lostReplies) }
         return TextTree(label: parts.joined(separator: ", "))
     }

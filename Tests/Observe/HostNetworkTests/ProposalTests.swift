@@ -45,6 +45,20 @@ import Testing
         #expect(proposal.summary == "- -: cutsOffHost(at: \"bond0.5\") on pve2")
     }
 
+    @Test func aPlaceThatWorksOnOneHostIsNotTradedForAnotherHosts() throws {
+        var first = Self.bonded(.aware)
+        first.add("vmbr1", .plain)
+        var second = Self.bonded(.aware, tagged: [])
+        second.add("vmbr1", .plain)
+        second.add("eno2", on: "vmbr1")
+        let hosts = [
+            try HostLinks(first.table),
+            try HostLinks(second.table, addressOn: "vmbr1", node: "pve2"),
+        ]
+        let proposal = NICProposal(likely: "vmbr0", 5, on: hosts) { $0.followsGuest = true }
+        #expect(proposal.summary == "vmbr0 5: vlanNotCarried(5, by: \"bond0\") on pve2")
+    }
+
     @Test func aVLANOfTheBondTakesTheReplies() throws {
         let host = try Self.hostInVLAN(of: "bond0", under: .aware)
         let proposal = NICProposal(likely: "vmbr0", 5, on: [host])

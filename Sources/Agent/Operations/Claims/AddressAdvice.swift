@@ -21,8 +21,8 @@ package struct AddressAdvice: Sendable {
     /// Whether `pipamctl network set` can change this network even if no command has added it.
     private let canAmend: Bool
     private let gateway: IPAddress?
-    /// What decides a new guest's bridge and tag. Frames are followed later, outside the state.
-    private let nic: NICProposal.Question
+    /// The bridge and VLAN tag that a new guest's NIC needs to be in this network.
+    private let proposal: NICProposal
 
     /// How many host bits a network needs to have room for a router.
     private static let leastHostBits = 3
@@ -39,7 +39,9 @@ package struct AddressAdvice: Sendable {
         canAmend = state.rules.amendsNetworks && (known.source != .seen || !known.ports.isEmpty)
         let near = routers.filter { pool.routingDomain == .global && pool.subnet.contains($0) }
         gateway = known.network.gateways.first ?? near.first
-        nic = .init(known, gateway: gateway, networks: networks, in: copy state)
+        let question = NICProposal.Question(
+            known, gateway: gateway, networks: networks, in: copy state)
+        proposal = NICProposal(question, in: copy state)
         let local = known.values(from: [.foreman])
         range = local.ranges.first
         let unused = (near + local.gateways + local.nameServers).filter {
@@ -125,7 +127,6 @@ package struct AddressAdvice: Sendable {
         guest.nameServers = network.nameServers.map(\.description)
         let named = naming.mapping(for: ScopedAddress(address, in: pool.routingDomain))?.domain
         guest.domain = network.domain ?? known.domain ?? named.map(\.undotted)
-        let proposal = NICProposal(nic)
         guest.bridge = proposal.bridge
         guest.vlan = proposal.tag.map { Int($0.number) }
         guest.warning = proposal.warning(in: known)

@@ -26,6 +26,24 @@ extension NICProposal.Question {
 }
 
 extension NICProposal {
+    /// The proposal for a network. A running guest without a known address may be the router of a
+    /// VLAN that stays on its host.
+    init(_ question: Question, in state: ReplicatedState) {
+        self = NICProposal(question)
+        guard case .fault(.vlanNotCarried, let place, _) = obstacle else { return }
+        let mayHaveRouter = state.guests.values.contains { entry in
+            entry.guest.runState == .running
+                && entry.guest.interfaces.contains {
+                    $0.bridge == place.bridge && $0.configuredTag == place.tag
+                        && $0.addresses.allSatisfy(\.address.address.isLinkLocal)
+                }
+        }
+        guard mayHaveRouter else { return }
+        var inside = question
+        inside.hasOutsideRouter = false
+        self = NICProposal(inside)
+    }
+
     /// What keeps a new guest from the network, with the remedy; `nil` if nothing is known to.
     func warning(in known: KnownNetwork) -> String? {
         let nameIt = { (what: String, option: String) in

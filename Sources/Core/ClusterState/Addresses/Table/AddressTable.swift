@@ -38,7 +38,9 @@ package struct AddressTable {
 
     /// Whether a host, a guest or something behind a guest has the address.
     package func isOnProxmox(_ address: ScopedAddress) -> Bool {
-        uses(of: address).contains { $0.isGuestOrHost || $0.useKind == .behindGuest }
+        uses(of: address).contains {
+            $0.isGuestOrHost || [.furtherHostAddress, .behindGuest].contains($0.useKind)
+        }
     }
 
     /// Whether an address is in use, ignoring sightings of this guest's own NICs at it.
