@@ -139,6 +139,28 @@ import Testing
             ])
     }
 
+    /// The records are those that named-checkzone reads, if it is given plain spaces.
+    @Test(arguments: [
+        (
+            "@ A 192.0.2.1\n$GENERATE 1-1 h$ A 192.0.2.$\n  MX 10 m",
+            "3 example.com. 300 MX 10 m.example.com."
+        ),
+        ("www A 192.0.2.1\n\u{A0}\u{A0}IN MX 10 m", "2 www.example.com. 300 MX 10 m.example.com."),
+        (#"$GENERATE 1-1 h$ TXT "\"a $ b\"""#, #"1 h1.example.com. 300 TXT "a 1 b""#),
+        ("$GENERATE 1-1 ${0,4,n}x A 192.0.2.$", "1 1.0.x.example.com. 300 A 192.0.2.1"),
+        ("a A 192.0.2.1\u{1A}\n; Zone file for example.com", "1 a.example.com. 300 A 192.0.2.1"),
+    ])
+    func theLastRecordIsReadAsBINDReadsIt(file: String, last: String) {
+        let text = read(file)
+        #expect(text.problems.isEmpty && text.warnings.isEmpty)
+        #expect(lines(text).last == last)
+    }
+
+    @Test(arguments: ["#", "//"]) func aForeignCommentBehindATextIsReported(mark: String) {
+        let warnings = read("@ TXT \"v=spf1 -all\" \(mark) mail").warnings
+        #expect(warnings.map { $0.reason.hasSuffix("a comment begins with ;") } == [true])
+    }
+
     @Test func aNegativeNumberOfASeriesIsCalledSo() {
         let text = read("$GENERATE 1-2 a${-2000,0,n} A 192.0.2.1\n")
         #expect(text.problems.first?.reason.hasPrefix("${-2000,0,n} makes -1999 of 1, ") == true)

@@ -64,7 +64,7 @@ enum LocationText {
     /// A decimal fraction as a whole number: "-1.5" with two places is -150.
     private static func decimal(_ text: String, places: Int) -> Int64? {
         let isNegative = text.hasPrefix("-")
-        let parts = text.dropFirst(isNegative ? 1 : 0).split(
+        let parts = text.dropFirst(isNegative || text.hasPrefix("+") ? 1 : 0).split(
             separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
         let fraction = parts.count == 2 ? String(parts[1]) : ""
         guard let whole: UInt32 = WrittenNumber.decimal(parts[0]), fraction.utf8.count <= places

@@ -26,7 +26,7 @@ struct GeneratedSeries {
         // Quoted text is split into words once more, as BIND does.
         self.words = words.dropFirst().flatMap { word in
             guard word.isQuoted else { return [word] }
-            var scanner = ZoneLineScanner(Array(word.text.utf8))
+            var scanner = ZoneLineScanner(Array(word.text.replacing(#"\""#, with: "\"").utf8))
             return scanner.next()?.words ?? []
         }
     }
@@ -107,6 +107,7 @@ struct GeneratedSeries {
     private static func nibbles(_ digits: String, _ width: Int) -> String {
         let count = max(digits.count, (width + 1) / 2)
         let filled = String(repeating: "0", count: count - digits.count) + digits
-        return filled.reversed().map(String.init).joined(separator: ".")
+        let text = filled.reversed().map(String.init).joined(separator: ".")
+        return text.count < width ? text + "." : text
     }
 }

@@ -45,6 +45,8 @@ struct ZoneLineScanner {
     private static let blanks: [[UInt8]] = [
         [0xC2, 0xA0], [0xE2, 0x80, 0x8B], [0xE2, 0x80, 0xAF],
     ]
+    /// What indents a line: a space, a tab, U+00A0 and U+202F. U+200B has no width.
+    private static let indents: [[UInt8]] = [[0x20], [0x09], [0xC2, 0xA0], [0xE2, 0x80, 0xAF]]
     /// The typographic quotes of word processors, in UTF-8. They are rejected, to avoid guessing
     /// where a text ends.
     private static let lookalikes: [[UInt8]] = [
@@ -63,7 +65,7 @@ struct ZoneLineScanner {
     mutating func next() -> Line? {
         while position < octets.count {
             var entry = Entry(number: number)
-            entry.isIndented = [UInt8(ascii: " "), UInt8(ascii: "\t")].contains(octets[position])
+            entry.isIndented = Self.indents.contains { octets[position...].starts(with: $0) }
             read(&entry)
             if entry.failure != nil || !entry.words.isEmpty { return entry.line }
         }
@@ -117,7 +119,7 @@ struct ZoneLineScanner {
             entry.close()
             entry.depth -= 1
             if entry.depth < 0 { entry.failure = "a parenthesis is closed that was not opened" }
-        case Self.endOfFile where position == octets.count: break
+        case Self.endOfFile where position == octets.count || octets[position] == 0x0A: break
         case 0x80...0xFF where stands(one: Self.lookalikes) != nil:
             entry.failure = "a quote is a typographic one; replace it with a straight quote"
         case 0x80...0xFF where stands(one: Self.blanks) != nil:

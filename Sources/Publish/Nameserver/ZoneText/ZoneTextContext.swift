@@ -113,6 +113,9 @@ extension ZoneTextContext {
             guard generatedRecords <= ZoneText.recordLimit else {
                 throw ZoneTextError("$GENERATE makes more than \(ZoneText.recordLimit) records")
             }
+            // An indented record after the series belongs to the name before it.
+            let former = owner
+            defer { owner = former }
             for number in series.numbers {
                 try add(series.words(for: number), of: line, into: &text)
             }
@@ -250,6 +253,17 @@ extension ZoneTextContext {
         {
             warn(
                 "\(key): the words are joined without spaces; put the text between quotes",
+                at: line, in: &text)
+        }
+        let afterText = words.drop { !$0.isQuoted }
+        if key.type == .txt,
+            let mark = afterText.first(where: {
+                !$0.isQuoted && ($0.text.hasPrefix("#") || $0.text.hasPrefix("//"))
+            })
+        {
+            warn(
+                "\(key): \(mark.text) and what follows is part of the text; "
+                    + "a comment begins with ;",
                 at: line, in: &text)
         }
         do throws(ZoneTextError) {
