@@ -21,10 +21,11 @@ package struct TrialSecret: Sendable {
         -> (secret: String, keyName: String?, algorithm: String?)?
     {
         let keys: [SecretKey] = [.powerDNSKey, .netBoxToken, .phpIPAMToken, .phpIPAMPassword]
+        let form = keys.first { $0.credential == name }?.form ?? .signingKey
         let written = WrittenSecret(
             String(validating: SavedText.utf8(octets), as: UTF8.self) ?? "",
-            form: keys.first { $0.credential == name }?.form ?? .signingKey,
+            form: form,
             of: String(name.trimmingPrefix("tsig-")))
-        return Secret(written: written.text).map { ($0.exposed, written.owner, written.algorithm) }
+        return written.secret(of: form).map { ($0.exposed, written.owner, written.algorithm) }
     }
 }

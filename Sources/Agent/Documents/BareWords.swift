@@ -11,10 +11,19 @@ enum BareWords {
     static func quoted(in content: [UInt8]) -> [UInt8] {
         let text = String(decoding: content, as: UTF8.self)
         let lines = text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
+            // A line that is right as it stands may have any of these signs in its strings.
+            if isValid(line) { return String(line) }
             let straight = String(line.map(straight))
             return withQuotes(straight) ?? straight
         }
         return Array(lines.joined(separator: "\n").utf8)
+    }
+
+    /// Whether a line is valid TOML by itself, or as an item of a list.
+    private static func isValid(_ line: Substring) -> Bool {
+        ["\(line)\n", "list = [\n\(line)\n]\n"].contains {
+            (try? TOMLDocument.read(Array($0.utf8))) != nil
+        }
     }
 
     /// Replaces a curly quote with its ASCII form.
@@ -60,7 +69,7 @@ enum BareWords {
     private static func withoutEnd(_ text: Substring) -> String {
         let comment = text.indices.first { index in
             text[index] == "#"
-                && (index == text.startIndex || text[text.index(before: index)] == " ")
+                && (index == text.startIndex || " \t".contains(text[text.index(before: index)]))
         }
         let value = String(text[..<(comment ?? text.endIndex)]).withoutBlanksAround
         return value.hasSuffix(";") ? String(value.dropLast()).withoutBlanksAround : value

@@ -1,76 +1,167 @@
 package import ClusterState
+import Inventory
+import Planning
+import Zones
 
 extension ClusterSettings {
-    /// Keys whose values are lists.
-    private static let lists: Set<Substring> = [
-        "zones", "reserved_names", "reverse_zones", "skip_cidrs", "trusted_pools",
-        "trusted_tags", "services", "mappings", "only_tags", "only_pools", "skip_tags",
-        "skip_pools", "gateway", "name_servers", "ranges", "dhcp", "reserved", "bridge",
-    ]
-
-    /// The settings as a TOML file, without defaults. Providers stand in comments, since their
-    /// sections need keys and tokens that the settings do not have.
+    /// The settings as a TOML file, without defaults and without what follows from the mappings.
+    /// Providers stand in comments, since their sections need keys and tokens that the settings do
+    /// not have.
     package var fileText: String {
-        let defaults = ClusterSettings().lines
-        var tables: [String: [String]] = [:]
-        for (path, value) in lines.sorted(by: { $0.key < $1.key }) where defaults[path] != value {
-            let (table, key) = Self.place(of: path)
-            tables[table, default: []].append("\(key) = \(Self.text(value, of: key))")
+        var brakeTable = SettingsTable("brake")
+        brakeTable.set("count", brake.count, default: ClusterSettings().brake.count)
+        brakeTable.set("percent", brake.percent, default: ClusterSettings().brake.percent)
+        var servers = SettingsTable("dns.name_servers")
+        for server in zones.nameServers {
+            servers.set(
+                SettingsTable.quoted("\(server.name)"), list: server.addresses, evenIfEmpty: true)
         }
-        return tables.sorted { $0.key < $1.key }.map { table, entries in
-            let isProvider =
-                table.hasPrefix("ipam.") || table.hasPrefix("dns.") && table != "dns.name_servers"
-            return (Self.heading(table) + entries).map { (isProvider ? "# " : "") + $0 + "\n" }
-                .joined()
-        }.joined(separator: "\n")
+        // The zone of the first mapping is the first zone.
+        let mappings =
+            naming.mappings.filter { $0.domain == firstZone }
+            + naming.mappings.filter { $0.domain != firstZone }
+        let tables =
+            [topTable, brakeTable, dnsTable, servers] + mappings.map(\.table)
+            + networks.map(\.table)
+        let blocks = tables.map(\.lines) + providerTables.map { $0.lines.map { "# " + $0 } }
+        return blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") + "\n" }
+            .joined(separator: "\n")
     }
 
-    /// Splits a setting's dotted path into its TOML table and key.
-    private static func place(of path: String) -> (table: String, key: Substring) {
-        let servers = "dns.name_servers"
-        if path.hasPrefix(servers) {
-            return (servers, quoted(path.dropFirst(servers.count + 1))[...])
-        }
-        guard let dot = path.lastIndex(of: ".") else { return ("", path[...]) }
-        return (String(path[..<dot]), path[dot...].dropFirst())
+    private var topTable: SettingsTable {
+        var table = SettingsTable("")
+        table.set("stopped", text: naming.withdrawsStopped ? "withdraw" : nil)
+        table.set("name_source", text: naming.usesHostNames ? "agent" : nil)
+        table.set("ipv6_inherit_ipv4_fqdn", naming.inheritsIPv4Names)
+        table.set("skip_cidrs", list: naming.selection.skipped)
+        table.set(translations: naming.selection)
+        table.set(naming.filter)
+        return table
     }
 
-    private static func heading(_ table: String) -> [String] {
-        let mapping = "mapping."
-        let network = "network."
-        if table.hasPrefix(network) {
-            return ["[\(network)\(quoted(table.dropFirst(network.count)))]"]
+    private var dnsTable: SettingsTable {
+        var table = SettingsTable("dns")
+        if listsZones {
+            table.set(
+                "zones",
+                list: naming.zones.filter { $0 == firstZone }
+                    + naming.zones.filter { $0 != firstZone })
         }
-        guard table.hasPrefix(mapping) else { return table.isEmpty ? [] : ["[\(table)]"] }
-        let parts = table.dropFirst(mapping.count).split(separator: "@")
-        return parts.prefix(1).map { "[\(mapping)\(quoted($0))]" }
-            + parts.dropFirst().map { "routing_domain = \(quoted($0))" }
+        let mapped = Set(naming.mappings.filter(\.hasReverse).flatMap(\.networks))
+        if Set(reverseNetworks) != mapped {
+            table.set("reverse_zones", list: reverseNetworks, evenIfEmpty: true)
+        }
+        table.set("reserved_names", list: naming.reservedNames.sorted())
+        table.set("rfc2317", isClassless, default: false)
+        table.set("catalog", text: zones.catalog)
+        table.set("contact", text: zones.contact?.written)
+        for (time, usual) in zip(zones.times.byKey, ZoneSettings.Times().byKey) {
+            table.set(time.key, time.seconds, default: usual.seconds)
+        }
+        return table
     }
 
-    /// Formats a value from `lines` as TOML.
-    private static func text(_ value: String, of key: Substring) -> String {
-        let items = value == noAddresses ? [] : value.split(separator: ", ")
-        if key == "ip_map" {
-            let pairs = items.map {
-                $0.split(separator: " -> ").map(quoted).joined(separator: " = ")
+    /// Whether the zones are not just the mappings' topmost domains, or the list limits a provider.
+    private var listsZones: Bool {
+        let domains = naming.mappings.map(\.domain)
+        let topmost = domains.filter { domain in
+            !domains.contains { $0 != domain && domain.isAtOrBelow($0) }
+        }
+        return Set(topmost) != Set(naming.zones)
+            || providers.values.contains {
+                $0.getsAddedZones == false && $0.view?.zones.isEmpty != false
             }
-            return "{ \(pairs.joined(separator: ", ")) }"
-        }
-        if key == "networks" { return "[\(items.map(network).joined(separator: ", "))]" }
-        if lists.contains(key) || key.hasPrefix("\"") {
-            return "[\(items.map(quoted).joined(separator: ", "))]"
-        }
-        let isText = ["description", "group", "sdn_zone", "routing_domain"].contains(key)
-        return !isText && (Bool(value) != nil || UInt64(value) != nil) ? value : quoted(value[...])
     }
 
-    private static func network(_ text: Substring) -> String {
-        let parts = text.split(separator: asService).map(quoted)
-        return parts.count == 2
-            ? "{ cidr = \(parts[0]), service_record = \(parts[1]) }" : quoted(text)
+    private var providerTables: [SettingsTable] {
+        let dns = providers.sorted { $0.key < $1.key }.map { name, provider in
+            var table = SettingsTable("dns.\(name)")
+            table.set(name == ProviderName.dynamicUpdate ? "server" : "url", text: provider.address)
+            table.set("auto_approve", provider.isAutomaticallyApproved)
+            guard let view = provider.view else { return table }
+            table.set("zones", list: view.zones)
+            table.set("mappings", list: view.mappings.sorted())
+            table.set("private_addresses", view.hasPrivateAddresses)
+            table.set(translations: view.selection)
+            table.set(view.filter)
+            return table
+        }
+        return dns
+            + ipamServers.sorted { $0.key < $1.key }.map { name, server in
+                var table = SettingsTable("ipam.\(name)")
+                table.set("url", text: server.address)
+                table.set("auto_approve", server.isAutomaticallyApproved)
+                return table
+            }
+    }
+}
+
+extension ZoneSettings.Mailbox {
+    /// As `dns.contact` has it: a label, or an address with its @; `nil` for the default.
+    fileprivate var written: String? {
+        switch self {
+        case .inEachZone(let label): return label.text == "hostmaster" ? nil : label.text
+        case .name(let name):
+            guard let local = name.labels.first, let domain = name.parent, domain != .root else {
+                return text
+            }
+            return "\(String(decoding: local, as: UTF8.self))@\(domain.undotted)"
+        }
+    }
+}
+
+extension NamingPolicy.Mapping {
+    fileprivate var table: SettingsTable {
+        var table = SettingsTable("mapping", named: domain.undotted)
+        table.set(
+            "networks",
+            items: networks.map { network in
+                let cidr = SettingsTable.quoted("\(network)")
+                guard let record = serviceRecords[network] else { return cidr }
+                return "{ cidr = \(cidr), service_record = \(SettingsTable.quoted("\(record)")) }"
+            })
+        table.set("routing_domain", text: routingDomain == .global ? nil : routingDomain)
+        table.set("reverse", hasReverse, default: routingDomain == .global)
+        table.set("trust", text: trustsAll ? "all" : nil)
+        table.set("trusted_pools", list: trustedPools.sorted())
+        table.set("trusted_tags", list: trustedTags.sorted())
+        table.set("services", list: services.map(\.text).sorted())
+        table.set("public", isPublic, default: false)
+        table.set(filter)
+        return table
+    }
+}
+
+extension Network {
+    fileprivate var table: SettingsTable {
+        var table = SettingsTable("network", named: name ?? "\(prefix)")
+        table.set("routing_domain", text: routingDomain == .global ? nil : routingDomain)
+        for field in fields {
+            let key = field.rawValue
+            switch field {
+            case .name: break
+            case .bridge: table.set(key, list: bridges)
+            case .gateway: table.set(key, list: gateways)
+            case .ranges: table.set(key, list: ranges)
+            case .dhcp: table.set(key, list: dhcpRanges)
+            case .reserved: table.set(key, list: reservedRanges)
+            case .nameServers: table.set(key, list: nameServers)
+            case .vlan: table.set(key, vlan?.number)
+            case .probe: table.set(key, probes)
+            case .prefix, .description, .group, .sdnZone, .searchDomain:
+                table.set(key, text: text(of: field))
+            }
+        }
+        return table
+    }
+}
+
+extension SettingsTable {
+    fileprivate mutating func set(_ filter: GuestFilter) {
+        for (key, names) in filter.byKey { set(key, list: names) }
     }
 
-    private static func quoted(_ text: Substring) -> String {
-        "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
+    fileprivate mutating func set(translations selection: SelectionRules) {
+        set("ip_map", pairs: selection.translations.map { ("\($0.seen)", "\($0.published)") })
     }
 }

@@ -4,14 +4,8 @@ import Planning
 import Zones
 
 extension ClusterSettings {
-    /// The value of a name server that has only a name.
-    static let noAddresses = "no addresses"
-
-    /// What stands between a mapped network and its `service_record`.
-    static let asService = " as "
-
     /// The settings by configuration key, without secrets, for comparing them.
-    var lines: [String: String] {
+    private var lines: [String: String] {
         var lines: [String: String] = [
             "dns.zones": Self.list(naming.zones),
             "dns.reserved_names": Self.list(naming.reservedNames.sorted()),
@@ -28,17 +22,10 @@ extension ClusterSettings {
             "brake.count": "\(brake.count)",
             "brake.percent": "\(brake.percent)",
         ]
-        for (key, seconds) in [
-            ("ttl_guest", zones.times.guest), ("ttl_static", zones.times.fixed),
-            ("ttl_ns", zones.times.nameServer), ("soa_refresh", zones.times.refresh),
-            ("soa_retry", zones.times.retry), ("soa_expire", zones.times.expire),
-            ("soa_minimum", zones.times.negative),
-        ] {
-            lines["dns.\(key)"] = "\(seconds)"
-        }
+        for (key, seconds) in zones.times.byKey { lines["dns.\(key)"] = "\(seconds)" }
         for server in zones.nameServers {
             lines["dns.name_servers.\(server.name)"] =
-                server.addresses.isEmpty ? Self.noAddresses : Self.list(server.addresses)
+                server.addresses.isEmpty ? "no addresses" : Self.list(server.addresses)
         }
         naming.filter.add(to: &lines)
         for mapping in naming.mappings {
@@ -103,7 +90,7 @@ extension NamingPolicy.Mapping {
         lines["\(key).networks"] = ClusterSettings.list(
             networks.map { network in
                 "\(network)"
-                    + (serviceRecords[network].map { ClusterSettings.asService + "\($0)" } ?? "")
+                    + (serviceRecords[network].map { " as \($0)" } ?? "")
             })
         lines["\(key).trust"] = trustsAll ? "all" : ""
         lines["\(key).trusted_pools"] = trustedPools.sorted().joined(separator: ", ")
@@ -127,13 +114,27 @@ extension Network {
     }
 }
 
+extension ZoneSettings.Times {
+    /// Each time with its key in `[dns]`.
+    var byKey: [(key: String, seconds: UInt32)] {
+        [
+            ("ttl_guest", guest), ("ttl_static", fixed), ("ttl_ns", nameServer),
+            ("soa_refresh", refresh), ("soa_retry", retry), ("soa_expire", expire),
+            ("soa_minimum", negative),
+        ]
+    }
+}
+
 extension GuestFilter {
-    fileprivate func add(to lines: inout [String: String], below prefix: String = "") {
-        for (key, names) in [
+    /// Each list with its key, sorted.
+    var byKey: [(key: String, names: [String])] {
+        [
             ("only_tags", onlyTags), ("only_pools", onlyPools), ("skip_tags", skippedTags),
             ("skip_pools", skippedPools),
-        ] {
-            lines[prefix + key] = names.sorted().joined(separator: ", ")
-        }
+        ].map { ($0, $1.sorted()) }
+    }
+
+    fileprivate func add(to lines: inout [String: String], below prefix: String = "") {
+        for (key, names) in byKey { lines[prefix + key] = names.joined(separator: ", ") }
     }
 }

@@ -18,6 +18,12 @@ package struct Secret: Hashable, Sendable {
         exposed = text
     }
 
+    /// Wraps a password, which is sent in base64; `nil` if it is empty or has control characters.
+    package init?(password text: String) {
+        guard !text.isEmpty, text.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else { return nil }
+        exposed = text
+    }
+
     package static func == (left: Secret, right: Secret) -> Bool { left.exposed == right.exposed }
 
     /// Hashes the text alone.

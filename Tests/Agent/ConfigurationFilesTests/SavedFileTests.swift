@@ -65,6 +65,14 @@ import Testing
     // MARK: Values
 
     private let sample = ConfigurationSample()
+    private static let described =
+        "network.a.prefix = \"10.0.5.0/24\"\nnetwork.a.description = \"Rack #2 \u{201C}a\u{201D}\""
+
+    /// A key as BIND's configuration has it, without quotes.
+    private static func key(_ digits: String) -> String {
+        "key a { secret \(String(repeating: digits, count: 8)); };"
+    }
+
     private static let fingerprint = String(repeating: "AB:", count: 31) + "AB"
 
     @Test(arguments: [
@@ -101,6 +109,14 @@ import Testing
             "proxmox.fingerprint = \"\(fingerprint)\""
         ),
         ("cluster.heartbeat_interval = \"250ms\"", "cluster.heartbeat_interval = 250"),
+        (
+            "stopped = keep\t# why\n\(described)",
+            described
+        ),
+        (
+            "nameserver.keys.a.secret = \"/* \(key("AAAA")) */ \(key("BBBB"))\"",
+            "nameserver.keys.a.secret = \"\(key("BBBB"))\""
+        ),
         ("nameserver.cookies = No", "nameserver.cookies = false"),
         ("nameserver.cookies = False;", "nameserver.cookies = false"),
         ("log.level = \u{201C}debug\u{201D}", "log.level = \"debug\""),
@@ -122,6 +138,31 @@ import Testing
         ),
     ]) func aValueThatCanMeanOneThingOnlyIsAccepted(written: String, meant: String) throws {
         #expect(try sample.load(written).configuration == sample.load(meant).configuration)
+    }
+
+    @Test(arguments: [
+        (
+            "network.a = { prefix = \"10.0.5.0/24\", reserved = [\"10.0.5.7/24\"] }",
+            "write 10.0.5.7"
+        ),
+        (
+            "nameserver.keys.a.secret = \"a. IN KEY 512 3 157 q0/kTz+1mWvXbn4PLe8yRg==\"",
+            "algorithm"
+        ),
+    ])
+    func whatIsReadOtherwiseThanMeantIsReported(line: String, words: String) throws {
+        #expect(try sample.load(line).warnings.contains { $0.message.contains(words) })
+    }
+
+    @Test func aPasswordMayHaveSpacesAndAnyLetters() throws {
+        let text = """
+            [ipam.phpipam]
+            url = "https://ipam.example.com"
+            app = "pipam"
+            user = "pipam"
+            password = "zwei Wörter"
+            """
+        #expect(try sample.load(text).configuration.phpIPAM != nil)
     }
 
     /// An empty list of wanted tags publishes all guests, so an empty text must not become one.

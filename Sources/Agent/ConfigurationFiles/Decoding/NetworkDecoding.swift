@@ -122,6 +122,15 @@ extension ConfigurationDecoder {
             guard let range = AddressRange(text: text) else { return nil }
             return prefix.contains(range.first) && prefix.contains(range.last) ? range : nil
         }
+        for (text, line) in section.texts(key) {
+            guard let written = InterfaceAddress(text), written.address != written.network.network
+            else { continue }
+            warn(
+                section, key, line: line,
+                "\(text) stands for all of \(written.network); "
+                    + "for one address, write \(written.address)"
+            )
+        }
         if ranges.count > Network.rangeLimit {
             report(section, key, "has more than \(Network.rangeLimit) ranges; merge some")
         }

@@ -27,7 +27,7 @@ struct SecretKey {
         form: .apiKey(names: ["token", "phpipam-token"]))
     static let phpIPAMPassword = SecretKey(
         key: "password", variable: "PIPAM_PHPIPAM_PASSWORD", credential: "phpipam-password",
-        form: .apiKey(names: []))
+        form: .password)
 }
 
 extension ConfigurationDecoder {
@@ -159,12 +159,18 @@ extension ConfigurationDecoder {
         _ name: String, _ place: String
     ) -> FoundSecret? {
         let written = WrittenSecret(text, form: key.form, of: owner)
-        guard let secret = Secret(written: written.text) else {
+        guard let secret = written.secret(of: key.form) else {
             report(
                 section, name,
                 "the secret \(place) is empty, or has spaces, several lines or characters other "
                     + "than printable ASCII")
             return nil
+        }
+        if written.hasUnknownAlgorithm {
+            warn(
+                section, name,
+                "the key \(place) is for an algorithm that pipam lacks, so the other server will "
+                    + "refuse its signatures; make a key for hmac-sha256 with tsig-keygen")
         }
         if written.text.hasPrefix("${"), written.text.hasSuffix("}") {
             warn(

@@ -145,6 +145,13 @@ extension ConfigurationDecoder {
             if own.boolean("tls") == false, own.has("tls_keys") {
                 report(own, "tls", "is false, but tls_keys needs TLS; remove one of the two")
             }
+            if own.elements("tls_keys")?.isEmpty == true, own.boolean("tls") == nil {
+                warn(
+                    own, "tls_keys",
+                    "even an empty list allows transfers only over TLS; "
+                        + "remove it, or set tls = true"
+                )
+            }
             secondary.zones = listedZones(own)
             secondaries.append(secondary)
         }

@@ -10,6 +10,8 @@ struct WrittenSecret: Equatable {
         case proxmoxToken
         /// A key of an API, perhaps after the name of a setting or header.
         case apiKey(names: [String])
+        /// A password, which may have spaces and any letters.
+        case password
         /// A TSIG key: base64, an entry of a name server's configuration or of its tools' output,
         /// or `algorithm:name:secret`.
         case signingKey
@@ -21,9 +23,14 @@ struct WrittenSecret: Equatable {
     package var owner: String?
     /// The TSIG algorithm that was written with the secret.
     package var algorithm: String?
+    /// A file of `dnssec-keygen` names an algorithm that pipam lacks, such as HMAC-MD5.
+    var hasUnknownAlgorithm = false
 }
 
 extension WrittenSecret {
+    /// The checked secret; `nil` if it is empty or has characters that its form does not allow.
+    func secret(of form: Form) -> Secret? { Secret(written: text, isPassword: form == .password) }
+
     /// Extracts the secret from pasted text. If that has several TSIG keys, `owner` names the one
     /// to use.
     init(_ written: String, form: Form, of owner: String? = nil) {
@@ -36,8 +43,9 @@ extension WrittenSecret {
         switch form {
         case .proxmoxToken: self = Self.token(text)
         case .apiKey(let names): self = Self(text: Self.apiKey(text, names))
+        case .password: self = Self(text: Self.apiKey(text, []))
         case .signingKey:
-            self = Self.signingKey(text, of: owner)
+            self = Self.signingKey(Self.withoutBlockComments(text), of: owner)
             self.text = self.text.paddedBase64
         }
     }
@@ -82,6 +90,17 @@ extension WrittenSecret {
     }
 
     // MARK: Keys
+
+    /// Removes BIND's `/* ... */`, in which a former key may stand. Base64 has no asterisk.
+    private static func withoutBlockComments(_ text: String) -> String {
+        let parts = text.split(separator: "/*", omittingEmptySubsequences: false)
+        let rest = parts.dropFirst().map { part in
+            part.firstRange(of: "*/").map { part[$0.upperBound...] } ?? ""
+        }
+        let kept = (parts.prefix(1) + rest).joined(separator: " ").withoutBlanksAround
+        // A file with nothing but a comment was read before, and still is.
+        return kept.allSatisfy(\.isWhitespace) ? text : kept
+    }
 
     /// Extracts a TSIG key from any supported format, preferring the key named `owner`.
     private static func signingKey(_ text: String, of owner: String?) -> WrittenSecret {
@@ -138,17 +157,20 @@ extension WrittenSecret {
     /// `name IN KEY 512 3 163 secret` in the other.
     private static func keyFile(_ words: [String]) -> WrittenSecret? {
         let algorithms = ["163": "hmac-sha256", "164": "hmac-sha384", "165": "hmac-sha512"]
+        let key = { (text: String, owner: String?, number: String) in
+            WrittenSecret(
+                text: text, owner: owner, algorithm: algorithms[number],
+                hasUnknownAlgorithm: algorithms[number] == nil)
+        }
         if words.first == "Private-key-format", let place = words.firstIndex(of: "Key"),
             let kind = words.firstIndex(of: "Algorithm"), max(place, kind) + 1 < words.count
         {
-            return WrittenSecret(text: words[place + 1], algorithm: algorithms[words[kind + 1]])
+            return key(words[place + 1], nil, words[kind + 1])
         }
         guard let place = words.firstIndex(of: "KEY"), place > 0, place + 4 < words.count else {
             return nil
         }
-        return WrittenSecret(
-            text: words[(place + 4)...].joined(), owner: words[0],
-            algorithm: algorithms[words[place + 3]])
+        return key(words[(place + 4)...].joined(), words[0], words[place + 3])
     }
 
     /// Parses TSIG keys from BIND's `key "name" { algorithm ...; secret "..."; };`, and from Knot's

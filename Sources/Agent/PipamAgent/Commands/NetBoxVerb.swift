@@ -27,7 +27,7 @@ package struct NetBoxVerb: Sendable {
     package func run(
         administrator: String?, say: (String) throws -> Void, agrees: () -> Bool
     ) async throws -> Bool {
-        let setup = try NetBoxSetup(settings, token: administrator.flatMap(Secret.init))
+        let setup = try NetBoxSetup(settings, token: administrator.flatMap { Secret($0) })
         let missing = try await setup.missingFields()
         for field in missing {
             try say("custom field \(field.name): missing (\(field.meaning))")

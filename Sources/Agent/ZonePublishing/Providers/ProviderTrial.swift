@@ -69,7 +69,7 @@ package struct ProviderTrial {
     /// - `token`: one that may do so; `nil` for the provider's own.
     package func makeFields(token: String?) async throws {
         guard let settings = NetBoxSettings(configuration, cluster: cluster) else { return }
-        let setup = try NetBoxSetup(settings, token: token.flatMap(Secret.init))
+        let setup = try NetBoxSetup(settings, token: token.flatMap { Secret($0) })
         for field in try await setup.missingFields() { try await setup.make(field) }
     }
 

@@ -44,6 +44,28 @@ import Zones
         #expect(saved == settings, "\(saved.differences(from: settings))")
     }
 
+    @Test(arguments: [
+        "", "dns.reverse_zones = []", "dns.contact = \"john.doe@example.com\"",
+        "mapping.\"a.test\" = { networks = [\"10.1.5.0/24\"], "
+            + "routing_domain = \"a\", reverse = true }",
+        "network.lan = { prefix = \"10.0.5.0/24\", vlan = 5, "
+            + "description = \"one, \\\"two\\\"\\n\\u0001\" }",
+        "dns.rfc2136.server = \"192.0.2.1:5353\"",
+        "dns.powerdns = { url = \"https://p\", api_key = \"k\", private_addresses = false }",
+        "dns.zones = [\"lab.test\"]\ndns.powerdns = { url = \"https://p\", api_key = \"k\" }",
+    ])
+    func printedSettingsMeanTheSame(text: String) throws {
+        let settings = ClusterSettings(
+            try configuration("mapping.\"lab.test\".networks = [\"10.0.5.0/24\"]\n" + text))
+        let printed = settings.fileText.replacing("\n# ", with: "\n")
+            .replacing("[dns.powerdns]", with: "[dns.powerdns]\napi_key = \"k\"")
+        #expect(ClusterSettings(try configuration(printed)) == settings, "\(printed)")
+        // Derived lists would not follow a network that is added later.
+        for key in ["dns.zones", "dns.reverse_zones"] {
+            #expect(printed.contains("\n\(key.dropFirst(4)) = ") == text.contains(key))
+        }
+    }
+
     @Test func aVLANHasTheRoutingDomainOfItsVRF() throws {
         let domains = try configuration(
             "proxmox.routing_domains = { \"vmbr0.20\" = \"Customer A\", vmbr0 = \"lab\" }"
