@@ -3273,6 +3273,12 @@ package nonisolated struct MessageZoneChangeRecord: @unchecked Sendable {
     set {_uniqueStorage()._leases = newValue}
   }
 
+  /// The steps by which entries and their PTR records followed. From level 8 on.
+  package var followed: [MessageRevision.Step] {
+    get {_storage._followed}
+    set {_uniqueStorage()._followed = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Former: Sendable {
@@ -12929,7 +12935,7 @@ nonisolated extension MessageReverseZone: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ZoneChangeRecord"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}version\0\u{1}seconds\0\u{3}former_zone\0\u{3}present_zone\0\u{1}formers\0\u{3}is_undo\0\u{1}leases\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}version\0\u{1}seconds\0\u{3}former_zone\0\u{3}present_zone\0\u{1}formers\0\u{3}is_undo\0\u{1}leases\0\u{1}followed\0")
 
   fileprivate class _StorageClass {
     var _apex: String = String()
@@ -12940,6 +12946,7 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
     var _formers: [MessageZoneChangeRecord.Former] = []
     var _isUndo: Bool = false
     var _leases: [MessageRevision.Step] = []
+    var _followed: [MessageRevision.Step] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -12958,6 +12965,7 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
       _formers = source._formers
       _isUndo = source._isUndo
       _leases = source._leases
+      _followed = source._followed
     }
   }
 
@@ -12984,6 +12992,7 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
         case 6: try { try decoder.decodeRepeatedMessageField(value: &_storage._formers) }()
         case 7: try { try decoder.decodeSingularBoolField(value: &_storage._isUndo) }()
         case 8: try { try decoder.decodeRepeatedMessageField(value: &_storage._leases) }()
+        case 9: try { try decoder.decodeRepeatedMessageField(value: &_storage._followed) }()
         default: break
         }
       }
@@ -13020,6 +13029,9 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
       if !_storage._leases.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._leases, fieldNumber: 8)
       }
+      if !_storage._followed.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._followed, fieldNumber: 9)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -13037,6 +13049,7 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
         if _storage._formers != rhs_storage._formers {return false}
         if _storage._isUndo != rhs_storage._isUndo {return false}
         if _storage._leases != rhs_storage._leases {return false}
+        if _storage._followed != rhs_storage._followed {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -326,4 +326,15 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// Hosts report how their links pass frames on, and all of their addresses.
     package var tracesLinks: Bool { level >= Level.v080 }
+
+    /// Undoing a zone's change also restores entries, PTR records, overrides of guests' names and
+    /// records that wait for their zone, and leads no entry's name to another's address.
+    package var undoesZoneChangesWhole: Bool { level >= Level.v080 }
+
+    /// An entry's record keeps its TTL and comment under a new name, its second name moves with it,
+    /// and naming an address leaves a zone's own record there.
+    package var keepsEntryRecords: Bool { level >= Level.v080 }
+
+    /// No zone is added at a name that keeps a CNAME record.
+    package var refusesAliasAtNewApex: Bool { level >= Level.v080 }
 }

@@ -70,7 +70,12 @@ struct EntryOperations: Sendable {
     {
         let address = try state.entryAddress(request.address, request.routingDomain)
         // The same command again changes nothing, and a note may be given a name.
-        let former = state.editableEntry(at: address)
+        let wanted = try? state.entry(OwnEntry(address), changedBy: request)
+        // A note on a guest's address leaves the records alone that lead there too.
+        let isGuestsNote = wanted?.isNote == true && !state.guests(using: address).isEmpty
+        let former =
+            isGuestsNote
+            ? state.ownEntry(at: address) : state.editableEntry(at: address, becoming: wanted)
         var start = former ?? OwnEntry(address)
         if state.guests(using: address).isEmpty, state.claim(on: address) == nil {
             start.mac = start.mac ?? state.devices.at(address).first?.mac

@@ -19,6 +19,8 @@ struct StaticReview {
     private let apex: DomainName
     private let version: UInt64
     private let differences: [RecordDifference]
+    /// Warnings of removed sets that are in no zone now, and so in no list of published changes.
+    private let unpublishedRemovals: [RecordRemark]
     private let counts: (added: Int, changed: Int, removed: Int)
 
     /// Audits the changes against the state, and finds the guests that would lose names.
@@ -52,6 +54,13 @@ struct StaticReview {
             real.count { $0.value != nil && current($0.key) != nil },
             real.count { $0.value == nil }
         )
+        unpublishedRemovals = real.filter {
+            $0.value == nil && scope.newApex != nil && !zones.holds($0.key.owner)
+        }
+        .keys.sorted().prefix(RecordChangeAnswer.listed).map { key in
+            let data = current(key)?.presentations.joined(separator: ", ") ?? ""
+            return RecordRemark(.warning, "\(key) \(data) has waited for this zone, and is removed")
+        }
         differences = real.keys.sorted().prefix(RecordChangeAnswer.listed).map { key in
             let wanted = real[key] ?? nil
             return RecordDifference(
@@ -93,7 +102,7 @@ struct StaticReview {
                 return RecordRemark(.error, line: line(error.key), error.description + advice)
             }
             + warnings.map { RecordRemark(.warning, line: line($0.key), $0.description) }
-        let all = remarks + found + addressesForNames(line)
+        let all = remarks + found + unpublishedRemovals + addressesForNames(line)
         var answer = RecordChangeAnswer(
             index: index, zone: apex.description, outcome: outcome, version: version,
             added: counts.added, changed: counts.changed, removed: counts.removed,

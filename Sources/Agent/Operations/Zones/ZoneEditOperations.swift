@@ -122,19 +122,21 @@ struct ZoneEditOperations: Sendable {
             let review = StaticReview([:], in: apex, scope: .init(), state)
             return PlannedEdit(nil, review, remarks: [RecordRemark(.warning, reason)])
         }
-        let remarks = (plan.kept.map(\.description) + plan.keptLeases.keptWarnings).map {
-            RecordRemark(.warning, $0)
+        let kept = plan.kept.map {
+            "\($0)" + plan.remedy(for: $0, isUndone: !request.dryRun && !plan.isEmpty)
         }
+        let remarks = (kept + plan.keptLeases.keptWarnings).map { RecordRemark(.warning, $0) }
         let review = StaticReview(plan.changes, in: apex, scope: plan.scope, state)
         if plan.isEmpty {
             return PlannedEdit(nil, review, remarks: remarks)
         }
         // Refuses if a guest would lose a name without `replace`.
-        _ = try review.takesNames(replace: request.replace, isDryRun: request.dryRun)
+        let takesNames = request.replace || plan.takesNamesBack
+        _ = try review.takesNames(replace: takesNames, isDryRun: request.dryRun)
         let reversal = ZoneReversal(apex, version: plan.version, takesNames: request.replace)
         return PlannedEdit(
             .reverseZone(reversal), review, remarks: remarks, zone: apex, leases: plan.keyedSteps
-        ).warning(review.warnings(replace: request.replace))
+        ).warning(review.warnings(replace: takesNames))
     }
 
     // MARK: Helpers
@@ -177,5 +179,17 @@ struct ZoneEditOperations: Sendable {
 
     private static func noZone(_ text: String) -> ControlError {
         .invalid("\"\(text)\" is not a zone name", remedy: "give one such as example.com")
+    }
+}
+
+extension ZoneReversalPlan {
+    /// How to take a name that a guest keeps, as the end of a sentence; empty for other reasons.
+    ///
+    /// - Parameter isUndone: whether the rest is undone now, so that this undo cannot be repeated.
+    fileprivate func remedy(for kept: Kept, isUndone: Bool) -> String {
+        guard case .ofGuest = kept.reason else { return "" }
+        guard isUndone, let set = formerSet(at: kept.key) else { return "; --replace takes it" }
+        return "; to take it, add the record again with --replace: "
+            + set.presentations.joined(separator: ", ")
     }
 }

@@ -14,12 +14,17 @@ extension EditPlan {
         }
         let left = removeMovingEntries(of: edit)
         for change in edit.changes {
-            let former = change.former.flatMap(state.editableEntry)
+            let former = change.former.flatMap { state.editableEntry(at: $0, becoming: change.new) }
             if let address = change.former, former == nil { throw .noEntry(address) }
             if let new = change.new { try check(new, after: former, edit, left: left) }
             if let former, !left.contains(former.address) { remove(former) }
             guard let new = change.new else { continue }
             try checkAliases(of: new, after: former, replaces: edit.replaces)
+            if state.rules.keepsEntryRecords, let key = new.recordKey,
+                state.zones.statics.sets[key] == nil
+            {
+                predecessors[key] = former?.recordKey
+            }
             // An entry waits for its record through edits, but for one that only clears its name.
             let waits =
                 !new.aliases.isEmpty

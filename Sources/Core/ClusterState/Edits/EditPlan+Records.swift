@@ -142,7 +142,7 @@ extension EditPlan {
     }
 
     /// The moves whose target is free, or is left by an entry that moves too.
-    private func possible(_ moves: [EntryMove]) -> [EntryMove] {
+    func possible(_ moves: [EntryMove]) -> [EntryMove] {
         let leaving = Set(moves.map(\.entry.address))
         var byTarget = Dictionary(grouping: moves, by: \.target)
         var blocked = moves.filter { move in
@@ -159,6 +159,14 @@ extension EditPlan {
 
     /// Adds the moves to the plan. With `restamping`, the entries hold their addresses as of now.
     private mutating func carryOut(_ moves: [EntryMove], restamping: Bool) {
+        // A second name moves along, unless the same change says where it leads.
+        let named = moves.filter { move in
+            state.rules.keepsEntryRecords
+                && state.ownEntry(at: move.entry.address)?.reverseNameKey.map { records[$0] == nil }
+                    == true
+        }
+        for move in named { removeRecord(move.entry.reverseNameKey, of: move.entry) }
+        let withSecondName = Set(named.map(\.target))
         for move in moves { entries[move.entry.address] = .some(nil) }
         for move in moves {
             var entry = move.entry
@@ -168,6 +176,7 @@ extension EditPlan {
                 entry.order = state.order
             }
             entries[move.target] = entry
+            if withSecondName.contains(move.target) { addReverseName(of: entry) }
             addPointer(of: entry)
         }
     }

@@ -9,7 +9,7 @@ struct EditPlan {
     var records: ZoneAudit.Changes = [:]
     /// The entries that change, keyed by address; a value of `nil` removes one.
     var entries: [ScopedAddress: OwnEntry?] = [:]
-    /// For each renamed record set, its former key, from which it inherits its comment.
+    /// For each renamed record set, its former key, from which it inherits its comment and TTL.
     var predecessors: [RecordSetKey: RecordSetKey] = [:]
     /// The new overrides of the guests that the edit changes.
     var overrides: [GuestID: GuestOverrides] = [:]
@@ -41,7 +41,8 @@ struct EditPlan {
 
     /// Plans to replace a static record set's data. Empty data removes the set.
     mutating func setData(_ data: [[UInt8]], at key: RecordSetKey) {
-        let ttl = state.zones.statics.sets[key]?.ttlSeconds ?? state.settings.zones.times.fixed
+        let model = state.rules.keepsEntryRecords ? predecessors[key] ?? key : key
+        let ttl = state.zones.statics.sets[model]?.ttlSeconds ?? state.settings.zones.times.fixed
         let new =
             data.isEmpty
             ? nil : RecordSet(owner: key.owner, type: key.type, ttlSeconds: ttl, data: data)
@@ -55,11 +56,15 @@ struct EditPlan {
         if state.rules.keepsEntriesWhole, let stored = state.entries.all[entry.address] {
             for pointer in pointers(of: stored) { setData([], at: pointer) }
         }
-        for case let key? in [entry.recordKey, entry.reverseNameKey] {
-            setData((set(key)?.data ?? []).filter { $0 != entry.address.address.octets }, at: key)
-            if let pointer = pointerKey(of: entry), set(pointer)?.data == [key.owner.wire] {
-                setData([], at: pointer)
-            }
+        for key in [entry.recordKey, entry.reverseNameKey] { removeRecord(key, of: entry) }
+    }
+
+    /// Takes the entry's address out of one of its names, with the PTR record of that name.
+    mutating func removeRecord(_ key: RecordSetKey?, of entry: OwnEntry) {
+        guard let key else { return }
+        setData((set(key)?.data ?? []).filter { $0 != entry.address.address.octets }, at: key)
+        if let pointer = pointerKey(of: entry), set(pointer)?.data == [key.owner.wire] {
+            setData([], at: pointer)
         }
     }
 

@@ -150,6 +150,17 @@ extension ReplicatedState {
             .map { OwnEntry(address, name: $0.owner) }
     }
 
+    /// The same for an edit that makes `new` of it. A zone's own record is not renamed when its
+    /// address gets a name: the address then counts as an entry without one.
+    package func editableEntry(at address: ScopedAddress, becoming new: OwnEntry?) -> OwnEntry? {
+        guard let entry = editableEntry(at: address) else { return nil }
+        guard rules.keepsEntryRecords, entries.all[address] == nil, let name = entry.name,
+            zones.zones[name] != nil, new?.address == address, let newName = new?.name,
+            newName != name
+        else { return entry }
+        return OwnEntry(address)
+    }
+
     /// The name that an entry has, or will have again when that record leads back to it.
     package func givenName(ofEntryAt address: ScopedAddress) -> DomainName? {
         entries.all[address]?.name

@@ -93,7 +93,9 @@ struct UndoCheck {
         guard let record = revision.zoneChange, !changedLater.contains(.zone(apex)),
             state.zones.statics.zones[apex] == record.presentZone
         else { return nil }
-        let plan = state.reversal(record, of: apex, takesNames: false, isLater: isNew)
+        let plan = state.reversal(
+            record, of: apex, takesNames: false, isLater: isNew,
+            isNewcomer: { isNew($0, for: .guest(vmid: $1.vmid)) })
         return plan.kept.isEmpty ? plan : nil
     }
 

@@ -18,6 +18,8 @@ extension ZoneChangeRecord {
         for message in message.formers { formers.append(try Former(message)) }
         leases = earlier?.leases ?? []
         for step in message.leases { leases.append(try EditStep(step, cluster: nil)) }
+        followed = earlier?.followed ?? []
+        for step in message.followed { followed.append(try EditStep(step, cluster: nil)) }
     }
 
     func message(
@@ -31,7 +33,10 @@ extension ZoneChangeRecord {
         if let formerZone { message.formerZone = formerZone.message(for: apex) }
         if let presentZone { message.presentZone = presentZone.message(for: apex) }
         message.formers = formers.map(\.message)
-        if formers.startIndex == 0 { message.leases = leases.map(\.message) }
+        if formers.startIndex == 0 {
+            message.leases = leases.map(\.message)
+            message.followed = followed.map(\.message)
+        }
         return message
     }
 }

@@ -20,15 +20,21 @@ extension ReplicatedState {
     /// - `takesNames`: guests that have the names by now lose them.
     package func reversal(of apex: DomainName, takesNames: Bool) -> ZoneReversalPlan? {
         staticIndex.zoneChanges[apex].map { record in
-            reversal(record, of: apex, takesNames: takesNames) { $1.version > record.version }
+            reversal(
+                record, of: apex, takesNames: takesNames, isLater: { $1.version > record.version },
+                isNewcomer: { order, _ in order > record.version + orderOffset })
         }
     }
 
     /// Whether the set at a place was written after a change of its zone.
     typealias IsLater = (StaticKey, StaticNote) -> Bool
 
+    /// Whether a guest, which got a name by the command of this order, did so after the change.
+    typealias IsNewcomer = (UInt64, GuestID) -> Bool
+
     func reversal(
-        _ record: ZoneChangeRecord, of apex: DomainName, takesNames: Bool, isLater: IsLater
+        _ record: ZoneChangeRecord, of apex: DomainName, takesNames: Bool, isLater: IsLater,
+        isNewcomer: IsNewcomer
     ) -> ZoneReversalPlan {
         var plan = ZoneReversalPlan(
             apex: apex, version: record.version, seconds: record.seconds, isRedo: record.isUndo,
@@ -49,8 +55,12 @@ extension ReplicatedState {
             let isSame = zones.statics[place] == former.set
             plan.changes[former.key] = isSame ? nil : .some(former.set)
         }
-        if !takesNames { leaveNamesToGuests(&plan) }
+        plan.scope.allowsOutsideZones = rules.undoesZoneChangesWhole
+        if !takesNames { leaveNamesToGuests(&plan, isNewcomer) }
+        if rules.undoesZoneChangesWhole { dropBlockedMoves(&plan) }
         dropWhatCannotStand(&plan)
+        let followed = record.followed.map(\.reversed)
+        if plan.kept.isEmpty, followed.allSatisfy(isPossible) { plan.followed = followed }
         settleLeases(record, &plan)
         plan.kept.sort { $0.key < $1.key }
         return plan
@@ -109,9 +119,47 @@ extension ReplicatedState {
         return Set(trial.staticMoves(under: resolvedSettings).filter(\.isCopy).map(\.source.key))
     }
 
-    private func leaveNamesToGuests(_ plan: inout ZoneReversalPlan) {
+    /// Whether a step that takes back what followed finds its entry or record as it was left, and
+    /// puts no record at a name that somebody else has got.
+    private func isPossible(_ step: EditStep) -> Bool {
+        switch step {
+        case .entry(let address, let left, _): entries.all[address] == left
+        case .record(let place, let left, let former):
+            record(at: place) == left
+                && (former == nil || left != nil
+                    || zones.occupants(of: place.key.owner).isEmpty
+                        && zones.staticSets(at: place.key.owner).isEmpty)
+        default: false
+        }
+    }
+
+    /// Keeps the records that would lead an entry's name to an address which the entry cannot have.
+    private func dropBlockedMoves(_ plan: inout ZoneReversalPlan) {
+        let moves = EntryMove.all(in: plan.changes, self)
+        let possible = Set(EditPlan(self).possible(moves).map(\.entry.address))
+        for move in moves where !possible.contains(move.entry.address) {
+            guard let key = move.entry.recordKey, let obstacle = move.obstacle(in: self) else {
+                continue
+            }
+            plan.changes[key] = nil
+            plan.kept.append(
+                .init(key: key, reason: .addressTaken(move.target, obstacle: obstacle)))
+        }
+    }
+
+    private func leaveNamesToGuests(_ plan: inout ZoneReversalPlan, _ isNewcomer: IsNewcomer) {
         for (key, set) in plan.changes where set != nil {
-            guard let guest = displaced(by: [key: set], in: plan.scope.zone).first else { continue }
+            let displaced = displaced(by: [key: set], in: plan.scope.zone)
+            let newcomer = displaced.first { id in
+                guard rules.undoesZoneChangesWhole,
+                    let order = guests[id]?.nameStamps[key.owner]?.order
+                else { return true }
+                return isNewcomer(order, id)
+            }
+            guard let guest = newcomer else {
+                if !displaced.isEmpty { plan.takesNamesBack = true }
+                continue
+            }
             plan.changes[key] = nil
             plan.kept.append(.init(key: key, reason: .ofGuest(guest.vmid)))
         }
@@ -140,7 +188,7 @@ extension ReplicatedState {
     /// - `zone`: the static zone after the change; `nil` for none.
     mutating func remember(
         _ changes: ZoneAudit.Changes, in apex: DomainName, leaving zone: StaticZone?,
-        leases: [EditStep] = []
+        followed: [EditStep], leases: [EditStep] = []
     ) {
         guard rules.keepsZoneChanges else { return }
         let former = zones.statics.zones[apex]
@@ -148,6 +196,7 @@ extension ReplicatedState {
         var record = ZoneChangeRecord(
             formerZone: former, presentZone: zone, leases: leases, version: index,
             seconds: clockSeconds)
+        if rules.undoesZoneChangesWhole { record.followed = followed }
         let comes = zone != nil && zones.zones[apex] == nil
         let copied = comes ? delegation(of: apex, as: zone) : []
         record.formers = copied.union(changes.keys).sorted().map { key in
@@ -176,6 +225,7 @@ extension ReplicatedState {
     mutating func apply(_ plan: ZoneReversalPlan, takesNames: Bool, by node: NodeID?)
         -> CommandResult
     {
+        let takesNames = takesNames || plan.takesNamesBack
         if let refusal = objection(to: plan.changes, plan.scope, takesNames: takesNames) {
             return (.refused(refusal), [])
         }
@@ -188,9 +238,17 @@ extension ReplicatedState {
         let comments = Dictionary(
             plan.formers.map { ($0.key, $0.comment) }, uniquingKeysWith: { first, _ in first })
         let isOther = plan.zone != zones.statics.zones[apex]
-        remember(plan.changes, in: apex, leaving: plan.zone, leases: plan.leases.steps)
-        follow(
-            EditPlan(following: plan.changes, in: apex, self).steps + plan.leases.steps, by: node)
+        // Entries that were made since the change follow it as they follow any other.
+        let restored = Set(plan.followed.map(\.subject))
+        let followed =
+            plan.followed
+            + EditPlan(following: plan.changes, in: apex, self).steps.filter {
+                !restored.contains($0.subject)
+            }
+        remember(
+            plan.changes, in: apex, leaving: plan.zone, followed: followed,
+            leases: plan.leases.steps)
+        follow(followed + plan.leases.steps, by: node)
         if rules.marksUndoing, reversibleVersion(of: apex) == index {
             staticIndex.zoneChanges[apex]?.isUndo = !plan.isRedo
         }

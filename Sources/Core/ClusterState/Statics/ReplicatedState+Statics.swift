@@ -110,12 +110,12 @@ extension ReplicatedState {
             lost += steps
         }
         follow(lost.map(EditStep.keyed), by: node)
+        let followed = EditPlan(following: changes, in: edit.zone, isImport: edit.isImport, self)
+            .steps
         if edit.isImport, let apex = edit.zone {
-            remember(changes, in: apex, leaving: zones.statics.zones[apex])
+            remember(changes, in: apex, leaving: zones.statics.zones[apex], followed: followed)
         }
-        follow(
-            EditPlan(following: changes, in: edit.zone, isImport: edit.isImport, self).steps,
-            by: node)
+        follow(followed, by: node)
         for change in edit.changes {
             let place = zones.place(of: change.key, in: edit.zone)
             put(change.set, at: place, comment: change.comment, by: node)
@@ -253,8 +253,9 @@ extension ReplicatedState {
         var zone = zoneImport.zone ?? former
         // A zone file does not say when the zone ends.
         if zone?.endsAtSeconds == nil { zone?.endsAtSeconds = former?.endsAtSeconds }
-        remember(changes, in: apex, leaving: zone, leases: leases)
-        follow(EditPlan(following: changes, in: apex, self).steps + leases, by: node)
+        let followed = EditPlan(following: changes, in: apex, self).steps
+        remember(changes, in: apex, leaving: zone, followed: followed, leases: leases)
+        follow(followed + leases, by: node)
         if zone != former {
             staticIndex.version = index
             zones.setStaticZone(zone, at: apex, serial: zoneImport.serial)
@@ -282,8 +283,9 @@ extension ReplicatedState {
             return (.refused(.recordsExist(.recordSets(count: sets.count, zone: removal.apex))), [])
         }
         let gone = sets.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some(nil) }
-        remember(gone, in: removal.apex, leaving: nil)
-        follow(EditPlan(following: gone, in: removal.apex, self).steps, by: node)
+        let followed = EditPlan(following: gone, in: removal.apex, self).steps
+        remember(gone, in: removal.apex, leaving: nil, followed: followed)
+        follow(followed, by: node)
         for key in gone.keys { put(nil, at: zones.place(of: key, in: removal.apex), by: node) }
         guard isOurs else { return (.done, commitZones()) }
         staticIndex.version = index

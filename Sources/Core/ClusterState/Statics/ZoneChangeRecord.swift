@@ -23,6 +23,8 @@ struct ZoneChangeRecord: Hashable, Sendable {
     var formers: [Former] = []
     /// The steps that gave leases to a key. From level 5 on.
     var leases: [EditStep] = []
+    /// The steps by which entries and their PTR records followed. From level 8 on.
+    var followed: [EditStep] = []
     /// The index of the command that made the change.
     var version: UInt64
     /// When it was made, in seconds since 1970.
@@ -34,12 +36,12 @@ struct ZoneChangeRecord: Hashable, Sendable {
     static let countLimit = 16
     /// The most octets of all these changes together.
     static let octetsLimit = 64 << 20
-    /// The usual size of a step in `leases`.
-    private static let leaseStepOctets = 200
+    /// The usual size of a step in `leases` or `followed`.
+    private static let stepOctets = 200
 
     /// About how many octets it takes.
     var octets: Int {
-        formers.reduce(leases.count * Self.leaseStepOctets) { sum, former in
+        formers.reduce((leases.count + followed.count) * Self.stepOctets) { sum, former in
             let data = former.set?.data.reduce(0) { $0 + $1.count + 8 } ?? 0
             return sum + 2 * former.key.owner.wire.count + former.comment.utf8.count + data
         }
@@ -76,6 +78,10 @@ package struct ZoneReversalPlan: Sendable {
     package internal(set) var scope = ZoneAudit.Scope()
     /// The steps that undo the handover of imported DHCP leases to an update key.
     var leases = KeyedUndo()
+    /// The steps that take back what followed from the change; empty if that has changed since.
+    var followed: [EditStep] = []
+    /// Guests lose names that they got only through the change.
+    package internal(set) var takesNamesBack = false
 
     /// Whether the undo would change nothing.
     package var isEmpty: Bool { changes.isEmpty && !changesZone && leases.steps.isEmpty }
@@ -83,6 +89,11 @@ package struct ZoneReversalPlan: Sendable {
     package var keyedSteps: [KeyedStep] { leases.steps.keyed }
     /// The names of leases that stay as their key has them, sorted.
     package var keptLeases: [DomainName] { leases.kept.sorted() }
+
+    /// The set that there was before the change; `nil` if there was none.
+    package func formerSet(at key: RecordSetKey) -> RecordSet? {
+        formers.first { $0.key == key }?.set
+    }
 
     /// A record set that stays as it is.
     package struct Kept: Hashable, Sendable {
@@ -97,6 +108,8 @@ package struct ZoneReversalPlan: Sendable {
             case excluded
             /// A guest has the name by now.
             case ofGuest(UInt32)
+            /// It is an entry's record, and this is why the entry cannot have its former address.
+            case addressTaken(ScopedAddress, obstacle: String)
             /// The zone itself has records that were given since.
             case zoneInUse
         }
@@ -109,8 +122,9 @@ extension ZoneReversalPlan.Kept: CustomStringConvertible {
         switch reason {
         case .edited: "\(key): not undone, since it was changed later"
         case .excluded: "\(key): not undone, since records added later do not allow it"
-        case .ofGuest(let vmid):
-            "\(key): kept by guest \(vmid), which has the name now; --replace takes it"
+        case .ofGuest(let vmid): "\(key): kept by guest \(vmid), which has the name now"
+        case .addressTaken(let address, let obstacle):
+            "\(key): not undone, since \(address) \(obstacle)"
         case .zoneInUse: "\(key.owner) stays, since records were given in it meanwhile"
         }
     }

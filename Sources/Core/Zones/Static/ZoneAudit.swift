@@ -26,6 +26,8 @@ package struct ZoneAudit: Sendable {
         package var newApex: DomainName?
         /// A zone that would be removed with the changes.
         package var formerApex: DomainName?
+        /// The changes put back what was there, which may have been waiting for its zone.
+        package var allowsOutsideZones = false
 
         package init(
             zone: DomainName? = nil, newApex: DomainName? = nil, formerApex: DomainName? = nil
@@ -60,6 +62,12 @@ package struct ZoneAudit: Sendable {
         if let newApex = scope.newApex, isRedirected(newApex) {
             let key = RecordSetKey(owner: newApex, type: .ns)
             findings.append(RecordFinding(.belowRedirection, at: key))
+        }
+        // A set that only moves into the new zone is no change, and was not checked above.
+        if let newApex = scope.newApex, zones.rules.refusesAliasAtNewApex,
+            typesByName[newApex] == nil, types(at: newApex).contains(.cname)
+        {
+            findings.append(RecordFinding(.aliasAtApex, at: .init(owner: newApex, type: .cname)))
         }
         return findings.sorted { $0.key < $1.key }
     }
@@ -101,7 +109,7 @@ extension ZoneAudit {
     ) -> [RecordFinding.Kind] {
         let key = set.key
         var kinds: [RecordFinding.Kind] = []
-        if home == nil { kinds.append(.outsideZones) }
+        if home == nil, !scope.allowsOutsideZones { kinds.append(.outsideZones) }
         if key.type == .soa { kinds.append(.authority) }
         if key.type.isForSigning { kinds.append(.forSigning) }
         if key.type.isForMessages { kinds.append(.forMessages) }
